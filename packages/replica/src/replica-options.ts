@@ -4,16 +4,17 @@ import type { Storage } from "@concordat/storage";
 import { expectKnownOptions } from "./api/arguments.js";
 import type { CertificateExchange } from "./api/certificate-exchange.js";
 import type { Kinds } from "./api/entry-kinds.js";
+import { LIVE_DEFAULTS, type LiveChanges } from "./api/live-settings.js";
 import type { PartnerOptions } from "./api/partner.js";
-import type { Clock, CreateHash, Random } from "./api/ports.js";
-import { type Log, SILENT_LOG } from "./api/ports.js";
+import { type Clock, type CreateHash, type Log, type Random, SILENT_LOG } from "./api/ports.js";
 import type { Schema } from "./api/schema.js";
 import type { KnownRules } from "./api/typed-attributes.js";
 import type { DiscardedEntry } from "./replacement/discarded-entry.js";
 import { type ChunkLimits, DEFAULT_CHUNK } from "./replication/session/chunk-limits.js";
 import { systemClock, systemHash, systemRandom } from "./runtime/system-ports.js";
 
-export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | undefined = Kinds | undefined> {
+export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | undefined = Kinds | undefined>
+  extends LiveChanges {
   readonly storage: Storage;
   /** The rules for attributes, in entries of every kind. */
   readonly attributes?: S & KnownRules<S>;
@@ -32,21 +33,6 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
    */
   readonly uniqueConflict?: UniquePolicy | undefined;
   readonly partners?: readonly PartnerOptions[] | undefined;
-  /** The interval of pulls in addition to notifications; defaults to 15,000. */
-  readonly pollIntervalMs?: number | undefined;
-  /** Refuses changes further ahead of the local clock; defaults to 300,000. */
-  readonly clockSkewMaxMs?: number | undefined;
-  /**
-   * How long deletions and removal marks are kept. A partner that returns later pulls everything once. Defaults to
-   * 604,800,000 (7 days).
-   */
-  readonly changelogMaxAgeMs?: number | undefined;
-  /** Refuses local writes with `read_only`; replication continues. Defaults to false. */
-  readonly readOnly?: boolean | undefined;
-  /** Where there are sites that are no partners of this node: the attribute with the area of an entry. */
-  readonly area?: string | undefined;
-  /** How long a site waits for its whole node before it takes a copy from another partner; defaults to 600,000. */
-  readonly switchAfterMs?: number | undefined;
   /** Exchanges certificates with partners. */
   readonly certificates?: CertificateExchange | undefined;
   readonly limits?: ProtocolLimits | undefined;
@@ -88,12 +74,7 @@ const DEFAULTS = {
   unnamed: undefined,
   uniqueConflict: "earliest",
   partners: [],
-  pollIntervalMs: 15_000,
-  clockSkewMaxMs: 300_000,
-  changelogMaxAgeMs: 604_800_000,
-  readOnly: false,
-  area: undefined,
-  switchAfterMs: 600_000,
+  ...LIVE_DEFAULTS,
   certificates: undefined,
   limits: DEFAULT_LIMITS,
   chunk: DEFAULT_CHUNK,

@@ -1,10 +1,10 @@
-import type { Uuid } from "@concordat/crdt";
-import { parseUuid } from "@concordat/crdt";
+import { parseUuid, type Uuid } from "@concordat/crdt";
 import type { Storage } from "@concordat/storage";
 import { isRecord } from "./is-record.js";
 import { misspelt } from "./misspelt.js";
 import { ReplicaError } from "./replica-error.js";
 
+/** Names all options of a call: the compiler refuses a list that lacks one. */
 export type KnownOptions<T> = Readonly<Record<keyof T, unknown>>;
 
 /**

@@ -1,6 +1,5 @@
 import { settleUnique, type Uuid, type Value } from "@concordat/crdt";
 import { expectKnownOptions } from "../../api/arguments.js";
-import { CALL_OPTIONS } from "../../api/call-options.js";
 import { columnName } from "../../api/column.js";
 import type { Entry } from "../../api/entry.js";
 import type { EntryKind } from "../../api/entry-kinds.js";
@@ -89,7 +88,7 @@ export class KindReader<S extends QuerySource = QuerySource> {
     attribute: string | undefined,
     shown: (total: Total) => T | undefined,
   ): Promise<T | Totals<T> | undefined> {
-    expectKnownOptions(options, CALL_OPTIONS.totals);
+    expectKnownOptions(options, { where: true, search: true });
     expectAttributes(this.kind, [attribute ?? [], by ?? []].flat());
     const read = (query: ParsedQuery): Promise<GroupTotals> =>
       this.source.read(query, async (pages) => {

@@ -1,7 +1,6 @@
 import { elementKey, type Value } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import { expectKnownOptions, expectMembers, pageLimit } from "../../api/arguments.js";
-import { CALL_OPTIONS } from "../../api/call-options.js";
 import type { EntryKind } from "../../api/entry-kinds.js";
 import { type GivenValue, storedValue } from "../../api/given-value.js";
 import { isRecord } from "../../api/is-record.js";
@@ -44,9 +43,12 @@ export interface KindQueryOptions extends QueryOptions {
   readonly include?: Readonly<Record<string, true | undefined>> | undefined;
 }
 
+const QUERY = { after: true, limit: true, filter: true, where: true, search: true, orderBy: true, reverse: true };
+const KIND_QUERY = { ...QUERY, include: true };
+
 /** @param of names the attributes, if it is given. @throws ReplicaError `invalid_argument`, `not_indexed`. */
 export const parseQuery = (options: KindQueryOptions = {}, schema: Schema, of?: EntryKind): ParsedQuery => {
-  expectKnownOptions<QueryOptions>(options, of ? CALL_OPTIONS.kindQuery : CALL_OPTIONS.query);
+  expectKnownOptions<QueryOptions>(options, of ? KIND_QUERY : QUERY);
   const { where = {}, include: included = {}, limit, search } = options;
   expectMembers(where, "conditions");
   expectMembers(included, "references to include");

@@ -8,7 +8,6 @@ import {
   type SiteRights,
 } from "@concordat/protocol";
 import { expectKnownOptions } from "../../api/arguments.js";
-import { CALL_OPTIONS } from "../../api/call-options.js";
 import type { PartnerOptions } from "../../api/partner.js";
 import type { CreateHash } from "../../api/ports.js";
 import { ReplicaError } from "../../api/replica-error.js";
@@ -33,7 +32,7 @@ export const knownSite = ({ origin, site }: PartnerOptions, createHash: CreateHa
 /** @throws ReplicaError `invalid_argument`. */
 export const expectSiteOptions = ({ origin, site }: PartnerOptions): void => {
   if (site === undefined) return;
-  expectKnownOptions(site, CALL_OPTIONS.site);
+  expectKnownOptions(site, { reads: true, writes: true, attribute: true, sinceMs: true });
   const { reads, writes } = site;
   const areAreas = (areas: unknown): boolean =>
     Array.isArray(areas) && areas.length <= SITE_AREAS_MAX && areas.every(isArea);
