@@ -77,9 +77,9 @@ export const mutants = [
     name: "the vector is claimed with the first chunk",
     suite: `${SCENARIO}/convergence.property.test.ts`,
     test: "replicas converge over broken connections, have all that they claim, and revive no deleted entry",
-    file: `${REPLICA}/replication/consumer/apply-stream.ts`,
-    find: "if (isEnd) await claim(batch,",
-    replace: "await claim(batch,",
+    file: `${REPLICA}/replication/consumer/applied-stream.ts`,
+    find: "if (isEnd) await this.#claim(batch)",
+    replace: "await this.#claim(batch)",
   },
   {
     promise: "change ids rise",

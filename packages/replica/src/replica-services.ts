@@ -24,8 +24,7 @@ import { ReplacementLock } from "./replacement/replacement-lock.js";
 import type { RestoreInPlaceContext } from "./replacement/restore.js";
 import { StagingDatabases } from "./replacement/staging-databases.js";
 import type { ReplicaSettings } from "./replica-options.js";
-import type { CompareWithContext } from "./replication/compare/compare-with.js";
-import { announceUnclaimed } from "./replication/consumer/announce-unclaimed.js";
+import { announceUnclaimed } from "./replication/consumer/applied-stream.js";
 import { Joining } from "./replication/consumer/joining.js";
 import type { PullingContext } from "./replication/consumer/pull.js";
 import { Rejoins } from "./replication/consumer/rejoin.js";
@@ -34,7 +33,7 @@ import { CALLS, COMMANDS, type Remedies } from "./replication/link/remedies.js";
 import { Supplying } from "./replication/link/supplying.js";
 import { receivingLimits } from "./replication/session/chunk-limits.js";
 import { Following } from "./replication/site/following.js";
-import { expectSiteOptions } from "./replication/site/site-rights.js";
+import { expectSiteFeature, expectSiteOptions } from "./replication/site/site-rights.js";
 import { AbortScope } from "./runtime/abort-scope.js";
 import { REPLICA_LIMITS } from "./runtime/replica-limits.js";
 import { systemCrc32 } from "./runtime/system-ports.js";
@@ -47,7 +46,7 @@ export class ReplicaServices {
   readonly queries: Queries;
   readonly writer: Writer;
   /** For what has no service of its own. */
-  readonly context: PullingContext & CompareWithContext & RestoreInPlaceContext & CompactContext;
+  readonly context: PullingContext & RestoreInPlaceContext & CompactContext;
   readonly remedies: Remedies;
   readonly links: PartnerLinks;
   readonly supplying: Supplying;
@@ -96,10 +95,11 @@ export class ReplicaServices {
         this.links.reconnect();
       },
       hello: (origin: string) => this.#hello(origin),
-      onHello: ({ partner, peerCertificate }: ConnectionPeer, hello: Hello, dialled = true) => {
+      onHello: ({ partner, peerCertificate }: ConnectionPeer, hello: Hello, dialled: boolean) => {
+        const link = this.links.get(partner);
+        if (link?.site) expectSiteFeature(hello, partner);
         this.#partnerClocks.note(partner, hello.clockMicros);
         this.#certificates?.hear({ partner, peerCertificate, certificates: hello.certificates, dialled });
-        const link = this.links.get(partner);
         if (dialled) link?.record.notePeer(hello);
         else link?.noteHello(hello);
       },
@@ -162,11 +162,7 @@ export class ReplicaServices {
       keepUnwritten: () => this.#keepUnwritten(),
     };
     this.context = replacing;
-    this.refreshing = new RefreshService({
-      ...replacing,
-      schema: this.schema,
-      carried: () => this.links.pausedRows(),
-    });
+    this.refreshing = new RefreshService({ ...replacing, schema: this.schema });
     this.supplying = new Supplying({
       ...linked,
       restamping: this.restamping,

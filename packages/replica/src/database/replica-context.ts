@@ -17,6 +17,8 @@ export interface ReplicaContext extends Ports {
   readonly database: () => Database;
   /** Aborts when the replica closes. */
   readonly closing: AbortSignal;
+  /** Lets partners meet a new database or server uuid. */
+  readonly meetAgain: () => void;
 }
 
 /** The database that a replica serves, and the previous one. */

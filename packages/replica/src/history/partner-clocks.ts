@@ -1,4 +1,9 @@
 import type { Clock } from "../api/ports.js";
+import type { ReplicaContext } from "../database/replica-context.js";
+
+export interface ClocksContext extends ReplicaContext {
+  readonly partnerClocks: PartnerClocks;
+}
 
 /** The partners' clocks from their `Hello`, advanced to the present. */
 export class PartnerClocks {

@@ -1,22 +1,17 @@
 import type { Ruv, ServerUuid } from "@concordat/crdt";
 import type { Database } from "../database/database.js";
-import type { ReplicaContext } from "../database/replica-context.js";
 import { entriesText } from "../runtime/entries-text.js";
 import { localTimeText } from "../runtime/local-time.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
-import { describeStampsAhead } from "./describe-stamps-ahead.js";
-import type { PartnerClocks } from "./partner-clocks.js";
+import type { ClocksContext } from "./partner-clocks.js";
 import { newestIn, restampChanges } from "./restamp-changes.js";
-import { type StampsAhead, stampsAhead } from "./stamps-ahead.js";
+import { describeStampsAhead, type StampsAhead, stampsAhead } from "./stamps-ahead.js";
 
-export interface RestampingContext extends ReplicaContext {
-  readonly partnerClocks: PartnerClocks;
+export interface RestampingContext extends ClocksContext {
   /** Whether this node pulls from any partner. */
   readonly hasWriters: () => boolean;
   /** Whether a fork has to be healed first. */
   readonly isForked: () => boolean;
-  /** Lets partners meet the new server uuid. */
-  readonly meetAgain: () => void;
 }
 
 /** Restamps changes made by a clock that was ahead, once partners confirm the present clock. Model, section 1. */

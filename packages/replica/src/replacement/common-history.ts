@@ -1,27 +1,11 @@
 import { commonChanges, type PartedRuv } from "@concordat/crdt";
-import {
-  type Begin,
-  type Conversation,
-  decodeEntry,
-  exchangeHello,
-  type Hello,
-  type ProtocolLimits,
-  RememberedRuv,
-  type Reply,
-  readStream,
-} from "@concordat/protocol";
+import { type Begin, decodeEntry, readStream } from "@concordat/protocol";
 import type { Ports } from "../api/ports.js";
 import { WriteBatch } from "../content/write/write-batch.js";
 import { type Database, EMPTY_ROW } from "../database/database.js";
 import { lastOwnTime, ownHistoryOf, ownTimeUntil } from "../history/own-history.js";
-import type { BegunStream } from "../replication/consumer/apply-stream.js";
-import { type Asked, askIncremental, begunStream } from "../replication/consumer/pull-request.js";
-import { sha256Of } from "../runtime/sha256-of.js";
-
-export interface CommonHistoryContext extends Pick<Ports, "createHash" | "crc32"> {
-  readonly limits: ProtocolLimits;
-  readonly hello: (origin: string) => Hello;
-}
+import { askCopy, askIncremental } from "../replication/consumer/pull-request.js";
+import type { Session } from "../replication/session/session.js";
 
 /**
  * Up to when, in microseconds, the partner and `database` have the same history of this server uuid; at least `after`
@@ -30,22 +14,20 @@ export interface CommonHistoryContext extends Pick<Ports, "createHash" | "crc32"
  * @throws ProtocolError as a pull does.
  */
 export const commonHistoryUntil = async (
-  context: CommonHistoryContext,
-  conversation: Conversation<"consumer">,
+  hashes: Ports,
+  session: Session,
   database: Database,
   { after, before }: { readonly after: number; readonly before: number },
 ): Promise<number | undefined> => {
-  const { limits, hello } = context;
-  const supplier = await exchangeHello(conversation, hello(conversation.partner));
   const { domainUuid } = database;
-  if (supplier.domainUuid !== domainUuid) return undefined;
-  const remembered = new RememberedRuv((bytes) => sha256Of(context.createHash, bytes), limits, supplier);
-  const ruv = rowsUntil(database, after);
-  const begin = await beginOf({ conversation, supplier, remembered }, database, ruv);
+  if (session.supplier.domainUuid !== domainUuid) return undefined;
+  const reply = await askIncremental(session, { domainUuid, cursor: undefined }, rowsUntil(database, after));
+  // The partner may have purged beyond these rows.
+  const begin = reply?.type === "refresh-required" ? await askCopy(session) : reply;
   if (begin?.type === "no-changes") return after;
   if (begin?.type !== "begin") return undefined;
   const common = new Set<number>();
-  for await (const { chunk } of readStream({ conversation, supplier, begin, hashes: context })) {
+  for await (const { chunk } of readStream({ ...session, begin, hashes })) {
     for (const ts of await commonTimes(database, begin, [...(chunk?.records ?? [])]))
       if (ts > after && ts < before) common.add(ts);
   }
@@ -60,19 +42,6 @@ export const commonHistoryUntil = async (
   if (spread > after && spread < before) common.add(spread);
   // Common changes may have come back here through a third node.
   return (await lastOwnTime(database, common)) ?? after;
-};
-
-/** Requests all content if the partner has purged beyond `ruv`. */
-const beginOf = async (
-  asked: Asked,
-  { domainUuid }: Database,
-  ruv: PartedRuv,
-): Promise<Exclude<Reply, Begin> | BegunStream | undefined> => {
-  const reply = await askIncremental(asked, { domainUuid, cursor: undefined }, ruv);
-  if (reply?.type !== "refresh-required") return reply;
-  await asked.conversation.send({ type: "refresh", cursor: undefined });
-  const copy = await asked.conversation.receive();
-  return copy?.type === "begin" ? begunStream(copy) : copy;
 };
 
 const BEFORE_ALL_CHANGES = 1;

@@ -7,7 +7,7 @@ import { ALL_ENTRIES } from "../database/key-space.js";
 import { pagesIn } from "../database/snapshot-reads.js";
 import { readStates, stateOf } from "../database/stored-state.js";
 import { feedChunks } from "../replication/supplier/feed-stream.js";
-import { hasSeenAll } from "../replication/supplier/has-seen-all.js";
+import { hasSeenAll } from "../replication/supplier/supply-decision.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { type DiscardedEntry, discardedEntries } from "./discarded-entry.js";
 

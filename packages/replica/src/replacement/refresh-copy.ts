@@ -29,7 +29,7 @@ import type { Database } from "../database/database.js";
 import { ROWS_DESCRIPTION } from "../database/meta.js";
 import { stateOfRecord } from "../database/stored-state.js";
 import { joinedParts, mergeStates } from "../replication/consumer/apply-entries.js";
-import { ReceivedEntry } from "../replication/consumer/received-entry.js";
+import { ReceivedEntry } from "../replication/consumer/step-group.js";
 import type { PauseForReaders } from "../runtime/pause-for-readers.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { purgeOperations } from "../schema/view/derived-rows.js";

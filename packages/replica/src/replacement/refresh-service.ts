@@ -1,19 +1,14 @@
 import { ProtocolError } from "@concordat/protocol";
-import type { PartnerOptions } from "../api/partner.js";
-import { unknownPartner } from "../api/partner.js";
+import { type PartnerOptions, unknownPartner } from "../api/partner.js";
 import type { RefreshOptions, RefreshOutcome, RefusedRefresh } from "../api/replacement.js";
 import type { RefreshProgress } from "../api/replica-status.js";
-import type { PartnerLinks } from "../replication/link/partner-links.js";
 import { AbortScope } from "../runtime/abort-scope.js";
 import { entriesText } from "../runtime/entries-text.js";
 import { type RefreshContext, type RefreshHow, refresh } from "./refresh.js";
 import { refusedByPartner } from "./refusals.js";
 import { BUSY } from "./replacement-lock.js";
 
-export interface RefreshServiceContext
-  extends Omit<RefreshContext, "partner" | "signal" | "onAsk" | "onBegin" | "onProgress"> {
-  readonly links: PartnerLinks;
-}
+type RefreshServiceContext = Omit<RefreshContext, "partner" | "signal" | "onAsk" | "onBegin" | "onProgress">;
 
 interface Attempt {
   readonly cancel: AbortController;

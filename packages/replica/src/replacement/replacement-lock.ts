@@ -6,8 +6,6 @@ import type { StagingDatabases } from "./staging-databases.js";
 export interface ReplacingContext extends ReplicaContext {
   readonly staging: StagingDatabases;
   readonly replacing: ReplacementLock;
-  /** Lets partners meet the new database. */
-  readonly meetAgain: () => void;
 }
 
 /** When another replacement is running. */

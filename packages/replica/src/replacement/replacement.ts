@@ -1,5 +1,5 @@
-import { type DomainUuid, nextTimestamp, type Ruv, type ServerUuid, seenIn } from "@concordat/crdt";
-import { type Begin, type End, type EntryLimits, ProtocolError, ruvOfRows, type SiteRights } from "@concordat/protocol";
+import { type DomainUuid, nextTimestamp, type ServerUuid, seenIn } from "@concordat/crdt";
+import { type End, ProtocolError, type SiteRights } from "@concordat/protocol";
 import type { Operation } from "@concordat/storage";
 import type { PartnerOptions } from "../api/partner.js";
 import type { RefreshOptions, RefreshOutcome } from "../api/replacement.js";
@@ -9,8 +9,9 @@ import { carryNotes } from "../database/notes.js";
 import { carryRules } from "../database/rule-list.js";
 import { newServerUuid, SITE } from "../database/site-state.js";
 import { firstOwnRow } from "../history/renew-server.js";
+import type { BegunStream } from "../replication/consumer/pull-request.js";
+import type { LinkedContext } from "../replication/link/partner-links.js";
 import type { Remedies } from "../replication/link/remedies.js";
-import type { Following } from "../replication/site/following.js";
 import { isWithdrawnTwice, keptWithdrawals, rowsWithoutWithdrawn } from "./kept-withdrawals.js";
 import { LocalChanges, type LocalSurvey } from "./local-changes.js";
 import { type CountedEntries, countLost, type DiscardHandling, handOver, localOnly } from "./lost-changes.js";
@@ -19,16 +20,12 @@ import { nothingKeeps, otherDatabase, refusedByPartner, renamedMeanwhile, siteBr
 import type { ReplacingContext } from "./replacement-lock.js";
 import { SiteChanges } from "./site-changes.js";
 
-export interface ReplacementContext extends ReplacingContext, DiscardHandling {
+export interface ReplacementContext extends ReplacingContext, LinkedContext, DiscardHandling {
   readonly partner: PartnerOptions;
   readonly signal: AbortSignal;
-  readonly entryLimits: () => EntryLimits;
-  /** Rows that the new database takes from the current one. */
-  readonly carried: () => readonly Operation[];
   /** Whether an automatic refresh may discard changes without `onDiscard`. */
   readonly mayDiscard: boolean;
   readonly remedies: Remedies;
-  readonly following: Following;
 }
 
 export interface ReplacementOptions
@@ -39,24 +36,22 @@ export interface ReplacementOptions
 
 /** Decides what a refresh may replace, merges what only this node has into the copy, and swaps the databases. */
 export class Replacement {
-  readonly #theirs: Ruv;
   readonly #serverUuid: ServerUuid;
 
   constructor(
     private readonly context: ReplacementContext,
     private readonly options: ReplacementOptions,
-    private readonly begin: Begin,
+    private readonly begin: BegunStream,
     /** Set if the copy is that of a site. */
     private readonly rights: SiteRights | undefined,
   ) {
-    this.#theirs = ruvOfRows(begin.rows);
     this.#serverUuid = newServerUuid(context.random, rights);
   }
 
   async refusalAtBegin(): Promise<RefreshOutcome | undefined> {
     const refusal = this.#refusalNow();
     if (refusal || !this.#asks) return refusal;
-    const losing = await countLost(localOnly(this.#current, seenIn(this.#theirs), 0));
+    const losing = await countLost(localOnly(this.#current, seenIn(this.begin.ruv), 0));
     return losing.entries > 0 ? this.#wouldDiscard(losing) : undefined;
   }
 
@@ -106,7 +101,7 @@ export class Replacement {
     return new SiteChanges({
       from,
       rights,
-      theirs: this.#theirs,
+      theirs: this.begin.ruv,
       givenUpMicros: this.context.following.givenUpMicros(from),
     });
   }
@@ -120,7 +115,7 @@ export class Replacement {
     const kept = localDeletions === "keep" ? "everything" : "all but deletions";
     const takes = this.#keeps ? kept : "nothing";
     const changeId = { ts, server: this.#serverUuid };
-    return new LocalChanges({ from, into, theirs: this.#theirs, takes, changeId, changeMicrosMax, site });
+    return new LocalChanges({ from, into, theirs: this.begin.ruv, takes, changeId, changeMicrosMax, site });
   }
 
   #refusalNow(): RefreshOutcome | undefined {
@@ -154,7 +149,7 @@ export class Replacement {
     { claims, hasMerged }: LocalChanges,
     site: SiteChanges | undefined,
   ): Promise<void> {
-    const { carried, clock } = this.context;
+    const { clock, links } = this.context;
     const { rights } = this;
     const { database } = copy;
     const { domainUuid } = this.begin;
@@ -162,7 +157,7 @@ export class Replacement {
     const rows = new Map([...claims, ...lowered]);
     const operations: Operation[] = [
       ...identityOperations({ domainUuid, serverUuid: this.#serverUuid, refreshFrom: undefined }),
-      ...carried(),
+      ...links.pausedRows(),
       ...(await carryRules(this.#current, domainUuid)),
     ];
     if (rights && site)

@@ -1,25 +1,18 @@
 import { ELSEWHERE, HANDING_OVER_MICROS, type IsDue, seenIn } from "@concordat/crdt";
 import type { PurgeOutcome } from "../../api/maintenance.js";
 import type { DatabaseState } from "../../database/database.js";
-import type { ReplicaContext } from "../../database/replica-context.js";
-import type { PartnerClocks } from "../../history/partner-clocks.js";
 import { purge } from "../../history/purge.js";
-import type { PartnerLinks } from "../../replication/link/partner-links.js";
+import type { LinkedContext } from "../../replication/link/partner-links.js";
 import { AbortScope } from "../../runtime/abort-scope.js";
 import { entriesText } from "../../runtime/entries-text.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { forgetRows } from "./forget-rows.js";
 
-export interface PurgingContext extends ReplicaContext {
-  readonly partnerClocks: PartnerClocks;
-  readonly links: PartnerLinks;
-}
-
 export class Purging {
   #running: Promise<unknown> = Promise.resolve();
   #waiting: AbortScope | undefined;
 
-  constructor(private readonly context: PurgingContext) {}
+  constructor(private readonly context: LinkedContext) {}
 
   restartWait(): void {
     this.#waiting?.abort();

@@ -3,6 +3,7 @@ import {
   DIGEST_ENTRIES_MAX,
   DIGEST_RANGES_MAX,
   type Digest,
+  type DigestEntry,
   type DigestRange,
   type Digests,
   wireRows,
@@ -34,9 +35,16 @@ export const answerDigest = (
       const { ranges, more } = await digestRanges(states, request.entriesPerRange, createHash, BOUND);
       return { type: "digests", ranges, entries: [], rows: [], more };
     }
-    const { some, more } = await firstOf(statesBetween(database, snapshot, request, false));
-    const entries = some.map((state) => digestEntryOf(state, createHash, isLasting));
-    return { type: "digests", ranges: [], entries, rows: wireRows(ruv), more };
+    const entries: DigestEntry[] = [];
+    const answer = { type: "digests", ranges: [], entries, rows: wireRows(ruv) } as const;
+    let total = 0;
+    for await (const { state, bytes } of statesBetween(database, snapshot, request, false)) {
+      if (entries.length >= DIGEST_ENTRIES_MAX || total >= REPLICA_LIMITS.pageBytesMax)
+        return { ...answer, more: true };
+      entries.push(digestEntryOf(state, createHash, isLasting));
+      total += bytes;
+    }
+    return { ...answer, more: false };
   });
 
 const BOUND = {
@@ -45,31 +53,12 @@ const BOUND = {
   bytesMax: REPLICA_LIMITS.digestedBytesMax,
 };
 
-const firstOf = async (
-  states: AsyncIterable<SizedState>,
-): Promise<{ readonly some: readonly EntryState[]; readonly more: boolean }> => {
-  const some: EntryState[] = [];
-  let total = 0;
-  for await (const { state, bytes } of states) {
-    if (some.length >= DIGEST_ENTRIES_MAX || total >= REPLICA_LIMITS.pageBytesMax) return { some, more: true };
-    some.push(state);
-    total += bytes;
-  }
-  return { some, more: false };
-};
-
-interface RangesBound {
-  readonly rangesMax?: number;
-  readonly entriesMax?: number;
-  readonly bytesMax?: number;
-}
-
 /** Digests runs of `entriesPerRange` states: hashes the digests of their entries. The last run may be shorter. */
 export const digestRanges = async (
   states: AsyncIterable<SizedState>,
   entriesPerRange: number,
   createHash: CreateHash,
-  { rangesMax = Infinity, entriesMax = Infinity, bytesMax = Infinity }: RangesBound = {},
+  { rangesMax = Infinity, entriesMax = Infinity, bytesMax = Infinity }: Partial<Record<keyof typeof BOUND, number>>,
 ): Promise<Pick<Digests, "ranges" | "more">> => {
   const ranges: DigestRange[] = [];
   let run: { readonly hash: Hash; through: DigestRange["through"]; count: number } | undefined;

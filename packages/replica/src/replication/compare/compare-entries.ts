@@ -1,4 +1,4 @@
-import { type EntryState, sameBytes, UUID_BYTES, type Uuid, uuidFromBytes, uuidToBytes } from "@concordat/crdt";
+import { type EntryState, sameBytes, UUID_BYTES, type Uuid, uuidFromBytes } from "@concordat/crdt";
 import {
   type Conversation,
   type Digest,
@@ -7,25 +7,22 @@ import {
   ProtocolError,
   ruvOfRows,
   unexpectedReply,
-  type WireRuvRow,
 } from "@concordat/protocol";
-import type { CompareProgress, Comparison, Difference } from "../../api/comparison.js";
-import type { CreateHash } from "../../api/ports.js";
-import type { Database } from "../../database/database.js";
+import type { CompareOptions, Comparison, Difference } from "../../api/comparison.js";
+import type { ReplicaContext } from "../../database/replica-context.js";
 import { withSnapshot } from "../../database/snapshot-reads.js";
 import { withStatedSnapshot } from "../../database/stated-snapshot.js";
+import { hexadecimalBytes } from "../../runtime/hexadecimal.js";
 import { digestRanges, statesBetween, type UuidRange } from "./answer-digest.js";
 import { digestEntryOf } from "./entry-digest.js";
 import { explainDifference, sameDigest } from "./explain-difference.js";
 
-export interface CompareContext {
+interface CompareContext extends ReplicaContext {
   readonly conversation: Conversation<"consumer">;
-  readonly database: () => Database;
-  readonly createHash: CreateHash;
   /** Whether both sides digest what a purge would leave. */
   readonly isLasting: boolean;
   readonly differencesMax: number;
-  readonly onProgress: (progress: CompareProgress) => void;
+  readonly onProgress: CompareOptions["onProgress"];
 }
 
 /** The approximate numbers of digests for the whole database, and for a run that differs. */
@@ -40,8 +37,6 @@ const LEAF_ENTRIES = 32;
  */
 export class EntryComparison {
   readonly #differences: Difference[] = [];
-  #entriesHere = 0;
-  #entriesThere = 0;
 
   constructor(private readonly context: CompareContext) {}
 
@@ -50,17 +45,13 @@ export class EntryComparison {
     const entriesTotal = liveEntries + tombstones;
     const everything = { after: undefined, through: undefined };
     const perRange = Math.max(LEAF_ENTRIES, Math.ceil(entriesTotal / RANGES_FIRST));
+    let [entriesHere, entriesThere] = [0, 0];
     await this.#compareRuns(everything, perRange, (here, there) => {
-      this.#entriesHere += here;
-      this.#entriesThere += there;
-      this.context.onProgress({ entries: this.#entriesThere, entriesTotal });
+      entriesHere += here;
+      entriesThere += there;
+      this.context.onProgress?.({ entries: entriesThere, entriesTotal });
     });
-    return {
-      entriesHere: this.#entriesHere,
-      entriesThere: this.#entriesThere,
-      differences: this.#differences,
-      complete: !this.#isFull,
-    };
+    return { entriesHere, entriesThere, differences: this.#differences, complete: !this.#isFull };
   }
 
   get #isFull(): boolean {
@@ -116,16 +107,13 @@ export class EntryComparison {
     const { createHash, isLasting } = this.context;
     const range = { after: uuidBefore(uuid), through: uuid };
     const { entries, rows } = await this.#ask({ ...range, entriesPerRange: 0 });
-    const there = { entry: entries.find((entry) => entry.uuid === uuid), ruv: ruvOfRows(rows as WireRuvRow[]) };
+    const there = { entry: entries.find((entry) => entry.uuid === uuid), ruv: ruvOfRows(rows) };
     const database = this.context.database();
     return withStatedSnapshot(database, async ({ snapshot, ruv }) => {
       let state: EntryState | undefined;
       for await (const one of statesBetween(database, snapshot, range, false)) state = one.state;
-      return explainDifference(
-        uuid,
-        { state, entry: state && digestEntryOf(state, createHash, isLasting), ruv },
-        there,
-      );
+      const entry = state && digestEntryOf(state, createHash, isLasting);
+      return explainDifference(uuid, { state, entry, ruv }, there);
     });
   }
 
@@ -168,11 +156,6 @@ const malformedAnswer = (what: string): ProtocolError =>
 
 /** The greatest uuid before `uuid`. */
 const uuidBefore = (uuid: Uuid): Uuid | undefined => {
-  const bytes = uuidToBytes(uuid);
-  for (let index = UUID_BYTES - 1; index >= 0; index -= 1) {
-    const byte = bytes[index] as number;
-    bytes[index] = (byte + 255) % 256;
-    if (byte > 0) return uuidFromBytes<Uuid>(bytes);
-  }
-  return undefined;
+  const before = BigInt(`0x${uuid.replaceAll("-", "")}`) - 1n;
+  return before < 0n ? undefined : uuidFromBytes(hexadecimalBytes(before.toString(16).padStart(2 * UUID_BYTES, "0")));
 };

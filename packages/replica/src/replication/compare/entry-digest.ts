@@ -2,17 +2,15 @@ import { type EntryState, newestChangesByServer, withoutMarks } from "@concordat
 import { DIGEST_ATTRIBUTES_MAX, type DigestEntry } from "@concordat/protocol";
 import type { CreateHash } from "../../api/ports.js";
 import { neutralRecord } from "../../content/read/neutral-record.js";
+import { sha256Of } from "../../runtime/sha256-of.js";
 
 /** Digests are truncated to these lengths on the wire. */
 const DIGEST_BYTES = 16;
 const ATTRIBUTE_DIGEST_BYTES = 8;
 
 /** 32 bytes, equal for equal states on all replicas. */
-export const entryDigest = (state: EntryState, createHash: CreateHash): Uint8Array => {
-  const hash = createHash();
-  hash.update(neutralRecord(state));
-  return hash.digest();
-};
+export const entryDigest = (state: EntryState, createHash: CreateHash): Uint8Array =>
+  sha256Of(createHash, neutralRecord(state));
 
 export const cutDigest = (digest: Uint8Array): Uint8Array => new Uint8Array(digest.subarray(0, DIGEST_BYTES));
 

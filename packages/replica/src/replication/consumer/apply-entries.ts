@@ -1,7 +1,7 @@
 import { type EntryState, mergeEntry, type ServerUuid, sameCreation } from "@concordat/crdt";
 import type { WriteBatch } from "../../content/write/write-batch.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
-import type { ReceivedEntry } from "./received-entry.js";
+import type { ReceivedEntry } from "./step-group.js";
 
 /**
  * Merges received entries into `batch`, and writes only what changes. @throws DuplicateChangeError; the caller drops

@@ -1,107 +1,80 @@
 import { diffRuv, type PartedRuv, type ServerLag } from "@concordat/crdt";
 import {
+  type Begin,
   type Channel,
-  type Conversation,
-  exchangeHello,
   FOLLOW_FEATURE,
   type Hello,
-  openConversation,
-  type ProtocolLimits,
-  RememberedRuv,
+  hasFeature,
+  type RefreshRequired,
+  refuseFalseBegin,
+  serversMaxFor,
+  type Unwilling,
   unexpectedReply,
 } from "@concordat/protocol";
-import type { ConnectionPeer } from "../../api/certificate-exchange.js";
 import type { PullOutcome } from "../../api/pull-outcome.js";
 import { type Database, EMPTY_ROW } from "../../database/database.js";
+import { NO_HEAD } from "../../database/rows.js";
+import { isServerOf } from "../../database/site-state.js";
 import { forkEvidence } from "../../history/fork-evidence.js";
 import { isWithdrawnClaim } from "../../history/own-history.js";
-import { sha256Of } from "../../runtime/sha256-of.js";
-import { receivingLimits } from "../session/chunk-limits.js";
-import type { MetClocks } from "../session/clock-skew.js";
-import { reportErrorToPeer } from "../session/report-error-to-peer.js";
-import { expectSiteFeature } from "../site/site-rights.js";
-import { applyStream } from "./apply-stream.js";
-import {
-  type Asking,
-  askIncremental,
-  begunStream,
-  checkBegin,
-  type PullContext,
-  type SubscriptionOutcome,
-  withoutStream,
-} from "./pull-request.js";
-import { Rejoin } from "./rejoin.js";
-import { requestAsSite, requestOfSite } from "./site-pull.js";
+import { refuseFutureRows } from "../session/clock-skew.js";
+import { converseOver, type SessionContext } from "../session/session.js";
+import { AtSite } from "../site/at-site.js";
+import type { Following } from "../site/following.js";
+import { FromSite, ownRowsOf } from "../site/from-site.js";
+import type { KnownSite } from "../site/site-rights.js";
+import { AppliedStream, type ApplyingContext } from "./applied-stream.js";
+import { askCopy, askIncremental, type BegunStream } from "./pull-request.js";
+import { Rejoin, type RejoinContext, type Rejoins } from "./rejoin.js";
 
-/** The connection-independent part of a pull's context. */
-export interface PullingContext
-  extends Omit<PullContext, "conversation" | "supplier" | "remembered" | "site" | "limits" | keyof PullObserver> {
-  readonly limits: ProtocolLimits;
-  readonly hello: (origin: string) => Hello;
-  readonly onHello: (peer: ConnectionPeer, hello: Hello) => void;
+export interface PullingContext extends SessionContext, RejoinContext {
+  readonly rejoins: Rejoins;
+  /** Takes over the rules of the domain. Never rejects. */
+  readonly hearRules: (sent: Pick<Hello, "domainRules" | "domainUuid">) => Promise<void>;
+  /** `undefined` for a whole node. */
+  readonly siteAt: (origin: string) => KnownSite | undefined;
+  readonly following: Following;
 }
 
-export type PullObserver = Pick<PullContext, "onBegin" | "onApplied">;
-
-const NO_OBSERVER: PullObserver = { onBegin: () => undefined, onApplied: () => undefined };
-
-/** A connection for repeated pulls from one supplier. */
-export interface PullSession {
-  readonly conversation: Conversation<"consumer">;
-  readonly supplier: Hello;
-  readonly clocks: MetClocks;
-  pull(observer: PullObserver): Promise<PullOutcome>;
-  /**
-   * Waits for changes, and applies them if the supplier sends them at once.
-   *
-   * @param onReply called when the wait ends.
-   */
-  wait(observer: PullObserver, onReply: () => void): Promise<PullOutcome | SubscriptionOutcome>;
+/** For repeated pulls from one supplier. */
+export interface PullContext extends PullingContext, ApplyingContext {
+  /** Set if the supplier is a site. */
+  readonly site: KnownSite | undefined;
+  /** Whether the supplier does not pull from this node, and so may never get its deletions. */
+  readonly isSource?: boolean;
 }
 
-/** @throws ProtocolError as `exchangeHello`. */
-export const openPullSession = async (channel: Channel, context: PullingContext): Promise<PullSession> => {
-  const conversation = openConversation(channel, { role: "consumer", limits: receivingLimits(context.limits) });
-  const hello = context.hello(channel.partner);
+/** The supplier has changes to pull, or none yet. */
+export type SubscriptionOutcome = "changed" | "pong";
+
+/** Lets `work` pull over `channel`, and closes that. @throws ProtocolError as `exchangeHello`. */
+export const pullOver = <T>(
+  context: PullingContext,
+  channel: Channel,
+  work: (context: PullContext) => Promise<T>,
+): Promise<T> => {
   const site = context.siteAt(channel.partner);
-  const supplier = await exchangeHello(conversation, hello);
-  if (site) expectSiteFeature(supplier, channel.partner);
-  context.onHello(channel, supplier);
-  if (site === undefined) await context.hearRules(supplier);
-  const remembered = new RememberedRuv((bytes) => sha256Of(context.createHash, bytes), context.limits, supplier);
-  const asked = { conversation, supplier, remembered, site };
-  const ask = supplier.features.includes(FOLLOW_FEATURE) ? follow : subscribe;
-  return {
-    ...asked,
-    clocks: { oursMicros: hello.clockMicros, theirsMicros: supplier.clockMicros },
-    pull: (observer) => reportErrorToPeer(conversation, () => pull({ ...context, ...observer, ...asked })),
-    wait: (observer, onReply) =>
-      reportErrorToPeer(conversation, () => ask({ ...context, ...observer, ...asked }, onReply)),
-  };
+  return converseOver(context, channel, async (session) => {
+    if (site === undefined) await context.hearRules(session.supplier);
+    return work({ ...context, ...session, site });
+  });
 };
 
-export const pullOver = async (channel: Channel, context: PullingContext): Promise<PullOutcome> => {
-  try {
-    const session = await openPullSession(channel, context);
-    return await session.pull(NO_OBSERVER);
-  } finally {
-    await channel.close();
-  }
-};
-
-/** @throws as `applyStream`. */
-const pull = async (context: PullContext): Promise<PullOutcome> => {
-  const outcome = await request(context, { type: "incremental" });
-  if (outcome === "changed" || outcome === "pong") throw unexpectedReply(outcome, "a pull");
+/** @throws as `AppliedStream`. */
+export const pull = async (context: PullContext): Promise<PullOutcome> => {
+  const outcome = await request(context);
+  if (typeof outcome === "string") throw unexpectedReply(outcome, "a pull");
   return outcome;
 };
 
-/** @throws as `applyStream`. */
-const follow = (context: PullContext, onReply: () => void): Promise<PullOutcome | SubscriptionOutcome> =>
-  request(context, { type: "follow", onReply });
-
-/** Waits at a supplier that only announces changes. @throws ProtocolError. */
-const subscribe = async ({ conversation }: PullContext, onReply: () => void): Promise<SubscriptionOutcome> => {
+/**
+ * Waits for changes, and applies them if the supplier sends them at once. @throws as `AppliedStream`.
+ *
+ * @param onReply called when the wait ends.
+ */
+export const follow = async (context: PullContext, onReply: () => void): Promise<PullOutcome | SubscriptionOutcome> => {
+  const { conversation, supplier } = context;
+  if (hasFeature(supplier, FOLLOW_FEATURE)) return request(context, onReply);
   await conversation.send({ type: "subscribe" });
   const reply = await conversation.receive({ idle: true });
   if (reply?.type !== "changed" && reply?.type !== "pong") throw unexpectedReply(reply?.type, "a pull");
@@ -109,47 +82,90 @@ const subscribe = async ({ conversation }: PullContext, onReply: () => void): Pr
   return reply.type;
 };
 
-const request = async (context: PullContext, asking: Asking): Promise<PullOutcome | SubscriptionOutcome> => {
-  const { supplier } = context;
+const request = async (context: PullContext, onReply?: () => void): Promise<PullOutcome | SubscriptionOutcome> => {
+  const { conversation, following, joining, site, supplier } = context;
   const database = context.database();
-  if (supplier.domainUuid !== database.domainUuid) {
-    return { kind: "domain-mismatch", domainUuid: supplier.domainUuid };
-  }
-  if (context.site) return requestOfSite(context, context.site, database, asking);
-  if (supplier.site || database.site) return requestAsSite(context, database, asking);
-  if (supplier.serverUuid === database.serverUuid) {
-    const evidence = await forkEvidence(database, supplier.serverUuid, undefined);
-    if (evidence) return { kind: "forked", evidence };
-  }
-  const cursor = await database.cursorFor(supplier.serverUuid);
+  const { domainUuid, serverUuid } = database;
+  const needless = await whyNotToAsk(context, database);
+  if (needless) return needless;
+  const rights = site ? undefined : supplier.site;
+  // A site's cursor of another feed is refused, and the answer names the changes that were withdrawn.
+  const isForeign = rights && !(await following.follows(database, supplier));
+  const cursor = isForeign ? { server: serverUuid, ...NO_HEAD } : await database.cursorFor(supplier.serverUuid);
   const { ruv } = database.state;
-  const incremental = { domainUuid: database.domainUuid, cursor };
-  let reply = await askIncremental(context, incremental, ruv, asking);
-  let isBehind = false;
-  if (context.isSource && reply?.type === "unwilling" && reply.reason === "supplier-lags") {
-    isBehind = true;
-    reply = await askIncremental(context, incremental, purgedAsIn(ruv, reply.lags), asking);
-  }
+  let reply = await askIncremental(context, { domainUuid, cursor }, ruv, onReply);
+  const lags = reply?.type === "unwilling" && reply.reason === "supplier-lags" && reply.lags;
+  const isBehind = lags && context.isSource === true && !site && !rights;
+  if (isBehind) reply = await askIncremental(context, { domainUuid, cursor }, purgedAsIn(ruv, lags), onReply);
   switch (reply?.type) {
     case "changed":
-      await context.hearRules({ ...supplier, ...reply });
+      if (site === undefined) await context.hearRules({ ...supplier, ...reply });
       return reply.type;
+    case "pong":
+      return reply.type;
+    case "no-changes":
+      return { kind: "up-to-date" };
     case "domain-mismatch":
       return { kind: "domain-mismatch", domainUuid: reply.domainUuid };
     case "refresh-required":
-      for (const { server } of reply.lags.filter(isWithdrawnClaim)) database.withdrawnServers.add(server);
-      if (!reply.lags.some(isWithdrawnClaim)) return rejoin(context, database);
-      return { kind: "refresh-required", lags: reply.lags };
     case "unwilling":
-      if (reply.reason === "critical") return rejoin(context, database);
-      return { kind: "unwilling", reason: reply.reason, lags: reply.lags };
-    case "begin":
-      return (
-        (await checkBegin(context, database, reply)) ?? applyStream(context, database, reply, { ruv, cursor, isBehind })
-      );
+      return afterRefusal(context, database, reply);
+    case "begin": {
+      const begin = site ? { ...reply, ruv: ownRowsOf(site, reply.ruv) } : reply;
+      const merging = site
+        ? new FromSite(site, joining)
+        : rights && new AtSite(rights, begin.ruv, conversation.partner);
+      const asked = { ruv, cursor, isBehind: isBehind || site !== undefined, site: merging };
+      return (await checkBegin(context, database, reply)) ?? new AppliedStream(context, database, begin, asked).run();
+    }
     default:
-      return withoutStream(reply?.type);
+      throw unexpectedReply(reply?.type, "a pull");
   }
+};
+
+const NOT_FOLLOWED: PullOutcome = { kind: "unwilling", reason: "refreshing", lags: [] };
+
+/** The outcome that the supplier's hello shows already, if any. */
+const whyNotToAsk = async ({ site, supplier }: PullContext, database: Database): Promise<PullOutcome | undefined> => {
+  const { domainUuid, serverUuid } = supplier;
+  if (domainUuid !== database.domainUuid) return { kind: "domain-mismatch", domainUuid };
+  // It has no copy of its part yet, or would move the cursor of another node.
+  if (site) return isServerOf(site, serverUuid) ? undefined : NOT_FOLLOWED;
+  if (supplier.site) return undefined;
+  if (database.site) return { kind: "refresh-required", lags: [] };
+  const evidence = await forkEvidence(database, serverUuid, undefined);
+  return evidence && { kind: "forked", evidence };
+};
+
+const afterRefusal = async (
+  context: PullContext,
+  database: Database,
+  reply: RefreshRequired | Unwilling,
+): Promise<PullOutcome> => {
+  // A site that cannot supply takes a new copy: nothing that it answers makes a whole node do anything.
+  if (context.site) return NOT_FOLLOWED;
+  const { lags } = reply;
+  const withdrawn = reply.type === "refresh-required" ? lags.filter(isWithdrawnClaim) : [];
+  for (const { server } of withdrawn) database.withdrawnServers.add(server);
+  // A site never rejoins: what it lacks may be elsewhere, and what it has alone may have left its areas.
+  if (withdrawn.length > 0 || context.supplier.site) return { kind: "refresh-required", lags };
+  if (reply.type === "refresh-required" || reply.reason === "critical") return rejoin(context, database);
+  return { kind: "unwilling", reason: reply.reason, lags };
+};
+
+/** The reason not to apply the stream, if there is one. @throws ProtocolError `clock_skew`, `false_claim`. */
+const checkBegin = async (
+  { entryLimits, limits, site, supplier }: PullContext,
+  database: Database,
+  begin: BegunStream,
+  kind: Begin["kind"] = "incremental",
+): Promise<PullOutcome | undefined> => {
+  const { domainUuid, serverUuid, table } = database;
+  const serversMax = serversMaxFor(limits, supplier.features);
+  refuseFutureRows(begin.news, entryLimits(), supplier.clockMicros);
+  refuseFalseBegin({ ...begin, rows: begin.news }, { kind, domainUuid, known: table, serversMax });
+  const evidence = site ? undefined : await forkEvidence(database, supplier.serverUuid, begin.ruv.get(serverUuid));
+  return evidence && { kind: "forked", evidence };
 };
 
 /** Claims to have purged nothing that the supplier has not seen. */
@@ -161,25 +177,21 @@ const purgedAsIn = (ruv: PartedRuv, lags: readonly ServerLag[]): PartedRuv =>
  * copy comes at a time: after it, the others may find little to pull.
  */
 const rejoin = (context: PullContext, database: Database): Promise<PullOutcome> => {
-  const { rejoins } = context;
+  const { rejoins, supplier } = context;
   const { ruv } = database.state;
   return rejoins.turn.run(async () => {
-    const { conversation, supplier } = context;
     if (context.database() !== database || diffRuv(ruv, database.state.ruv).kind !== "supply")
       return { kind: "superseded" };
     const earlier = rejoins.takeUnfinished(supplier.serverUuid, database);
-    await conversation.send({ type: "refresh", cursor: earlier?.cursor });
-    const reply = await conversation.receive();
-    if (reply?.type === "unwilling") return { kind: "unwilling", reason: reply.reason, lags: [] };
-    if (reply?.type !== "begin") throw unexpectedReply(reply?.type, "a pull");
-    const begin = begunStream(reply);
+    const begin = await askCopy(context, earlier?.cursor);
+    if (begin.type === "unwilling") return { kind: "unwilling", reason: begin.reason, lags: [] };
     const refusal = await checkBegin(context, database, begin, "refresh");
     if (refusal) return refusal;
     // The stream does not say what was deleted and purged since the copy began.
     if (earlier && diffRuv(earlier.first, begin.ruv).kind !== "supply") return { kind: "superseded" };
     const copy = earlier ?? new Rejoin(supplier.serverUuid, begin.ruv, database, context);
     rejoins.unfinished = copy;
-    const outcome = await applyStream(context, database, begin, { ruv, cursor: undefined }, copy);
+    const outcome = await new AppliedStream(context, database, begin, { ruv, cursor: undefined, copy }).run();
     rejoins.unfinished = undefined;
     return outcome;
   });

@@ -23,13 +23,8 @@ import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { Turn } from "../../runtime/turn.js";
 import { joinedParts } from "./apply-entries.js";
 import type { Joining, Removals } from "./joining.js";
-import type { ReceivedEntry } from "./received-entry.js";
-import type { AppliedGroup } from "./step-group.js";
-
-interface RejoinedStream {
-  readonly ruv: Ruv;
-  readonly servers: readonly ServerUuid[];
-}
+import type { BegunStream } from "./pull-request.js";
+import type { AppliedGroup, ReceivedEntry } from "./step-group.js";
 
 export interface RejoinContext {
   readonly joining: Joining;
@@ -43,9 +38,9 @@ export interface RejoinContext {
  * that it goes on after a lost connection, and begins anew after a start. Model, section 6.
  */
 export class Rejoin {
-  #cursor: Cursor | undefined;
+  /** Where the supplier is to go on. */
+  cursor: Cursor | undefined;
   #isMerging = false;
-  readonly #context: RejoinContext;
   /** Own entries up to here were looked for in the stream. */
   #scanned: Uuid | undefined = NOTHING_SCANNED;
   /** Own creations that the supplier has seen, and lacked when the stream passed them. */
@@ -60,18 +55,15 @@ export class Rejoin {
   readonly missed: MissedRemovals;
   /** Where this copy wrote values anew. */
   #lateChange: ChangeId | undefined;
-  readonly #database: Database;
   #moves: number;
 
   /** @param first the vector of the first stream. */
   constructor(
     readonly supplier: ServerUuid,
     readonly first: Ruv,
-    database: Database,
-    context: RejoinContext,
+    private readonly database: Database,
+    private readonly context: RejoinContext,
   ) {
-    this.#context = context;
-    this.#database = database;
     this.#moves = database.movedCreations;
     const server = randomUuid<ServerUuid>(database.random.bytes(UUID_BYTES));
     this.missed = missedRemovals({ ours: database.state.ruv, theirs: first }, server, (change) => {
@@ -79,37 +71,26 @@ export class Rejoin {
     });
   }
 
-  /** Where the supplier is to go on. */
-  get cursor(): Cursor | undefined {
-    return this.#cursor;
-  }
-
   /**
    * Whether the copy may go on in `database`. Another pull may have moved an entry to a uuid that the copy has passed
    * already, or a commit of the copy may have failed.
    */
   goesOnIn(database: Database): boolean {
-    return !this.#isMerging && database === this.#database && database.movedCreations === this.#moves;
+    return !this.#isMerging && database === this.database && database.movedCreations === this.#moves;
   }
 
   /** Everything up to `cursor` is stored. */
   committed(cursor: Cursor | undefined): void {
     this.#isMerging = false;
-    this.#moves = this.#database.movedCreations;
-    this.#cursor = cursor ?? this.#cursor;
+    this.#moves = this.database.movedCreations;
+    this.cursor = cursor ?? this.cursor;
   }
 
-  /**
-   * Adds a group of the stream to `batch`. Call it in the writer's turn, and then `committed`.
-   *
-   * @param ruv the vector of the stream.
-   * @param servers the server table of its records.
-   */
-  async merge(batch: WriteBatch, group: AppliedGroup, { ruv, servers }: RejoinedStream): Promise<void> {
+  /** Adds a group of a stream to `batch`. Call it in the writer's turn, and then `committed`. */
+  async merge(batch: WriteBatch, group: AppliedGroup, { ruv, servers }: BegunStream): Promise<void> {
     if (group.cursor === undefined) return;
-    const { database } = batch;
     this.#isMerging = true;
-    const seen = { ours: seenIn(database.state.ruv), theirs: seenIn(ruv) };
+    const seen = { ours: seenIn(this.database.state.ruv), theirs: seenIn(ruv) };
     await batch.load(group.entries.map(({ uuid }) => uuid));
     const passed = this.#scanned;
     // One that was absent when the stream passed it may come after all.
@@ -118,7 +99,7 @@ export class Rejoin {
     const states = joinedParts(group.entries.filter(({ uuid }) => !same.has(uuid)));
     const { scanned } = placeOfCursor(group.cursor);
     await this.#look(batch, same, { scanned, theirs: seen.theirs });
-    await this.#context.joining.merge(batch, states, seen, this);
+    await this.context.joining.merge(batch, states, seen, this);
     for (const state of states) {
       this.#absent.delete(nameOf(state));
       if (state.conflictOf || batch.held(state)?.uuid !== state.uuid) this.#met.add(nameOf(state));
@@ -144,13 +125,13 @@ export class Rejoin {
       for (const creation of some) {
         const held = batch.held(creation);
         if (held === undefined) continue;
-        const left = this.#context.joining.deletedElsewhere(batch, held, theirs, this.removed);
+        const left = this.context.joining.deletedElsewhere(batch, held, theirs, this.removed);
         if (left === undefined) removed.push(held.uuid);
         else if (left !== held) batch.stage(left);
       }
     }
     if (removed.length === 0) return;
-    await this.#context.keepRemoved?.(currentStates(batch, removed));
+    await this.context.keepRemoved?.(currentStates(batch, removed));
     for (const uuid of removed) batch.remove(uuid);
     // Nobody who follows the feed was told of these deletions.
     batch.builder.endFeed();

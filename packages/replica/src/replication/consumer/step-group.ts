@@ -1,14 +1,33 @@
-import { type EntryState, newestChangesByServer, type Seen, type ServerUuid } from "@concordat/crdt";
+import { type EntryState, newestChangesByServer, type ServerUuid, type Uuid } from "@concordat/crdt";
 import {
   type Cursor,
   type EntryLimits,
+  readEntry,
+  readEntryUuid,
   refuseFalsePlace,
   type StreamStep,
   type ValidatedEntry,
   validateEntries,
 } from "@concordat/protocol";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
-import { ReceivedEntry } from "./received-entry.js";
+
+/** A validated record. Its state is decoded on demand, since most writes merge without it. */
+export class ReceivedEntry {
+  readonly uuid: Uuid;
+
+  constructor(
+    readonly record: Uint8Array,
+    private readonly servers: readonly ServerUuid[],
+    readonly newestMicros: number,
+  ) {
+    this.uuid = readEntryUuid(record);
+  }
+
+  /** Decodes anew at each call, to save memory. */
+  state(): EntryState {
+    return readEntry(this.record, this.servers);
+  }
+}
 
 export interface AppliedGroup {
   readonly entries: readonly ReceivedEntry[];
@@ -23,10 +42,7 @@ export interface AppliedGroup {
 
 /** Checks and groups the chunks of a stream, since one commit for four costs less than four. */
 export class StepGroup {
-  readonly #servers: readonly ServerUuid[];
   readonly #ownIndex: number;
-  readonly #claimedMicros: readonly number[];
-  readonly #partedBytesMax: number;
   #entries: ReceivedEntry[] = [];
   /** The number of complete entries. The rest are parts of one entry. */
   #wholeCount = 0;
@@ -39,26 +55,28 @@ export class StepGroup {
 
   /**
    * @param own the server that pulls.
-   * @param claimed what it will have seen after the stream.
+   * @param claimedMicros what it will have seen of each of `servers` after the stream.
    * @param partedBytesMax how much of an entry in parts is held until it is complete.
    */
-  constructor(servers: readonly ServerUuid[], own: ServerUuid, claimed: Seen, partedBytesMax = 0) {
-    this.#partedBytesMax = partedBytesMax;
-    this.#servers = servers;
+  constructor(
+    private readonly servers: readonly ServerUuid[],
+    own: ServerUuid,
+    private readonly claimedMicros: readonly number[],
+    private readonly partedBytesMax: number,
+  ) {
     this.#ownIndex = servers.indexOf(own);
-    this.#claimedMicros = servers.map(claimed);
   }
 
   /** @throws ProtocolError as `validateEntry`, and `false_claim`; adds nothing then. */
   add({ chunk, end, isParted }: StreamStep, limits: EntryLimits): void {
-    const held = { ...limits, ownIndex: this.#ownIndex, claimedMicros: this.#claimedMicros };
+    const held = { ...limits, ownIndex: this.#ownIndex, claimedMicros: this.claimedMicros };
     if (chunk) {
-      const validated = validateEntries(chunk.records, this.#servers, held);
+      const validated = validateEntries(chunk.records, this.servers, held);
       const entries = validated.map((one, index) => this.#received(chunk.records.at(index), one));
       this.#entries = this.#entries.concat(entries);
       this.#chunks += 1;
       if (isParted) this.#partedBytes += chunk.records.bytes.length;
-      if (isParted && this.#partedBytes <= this.#partedBytesMax) return;
+      if (isParted && this.#partedBytes <= this.partedBytesMax) return;
       this.#partedBytes = 0;
     }
     this.#wholeCount = this.#entries.length;
@@ -96,16 +114,12 @@ export class StepGroup {
 
   #received(record: Uint8Array, validated: ValidatedEntry): ReceivedEntry {
     const { isEarly, isPlain, newestMicros, newestOwnMicros } = validated;
-    const entry = new ReceivedEntry(record, this.#servers, newestMicros);
+    const entry = new ReceivedEntry(record, this.servers, newestMicros);
     if (!isPlain) refuseFalsePlace(entry.state());
     if (newestOwnMicros > this.#newestOwnMicros) this.#newestOwnMicros = newestOwnMicros;
-    if (isEarly) this.#noteEarly(entry.state());
-    return entry;
-  }
-
-  #noteEarly(state: EntryState): void {
-    for (const [server, ts] of newestChangesByServer(state))
-      if (ts > (this.#claimedMicros[this.#servers.indexOf(server)] ?? 0))
+    for (const [server, ts] of isEarly ? newestChangesByServer(entry.state()) : [])
+      if (ts > (this.claimedMicros[this.servers.indexOf(server)] ?? 0))
         this.#early.set(server, Math.max(ts, this.#early.get(server) ?? 0));
+    return entry;
   }
 }

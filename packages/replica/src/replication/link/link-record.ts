@@ -4,20 +4,17 @@ import type { PartnerOptions } from "../../api/partner.js";
 import { plainRuv } from "../../api/plain-ruv.js";
 import type { CatchingUp, Lag, PartnerStatus, Peer, RefreshProgress } from "../../api/replica-status.js";
 import type { PartnerPullTimes, PullTimes } from "../../database/pull-times.js";
-import type { ReplicaContext } from "../../database/replica-context.js";
-import { describeStampsAhead } from "../../history/describe-stamps-ahead.js";
-import type { PartnerClocks } from "../../history/partner-clocks.js";
-import type { StampsAhead } from "../../history/stamps-ahead.js";
+import type { ClocksContext } from "../../history/partner-clocks.js";
+import { describeStampsAhead, type StampsAhead } from "../../history/stamps-ahead.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
-import type { BegunStream } from "../consumer/apply-stream.js";
+import type { BegunStream } from "../consumer/pull-request.js";
 import { PartnerPosition } from "../lag/partner-position.js";
 import { pullLag } from "../lag/pull-lag.js";
 import type { MetClocks } from "../session/clock-skew.js";
 import type { LinkHealth } from "./link-health.js";
 import { type LinkReport, wellReport } from "./link-state.js";
 
-export interface LinkRecordContext extends ReplicaContext {
-  readonly partnerClocks: PartnerClocks;
+export interface LinkRecordContext extends ClocksContext {
   readonly stampsAhead: () => StampsAhead;
 }
 

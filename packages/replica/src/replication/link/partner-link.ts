@@ -1,15 +1,21 @@
 import { diffRuv, type Ruv, type ServerUuid } from "@concordat/crdt";
-import type { Channel, Hello } from "@concordat/protocol";
+import type { Hello } from "@concordat/protocol";
 import type { PartnerOptions } from "../../api/partner.js";
 import type { ForkEvidence, PullOutcome } from "../../api/pull-outcome.js";
 import type { RefusedRefresh } from "../../api/replacement.js";
 import type { LinkState } from "../../api/replica-status.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { retryDelayMs } from "../../runtime/retry-delay.js";
-import { openPullSession, type PullingContext, type PullObserver, type PullSession } from "../consumer/pull.js";
-import type { SubscriptionOutcome } from "../consumer/pull-request.js";
+import {
+  follow,
+  type PullContext,
+  type PullingContext,
+  pull,
+  pullOver,
+  type SubscriptionOutcome,
+} from "../consumer/pull.js";
 import type { Acknowledgement } from "../lag/partner-position.js";
-import { connectPartner } from "../session/connect-partner.js";
+import { connectPartner } from "../session/session.js";
 import { type KnownSite, knownSite } from "../site/site-rights.js";
 import { LinkHealth } from "./link-health.js";
 import { LinkRecord, type LinkRecordContext } from "./link-record.js";
@@ -28,6 +34,8 @@ export interface LinkContext extends LinkRecordContext, PullingContext {
   readonly heal: (origin: string, evidence: ForkEvidence) => Promise<boolean>;
   /** Restamps changes from the future, if possible. Resolves to whether this replica has a new server uuid. */
   readonly restamp: () => Promise<boolean>;
+  /** Resolves when the partner is supplied no more. */
+  readonly endSupply: (origin: string) => Promise<void>;
 }
 
 /** What a link does once its connection has ended; `ForkEvidence` makes it heal a fork. */
@@ -41,7 +49,6 @@ const SUPPLY_ONLY = wellReport("supply-only", "this node supplies the partner an
 
 /** Pulls from one partner: connects, pulls, waits for changes, and retries after failures. */
 export class PartnerLink {
-  readonly options: PartnerOptions;
   readonly record: LinkRecord;
   /** Set if the partner is a site. */
   readonly site: KnownSite | undefined;
@@ -65,10 +72,9 @@ export class PartnerLink {
   });
 
   constructor(
-    options: PartnerOptions,
+    readonly options: PartnerOptions,
     private readonly context: LinkContext,
   ) {
-    this.options = options;
     this.site = knownSite(options, context.createHash);
     const first = !this.pulls ? SUPPLY_ONLY : options.calls ? AWAY : NEW_LINK;
     this.#health = new LinkHealth(options.origin, first, context.log);
@@ -168,29 +174,26 @@ export class PartnerLink {
   async #connectAndPull(): Promise<Next> {
     const { signal } = this.#connection;
     try {
-      const channel = await connectPartner(this.options, signal);
-      this.record.channel = channel;
-      try {
-        return await this.#pullOver(channel, signal);
-      } finally {
-        this.record.noteDisconnected();
-        await channel.close();
-      }
+      this.record.channel = await connectPartner(this.options, signal);
+      return await pullOver(this.context, this.record.channel, (session) => this.#pullOn(session, signal));
     } catch (error) {
       if (signal.aborted) return "reconnect";
       throw error;
+    } finally {
+      this.record.noteDisconnected();
     }
   }
 
-  async #pullOver(channel: Channel, signal: AbortSignal): Promise<Next> {
+  async #pullOn(session: PullContext, signal: AbortSignal): Promise<Next> {
     const { clock, log } = this.context;
     const { origin, type } = this.options;
-    const session = await openPullSession(channel, { ...this.context, isSource: type === "pull" });
     this.#met = session.supplier.serverUuid;
     // The link is awake: ignore earlier wake-ups.
     this.#wake = new AbortController();
     let hasBegun = false;
-    const observer: PullObserver = {
+    const observed: PullContext = {
+      ...session,
+      isSource: type === "pull",
       onBegin: (begin) => {
         hasBegun = true;
         if (begin.kind === "refresh") {
@@ -220,9 +223,7 @@ export class PartnerLink {
         this.record.isListening = false;
       };
       this.record.isListening = isWaiting;
-      const outcome: PullOutcome | SubscriptionOutcome = await (isWaiting
-        ? session.wait(observer, onReply)
-        : session.pull(observer));
+      const outcome: PullOutcome | SubscriptionOutcome = await (isWaiting ? follow(observed, onReply) : pull(observed));
       if (outcome === "pong" && this.record.isInDoubt) return "reconnect";
       if (isWaiting) emptyNotifications = outcome === "pong" ? 0 : emptyNotifications + 1;
       isWaiting = typeof outcome === "object";
@@ -247,7 +248,7 @@ export class PartnerLink {
   }
 
   /** `undefined` to pull again on this connection. */
-  #afterPull(outcome: PullOutcome, session: PullSession): Next | undefined {
+  #afterPull(outcome: PullOutcome, session: PullContext): Next | undefined {
     const { log } = this.context;
     const { origin } = this.options;
     const automaticRefresh = this.options.automaticRefresh && this.site === undefined;
@@ -296,7 +297,7 @@ export class PartnerLink {
     }
   }
 
-  #areApart({ clocks }: PullSession): boolean {
+  #areApart({ clocks }: PullContext): boolean {
     return Math.abs(clocks.oursMicros - clocks.theirsMicros) > this.context.live().clockSkewMaxMs * 1_000;
   }
 

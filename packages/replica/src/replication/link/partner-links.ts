@@ -7,12 +7,13 @@ import type { DatabaseState } from "../../database/database.js";
 import { jsonRow } from "../../database/meta-row.js";
 import { isSameRights } from "../../database/site-state.js";
 import { Turn } from "../../runtime/turn.js";
+import type { PullingContext } from "../consumer/pull.js";
 import { pausedReport } from "./link-state.js";
 import { type LinkContext, PartnerLink } from "./partner-link.js";
 
-export interface LinksContext extends LinkContext {
-  /** Resolves when the partner is supplied no more. */
-  readonly endSupply: (origin: string) => Promise<void>;
+/** For services that ask the links, and that links call to repair what they find. */
+export interface LinkedContext extends PullingContext, Pick<LinkContext, "heal" | "restamp"> {
+  readonly links: PartnerLinks;
 }
 
 const PAUSED = jsonRow<readonly (readonly [origin: string, sinceMicros: number])[]>("paused");
@@ -30,7 +31,7 @@ export class PartnerLinks {
   readonly #pausing = new Turn();
   #ending: Promise<unknown> = Promise.resolve();
 
-  constructor(private readonly context: LinksContext) {}
+  constructor(private readonly context: LinkContext) {}
 
   get size(): number {
     return this.#links.size;

@@ -6,34 +6,17 @@ import {
   openConversation,
   ProtocolError,
 } from "@concordat/protocol";
-import type { ConnectionPeer } from "../../api/certificate-exchange.js";
-import type { ForkEvidence } from "../../api/pull-outcome.js";
-import type { Database } from "../../database/database.js";
-import type { ReplicaContext } from "../../database/replica-context.js";
 import { rulesToSend } from "../../database/rule-list.js";
-import type { PartnerClocks } from "../../history/partner-clocks.js";
 import type { Restamping } from "../../history/restamping.js";
 import { AbortScope } from "../../runtime/abort-scope.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { Turn } from "../../runtime/turn.js";
-import type { ChunkLimits } from "../session/chunk-limits.js";
-import type { Following } from "../site/following.js";
-import { expectSiteFeature } from "../site/site-rights.js";
-import { SupplierSession } from "../supplier/supplier.js";
-import type { PartnerLinks } from "./partner-links.js";
+import { type SupplierContext, SupplierSession } from "../supplier/supplier.js";
+import type { LinkedContext } from "./partner-links.js";
 
-export interface SupplyingContext extends ReplicaContext {
-  readonly chunk: ChunkLimits;
-  readonly hello: (origin: string) => Hello;
-  readonly onHello: (peer: ConnectionPeer, hello: Hello, dialled: boolean) => void;
-  readonly links: PartnerLinks;
-  readonly following: Following;
-  readonly partnerClocks: PartnerClocks;
+export interface SupplyingContext extends LinkedContext, SupplierContext {
   /** It may change this node's server uuid once it knows a partner's clock. */
   readonly restamping: Restamping;
-  readonly isRefreshing: () => boolean;
-  readonly onCopied: (database: Database) => Promise<void>;
-  readonly onFork: (origin: string, evidence: ForkEvidence) => void;
 }
 
 interface Connection {
@@ -112,7 +95,7 @@ export class Supplying {
   }
 
   async #serve(channel: Channel): Promise<void> {
-    const { limits, links, log, onHello, onCopied, onFork, restamping } = this.context;
+    const { limits, links, log, onHello, restamping } = this.context;
     const { partner } = channel;
     const site = links.get(partner)?.site;
     const stop = new AbortController();
@@ -125,7 +108,6 @@ export class Supplying {
       const { rules } = database;
       const hello = { ...this.context.hello(partner), domainRules: rulesToSend(rules) };
       const consumer = await exchangeHello(conversation, hello, receiving);
-      if (site) expectSiteFeature(consumer, partner);
       onHello(channel, consumer, false);
       if (this.#isPaused(partner)) throw paused();
       await new SupplierSession({
@@ -138,11 +120,9 @@ export class Supplying {
         site,
         signal: stop.signal,
         link: () => links.get(partner),
-        onFork: (evidence) => onFork(partner, evidence),
         onSupplied: (ownMicros, ruv) => {
           if (!links.mayOnlyRead(partner)) restamping.noteSupplied(partner, database, ownMicros, ruv);
         },
-        onCopied: () => onCopied(database),
       }).run();
     } catch (error) {
       if (!stop.signal.aborted) {

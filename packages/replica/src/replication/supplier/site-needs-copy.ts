@@ -3,7 +3,7 @@ import { type Cursor, placeOfCursor, type RefreshRequired } from "@concordat/pro
 import type { Database } from "../../database/database.js";
 import { withStatedSnapshot } from "../../database/stated-snapshot.js";
 import { ownHistoryOf, withdrawnClaims } from "../../history/own-history.js";
-import { commitNameAt, NO_COMMIT } from "./send-stream.js";
+import { isInFeed, NO_COMMIT } from "./send-stream.js";
 
 /**
  * The answer to a site that has no copy of this very database. Nothing that a site says makes a whole node doubt its
@@ -28,8 +28,6 @@ export const siteNeedsCopy = async (
 
 const isOwnCursor = async (database: Database, cursor: Cursor): Promise<boolean> => {
   if (cursor.server !== database.serverUuid) return false;
-  const { sequence } = placeOfCursor(cursor);
-  if (sequence === 0 || sameBytes(cursor.commit, NO_COMMIT)) return true;
-  const commit = await withStatedSnapshot(database, (stated) => commitNameAt(stated, sequence));
-  return commit !== undefined && sameBytes(commit, cursor.commit);
+  if (placeOfCursor(cursor).sequence === 0 || sameBytes(cursor.commit, NO_COMMIT)) return true;
+  return withStatedSnapshot(database, (stated) => isInFeed(stated, cursor));
 };

@@ -1,9 +1,10 @@
 import {
   type DomainUuid,
   diffRuv,
-  type PartedRuv,
+  PartedRuv,
   type Ruv,
   rowsBeside,
+  type Seen,
   type ServerUuid,
   seenIn,
 } from "@concordat/crdt";
@@ -42,4 +43,16 @@ export const hasNews = ({ pendingRuv }: Database, consumer: PartedRuv, except?: 
   for (const [server, row] of rowsBeside(pendingRuv, consumer))
     if (server !== except && row.seen > seen(server)) return true;
   return false;
+};
+
+/**
+ * Whether a consumer with `theirs` lacks nothing, by the version vectors alone. `unclaimed` marks changes beyond the
+ * own vector.
+ *
+ * @param shared a version vector that the consumer covers; equal parts are skipped.
+ */
+export const hasSeenAll = (theirs: Seen, { state }: Database, shared: Ruv = PartedRuv.EMPTY): boolean => {
+  if (state.unclaimed.size > 0) return false;
+  for (const [server, { seen }] of rowsBeside(state.ruv, shared)) if (seen > theirs(server)) return false;
+  return true;
 };

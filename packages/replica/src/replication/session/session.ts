@@ -1,0 +1,96 @@
+import {
+  type Channel,
+  type Conversation,
+  type EntryLimits,
+  exchangeHello,
+  type Hello,
+  openConversation,
+  ProtocolError,
+  RememberedRuv,
+} from "@concordat/protocol";
+import type { ConnectionPeer } from "../../api/certificate-exchange.js";
+import type { PartnerOptions } from "../../api/partner.js";
+import type { ClocksContext } from "../../history/partner-clocks.js";
+import { onAbort } from "../../runtime/on-abort.js";
+import { sha256Of } from "../../runtime/sha256-of.js";
+import { receivingLimits } from "./chunk-limits.js";
+import type { MetClocks } from "./clock-skew.js";
+
+/** What either end of a conversation needs of its replica. */
+export interface SessionContext extends ClocksContext {
+  readonly hello: (origin: string) => Hello;
+  /** @throws ProtocolError `version`. */
+  readonly onHello: (peer: ConnectionPeer, hello: Hello, dialled: boolean) => void;
+  /** Of what a partner sends now. */
+  readonly entryLimits: () => EntryLimits;
+}
+
+/** A consumer's conversation, after both hellos. */
+export interface Session {
+  readonly conversation: Conversation<"consumer">;
+  readonly supplier: Hello;
+  readonly remembered: RememberedRuv;
+  readonly clocks: MetClocks;
+}
+
+type Connecting = Pick<PartnerOptions, "connect" | "origin">;
+
+/**
+ * Stops waiting when `signal` aborts, and closes a connection that opens later.
+ *
+ * @throws ProtocolError `closed`, and what `connect` rejects with.
+ */
+export const connectPartner = async ({ connect, origin }: Connecting, signal: AbortSignal): Promise<Channel> => {
+  if (signal.aborted) throw givenUp(origin);
+  const connecting = connect(signal);
+  let release = (): void => undefined;
+  const aborted = new Promise<never>((_resolve, reject) => {
+    release = onAbort(signal, () => reject(givenUp(origin)));
+  });
+  try {
+    return await Promise.race([connecting, aborted]);
+  } catch (error) {
+    connecting.then((channel) => channel.close()).catch(() => undefined);
+    throw error;
+  } finally {
+    release();
+  }
+};
+
+/** Says hello, runs `work`, and closes `channel`. Sends an error to the partner, whose operator may have to act. */
+export const converseOver = async <T>(
+  context: SessionContext,
+  channel: Channel,
+  work: (session: Session) => Promise<T>,
+): Promise<T> => {
+  const { createHash, limits } = context;
+  const conversation = openConversation(channel, { role: "consumer", limits: receivingLimits(limits) });
+  try {
+    const hello = context.hello(channel.partner);
+    const supplier = await exchangeHello(conversation, hello);
+    context.onHello(channel, supplier, true);
+    const remembered = new RememberedRuv((bytes) => sha256Of(createHash, bytes), limits, supplier);
+    const clocks = { oursMicros: hello.clockMicros, theirsMicros: supplier.clockMicros };
+    return await work({ conversation, supplier, remembered, clocks });
+  } catch (error) {
+    await conversation.close(error instanceof Error ? error : undefined);
+    throw error;
+  } finally {
+    await channel.close();
+  }
+};
+
+/** Runs `work` over a connection of its own, which ends when `signal` aborts. */
+export const converse = async <T>(
+  context: SessionContext,
+  partner: Connecting,
+  signal: AbortSignal,
+  work: (session: Session) => Promise<T>,
+): Promise<T> => {
+  const channel = await connectPartner(partner, signal);
+  const release = onAbort(signal, () => void channel.close(givenUp(partner.origin)));
+  return converseOver(context, channel, work).finally(release);
+};
+
+const givenUp = (origin: string): ProtocolError =>
+  new ProtocolError("closed", `the connection to ${origin} is not wanted any more`, { blame: "caller" });
