@@ -1,8 +1,10 @@
 import type { Uuid } from "@concordat/crdt";
 import type { Attributes, Entry } from "./api/entry.js";
-import type { QueryOptions, Where } from "./api/query.js";
+import { nameInKind } from "./api/entry-kinds.js";
+import type { QueryOptions } from "./api/query.js";
 import type { Replica } from "./api/replica.js";
 import type { Schema } from "./api/schema.js";
+import { AREA } from "./api/site.js";
 import type { EntryVisitor } from "./content/read/entry-reader.js";
 import type { KindCalls } from "./kind-calls.js";
 import type { DomainRules, ReplicaHandle } from "./replica-handle.js";
@@ -42,22 +44,24 @@ export const attributesByKind = (replica: Replica): ((entry: Entry) => Attribute
   };
 };
 
-const declaredKind = (calls: KindCalls): DeclaredKind => {
-  const { name, attributes } = calls.kind;
-  const ownNames = new Map([...attributes.values()].map(({ stored, name: own }) => [stored, own]));
-  const ownName = (stored: string): string => ownNames.get(stored) ?? stored;
-  return {
-    name,
-    schema: calls.kind.stored,
-    count: () => calls.count(),
-    page: async ({ where = {}, orderBy, ...options }) => {
-      const own: Where = Object.fromEntries(Object.entries(where).map(([stored, one]) => [ownName(stored), one]));
-      const order = orderBy === undefined ? {} : { orderBy: ownName(orderBy) };
-      const { entries, next } = await calls.query({ ...options, ...order, where: own });
-      return { uuids: entries.map(({ uuid }) => uuid), next };
-    },
-  };
-};
+const declaredKind = (calls: KindCalls): DeclaredKind => ({
+  name: calls.kind.name,
+  schema: calls.kind.stored,
+  count: () => calls.count(),
+  page: async ({ where = {}, orderBy, ...options }) => {
+    const own = Object.entries(where).map(([stored, one]) => [nameInKind(calls.kind, stored), one] as const);
+    const order = orderBy === undefined ? {} : { orderBy: nameInKind(calls.kind, orderBy) };
+    const { entries, next } = await calls.query({ ...options, ...order, where: Object.fromEntries(own) });
+    return { uuids: entries.map(({ uuid }) => uuid), next };
+  },
+});
+
+/**
+ * How many entries each area has; under `undefined`, those that no site gets. Reads all entries, and remembers where
+ * they are, so that the copy of a site then reads only its part.
+ */
+export const countAreas = (replica: Replica, attribute = AREA): Promise<Map<string | undefined, number>> =>
+  (replica as ReplicaHandle).countAreas(attribute);
 
 /**
  * Like `Replica.entries`, but passes each entry to `visitor`, which can take it from its record. Pauses every few

@@ -99,6 +99,12 @@ describe("a hidden value", () => {
     expect(await shown(b, late)).toEqual({ email: "x" });
   });
 
+  test("is written with hiddenValues also if it is the area of the entry", async () => {
+    a.replica.adjust({ area: "owner" });
+    await put(a, late, { title: "copy" }, { owner: "5c0d1e2f-9d4a-4e6f-8a7b-3f2b8c1e3a4b" });
+    expect((await read(a, late)).hiddenValues).toEqual({ owner: "5c0d1e2f-9d4a-4e6f-8a7b-3f2b8c1e3a4b" });
+  });
+
   test("survives a refresh", async () => {
     const group = await a.replica.create({ members: [late] });
     await refreshFrom(b, a);

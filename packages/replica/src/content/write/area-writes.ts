@@ -5,23 +5,15 @@ import {
   type EntryState,
   isElsewhere,
   liveCreations,
-  type RegisterState,
   type Uuid,
   type ValueBytes,
   writtenRegister,
 } from "@concordat/crdt";
 import { encodeValue, type SiteRights } from "@concordat/protocol";
-import type { AttributeChanges, Attributes } from "../../api/entry.js";
 import { ReplicaError } from "../../api/replica-error.js";
 import { isIn, placementOf } from "../../database/area.js";
 import { withKeptMarks } from "./kind-writes.js";
 import type { WriteBatch } from "./write-batch.js";
-
-/** A replacement of all attributes takes an entry from its site only if it names the area. Pure. */
-export const keepingArea = (changes: AttributeChanges, given: Attributes, attribute?: string): AttributeChanges =>
-  attribute === undefined || Object.hasOwn(given, attribute)
-    ? changes
-    : Object.fromEntries(Object.entries(changes).filter(([name]) => name !== attribute));
 
 /**
  * What a site stores for a write: a new entry without an area gets the first one that the site writes. Model, section
@@ -78,10 +70,9 @@ export const withArea = (
   at: ChangeId,
 ): EntryState => {
   const before = entry.attributes.get(attribute);
-  const isWritten = before?.register && compareChangeIds(before.register.changeId, at) === 0;
-  const register = isWritten
-    ? { ...(before.register as RegisterState), value }
-    : writtenRegister(before?.register, at, value);
+  const had = before?.register;
+  const register =
+    had && compareChangeIds(had.changeId, at) === 0 ? { ...had, value } : writtenRegister(had, at, value);
   const state = { ...before, register };
   return { ...entry, attributes: new Map(entry.attributes).set(attribute, value ? state : withKeptMarks(state, at)) };
 };

@@ -1,42 +1,37 @@
-import { type EntryState, purgeEntry, type RegisterState, type Uuid, valuesIn } from "@concordat/crdt";
+import { type EntryState, type RegisterState, type Uuid, valuesIn, withoutMarks } from "@concordat/crdt";
 import { mergedEntryBytesMax, type ProtocolLimits, recordsBytesMax } from "@concordat/protocol";
 import type { AttributeChanges } from "../../api/entry.js";
 import { ReplicaError } from "../../api/replica-error.js";
 import { mergeKindOf, type Schema } from "../../api/schema.js";
-
-type SizeLimits = Pick<ProtocolLimits, "entryBytesMax" | "replyFrameBytesMax">;
-
-export interface SizedWrite {
-  readonly before: EntryState | undefined;
-  readonly after: EntryState;
-  readonly recordBytes: number;
-  /** Whether it contains the content of another entry, which merging may have made large. */
-  readonly isTakenOver: boolean;
-  readonly bytesOf: (state: EntryState) => number;
-}
+import type { WriteBatch } from "./write-batch.js";
 
 /**
- * Why an entry may not become this large. Pure.
+ * Why an entry of `batch` may not grow to a record above the limit.
  *
  * Removed values do not count. Deletions, and writes that make an entry smaller, always pass. An entry that merging
  * made too large takes small changes. Model, section 9.
+ *
+ * @param isTakenOver whether it contains the content of another entry, which merging may have made large.
  */
 export const sizeProblem = (
-  { before, after, recordBytes, isTakenOver, bytesOf }: SizedWrite,
-  limits: SizeLimits,
+  batch: WriteBatch,
+  after: EntryState,
+  recordBytes: number,
+  isTakenOver: boolean,
+  limits: ProtocolLimits,
 ): string | undefined => {
   const { entryBytesMax } = limits;
-  if (recordBytes <= entryBytesMax || after.kind === "tombstone") return undefined;
+  if (after.kind === "tombstone") return undefined;
   // A value cannot be sent in parts. Only one of a program's own kind can become this large, by joining several.
   const largest = largestNamedBytes(after);
   if (largest > recordsBytesMax(limits) - entryBytesMax / SMALL_PART)
     return `would hold a value of ${largest} bytes, which no partner takes: remove the attribute, or write less to it`;
+  const before = batch.shown(after.uuid);
   const growth = valueBytes(after) - (before ? valueBytes(before) : 0);
   if (growth <= 0) return undefined;
-  const heldBytes = bytesOf(withoutMarks(after));
-  const isMerged =
-    isTakenOver ||
-    (before !== undefined && growth <= entryBytesMax / SMALL_PART && bytesOf(withoutMarks(before)) > entryBytesMax);
+  const bytesOf = (state: EntryState): number => batch.encode(withoutMarks(state) ?? state).length;
+  const heldBytes = bytesOf(after);
+  const isMerged = isTakenOver || (before && growth <= entryBytesMax / SMALL_PART && bytesOf(before) > entryBytesMax);
   if (heldBytes > entryBytesMax && !isMerged)
     return `would take ${heldBytes} bytes, the limit is ${entryBytesMax}: split it`;
   // Half of what merging may reach, since another node may fill the entry, too.
@@ -60,14 +55,11 @@ export const isSurelyOver = (attributes: AttributeChanges, schema: Schema, bytes
 };
 
 /** Refuses an oversized new entry by counting, before encoding it. @throws ReplicaError `entry_too_large`. */
-export const expectFitting = (uuid: Uuid, attributes: AttributeChanges, schema: Schema, limits: SizeLimits): void => {
-  const { entryBytesMax } = limits;
-  if (!isSurelyOver(attributes, schema, entryBytesMax)) return;
+export const expectFitting = (uuid: Uuid, attributes: AttributeChanges, schema: Schema, bytesMax: number): void => {
+  if (!isSurelyOver(attributes, schema, bytesMax)) return;
   const count = Object.keys(attributes).length;
-  throw new ReplicaError(
-    "entry_too_large",
-    `entry ${uuid} would have ${count} attributes, which take more than the limit of ${entryBytesMax} bytes: split it`,
-  );
+  const message = `entry ${uuid} would have ${count} attributes, which take more than the limit of ${bytesMax} bytes`;
+  throw new ReplicaError("entry_too_large", `${message}: split it`);
 };
 
 /** Other values may store nothing, such as an empty set. `sizeProblem` does not count counters. */
@@ -75,9 +67,6 @@ const isScalar = (value: unknown): boolean =>
   typeof value === "string" || typeof value === "number" || typeof value === "boolean";
 
 const SMALL_PART = 64;
-
-/** What a purge of all marks leaves. */
-const withoutMarks = (state: EntryState): EntryState => purgeEntry(state, () => true)?.entry ?? state;
 
 const largestNamedBytes = ({ attributes }: EntryState): number => {
   let largest = 0;

@@ -5,7 +5,7 @@ import { nameOfNoteKey, notesFrom } from "../../database/key-space.js";
 import { readNotes } from "../../database/notes.js";
 import { pagesIn } from "../../database/snapshot-reads.js";
 import { shownState } from "../../schema/kind/shown-state.js";
-import { ownTransaction } from "./own-transaction.js";
+import { ownTransaction } from "./entry-transaction.js";
 
 /**
  * Texts that a program keeps in the database of this node, in the same commit as what it writes. No reader sees them,
@@ -21,17 +21,15 @@ export interface ProgramNotes {
 
 /** @param transaction from `replica.transact` */
 export const notesIn = (transaction: Transaction): ProgramNotes => {
-  const { context, writes } = ownTransaction(transaction);
-  const { batch } = context;
+  const { batch, notes } = ownTransaction(transaction);
   return {
     read: async (names) => {
-      const isStored = (name: string): boolean => !writes.notes.has(name) && !batch.notes.has(name);
-      const missing = names.filter(isStored);
+      const missing = names.filter((name) => !notes.has(name) && !batch.notes.has(name));
       const stored = missing.length === 0 ? [] : await readNotes(batch.database.store, missing);
       const found = new Map(missing.map((name, at) => [name, stored[at]]));
-      return names.map((name) => [writes.notes, batch.notes, found].find((some) => some.has(name))?.get(name));
+      return names.map((name) => [notes, batch.notes, found].find((some) => some.has(name))?.get(name));
     },
-    write: (name, text) => void writes.notes.set(name, text),
+    write: (name, text) => void notes.set(name, text),
     list: async function* (prefix) {
       const staged = [...batch.notes].filter(([name]) => name.startsWith(prefix));
       for await (const rows of pagesIn(batch.database.store, notesFrom(prefix)))

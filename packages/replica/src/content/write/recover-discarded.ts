@@ -3,7 +3,7 @@ import type { Replica } from "../../api/replica.js";
 import type { Transaction } from "../../api/transaction.js";
 import { storedEntryLimits } from "../../database/rows.js";
 import { stateOfText } from "../read/neutral-record.js";
-import { ownTransaction } from "./own-transaction.js";
+import { ownTransaction } from "./entry-transaction.js";
 import { visibleCopy } from "./visible-copy.js";
 
 /**
@@ -18,8 +18,7 @@ import { visibleCopy } from "./visible-copy.js";
  */
 export const recoverDiscarded = async (transaction: Transaction, state: string): Promise<"recovered" | "unchanged"> => {
   const own = ownTransaction(transaction);
-  const { changeId, constraints, context } = own;
-  const { database } = context.batch;
+  const { changeId, constraints, context, database } = own;
   const discarded = stateOfText(state, storedEntryLimits());
   const held = await Promise.all(placesOfRecovery(discarded).map((uuid) => own.creationAt(uuid)));
   const { withdrawn } = database;
@@ -30,7 +29,7 @@ export const recoverDiscarded = async (transaction: Transaction, state: string):
     {
       seen: (server: ServerUuid) => Math.min(isSeen(server), withdrawn.get(server) ?? Number.POSITIVE_INFINITY),
       changeId,
-      changeMicrosMax: context.changeMicrosMax(),
+      changeMicrosMax: context.entryLimits().changeMicrosMax ?? Number.POSITIVE_INFINITY,
       shownCopy: () => visibleCopy(discarded.attributes, changeId, constraints.merges),
     },
   );

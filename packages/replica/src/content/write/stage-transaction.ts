@@ -1,0 +1,123 @@
+import { compareChangeIds, type EntryState, type Uuid } from "@concordat/crdt";
+import { ProtocolError } from "@concordat/protocol";
+import { pairOfColumn } from "../../api/column.js";
+import { nameInKind } from "../../api/entry-kinds.js";
+import { ReplicaError } from "../../api/replica-error.js";
+import { inTurns } from "../../runtime/in-turns.js";
+import { ruledAttribute } from "../../schema/constraint/constraints.js";
+import { referencesOf, type ShownValue, type ValueKey } from "../../schema/constraint/ruled-values.js";
+import { otherSpellingsOf } from "../../schema/constraint/unique-index.js";
+import { violationsOf } from "../../schema/constraint/violations.js";
+import { kindOfEntry } from "../../schema/kind/visible-value.js";
+import { completeMove, writtenAtSite } from "./area-writes.js";
+import { sizeProblem } from "./entry-size.js";
+import type { EntryTransaction } from "./entry-transaction.js";
+import { sayWhoIsMeant } from "./meant-references.js";
+
+/**
+ * Checks the writes against the schema, and hands them to the batch. Called at the end of the transaction, which may
+ * swap two unique values; an invalid entry may stay invalid, but not become worse.
+ *
+ * @throws ReplicaError `entry_too_large`, `invalid_change`, `entry_invalid`, `unique_violation`; then the batch gets
+ * nothing.
+ */
+export const stageTransaction = async (transaction: EntryTransaction): Promise<void> => {
+  const { area, batch, changeId, creations, written } = transaction;
+  const { site, store } = batch.database;
+  if (site)
+    for (const states of [written, creations])
+      for (const [uuid, state] of [...states]) states.set(uuid, writtenAtSite(batch, state, site.rights, changeId));
+  if (batch.database.hasUnited) await sayWhoIsMeant(batch, written, changeId);
+  const encoded: { readonly state: EntryState; readonly record: Uint8Array }[] = [];
+  await inTurns(store, written.values(), (state) => encoded.push({ state, record: recordOf(transaction, state) }));
+  await inTurns(store, written, ([uuid, state]) => checkValues(transaction, uuid, state));
+  await checkTargets(transaction);
+  // Must be the last step that can fail: it records the claims of the writes.
+  await checkUnique(transaction);
+  await inTurns(store, encoded, ({ state, record }) => batch.stageShown(state, record, changeId));
+  for (const state of creations.values()) batch.stage(state);
+  if (area) await inTurns(store, written, ([uuid]) => completeMove(batch, uuid, area, changeId));
+};
+
+const recordOf = ({ batch, context: { limits }, takenOver }: EntryTransaction, state: EntryState): Uint8Array => {
+  try {
+    const record = batch.encode(state);
+    if (record.length <= limits.entryBytesMax) return record;
+    const problem = sizeProblem(batch, state, record.length, takenOver.has(state.uuid), limits);
+    if (problem) throw new ReplicaError("entry_too_large", `entry ${state.uuid} ${problem}`);
+    return record;
+  } catch (cause) {
+    throw cause instanceof ProtocolError ? new ReplicaError("invalid_change", cause.message, { cause }) : cause;
+  }
+};
+
+const checkValues = (transaction: EntryTransaction, uuid: Uuid, state: EntryState): void => {
+  const { batch, constraints } = transaction;
+  const before = batch.shown(uuid);
+  const found = violationsOf(state, constraints, before);
+  if (found.length === 0) return;
+  const known = new Set(violationsOf(before, constraints).map(({ attribute }) => attribute));
+  const added = found.find(({ attribute }) => !known.has(attribute));
+  if (added) throw notAccepted(placeOf(transaction, uuid, added.attribute), added.message, uuid);
+};
+
+/** A reference may come before its target; one that is there is of the kind that a new reference names. */
+const checkTargets = async (transaction: EntryTransaction): Promise<void> => {
+  const { batch, changeId, constraints, written } = transaction;
+  const { entryKinds } = constraints;
+  if (entryKinds === undefined || constraints.referring.length === 0) return;
+  const references = [...written].flatMap(([uuid, state]) =>
+    referencesOf(state, constraints).flatMap(({ attribute, target, changeId: writtenAt }) =>
+      target && compareChangeIds(writtenAt, changeId) === 0 ? [{ uuid, attribute, target }] : [],
+    ),
+  );
+  await batch.load(references.map(({ target }) => target));
+  for (const { uuid, attribute, target } of references) {
+    const state = written.get(batch.nameOf(target)) ?? batch.shown(target);
+    const [kind, own] = pairOfColumn(attribute);
+    const wanted = entryKinds.byName.get(kind)?.targets.get(own);
+    if (state?.kind !== "live" || wanted === undefined) continue;
+    if (kindOfEntry(state.attributes, constraints)?.name === wanted) continue;
+    const place = placeOf(transaction, uuid, ruledAttribute(attribute, constraints).name);
+    throw notAccepted(place, `refers to ${target}, which is no ${wanted}`, uuid);
+  }
+};
+
+const checkUnique = async (transaction: EntryTransaction): Promise<void> => {
+  const { batch, lost, settled, written } = transaction;
+  const { claims } = batch;
+  if (claims === undefined) return;
+  const { index, store } = batch.database;
+  const claimed: { readonly uuid: Uuid; readonly value: ShownValue; readonly keys: readonly ValueKey[] }[] = [];
+  await inTurns(store, written, ([uuid, state]) => {
+    for (const [key, value] of claims.replace(uuid, batch.shown(uuid), state))
+      if (!lost.get(uuid)?.has(key) && !settled.has(uuid))
+        claimed.push({ uuid, value, keys: [key, ...otherSpellingsOf(value, index.createHash)] });
+  });
+  try {
+    const sought = claimed.flatMap(({ keys }) => keys);
+    await claims.load(store, sought);
+    for (const { uuid, value, keys } of claimed) {
+      let other: Uuid | undefined;
+      for (const key of keys) other ??= claims.otherClaimant(key, uuid);
+      if (other === undefined) continue;
+      const place = placeOf(transaction, uuid, ruledAttribute(value.attribute, index.constraints).name);
+      throw new ReplicaError(
+        "unique_violation",
+        `${place} is to be unique, and entry ${other} has that value already: take another, or change that entry first`,
+        { entry: uuid },
+      );
+    }
+  } catch (error) {
+    // Other transactions share the batch.
+    for (const [uuid, state] of written) claims.replace(uuid, state, batch.shown(uuid));
+    throw error;
+  }
+};
+
+/** An attribute in errors, by the name that the latest writer of its entry uses. */
+const placeOf = ({ writers }: EntryTransaction, uuid: Uuid, attribute: string): string =>
+  `attribute ${JSON.stringify(nameInKind(writers.get(uuid), attribute))} of entry ${uuid}`;
+
+const notAccepted = (place: string, problem: string, entry: Uuid): ReplicaError =>
+  new ReplicaError("entry_invalid", `the schema does not accept it: ${place}: ${problem}`, { entry });
