@@ -23,7 +23,7 @@ export const SITE = jsonRow<SiteState>("site");
 export const isServerOf = ({ tag }: SiteRights, server: ServerUuid): boolean => server.endsWith(tag);
 
 /** @param site `undefined` for a whole node. */
-export const newServerUuid = (random: Random, site: SiteRights | undefined): ServerUuid => {
+export const newServerUuid = (random: Random, site?: SiteRights): ServerUuid => {
   const uuid = randomUuid<ServerUuid>(random.bytes(UUID_BYTES));
   return site ? (`${uuid.slice(0, -site.tag.length)}${site.tag}` as ServerUuid) : uuid;
 };

@@ -1,8 +1,8 @@
 import {
-  type EntryState,
   newestChangesByServer,
   type Ruv,
   type ServerUuid,
+  seenIn,
   UUID_BYTES,
   type Uuid,
   uuidToBytes,
@@ -15,41 +15,38 @@ import {
   mergedEntryBytesMax,
   type PackedRecords,
   ProtocolError,
-  type ProtocolLimits,
+  readStream,
   refuseFalsePlace,
   type ValidatedEntry,
   validateEntries,
 } from "@concordat/protocol";
 import { compareKeys, type Operation } from "@concordat/storage";
+import type { PartnerOptions } from "../api/partner.js";
+import type { RefreshProgress } from "../api/replica-status.js";
 import type { BulkRows } from "../content/schema/bulk-rows.js";
 import type { SchemaInForce } from "../content/schema/schema-in-force.js";
 import { type TooLargeEntry, WriteBatch } from "../content/write/write-batch.js";
 import { CommitBuilder } from "../database/commit-builder.js";
 import type { Database } from "../database/database.js";
 import { ROWS_DESCRIPTION } from "../database/meta.js";
+import { lastEntryOf } from "../database/snapshot-reads.js";
 import { stateOfRecord } from "../database/stored-state.js";
 import { joinedParts, mergeStates } from "../replication/consumer/apply-entries.js";
+import type { BegunStream } from "../replication/consumer/pull-request.js";
 import { ReceivedEntry } from "../replication/consumer/step-group.js";
-import type { PauseForReaders } from "../runtime/pause-for-readers.js";
+import type { LinkedContext } from "../replication/link/partner-links.js";
+import type { Session } from "../replication/session/session.js";
+import { PauseForReaders } from "../runtime/pause-for-readers.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { purgeOperations } from "../schema/view/derived-rows.js";
-import type { StagingDatabases } from "./staging-databases.js";
+import type { ReplacingContext } from "./replacement-lock.js";
 
-export interface RefreshCopyContext {
-  readonly limits: Pick<ProtocolLimits, "entryBytesMax">;
-  readonly staging: Pick<StagingDatabases, "adopt" | "reopen">;
-  readonly schema: Pick<SchemaInForce, "rowsOfCopy">;
-}
-
-/** What an earlier attempt has left. */
-export interface UnfinishedCopy {
-  /** The greatest stored uuid. It may lie beyond the cursor, from which the supplier goes on. */
-  readonly lastUuid: Uuid | undefined;
-}
-
-export interface FinishedCopy {
-  readonly rows: Ruv;
-  readonly cursor: Cursor;
+export interface RefreshCopyContext extends ReplacingContext, LinkedContext {
+  readonly schema: SchemaInForce;
+  readonly partner: PartnerOptions;
+  readonly signal: AbortSignal;
+  /** @param isFirst whether the copy only begins. */
+  readonly onProgress: (progress: RefreshProgress, isFirst: boolean) => void;
 }
 
 /**
@@ -58,7 +55,7 @@ export interface FinishedCopy {
  * interruption, and the parts of a large one. Model, section 6.
  */
 export class RefreshCopy {
-  #database: Database;
+  database: Database;
   /** Written since the database was opened. */
   #bytes = 0;
   /** The greatest stored uuid. */
@@ -71,68 +68,110 @@ export class RefreshCopy {
   #committing: Promise<void> | undefined;
   /** `undefined` if the schema's rows have to be built from the whole copy. */
   #index: BulkRows | undefined;
+  readonly #pause: PauseForReaders;
 
-  constructor(
-    private readonly context: RefreshCopyContext,
-    first: CommitBuilder,
-    unfinished: UnfinishedCopy | undefined,
-  ) {
-    this.#database = first.database;
-    this.#next = first;
-    this.#hasEarly = unfinished !== undefined;
-    this.#index = unfinished === undefined ? context.schema.rowsOfCopy() : undefined;
-    this.#last = unfinished?.lastUuid ? uuidToBytes(unfinished.lastUuid) : new Uint8Array(0);
+  /**
+   * Begins a copy of `supplier`, or goes on with an unfinished one. That takes a server table which is a prefix of the
+   * supplier's, and a supplier that has purged nothing since: the stream would not name what to remove.
+   */
+  static async open(
+    context: RefreshCopyContext,
+    begin: BegunStream,
+    supplier: ServerUuid,
+    unfinished: Database | undefined,
+  ): Promise<RefreshCopy> {
+    if (unfinished === undefined) return new RefreshCopy(context, begin, await context.staging.begin(begin, supplier));
+    const { state, store, table } = unfinished;
+    const isSamePurged = begin.rows.every(({ server, purged }) => purged === (state.ruv.get(server)?.purged ?? 0));
+    if (!isSamePurged || table.servers.some((server, index) => begin.servers[index] !== server)) {
+      await context.staging.discard();
+      const message = "the partner is not as it was when the copy was begun: the copy begins anew with the next try";
+      throw new ProtocolError("stream_digest", message, { blame: "peer", retryable: true });
+    }
+    for (const server of begin.servers) table.indexOf(server);
+    const first = new CommitBuilder(unfinished);
+    // Rows that follow from entries may be marked as complete, but lack what comes now.
+    first.addOperations([ROWS_DESCRIPTION.write(undefined)]);
+    return new RefreshCopy(context, begin, first, await lastEntryOf(store));
   }
 
-  get database(): Database {
-    return this.#database;
+  /** @param lastUuid the greatest that an earlier attempt has stored. It may lie beyond the cursor. */
+  private constructor(
+    private readonly context: RefreshCopyContext,
+    private readonly begin: BegunStream,
+    first: CommitBuilder,
+    lastUuid?: Uuid,
+  ) {
+    this.database = first.database;
+    this.#next = first;
+    this.#hasEarly = lastUuid !== undefined;
+    this.#index = lastUuid === undefined ? context.schema.rowsOfCopy() : undefined;
+    this.#last = lastUuid ? uuidToBytes(lastUuid) : new Uint8Array(0);
+    this.#pause = new PauseForReaders(context);
+  }
+
+  /** Stores the stream with its index rows, durably. @returns where it ends. @throws ProtocolError, StorageError. */
+  async receive(session: Session): Promise<Cursor> {
+    const { begin, context } = this;
+    const { entryLimits, onProgress, partner, schema, signal } = context;
+    const estimates = { entriesEstimate: begin.estimate.entries, bytesEstimate: begin.estimate.bytes };
+    const claimedMicros = begin.servers.map(seenIn(begin.ruv));
+    let [entries, bytes] = [0, 0];
+    let cursor: Cursor | undefined;
+    onProgress({ origin: partner.origin, entries, bytes, ...estimates }, true);
+    for await (const { chunk, end } of readStream({ ...session, begin, hashes: context })) {
+      if (chunk) {
+        await this.#write(chunk, { ...entryLimits(), claimedMicros });
+        bytes += chunk.records.bytes.length;
+        entries += chunk.records.length;
+        session.conversation.release(chunk);
+      }
+      onProgress({ origin: partner.origin, entries, bytes, ...estimates }, false);
+      cursor = end?.cursor;
+      if (end === undefined) await this.#pause.take();
+    }
+    // Before the writer's turn, to keep that short. The last index rows are committed together with the last entries.
+    await Promise.all([this.#settled(), this.#index?.finishCopy(this.database.store, signal)])
+      .then(() => schema.holdTo(this.database, signal))
+      .catch((error: unknown) => Promise.reject(signal.aborted ? cancelled() : error));
+    return cursor as Cursor;
   }
 
   /**
    * Resolves while the chunk is being committed, so that the next ones can be received; they share the next commit.
-   * Durable once `settled` resolves.
    *
    * @throws ProtocolError, with nothing of the chunk stored; StorageError of an earlier commit.
    */
-  async write(
-    { records, cursor }: Chunk,
-    servers: readonly ServerUuid[],
-    limits: EntryLimits,
-    pause: PauseForReaders,
-  ): Promise<void> {
+  async #write({ records, cursor }: Chunk, limits: EntryLimits): Promise<void> {
     const headers: ValidatedEntry[] = [];
     while (headers.length < records.length) {
-      if (headers.length > 0) await pause.take();
+      if (headers.length > 0) await this.#pause.take();
       const some = records.slice(headers.length, headers.length + REPLICA_LIMITS.entriesCheckedTogether);
-      const validated = validateEntries(some, servers, limits);
+      const validated = validateEntries(some, this.begin.servers, limits);
       headers.push(...validated);
-      this.#index?.addRecords(this.#database, some, validated);
+      this.#index?.addRecords(this.database, some, validated);
     }
     this.#hasEarly ||= headers.some(({ isEarly }) => isEarly);
-    if (!this.#isBeyondStored(records)) return this.#merge(records, cursor, servers);
-    if (this.#chunks >= chunksMax(pause)) await this.#committing;
+    if (!this.#isBeyondStored(records)) return this.#merge(records, cursor);
+    if (this.#chunks >= chunksMax(this.#pause)) await this.#committing;
     if (this.#bytes >= REPLICA_LIMITS.copiedBytesOpenMax) await this.#reopen();
     const derived = this.#derivedOf(records, headers);
     // No await and no error from here on: a commit that ends takes whatever is staged.
-    this.#next ??= new CommitBuilder(this.#database);
+    this.#next ??= new CommitBuilder(this.database);
     for (const [index, { kind, newestMicros, isEarly }] of headers.entries()) {
       const record = records.at(index);
       this.#next.copyEntry({ kind, record });
       this.#next.raiseClock(newestMicros);
       if (isEarly)
-        for (const [server, ts] of newestChangesByServer(this.#decoded(record))) this.#next.noteUncovered(server, ts);
+        for (const [server, ts] of newestChangesByServer(stateOfRecord(this.database, record)))
+          this.#next.noteUncovered(server, ts);
     }
     this.#bytes += records.bytes.length;
     this.#next.addOperations(derived);
     this.#next.setCursor(cursor);
     this.#chunks += 1;
     if (this.#committing === undefined) this.#commitNext();
-    await this.#index?.makeRoom(this.#database.store);
-  }
-
-  /** Call it after the last `write`. Rejects with the reason of `signal`. */
-  async finishIndex(signal: AbortSignal): Promise<void> {
-    await this.#index?.finishCopy(this.#database.store, signal);
+    await this.#index?.makeRoom(this.database.store);
   }
 
   #isBeyondStored(records: PackedRecords): boolean {
@@ -147,12 +186,12 @@ export class RefreshCopy {
     return isBeyond;
   }
 
-  async #merge(records: PackedRecords, cursor: Cursor, servers: readonly ServerUuid[]): Promise<void> {
-    await this.settled();
+  async #merge(records: PackedRecords, cursor: Cursor): Promise<void> {
+    await this.#settled();
     await this.#index?.settled();
     this.#index = undefined;
-    const batch = new WriteBatch(this.#database, mergedEntryBytesMax(this.context.limits));
-    const states = joinedParts(Array.from(records, (record) => new ReceivedEntry(record, servers, 0)));
+    const batch = new WriteBatch(this.database, mergedEntryBytesMax(this.context.limits));
+    const states = joinedParts(Array.from(records, (record) => new ReceivedEntry(record, this.begin.servers, 0)));
     for (const state of states) {
       refuseFalsePlace(state);
       for (const [server, ts] of newestChangesByServer(state)) batch.builder.noteUncovered(server, ts);
@@ -169,14 +208,14 @@ export class RefreshCopy {
   }
 
   /** Rejects with the first error. */
-  async settled(): Promise<void> {
+  async #settled(): Promise<void> {
     while (this.#committing) await this.#committing;
   }
 
   async #reopen(): Promise<void> {
-    await this.settled();
+    await this.#settled();
     await this.#index?.settled();
-    this.#database = await this.context.staging.reopen(this.#database);
+    this.database = await this.context.staging.reopen(this.database);
     this.#bytes = 0;
   }
 
@@ -189,19 +228,18 @@ export class RefreshCopy {
   }
 
   /** The last commit claims the version vector. From then on the replica serves the copy. */
-  async finish({ rows, cursor }: FinishedCopy, identity: readonly Operation[]): Promise<void> {
-    const { liveEntries, tombstones } = this.#database.state.totals;
-    const builder = new CommitBuilder(this.#database);
+  async finish(rows: Ruv, cursor: Cursor, identity: readonly Operation[]): Promise<void> {
+    const builder = new CommitBuilder(this.database);
     for (const [server, row] of rows) {
       builder.setRow(server, row);
       builder.raiseClock(row.seen);
     }
     // An empty copy stays as if it had never been written to, so that it can replace no content.
-    if (liveEntries + tombstones > 0) builder.beginFeed();
+    if (this.database.storedEntries > 0) builder.beginFeed();
     if (this.#hasEarly) builder.setUnclaimed(new Set([cursor.server]));
     builder.setCursor(cursor);
     await builder.commit(identity);
-    await this.context.staging.adopt(this.#database);
+    await this.context.staging.adopt(this.database);
   }
 
   /** @throws ProtocolError */
@@ -209,17 +247,16 @@ export class RefreshCopy {
     const operations: Operation[] = [];
     for (const [index, { isPlain }] of headers.entries()) {
       if (isPlain) continue;
-      const state = this.#decoded(records.at(index));
+      const state = stateOfRecord(this.database, records.at(index));
       refuseFalsePlace(state);
       operations.push(...purgeOperations(state.uuid, undefined, state));
     }
     return operations;
   }
-
-  #decoded(record: Uint8Array): EntryState {
-    return stateOfRecord(this.#database, record);
-  }
 }
+
+export const cancelled = (): ProtocolError =>
+  new ProtocolError("closed", "the refresh was cancelled", { blame: "caller" });
 
 const chunksMax = ({ isRead }: PauseForReaders): number =>
   isRead ? REPLICA_LIMITS.chunksCopiedWhileReadMax : REPLICA_LIMITS.chunksCopiedMax;

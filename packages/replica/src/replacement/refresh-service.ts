@@ -8,7 +8,7 @@ import { type RefreshContext, type RefreshHow, refresh } from "./refresh.js";
 import { refusedByPartner } from "./refusals.js";
 import { BUSY } from "./replacement-lock.js";
 
-type RefreshServiceContext = Omit<RefreshContext, "partner" | "signal" | "onAsk" | "onBegin" | "onProgress">;
+type RefreshServiceContext = Omit<RefreshContext, "partner" | "signal" | "onAsk" | "onProgress">;
 
 interface Attempt {
   readonly cancel: AbortController;
@@ -88,28 +88,24 @@ export class RefreshService {
     const { origin } = partner;
     const before = options.isAutomatic && this.#failed?.origin === origin ? this.#failed.entries : -1;
     let entries = 0;
-    const show = (progress: RefreshProgress): void => {
+    const onProgress = (progress: RefreshProgress, isFirst: boolean): void => {
       entries = progress.entries;
       if (entries > before) this.#progress = progress;
+      if (!isFirst) options.onProgress?.(progress);
     };
+    const onAsk = (): void => {
+      if (this.#attempt) this.#attempt.hasAsked = true;
+    };
+    const { log, meetAgain, replacing, mayDiscard } = this.context;
     try {
-      const context: RefreshContext = {
-        ...this.context,
-        partner,
-        mayDiscard: options.mayDiscard ?? this.context.mayDiscard,
-        signal,
-        onAsk: () => {
-          if (this.#attempt) this.#attempt.hasAsked = true;
-        },
-        onBegin: show,
-        onProgress: (progress) => {
-          show(progress);
-          options.onProgress?.(progress);
-        },
-      };
-      const outcome = await refresh(context, options);
+      const context = { ...this.context, mayDiscard: options.mayDiscard ?? mayDiscard };
+      const outcome = await refresh({ ...context, partner, signal, onAsk, onProgress }, options);
       this.#failed = outcome.kind === "refused" ? { origin, entries: Number.POSITIVE_INFINITY } : undefined;
-      if (outcome.kind === "refreshed") await this.#afterRefresh(outcome);
+      if (outcome.kind !== "refreshed") return outcome;
+      const { kind: _, ...fields } = outcome;
+      log.info("refresh_done", `took over ${entriesText(outcome.entries)} from ${origin}`, fields);
+      meetAgain();
+      await replacing.dropOthers();
       return outcome;
     } catch (error) {
       const isAway = error instanceof ProtocolError && error.blame === "network";
@@ -118,17 +114,5 @@ export class RefreshService {
     } finally {
       this.#progress = undefined;
     }
-  }
-
-  async #afterRefresh({
-    origin,
-    entries,
-    bytes,
-    discarded,
-  }: Extract<RefreshOutcome, { kind: "refreshed" }>): Promise<void> {
-    const { log, meetAgain, replacing } = this.context;
-    log.info("refresh_done", `took over ${entriesText(entries)} from ${origin}`, { origin, entries, bytes, discarded });
-    meetAgain();
-    await replacing.dropOthers();
   }
 }

@@ -1,9 +1,7 @@
-import type { RefreshOutcome } from "../api/replacement.js";
+import type { RefusedRefresh } from "../api/replacement.js";
 import type { Remedies } from "../replication/link/remedies.js";
 
-type Refused = Extract<RefreshOutcome, { kind: "refused" }>;
-
-export const refusedByPartner = (origin: string, reason: string): Refused => ({
+export const refusedByPartner = (origin: string, reason: string): RefusedRefresh => ({
   kind: "refused",
   origin,
   reason: reason === "empty" ? `${origin} is empty, and this node is not` : `${origin} is being refreshed itself`,
@@ -14,7 +12,7 @@ export const refusedByPartner = (origin: string, reason: string): Refused => ({
 });
 
 /** The partner has lost its database, or has another one. */
-export const otherDatabase = (origin: string, remedies: Remedies): Refused => ({
+export const otherDatabase = (origin: string, remedies: Remedies): RefusedRefresh => ({
   kind: "refused",
   origin,
   reason: `${origin} holds another database now, and this node keeps the one that it has`,
@@ -22,14 +20,14 @@ export const otherDatabase = (origin: string, remedies: Remedies): Refused => ({
 });
 
 /** This node has another server uuid, as after a fork: what was merged into the copy has other change ids now. */
-export const renamedMeanwhile = (origin: string): Refused => ({
+export const renamedMeanwhile = (origin: string): RefusedRefresh => ({
   kind: "refused",
   origin,
   reason: "this node has got another server uuid meanwhile",
   remedy: "refresh it again",
 });
 
-export const notHealed = (origin: string): Refused => ({
+export const notHealed = (origin: string): RefusedRefresh => ({
   kind: "refused",
   origin,
   reason: `this node's disk went back in time or was copied, and its history could not be compared with that of ${origin}`,
@@ -37,7 +35,7 @@ export const notHealed = (origin: string): Refused => ({
 });
 
 /** The program has no `onDiscard`. */
-export const nothingKeeps = (origin: string, entries: number): Refused => ({
+export const nothingKeeps = (origin: string, entries: number): RefusedRefresh => ({
   kind: "refused",
   origin,
   reason: `it would discard changes of ${entries === 1 ? "an entry" : `${entries} entries`} that only this node has, and nothing keeps them`,
@@ -45,7 +43,7 @@ export const nothingKeeps = (origin: string, entries: number): Refused => ({
 });
 
 /** Its entries would be in no area that the site writes, or under ids that no whole node believes of it. */
-export const siteBringsNothing = (origin: string): Refused => ({
+export const siteBringsNothing = (origin: string): RefusedRefresh => ({
   kind: "refused",
   origin,
   reason: `a site cannot merge its database with another one, as that of ${origin} is`,

@@ -20,17 +20,6 @@ import type { Database } from "../database/database.js";
 import { hasAllOf, isServerOf, type SiteState } from "../database/site-state.js";
 import { placedAt } from "../replication/site/at-site.js";
 
-export interface SiteChangesContext {
-  /** The database that is replaced. */
-  readonly from: Database;
-  /** Of the copy; `undefined` if the site becomes a whole node. */
-  readonly rights: SiteRights | undefined;
-  /** The version vector of the whole node. */
-  readonly theirs: Ruv;
-  /** Up to when, in microseconds, the whole node has left out changes for too long; 0 if it has not. */
-  readonly givenUpMicros: number;
-}
-
 /**
  * What a site takes along into a new copy: its own changes that the whole node lacks, and those of others in the areas
  * that it writes. It hands them over afterwards, as always. The rest is dropped, not deleted. Model, section 10.
@@ -38,18 +27,27 @@ export interface SiteChangesContext {
 export class SiteChanges {
   readonly #theirs: Seen;
 
-  constructor(private readonly context: SiteChangesContext) {
-    this.#theirs = seenIn(context.theirs);
+  constructor(
+    /** The database that is replaced. */
+    private readonly from: Database,
+    /** Of the copy; `undefined` if the site becomes a whole node. */
+    private readonly rights: SiteRights | undefined,
+    /** The version vector of the whole node. */
+    private readonly ruv: Ruv,
+    /** Up to when, in microseconds, the whole node has left out changes for too long; 0 if it has not. */
+    private readonly givenUpMicros: number,
+  ) {
+    this.#theirs = seenIn(ruv);
   }
 
   /** Whether the copy holds only a part. */
   get isPart(): boolean {
-    return this.context.rights !== undefined;
+    return this.rights !== undefined;
   }
 
   /** Those of `stored` that go along, as they would travel. */
   among(stored: readonly EntryState[]): EntryState[] {
-    const { site, withdrawnServers } = this.context.from;
+    const { site, withdrawnServers } = this.from;
     const seen: Seen = (server) => (withdrawnServers.has(server) ? Number.POSITIVE_INFINITY : this.#theirs(server));
     return stored.flatMap((one) => {
       const state = withoutElsewhere(one);
@@ -63,13 +61,13 @@ export class SiteChanges {
 
   /** Merges into the copy of a part. @returns false if it is given up instead. */
   merge(batch: WriteBatch, state: EntryState): boolean {
-    const rights = this.context.rights as SiteRights;
+    const rights = this.rights as SiteRights;
     const held = batch.held(state);
     // Only what the whole node will get, so that both come to the same.
     const given = unseenPart(state, this.#theirs) ?? state;
     const merged = held && joinedEntry(withoutElsewhere(held), given, { ours: this.#theirs, theirs: () => 0 });
     if (held && merged === held) return true;
-    if (newestChangeOfEntry(state).ts <= this.context.givenUpMicros) return false;
+    if (newestChangeOfEntry(state).ts <= this.givenUpMicros) return false;
     // What the whole node has seen and does not send is elsewhere, or was deleted: only that node knows.
     const isKnown = held ? held !== withoutElsewhere(held) : true;
     const isGone = isKnown && !isUnseen(state.createdAt, this.#theirs);
@@ -81,8 +79,8 @@ export class SiteChanges {
 
   /** Whether the copy may cover the changes of `server` that were here. */
   covers(server: ServerUuid): boolean {
-    const { site, state } = this.context.from;
-    const { rights = site?.rights } = this.context;
+    const { site, state } = this.from;
+    const rights = this.rights ?? site?.rights;
     return (
       site !== undefined &&
       rights?.tag === site.rights.tag &&
@@ -93,8 +91,7 @@ export class SiteChanges {
 
   /** Of the site with the copy, which has no more of its earlier changes than the whole node sent, or went along. */
   get dropped(): SiteState["dropped"] {
-    const { rights, theirs } = this.context;
-    const own = [...theirs].filter(([server]) => rights && isServerOf(rights, server));
+    const own = [...this.ruv].filter(([server]) => this.rights && isServerOf(this.rights, server));
     return Object.fromEntries(own.map(([server, { seen }]) => [server, seen]));
   }
 }

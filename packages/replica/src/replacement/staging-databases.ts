@@ -1,4 +1,4 @@
-import { type DomainUuid, randomUuid, type ServerUuid } from "@concordat/crdt";
+import type { DomainUuid, ServerUuid } from "@concordat/crdt";
 import type { Begin, EntryLimits } from "@concordat/protocol";
 import type { Storage } from "@concordat/storage";
 import type { Random } from "../api/ports.js";
@@ -9,13 +9,8 @@ import { contentOf } from "../database/current-database.js";
 import { Database, EMPTY_ROW } from "../database/database.js";
 import { identityOperations } from "../database/meta.js";
 import type { ServedDatabase } from "../database/replica-context.js";
+import { newServerUuid } from "../database/site-state.js";
 import { hexadecimal } from "../runtime/hexadecimal.js";
-
-/** The replica that will serve a finished copy. */
-export interface StagedReplica {
-  readonly schema: SchemaInForce;
-  readonly served: ServedDatabase;
-}
 
 /**
  * The databases beside the current one: the copy of a refresh or restore, and the database that it replaced. An
@@ -24,12 +19,12 @@ export interface StagedReplica {
 export class StagingDatabases {
   #copy: Database | undefined;
 
-  /** @param replica `undefined` if none is open in the storage. */
+  /** @param replica the one that will serve a finished copy; `undefined` if none is open in the storage. */
   constructor(
     private readonly storage: Storage,
     private readonly random: Random,
     private readonly limits: EntryLimits,
-    private readonly replica?: StagedReplica,
+    private readonly replica?: { readonly schema: SchemaInForce; readonly served: ServedDatabase },
   ) {}
 
   async unfinished(supplier: ServerUuid, currentName: string | undefined): Promise<Database | undefined> {
@@ -81,7 +76,7 @@ export class StagingDatabases {
   async createBlank(domainUuid: DomainUuid): Promise<Database> {
     const name = newDatabaseName(this.random);
     const store = await this.storage.openStore(name);
-    const placeholder = randomUuid<ServerUuid>(this.random.bytes(16));
+    const placeholder = newServerUuid(this.random);
     try {
       const identity = { domainUuid, serverUuid: placeholder, refreshFrom: placeholder };
       this.#copy = await Database.create(name, store, identity, this.limits, this.random);
@@ -93,7 +88,7 @@ export class StagingDatabases {
   }
 
   async dropUnfinished(currentName: string | undefined): Promise<void> {
-    await this.unfinished(randomUuid<ServerUuid>(this.random.bytes(16)), currentName);
+    await this.unfinished(newServerUuid(this.random), currentName);
   }
 
   /** Makes the finished copy the current database, and serves it. Call it in the writer's turn. */

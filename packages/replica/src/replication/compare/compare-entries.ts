@@ -41,8 +41,7 @@ export class EntryComparison {
   constructor(private readonly context: CompareContext) {}
 
   async run(): Promise<Pick<Comparison, "entriesHere" | "entriesThere" | "differences" | "complete">> {
-    const { liveEntries, tombstones } = this.context.database().state.totals;
-    const entriesTotal = liveEntries + tombstones;
+    const entriesTotal = this.context.database().storedEntries;
     const everything = { after: undefined, through: undefined };
     const perRange = Math.max(LEAF_ENTRIES, Math.ceil(entriesTotal / RANGES_FIRST));
     let [entriesHere, entriesThere] = [0, 0];

@@ -10,15 +10,14 @@ import {
   newestChangeOfEntry,
   newestRemovals,
   nextTimestamp,
-  randomUuid,
   removedAsBefore,
   type Seen,
   type ServerUuid,
   settledDeletion,
-  UUID_BYTES,
 } from "@concordat/crdt";
 import type { WriteBatch } from "../../content/write/write-batch.js";
 import type { Database } from "../../database/database.js";
+import { newServerUuid } from "../../database/site-state.js";
 
 /** By server, the time of the newest one, in microseconds. */
 export type Removals = Map<ServerUuid, number>;
@@ -80,8 +79,7 @@ export class Joining {
 
   /** A change after all of `entry`. */
   #nextChange({ builder, database }: WriteBatch, entry: EntryState): ChangeId {
-    if (this.#deleting?.database !== database)
-      this.#deleting = { server: randomUuid<ServerUuid>(database.random.bytes(UUID_BYTES)), database };
+    if (this.#deleting?.database !== database) this.#deleting = { server: newServerUuid(database.random), database };
     const { server } = this.#deleting;
     builder.raiseClock(newestChangeOfEntry(entry).ts);
     const ts = nextTimestamp(0, builder.clockMicros);

@@ -5,11 +5,9 @@ import {
   type MissedRemovals,
   missedRemovals,
   type Ruv,
-  randomUuid,
   type Seen,
   type ServerUuid,
   seenIn,
-  UUID_BYTES,
   type Uuid,
 } from "@concordat/crdt";
 import { type Cursor, NOTHING_SCANNED, placeOfCursor } from "@concordat/protocol";
@@ -18,6 +16,7 @@ import type { WriteBatch } from "../../content/write/write-batch.js";
 import type { CommitBuilder } from "../../database/commit-builder.js";
 import type { Database } from "../../database/database.js";
 import { entriesBetween, uuidAtEnd } from "../../database/key-space.js";
+import { newServerUuid } from "../../database/site-state.js";
 import { pagesIn } from "../../database/snapshot-reads.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { Turn } from "../../runtime/turn.js";
@@ -65,7 +64,7 @@ export class Rejoin {
     private readonly context: RejoinContext,
   ) {
     this.#moves = database.movedCreations;
-    const server = randomUuid<ServerUuid>(database.random.bytes(UUID_BYTES));
+    const server = newServerUuid(database.random);
     this.missed = missedRemovals({ ours: database.state.ruv, theirs: first }, server, (change) => {
       this.#lateChange = change;
     });
