@@ -13,7 +13,7 @@ import type { DeclaredMerges } from "../../database/constraint-index.js";
 import { shownValues } from "../../schema/constraint/ruled-values.js";
 import { type DeclaredMerge, hasOtherKinds } from "../../schema/kind/declared-merge.js";
 import { STANDING, type Standing, shownState, standingsOf } from "../../schema/kind/shown-state.js";
-import { withWhole, writeNamed } from "../write/kind-writes.js";
+import { withElements, withWhole, writeNamed } from "../write/kind-writes.js";
 
 /**
  * `entry` with `state` in `attribute`. What it shows there as before has stood since then, also where `state` has it at
@@ -61,10 +61,7 @@ export const settledValue = (
   declared: DeclaredMerge,
 ): AttributeState => {
   if (visibleKind(shownState(state, declared)) === "set")
-    return {
-      ...state,
-      set: { elements: new Map(state.set?.elements).set(elementKey(bytes), { changeId, present: isKept }) },
-    };
+    return withElements(state, [elementKey(bytes)], { changeId, present: isKept });
   if (state.register && !hasOtherKinds(state, "register"))
     return { ...state, register: settledRegister(state.register, isKept ? undefined : bytes, changeId) };
   return withWhole(state, isKept ? bytes : undefined, changeId);

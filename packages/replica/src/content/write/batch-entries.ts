@@ -1,9 +1,8 @@
-import { type EntryState, sameCreation, type Uuid, uuidFromBytes } from "@concordat/crdt";
+import { type EntryState, sameBytes, sameCreation, type Uuid, uuidFromBytes } from "@concordat/crdt";
 import type { DeclaredMerges } from "../../database/constraint-index.js";
 import type { Database } from "../../database/database.js";
 import { derivedKey, entryKey, togetherKey } from "../../database/key-space.js";
-import type { UnitedRow } from "../../database/united-rows.js";
-import { unitedRowOf } from "../../database/united-rows.js";
+import { type UnitedRow, unitedRowOf } from "../../database/united-rows.js";
 import { shownEntry } from "../../schema/kind/shown-state.js";
 import { EntrySlot } from "./entry-slot.js";
 
@@ -111,7 +110,8 @@ export class BatchEntries {
 
   /** Whether exactly this record of a loaded uuid is stored. Decodes nothing. */
   holds(uuid: Uuid, record: Uint8Array): boolean {
-    return this.slots.get(uuid)?.holds(record) ?? false;
+    const slot = this.slots.get(uuid);
+    return slot?.stored !== undefined && slot.write === undefined && sameBytes(slot.stored.record, record);
   }
 
   /**

@@ -2,29 +2,29 @@ import {
   type AttributeState,
   type ChangeId,
   compareChangeIds,
-  counterValue,
   deletedEntry,
-  type ElementKey,
   type EntryState,
   type LiveEntry,
   liveCreations,
-  type NamedKind,
   type RegisterState,
-  type ValueBytes,
+  type Version,
+  valuesIn,
   versionsOf,
 } from "@concordat/crdt";
 import type { DeclaredMerges } from "../../database/constraint-index.js";
 import type { DeclaredMerge } from "../../schema/kind/declared-merge.js";
 import { JOINT } from "../../schema/kind/shown-state.js";
-import { changeElements, shownKeys, withCounted, withWhole, writeKey, writeNamed } from "./kind-writes.js";
+import {
+  changeElements,
+  shownKeys,
+  sumOf,
+  withCounted,
+  withElements,
+  withWhole,
+  writeKey,
+  writeNamed,
+} from "./kind-writes.js";
 import { replacedAttribute } from "./write-attribute.js";
-
-/** A change to the entry that readers see of several creations. */
-export interface ShownChange {
-  readonly before: LiveEntry;
-  readonly after: EntryState;
-  readonly changeId: ChangeId;
-}
 
 /**
  * How a change to the one entry of several creations is stored: what is new in the first live one, and as a removal of
@@ -32,19 +32,19 @@ export interface ShownChange {
  */
 export const changedCreations = (
   creations: readonly EntryState[],
-  { before, after, changeId }: ShownChange,
+  before: LiveEntry,
+  after: EntryState,
+  changeId: ChangeId,
   merges: DeclaredMerges,
 ): EntryState[] => {
-  const written = new Map<string, WrittenAttribute>();
-  for (const [name, state] of after.attributes) {
-    const shown = before.attributes.get(name);
-    if (state !== shown) written.set(name, new WrittenAttribute(shown ?? {}, state, changeId));
-  }
+  const written = [...after.attributes]
+    .filter(([name, state]) => state !== before.attributes.get(name))
+    .map(([name, state]) => [name, writtenBy(changeId, before.attributes.get(name) ?? {}, state)] as const);
   return liveCreations(creations).flatMap((creation, index): EntryState[] => {
     const attributes = new Map(creation.attributes);
     for (const [name, one] of written) {
       const state = attributes.get(name);
-      const next = index === 0 ? one.addedTo(state) : state && one.replacedIn(state, merges.get(name));
+      const next = index === 0 ? addedTo(state, one) : state && replacedIn(state, one, merges.get(name));
       if (next) attributes.set(name, next);
     }
     if (after.kind === "tombstone") return [deletedEntry({ ...creation, attributes }, changeId)];
@@ -54,74 +54,51 @@ export const changedCreations = (
 };
 
 /** What one change has written to an attribute. */
-class WrittenAttribute {
-  readonly #changeId: ChangeId;
-  /** Replaces all that the attribute held, of any kind. */
-  readonly #whole: { readonly value: ValueBytes | undefined } | undefined;
-  readonly #added: ElementKey[] = [];
-  readonly #removed: ElementKey[] = [];
-  readonly #keys = new Map<string, ValueBytes | undefined>();
-  readonly #named = new Map<NamedKind, ValueBytes | undefined>();
-  readonly #counted: number | undefined;
+const writtenBy = (changeId: ChangeId, before: AttributeState, after: AttributeState) => {
+  const isOwn = (one: { readonly changeId: ChangeId }): boolean => compareChangeIds(one.changeId, changeId) === 0;
+  const ownIn = (register: RegisterState): Version[] => versionsOf(register).filter(isOwn);
+  const valuesOf = <Name>(registers: Iterable<readonly [Name, RegisterState]> = []) =>
+    [...registers].flatMap(([name, register]) => ownIn(register).map(({ value }) => [name, value] as const));
+  const elements = [...(after.set?.elements ?? [])].filter(([, element]) => isOwn(element));
+  return {
+    changeId,
+    /** Replaces all that the attribute held, of any kind. */
+    whole: after.register && ownIn(after.register)[0],
+    added: elements.filter(([, { present }]) => present).map(([key]) => key),
+    removed: elements.filter(([, { present }]) => !present).map(([key]) => key),
+    keys: valuesOf(after.map?.keys),
+    named: valuesOf(after.named).filter(([kind]) => kind !== JOINT),
+    counted: after.counter?.totals.get(changeId.server)?.ts === changeId.ts ? sumOf(after) - sumOf(before) : undefined,
+  };
+};
 
-  constructor(before: AttributeState, after: AttributeState, changeId: ChangeId) {
-    this.#changeId = changeId;
-    const { register, set, map, named, counter } = after;
-    this.#whole = register && this.#versionIn(register);
-    for (const [kind, one] of named ?? []) {
-      const version = kind === JOINT ? undefined : this.#versionIn(one);
-      if (version) this.#named.set(kind, version.value);
-    }
-    for (const [key, element] of set?.elements ?? [])
-      if (compareChangeIds(element.changeId, changeId) === 0) (element.present ? this.#added : this.#removed).push(key);
-    for (const [key, one] of map?.keys ?? []) {
-      const version = this.#versionIn(one);
-      if (version) this.#keys.set(key, version.value);
-    }
-    if (counter && counter.totals.get(changeId.server)?.ts === changeId.ts)
-      this.#counted = counterValue(counter) - (before.counter ? counterValue(before.counter) : 0);
-  }
+type Written = ReturnType<typeof writtenBy>;
 
-  addedTo(state: AttributeState | undefined): AttributeState | undefined {
-    const changeId = this.#changeId;
-    let after = state;
-    if (this.#whole && (state || this.#whole.value)) after = withWhole(state ?? {}, this.#whole.value, changeId);
-    else if (this.#whole === undefined) {
-      if (this.#removed.length > 0) after = changeElements(after, this.#removed, [], changeId);
-      if (this.#added.length > 0) after = this.#withAdded(after);
-      for (const [key, value] of this.#keys) after = writeKey(after, key, value, changeId);
-      if (this.#counted !== undefined) after = withCounted(after, this.#counted, changeId);
-    }
-    for (const [kind, value] of this.#named) after = writeNamed(after, kind, value, changeId);
-    return after;
-  }
+const addedTo = (state: AttributeState | undefined, written: Written): AttributeState | undefined => {
+  const { changeId, whole, added, removed, keys, named, counted } = written;
+  let after = state;
+  if (whole === undefined) {
+    if (removed.length > 0) after = changeElements(after, removed, [], changeId);
+    // Also what this creation had already: the change may have removed it first, and adds it again later than others.
+    if (added.length > 0) after = withElements(after ?? {}, added, { changeId, present: true });
+    for (const [key, value] of keys) after = writeKey(after, key, value, changeId);
+    if (counted !== undefined) after = withCounted(after, counted, changeId);
+  } else if (state || whole.value) after = withWhole(state ?? {}, whole.value, changeId);
+  for (const [kind, value] of named) after = writeNamed(after, kind, value, changeId);
+  return after;
+};
 
-  /** Also what this creation had already: the change may have removed it first, and adds it again later than others. */
-  #withAdded(state: AttributeState | undefined): AttributeState {
-    const elements = new Map(state?.set?.elements);
-    for (const key of this.#added) elements.set(key, { changeId: this.#changeId, present: true });
-    return { ...state, set: { elements } };
-  }
+/** Contexts come from this creation's own versions: the others may come later than this one, or never. */
+const replacedIn = (state: AttributeState, written: Written, declared: DeclaredMerge): AttributeState | undefined => {
+  const { changeId, whole, removed, keys, named } = written;
+  // Also what had lost there: the writer has settled it.
+  if (whole && hasValue(state.register)) return withWhole(state, undefined, changeId);
+  if (whole) return replacedAttribute(state, undefined, { changeId, merge: declared ?? "register" });
+  let after = removed.length > 0 ? changeElements(state, removed, [], changeId) : state;
+  for (const [key] of keys) if (hasValue(shownKeys(after).get(key))) after = writeKey(after, key, undefined, changeId);
+  for (const [kind] of named)
+    if (hasValue(after?.named?.get(kind))) after = writeNamed(after, kind, undefined, changeId);
+  return after;
+};
 
-  /** Contexts come from this creation's own versions: the others may come later than this one, or never. */
-  replacedIn(state: AttributeState, declared: DeclaredMerge): AttributeState | undefined {
-    const changeId = this.#changeId;
-    // Also what had lost there: the writer has settled it.
-    if (this.#whole && hasValue(state.register)) return withWhole(state, undefined, changeId);
-    if (this.#whole) return replacedAttribute(state, undefined, { changeId, merge: declared ?? "register" });
-    let after: AttributeState | undefined = state;
-    if (this.#removed.length > 0) after = changeElements(after, this.#removed, [], changeId);
-    for (const key of this.#keys.keys())
-      if (hasValue(shownKeys(after).get(key))) after = writeKey(after, key, undefined, changeId);
-    for (const kind of this.#named.keys())
-      if (hasValue(after?.named?.get(kind))) after = writeNamed(after, kind, undefined, changeId);
-    return after;
-  }
-
-  #versionIn(register: RegisterState) {
-    return versionsOf(register).find(({ changeId }) => compareChangeIds(changeId, this.#changeId) === 0);
-  }
-}
-
-const hasValue = (register: RegisterState | undefined): boolean =>
-  register !== undefined && versionsOf(register).some(({ value }) => value !== undefined);
+const hasValue = (register: RegisterState | undefined): boolean => valuesIn(register).length > 0;

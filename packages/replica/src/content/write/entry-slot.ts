@@ -1,4 +1,4 @@
-import { type EntryState, sameBytes, type Uuid } from "@concordat/crdt";
+import type { EntryState, Uuid } from "@concordat/crdt";
 import { readEntryKind, readLostUuid } from "@concordat/protocol";
 import type { Database } from "../../database/database.js";
 import { type StoredEntry, storedEntryOf } from "../../database/rows.js";
@@ -61,11 +61,6 @@ export class EntrySlot {
       this.#partFor = this.#before && incoming;
     }
     return this.#partFor === incoming ? this.known : this.current;
-  }
-
-  /** Whether exactly this record is stored. Decodes nothing. */
-  holds(record: Uint8Array): boolean {
-    return this.stored !== undefined && this.write === undefined && sameBytes(this.stored.record, record);
   }
 
   /** The uuid that the entry has lost to an earlier creation. */

@@ -6,17 +6,14 @@ import {
   countedTotal,
   counterValue,
   type ElementKey,
-  type MergeKind,
   mergeRegisters,
   type NamedKind,
-  NO_CONTEXT,
   type RegisterState,
   registerOf,
   type SetElement,
-  sameBytes,
+  sameValue,
   type Value,
   type ValueBytes,
-  visibleKind,
   writtenRegister,
 } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
@@ -31,20 +28,27 @@ import { JOINT, shownState } from "../../schema/kind/shown-state.js";
  * note says so to every node, and what a counter had then. Model, section 2.
  */
 export const withWhole = (state: AttributeState, value: ValueBytes | undefined, changeId: ChangeId): AttributeState => {
-  const context = contextOver(causalChangesOfAttribute(state), changeId.server);
-  const after = { ...state, register: registerOf([{ changeId, value, context }]) };
+  const after = { ...state, register: writtenOver(state, value, changeId) };
   if (!hasOtherKinds(state, "register")) return after;
-  const sum = state.counter ? counterValue(state.counter) : 0;
-  const note = registerOf([{ changeId, context, value: encodeValue([changeId.ts, sum]) }]);
+  const note = writtenOver(state, encodeValue([changeId.ts, sumOf(state)]), changeId);
   const noted = { ...after, named: new Map(state.named).set(JOINT, note) };
   const counts = settledCounts(state, changeId);
   return counts ? writeNamed(noted, COUNTED, counts, changeId) : noted;
 };
 
 /** Beside a note, no purge takes what removes a value of `state`, so that a default of another creation stays away. */
-export const withKeptMarks = (state: AttributeState, changeId: ChangeId): AttributeState => {
-  const note = registerOf([{ changeId, context: NO_CONTEXT, value: encodeValue([changeId.ts, 0]) }]);
-  return state.named ? state : { ...state, named: new Map([[JOINT, note]]) };
+export const withKeptMarks = (state: AttributeState, changeId: ChangeId): AttributeState =>
+  state.named ? state : writeNamed(state, JOINT, encodeValue([changeId.ts, 0]), changeId);
+
+/** A register whose writer has seen all of `state`, of any kind. */
+export const writtenOver = (state: AttributeState, value: ValueBytes | undefined, changeId: ChangeId): RegisterState =>
+  registerOf([{ changeId, value, context: contextOver(causalChangesOfAttribute(state), changeId.server) }]);
+
+/** Writes elements, whatever they had. */
+export const withElements = (state: AttributeState, keys: readonly ElementKey[], to: SetElement): AttributeState => {
+  const elements = new Map(state.set?.elements);
+  for (const key of keys) elements.set(key, to);
+  return { ...state, set: { elements } };
 };
 
 /** Removes, then adds: an element in both lists stays. */
@@ -75,16 +79,11 @@ export const writeKeys = (
   changeId: ChangeId,
 ): AttributeState | undefined => {
   let after = state;
-  for (const key of remove) {
-    if (!Object.hasOwn(set, key) && shownKeys(after).get(key)?.value !== undefined)
-      after = writeKey(after, key, undefined, changeId);
-  }
+  for (const key of remove)
+    if (!Object.hasOwn(set, key) && shownKeys(after).get(key)?.value) after = writeKey(after, key, undefined, changeId);
   for (const [key, value] of Object.entries(set)) {
     const bytes = encodeValue(value);
-    const isThere = [shownKeys(state), state?.map?.keys].every((keys) => {
-      const before = keys?.get(key)?.value;
-      return before !== undefined && sameBytes(before, bytes);
-    });
+    const isThere = [shownKeys(state), state?.map?.keys].every((keys) => sameValue(keys?.get(key)?.value, bytes));
     if (!isThere) after = writeKey(after, key, bytes, changeId);
   }
   return after;
@@ -103,25 +102,20 @@ export const writeKey = (
   return { ...state, map: { keys } };
 };
 
-/** Changes only this server's own total. */
-export const addToCounter = (
-  state: AttributeState | undefined,
-  amount: number,
-  changeId: ChangeId,
-): AttributeState | undefined => {
-  const shown = state && shownState(state, "counter").counter;
-  return amount === 0 && shown ? state : withCounted(state, amount, changeId);
-};
-
-/** Also 0, which gives the counter the time of `changeId`. */
+/** Changes only this server's own total; by 0, too, which gives the counter the time of `changeId`. */
 export const withCounted = (state: AttributeState | undefined, amount: number, changeId: ChangeId): AttributeState => {
-  const shown = state && shownState(state, "counter").counter;
-  if (!Number.isSafeInteger((shown ? counterValue(shown) : 0) + amount)) throw inexact();
   const { server, ts } = changeId;
+  const sum = sumOf(shownState(state ?? {}, "counter")) + amount;
   const total = countedTotal(state?.counter?.totals.get(server), amount, ts);
-  if (!Number.isSafeInteger(total.increments) || !Number.isSafeInteger(total.decrements)) throw inexact();
+  if (![sum, total.increments, total.decrements].every(Number.isSafeInteger))
+    throw new ReplicaError("invalid_change", "the counter would pass 2^53 - 1, beyond which a sum is not exact");
   return { ...state, counter: { totals: new Map(state?.counter?.totals).set(server, total) } };
 };
+
+export const addToCounter = (state: AttributeState | undefined, amount: number, changeId: ChangeId): AttributeState =>
+  amount === 0 && state && shownState(state, "counter").counter ? state : withCounted(state, amount, changeId);
+
+export const sumOf = ({ counter }: AttributeState): number => (counter ? counterValue(counter) : 0);
 
 export const writeCount = (
   state: AttributeState | undefined,
@@ -143,22 +137,11 @@ export const writeNamed = (
   named: new Map(state?.named).set(kind, writtenRegister(state?.named?.get(kind), changeId, value)),
 });
 
-export const isShown = (state: AttributeState | undefined, kind: MergeKind | NamedKind): boolean => {
-  const visible = state && visibleKind(state);
-  return visible === undefined || visible === kind;
-};
-
 export const presentElements = (state: AttributeState | undefined): ElementKey[] =>
   [...shownElements(state)].filter(([, { present }]) => present).map(([key]) => key);
-
-export const presentKeys = (state: AttributeState | undefined): string[] =>
-  [...shownKeys(state)].filter(([, { value }]) => value !== undefined).map(([key]) => key);
 
 const shownElements = (state: AttributeState | undefined): ReadonlyMap<ElementKey, SetElement> =>
   (state && shownState(state, "set").set?.elements) ?? new Map();
 
 export const shownKeys = (state: AttributeState | undefined): ReadonlyMap<string, RegisterState> =>
   (state && shownState(state, "map").map?.keys) ?? new Map();
-
-const inexact = (): ReplicaError =>
-  new ReplicaError("invalid_change", "the counter would pass 2^53 - 1, beyond which a sum is not exact");

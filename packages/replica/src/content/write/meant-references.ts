@@ -1,11 +1,8 @@
 import {
   type AttributeState,
   type ChangeId,
-  causalChangesOfAttribute,
   compareChangeIds,
-  contextOver,
   type EntryState,
-  registerOf,
   type Uuid,
   valuesIn,
 } from "@concordat/crdt";
@@ -14,6 +11,7 @@ import { entryKey, togetherKey } from "../../database/key-space.js";
 import { stateOf } from "../../database/stored-state.js";
 import { MEANT } from "../../schema/constraint/retimed-value.js";
 import { type Reference, referencesOf, targetsOf } from "../../schema/constraint/ruled-values.js";
+import { writtenOver } from "./kind-writes.js";
 import type { WriteBatch } from "./write-batch.js";
 
 /** Tells released versions what the references of a transaction to uuids with several creations mean. */
@@ -48,7 +46,5 @@ type Meant = readonly [target: string, createdAt: number, writtenAt: number];
 const withMeant = (state: AttributeState, one: Meant, changeId: ChangeId): AttributeState => {
   const known = valuesIn(state.named?.get(MEANT)).flatMap((value) => readValue(value) as unknown as Meant[]);
   const meant = [...known.filter(([target]) => target !== one[0]), one];
-  const context = contextOver(causalChangesOfAttribute(state), changeId.server);
-  const written = registerOf([{ changeId, context, value: encodeValue(meant) }]);
-  return { ...state, named: new Map(state.named).set(MEANT, written) };
+  return { ...state, named: new Map(state.named).set(MEANT, writtenOver(state, encodeValue(meant), changeId)) };
 };

@@ -18,8 +18,7 @@ import {
 import { encodeValue, readValue } from "@concordat/protocol";
 import type { AttributeChange, Attributes, ClientCount } from "../../api/entry.js";
 import { isRecord } from "../../api/is-record.js";
-import type { DefinedKind } from "../../api/merge-kind.js";
-import { isDefinedKind } from "../../api/merge-kind.js";
+import { type DefinedKind, isDefinedKind } from "../../api/merge-kind.js";
 import { ReplicaError } from "../../api/replica-error.js";
 import { countedIn } from "../../schema/kind/client-counts.js";
 import { hasOtherKinds, isAlone } from "../../schema/kind/declared-merge.js";
@@ -28,9 +27,8 @@ import { hasLostValues } from "../../schema/view/shown-conflicts.js";
 import {
   addToCounter,
   changeElements,
-  isShown,
   presentElements,
-  presentKeys,
+  shownKeys,
   withWhole,
   writeCount,
   writeKeys,
@@ -135,9 +133,8 @@ const writeWhole = (
     const whole = merge === "set" ? [...elements].map((key) => readValue(elementBytes(key))) : value;
     const isEmpty = (merge === "set" || merge === "map") && Object.keys(whole).length === 0;
     const shown = visibleValue(state, merge);
-    const [before, after] = [shown, isEmpty ? undefined : whole].map((one) =>
-      one === undefined ? undefined : encodeValue(one),
-    );
+    const before = shown === undefined ? undefined : encodeValue(shown);
+    const after = isEmpty ? undefined : encodeValue(whole);
     if (sameValue(before, after)) return state;
     const hasParts = (merge === "set" || merge === "map") && before !== undefined && after !== undefined;
     if (!hasParts || hasLostValues(state, merge)) return withWhole(state, after, changeId);
@@ -148,19 +145,17 @@ const writeWhole = (
       if (current && isShown(state, merge) && sameBytes(current, bytes)) return state;
       return { ...state, register: writtenRegister(state?.register, changeId, bytes) };
     }
-    case "set": {
-      const gone = presentElements(state).filter((key) => !elements.has(key));
-      return changeElements(state, gone, [...elements], changeId);
-    }
-    case "map": {
-      const entries = value as Readonly<Record<string, Value>>;
-      const gone = presentKeys(state).filter((key) => !Object.hasOwn(entries, key));
-      return writeKeys(state, gone, entries, changeId);
-    }
+    case "set":
+      return changeElements(state, presentElements(state), [...elements], changeId);
+    case "map":
+      return writeKeys(state, [...shownKeys(state).keys()], value as Attributes, changeId);
     case "counter":
       return addToCounter(state, (value as number) - countedIn(state ?? {}), changeId);
   }
 };
+
+const isShown = (state: AttributeState | undefined, kind: MergeKind | NamedKind): boolean =>
+  state === undefined || (visibleKind(state) ?? kind) === kind;
 
 const keysOf = (elements: readonly Value[]): ElementKey[] =>
   elements.map((element) => elementKey(encodeValue(element)));
