@@ -67,7 +67,7 @@ const unreadableIn = async (storage: Storage, current: string, limits: EntryLimi
   const names = await storage.names();
   if (names.includes(current)) return [current];
   const found: string[] = [];
-  for (const name of names) if ((await contentOf(storage, name, limits)).kind !== "nothing") found.push(name);
+  for (const name of names) if (await contentOf(storage, name, limits)) found.push(name);
   return found;
 };
 

@@ -1,7 +1,7 @@
 import type { ServerUuid } from "@concordat/crdt";
 import type { Operation } from "@concordat/storage";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
-import { agreedOperation } from "./history-rows.js";
+import { agreedKey, numberBytes } from "./key-space.js";
 
 /** Up to when each partner had the same history of this server, in microseconds. */
 export class Agreements {
@@ -49,9 +49,10 @@ export class Agreements {
   }
 
   takeOperations(): Operation[] {
-    const operations = [...this.#unwritten].map((partner) =>
-      agreedOperation(partner, partner === this.#server ? this.#sharedMicros : this.untilMicros(partner)),
-    );
+    const operations = [...this.#unwritten].map((partner) => {
+      const micros = partner === this.#server ? this.#sharedMicros : this.untilMicros(partner);
+      return { key: agreedKey(partner), value: micros === 0 ? undefined : numberBytes(micros) };
+    });
     this.#unwritten.clear();
     return operations;
   }

@@ -1,5 +1,5 @@
 import { type ChangeId, causalChangesOfAttribute, type EntryState, type ServerUuid } from "@concordat/crdt";
-import { plainRegister, readEntry, readValue } from "@concordat/protocol";
+import { plainRegister, readEntry, readValue, type SiteRights } from "@concordat/protocol";
 
 /** Where a creation is, and how it came there. */
 export interface Placement {
@@ -38,3 +38,32 @@ const placed = (bytes: Uint8Array | undefined, micros: number, createdMicros: nu
   const area = typeof value === "string" ? value : undefined;
   return { area, movedMicros: micros > createdMicros ? micros : 0, changes };
 };
+
+/** Tells each site of the commits that touch its areas, at a cost that does not grow with the other sites. */
+export class AreaNews {
+  /** By area attribute, then by area. */
+  readonly #listeners = new Map<string, Map<string, Set<() => void>>>();
+
+  get isWatched(): boolean {
+    return this.#listeners.size > 0;
+  }
+
+  /** @returns a function that ends it. */
+  watch({ attribute, reads }: SiteRights, listener: () => void): () => void {
+    const byArea = this.#listeners.get(attribute) ?? new Map<string, Set<() => void>>();
+    for (const area of reads) byArea.set(area, (byArea.get(area) ?? new Set()).add(listener));
+    this.#listeners.set(attribute, byArea);
+    return () => {
+      for (const area of reads) if (byArea.get(area)?.delete(listener) && !byArea.get(area)?.size) byArea.delete(area);
+      if (byArea.size === 0 && this.#listeners.get(attribute) === byArea) this.#listeners.delete(attribute);
+    };
+  }
+
+  /** @param records of the entries that a durable commit has written, and of those that it has replaced. */
+  note(records: readonly (Uint8Array | undefined)[], servers: readonly ServerUuid[]): void {
+    for (const [attribute, byArea] of this.#listeners) {
+      const areas = new Set(records.map((record) => record && placementOfRecord(record, servers, attribute).area));
+      for (const area of areas) if (area !== undefined) for (const listener of byArea.get(area) ?? []) listener();
+    }
+  }
+}

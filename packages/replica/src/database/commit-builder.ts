@@ -15,8 +15,7 @@ import { historyOperation } from "./history-rows.js";
 import { commitKey, cursorKey, entryKey, entryKeyOfBytes, feedKey, numberBytes, ruvKey } from "./key-space.js";
 import { NO_TOTALS, PURGED_SEQUENCE, progressOperations } from "./meta.js";
 import { COMMIT_NAME_BYTES, cursorBytes, NOT_IN_FEED, ruvRowBytes, type StoredEntry, storedEntryOf } from "./rows.js";
-import { UNCLAIMED, type UnclaimedStreams } from "./unclaimed-streams.js";
-import { UNCOVERED, uncoveredBy, withLater } from "./uncovered-changes.js";
+import { UNCLAIMED, UNCOVERED, type UnclaimedStreams, uncoveredBy } from "./uncovered-changes.js";
 
 export interface EntryWrite {
   readonly uuid: Uuid;
@@ -40,7 +39,6 @@ export class CommitBuilder {
   #isClockReset = false;
   #unclaimed: UnclaimedStreams | undefined;
   readonly #uncovered = new Map<ServerUuid, number>();
-  #changed = false;
   /** The time of the commit's first change by this server, in microseconds. */
   #ownSinceMicros: number | undefined;
   /** The highest feed number of a purged deletion. */
@@ -60,11 +58,8 @@ export class CommitBuilder {
    * serve as positions between its parts.
    */
   putEntry({ uuid, kind, record, stored }: EntryWrite): void {
-    this.#sequence += record.length < PART_BYTES_MIN ? 1 : 1 + Math.ceil(record.length / PART_BYTES_MIN);
-    const sequence = this.#sequence;
-    this.#leaveFeed(stored);
-    this.#batch.put(feedKey(sequence), uuidToBytes(uuid));
-    this.#batch.put(entryKey(uuid), numberBytes(sequence), record);
+    if (record.length >= PART_BYTES_MIN) this.#sequence += Math.ceil(record.length / PART_BYTES_MIN);
+    this.#append(uuid, record, stored);
     this.#count(kind, 1, record.length);
     if (stored) this.#count(stored.kind, -1, -stored.record.length);
   }
@@ -72,16 +67,12 @@ export class CommitBuilder {
   /** Moves an unchanged entry to the end of the feed. @param value its row. */
   moveEntry(uuid: Uuid, value: Uint8Array | undefined): void {
     if (value === undefined) return;
-    this.#sequence += 1;
     const stored = storedEntryOf(value);
-    this.#leaveFeed(stored);
-    this.#batch.put(feedKey(this.#sequence), uuidToBytes(uuid));
-    this.#batch.put(entryKey(uuid), numberBytes(this.#sequence), stored.record);
+    this.#append(uuid, stored.record, stored);
   }
 
   /** Stores an entry of a refresh, which enters the feed with its first change here. */
   copyEntry({ kind, record }: Pick<EntryWrite, "kind" | "record">): void {
-    this.#changed = true;
     this.#batch.put(entryKeyOfBytes(record, ENTRY_UUID_OFFSET), NO_FEED_PLACE, record);
     this.#count(kind, 1, record.length);
   }
@@ -99,7 +90,6 @@ export class CommitBuilder {
 
   /** Replaces a record after a purge, without moving the entry in the feed. */
   rewriteEntry({ uuid, kind, record }: EntryWrite, stored: NonNullable<EntryWrite["stored"]>): void {
-    this.#changed = true;
     this.#batch.put(entryKey(uuid), numberBytes(stored.sequence), record);
     this.#count(kind, 1, record.length);
     this.#count(stored.kind, -1, -stored.record.length);
@@ -107,7 +97,6 @@ export class CommitBuilder {
 
   /** Removes the entry and its row in the feed. */
   removeEntry(uuid: Uuid, stored: StoredEntry & { readonly kind: EntryState["kind"] }): void {
-    this.#changed = true;
     this.#leaveFeed(stored);
     this.#purgedSequence = Math.max(this.#purgedSequence, stored.sequence);
     this.#batch.delete(entryKey(uuid));
@@ -115,7 +104,6 @@ export class CommitBuilder {
   }
 
   addOperations(operations: readonly Operation[]): void {
-    this.#changed ||= operations.length > 0;
     this.#batch.add(operations);
   }
 
@@ -164,7 +152,6 @@ export class CommitBuilder {
   }
 
   setCursor(cursor: Cursor): void {
-    this.#changed = true;
     this.#batch.put(cursorKey(cursor.server), cursorBytes(cursor));
   }
 
@@ -184,29 +171,28 @@ export class CommitBuilder {
     const { database, clockMicros } = this;
     const { state } = database;
     const advanced = this.#sequence > state.head.sequence;
-    if (advanced || this.#changed || this.#rows.size > 0 || more.length > 0) {
-      const head = advanced ? { sequence: this.#sequence, commit: this.name } : state.head;
-      if (advanced) this.#batch.put(commitKey(head.sequence), this.name);
-      const ruv = this.#writeRows();
-      const totals = sumOf(state.totals, this.#added);
-      this.#batch.add(database.takeUnwritten());
-      this.#batch.add([...progressOperations(clockMicros, totals), ...more]);
-      const unclaimed = this.#unclaimed ?? state.unclaimed;
-      const uncovered = uncoveredBy(ruv, withLater(state.uncovered, this.#uncovered));
-      if (uncovered !== state.uncovered) this.#batch.add([UNCOVERED.write([...uncovered])]);
-      const writtenRuv = this.#ownSinceMicros === undefined ? state.writtenRuv : ruv;
-      const purgedSequence = Math.max(state.purgedSequence, this.#purgedSequence);
-      if (purgedSequence !== state.purgedSequence) this.#batch.add([PURGED_SEQUENCE.write(purgedSequence)]);
-      const streams = { unclaimed, uncovered };
-      await database.commit(this.#batch, { ruv, writtenRuv, head, clockMicros, totals, ...streams, purgedSequence });
-    }
+    if (!advanced && this.#batch.isEmpty && this.#rows.size === 0 && more.length === 0) return;
+    const head = advanced ? { sequence: this.#sequence, commit: this.name } : state.head;
+    if (advanced) this.#batch.put(commitKey(head.sequence), this.name);
+    const ruv = this.#writeRows();
+    const totals = sumOf(state.totals, this.#added);
+    this.#batch.add(database.takeUnwritten());
+    this.#batch.add([...progressOperations(clockMicros, totals), ...more]);
+    const unclaimed = this.#unclaimed ?? state.unclaimed;
+    const uncovered = uncoveredBy(ruv, state.uncovered, this.#uncovered);
+    if (uncovered !== state.uncovered) this.#batch.add([UNCOVERED.write([...uncovered])]);
+    const writtenRuv = this.#ownSinceMicros === undefined ? state.writtenRuv : ruv;
+    const purgedSequence = Math.max(state.purgedSequence, this.#purgedSequence);
+    if (purgedSequence !== state.purgedSequence) this.#batch.add([PURGED_SEQUENCE.write(purgedSequence)]);
+    const next = { ruv, writtenRuv, head, clockMicros, totals, unclaimed, uncovered, purgedSequence };
+    await database.commit(this.#batch, next);
   }
 
   /** Writes changed rows, and new ones for servers that this commit's records are the first to name. */
   #writeRows(): DatabaseState["ruv"] {
     const { database } = this;
     for (const server of this.#rows.keys()) database.table.indexOf(server);
-    const touched = new Set([...this.#rows.keys(), ...database.table.servers.slice(database.persistedServers)]);
+    const touched = new Set([...this.#rows.keys(), ...database.table.servers.slice(database.state.ruv.size)]);
     const moved: [ServerUuid, RuvRow][] = [];
     for (const server of touched) {
       const row = this.row(server);
@@ -218,6 +204,13 @@ export class CommitBuilder {
       this.#batch.put(ruvKey(database.table.indexOf(server)), ruvRowBytes(server, row));
     }
     return database.state.ruv.with(moved);
+  }
+
+  #append(uuid: Uuid, record: Uint8Array, stored: StoredEntry | undefined): void {
+    this.#sequence += 1;
+    this.#leaveFeed(stored);
+    this.#batch.put(feedKey(this.#sequence), uuidToBytes(uuid));
+    this.#batch.put(entryKey(uuid), numberBytes(this.#sequence), record);
   }
 
   #leaveFeed(stored: StoredEntry | undefined): void {

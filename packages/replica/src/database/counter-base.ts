@@ -33,9 +33,9 @@ export const counterBaseOperations = (
     if (newest === undefined) continue;
     const until = database.agreements.untilMicros();
     if (after === undefined) operations.push({ key: counterBaseKey(uuid, name), value: undefined });
-    const total = before?.attributes.get(name)?.counter?.totals.get(serverUuid) ?? NOTHING;
-    if (total.ts < newest.ts && total.ts <= until)
-      operations.push({ key: counterBaseKey(uuid, name), value: baseBytes({ total, until }) });
+    const { ts, increments, decrements } = before?.attributes.get(name)?.counter?.totals.get(serverUuid) ?? NOTHING;
+    if (ts < newest.ts && ts <= until)
+      operations.push({ key: counterBaseKey(uuid, name), value: numberBytes(ts, increments, decrements, until) });
   }
   return operations;
 };
@@ -50,18 +50,10 @@ export const readCounterBases = async (
     [...attributes].filter(([, { counter }]) => counter?.totals.has(server)).map(([name]) => ({ uuid, name })),
   );
   const values = await store.getMany(places.map(({ uuid, name }) => counterBaseKey(uuid, name)));
-  const bases = new Map<string, CounterBase>();
-  places.forEach(({ uuid, name }, index) => {
-    const bytes = values[index];
-    if (bytes) bases.set(`${uuid} ${name}`, baseOf(bytes));
-  });
-  return (uuid, attribute) => bases.get(`${uuid} ${attribute}`);
-};
-
-const baseBytes = ({ total: { ts, increments, decrements }, until }: CounterBase): Uint8Array =>
-  numberBytes(ts, increments, decrements, until);
-
-const baseOf = (bytes: Uint8Array): CounterBase => {
-  const [ts = 0, increments = 0, decrements = 0, until = 0] = numbersOf(bytes);
-  return { total: { ts, increments, decrements }, until };
+  const rows = new Map(places.map(({ uuid, name }, at) => [`${uuid} ${name}`, values[at]]));
+  return (uuid, attribute) => {
+    const row = rows.get(`${uuid} ${attribute}`);
+    const [ts = 0, increments = 0, decrements = 0, until = 0] = row ? numbersOf(row) : [];
+    return row && { total: { ts, increments, decrements }, until };
+  };
 };

@@ -5,33 +5,29 @@ import { Database } from "./database.js";
 import { storedEntryLimits } from "./rows.js";
 import { lastEntryOf } from "./snapshot-reads.js";
 
-export type DatabaseContent =
-  /** An unfinished copy, or a domain without any writes. */
-  | { readonly kind: "nothing" }
-  | { readonly kind: "filled"; readonly entries: number }
-  | { readonly kind: "unreadable"; readonly reason: unknown };
-
-/** Opens and closes the database `name`, which must not be open. */
-export const contentOf = async (storage: Storage, name: string, limits: EntryLimits): Promise<DatabaseContent> => {
+/**
+ * What the database `name` holds, for people: `undefined` for an unfinished copy, or a domain without any writes. Opens
+ * and closes it; it must not be open.
+ */
+export const contentOf = async (storage: Storage, name: string, limits: EntryLimits): Promise<string | undefined> => {
   try {
     const store = await storage.openStore(name);
     try {
       const database = await Database.open(name, store, limits);
-      if (database === undefined)
-        return (await lastEntryOf(store)) ? unreadable("it has no description") : { kind: "nothing" };
+      if (database === undefined) return (await lastEntryOf(store)) && UNREADABLE;
       const { totals, ruv } = database.state;
       const entries = totals.liveEntries + totals.tombstones;
       const isFilled = database.identity.refreshFrom === undefined && (entries > 0 || ruv.size > 1);
-      return isFilled ? { kind: "filled", entries } : { kind: "nothing" };
+      return isFilled ? `entries: ${entries}` : undefined;
     } finally {
       await store.close();
     }
-  } catch (reason) {
-    return unreadable(reason);
+  } catch {
+    return UNREADABLE;
   }
 };
 
-const unreadable = (reason: unknown): DatabaseContent => ({ kind: "unreadable", reason });
+export const UNREADABLE = "does not read";
 
 /**
  * Finds the replica's database, normally the one that the storage names as current. Without a name, the storage is new,
@@ -45,13 +41,13 @@ export const findCurrent = async (
   limits: EntryLimits,
 ): Promise<string | undefined> => {
   if (named !== undefined) return named;
-  const found: { readonly name: string; readonly content: DatabaseContent }[] = [];
+  const found: { readonly name: string; readonly content: string }[] = [];
   for (const name of await storage.names()) {
     const content = await contentOf(storage, name, limits);
-    if (content.kind !== "nothing") found.push({ name, content });
+    if (content !== undefined) found.push({ name, content });
   }
   if (found.length <= 1) return found[0]?.name;
-  const databases = found.map(({ name, content }) => `${name} (${describe(content)})`).join(", ");
+  const databases = found.map(({ name, content }) => `${name} (${content})`).join(", ");
   throw new ReplicaError(
     "current_unknown",
     `the storage does not say which of its databases is current: ${databases}; name the right one, in the file CURRENT where they are files`,
@@ -71,6 +67,3 @@ export const withCurrent = async <T>(
     await storage.close();
   }
 };
-
-const describe = (content: DatabaseContent): string =>
-  content.kind === "filled" ? `entries: ${content.entries}` : "does not read";

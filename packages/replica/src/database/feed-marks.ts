@@ -1,5 +1,5 @@
 import type { Operation } from "@concordat/storage";
-import { jsonRow } from "./meta-row.js";
+import { jsonRow } from "./meta.js";
 
 /** The feed number at a time, in microseconds since the Unix epoch. */
 export type FeedMark = readonly [atMicros: number, sequence: number];

@@ -2,17 +2,16 @@ import type { Lineage, ServerUuid } from "@concordat/crdt";
 import { joinedBytes } from "@concordat/protocol";
 import type { KeyRange, Operation, Snapshot } from "@concordat/storage";
 import {
-  agreedKey,
   historyKey,
   NUMBER_BYTES,
   numberBytes,
   readNumber,
-  serverOfKey,
   tsOfHistoryKey,
+  uuidAtEnd,
   withdrawnKey,
 } from "./key-space.js";
-import { hashBytes } from "./rows.js";
-import { pagesOf } from "./snapshot-reads.js";
+import { hashBytes, lineageHashOf } from "./rows.js";
+import { allRowsIn } from "./snapshot-reads.js";
 
 const HASH_BYTES = 8;
 /** An earlier format, without `sinceMicros`. */
@@ -41,25 +40,13 @@ export const ownCommitOf = (key: Uint8Array, value: Uint8Array): OwnCommit => ({
 export const isOwnCommitBytes = ({ length }: Uint8Array): boolean =>
   length === COMMIT_BYTES || length === SHORT_COMMIT_BYTES;
 
-export const lineageHashOf = (value: Uint8Array): bigint =>
-  new DataView(value.buffer, value.byteOffset).getBigUint64(0);
-
-/** @param ts 0 removes the row. */
-export const agreedOperation = (partner: ServerUuid, ts: number): Operation => ({
-  key: agreedKey(partner),
-  value: ts === 0 ? undefined : numberBytes(ts),
-});
-
 export const withdrawnOperation = (server: ServerUuid, after: number): Operation => ({
   key: withdrawnKey(server),
   value: numberBytes(after),
 });
 
 /** By server: the agreed times, or the withdrawn ones. */
-export const readTimes = async (snapshot: Snapshot, range: KeyRange): Promise<Map<ServerUuid, number>> => {
-  const times = new Map<ServerUuid, number>();
-  for await (const rows of pagesOf(snapshot, range)) {
-    for (const { key, value } of rows) times.set(serverOfKey(key), readNumber(value, 0));
-  }
-  return times;
-};
+export const readTimes = async (snapshot: Snapshot, range: KeyRange): Promise<Map<ServerUuid, number>> =>
+  new Map(
+    (await allRowsIn(snapshot, range)).map(({ key, value }) => [uuidAtEnd<ServerUuid>(key), readNumber(value, 0)]),
+  );

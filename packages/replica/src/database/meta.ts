@@ -2,9 +2,39 @@ import { type DomainUuid, type ServerUuid, UUID_BYTES, type Uuid, uuidFromBytes,
 import type { Operation, Snapshot } from "@concordat/storage";
 import { ReplicaError } from "../api/replica-error.js";
 import type { Totals } from "../api/replica-status.js";
-import { FORMAT, FORMAT_VERSION, hasFormat } from "./database-format.js";
 import { metaKey, NUMBER_BYTES, numberBytes, numbersOf, readNumber } from "./key-space.js";
-import { MetaRow, numberRow } from "./meta-row.js";
+
+/** One of the rows that describe a database: its key, and how its value is stored. */
+export class MetaRow<T> {
+  readonly key: Uint8Array;
+
+  constructor(
+    name: string,
+    readonly encode: (value: T) => Uint8Array,
+    readonly decode: (bytes: Uint8Array) => T,
+  ) {
+    this.key = metaKey(name);
+  }
+
+  /** `undefined` removes the row. */
+  write(value: T | undefined): Operation {
+    return { key: this.key, value: value === undefined ? undefined : this.encode(value) };
+  }
+
+  async read(snapshot: Pick<Snapshot, "getMany">): Promise<T | undefined> {
+    const [bytes] = await snapshot.getMany([this.key]);
+    return bytes && this.decode(bytes);
+  }
+}
+
+export const jsonRow = <T>(name: string): MetaRow<T> =>
+  new MetaRow<T>(
+    name,
+    (value) => new TextEncoder().encode(JSON.stringify(value)),
+    (bytes) => JSON.parse(new TextDecoder().decode(bytes)) as T,
+  );
+
+const numberRow = (name: string): MetaRow<number> => new MetaRow(name, numberBytes, (bytes) => readNumber(bytes, 0));
 
 export interface Identity {
   readonly domainUuid: DomainUuid;
@@ -18,6 +48,27 @@ export interface Meta extends Identity {
   readonly clockMicros: number;
   readonly totals: Totals;
 }
+
+/**
+ * Increase it when stored rows change their meaning, and bring databases of released formats up to it before they are
+ * read. Rows that follow from entries need no new format: with another `description` they are made anew.
+ */
+export const FORMAT_VERSION = 3;
+
+export const FORMAT = numberRow("format");
+
+/** Returns false for a new database. @throws ReplicaError `database_corrupt` for another format. */
+export const hasFormat = async (source: Pick<Snapshot, "getMany">): Promise<boolean> => {
+  const found = await FORMAT.read(source);
+  if (found === undefined || found === FORMAT_VERSION) return found !== undefined;
+  const formats = `it has format ${found}, and this version reads ${FORMAT_VERSION}; run the version that wrote it`;
+  throw found > FORMAT_VERSION
+    ? new ReplicaError("database_corrupt", `a newer version has written the database: ${formats}`, { isNewer: true })
+    : new ReplicaError(
+        "database_corrupt",
+        `the database is too old: ${formats}, export the entries, and import them here`,
+      );
+};
 
 const uuidRow = <T extends Uuid>(name: string): MetaRow<T> =>
   new MetaRow(name, uuidToBytes, (bytes) => uuidFromBytes<T>(bytes));
@@ -43,11 +94,7 @@ export const ROWS_REACHED = uuidRow<Uuid>("rows-reached");
 export const PURGED_SEQUENCE = numberRow("purged-sequence");
 
 /** Present once a partner was sent a copy. */
-export const COPIED = new MetaRow<true>(
-  "copied",
-  () => new Uint8Array(0),
-  () => true,
-);
+export const COPIED = bytesRow("copied");
 
 export const NO_TOTALS: Totals = { liveEntries: 0, tombstones: 0, recordBytes: 0 };
 

@@ -1,13 +1,13 @@
 import type { Uuid } from "@concordat/crdt";
 import type { Operation, Row, Store } from "@concordat/storage";
-import { ALL_NOTES, entryKey, nameOfNoteKey, noteKey } from "./key-space.js";
+import { entryKey, NOTHING, nameOfNoteKey, noteKey, notesFrom } from "./key-space.js";
 import { pagesIn } from "./snapshot-reads.js";
 
 /** By name; `undefined` removes one. */
 export type WrittenNotes = ReadonlyMap<string, string | undefined>;
 
 /** Present if there have been any. */
-const MARK: Operation = { key: noteKey(""), value: new Uint8Array(0) };
+const MARK: Operation = { key: noteKey(""), value: NOTHING };
 
 export const noteOperations = (notes: WrittenNotes): Operation[] => [
   ...(notes.size > 0 ? [MARK] : []),
@@ -32,17 +32,14 @@ const firstLineOf = (text: string): string | undefined => text.split("\n", 1)[0]
 export const carryNotes = async (from: Store, to: Store): Promise<void> => {
   const [mark] = await from.getMany([MARK.key]);
   if (mark === undefined) return;
-  for await (const rows of pagesIn(from, ALL_NOTES)) {
-    const besideEntries = rows.filter(({ key }) => isUuid(nameOfNoteKey(key)));
-    const uuids = besideEntries.map(({ key }) => nameOfNoteKey(key) as Uuid);
+  for await (const rows of pagesIn(from, notesFrom(""))) {
+    const uuids = rows.map(({ key }) => nameOfNoteKey(key)).filter(isUuid);
     const entries = uuids.length === 0 ? [] : await to.getMany(uuids.map(entryKey));
-    const gone = await notesAfterPurge(
-      from,
-      uuids.filter((_, at) => entries[at] === undefined),
-    );
+    const lacking = uuids.filter((_, at) => entries[at] === undefined);
+    const gone = await notesAfterPurge(from, lacking);
     const kept: readonly Row[] = rows.filter(({ key }) => !gone.has(nameOfNoteKey(key)));
     await to.commit({ operations: [...kept, ...noteOperations(gone)] });
   }
 };
 
-const isUuid = (name: string): boolean => /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(name);
+const isUuid = (name: string): name is Uuid => /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(name);

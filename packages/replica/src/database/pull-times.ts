@@ -1,5 +1,5 @@
 import type { Operation } from "@concordat/storage";
-import { jsonRow } from "./meta-row.js";
+import { jsonRow } from "./meta.js";
 
 /** By this node's wall clock, in microseconds since the Unix epoch. */
 export interface PullTimes {

@@ -1,13 +1,6 @@
 import { type RuvRow, type ServerUuid, UUID_BYTES, type Uuid, uuidFromBytes, uuidToBytes } from "@concordat/crdt";
-import {
-  type Cursor,
-  type CursorScan,
-  DEFAULT_LIMITS,
-  type EntryLimits,
-  joinedBytes,
-  type ProtocolLimits,
-} from "@concordat/protocol";
-import { NUMBER_BYTES, numberBytes, readNumber } from "./key-space.js";
+import { type Cursor, DEFAULT_LIMITS, type EntryLimits, joinedBytes, type ProtocolLimits } from "@concordat/protocol";
+import { NUMBER_BYTES, numberBytes, numbersOf, readNumber, uuidAtEnd } from "./key-space.js";
 
 export const COMMIT_NAME_BYTES = 8;
 export const RUV_ROW_BYTES = UUID_BYTES + 4 * NUMBER_BYTES;
@@ -48,6 +41,13 @@ export const storedEntryOf = (bytes: Uint8Array): StoredEntry => ({
 export const ruvRowBytes = (server: ServerUuid, { seen, purged, lineage }: RuvRow): Uint8Array =>
   joinedBytes([uuidToBytes(server), numberBytes(seen, purged, lineage.at), hashBytes(lineage.hash)]);
 
+/** The parts of a value, which all have one length, as views. */
+export const partsOf = (value: Uint8Array, bytes: number): Uint8Array[] =>
+  Array.from({ length: value.length / bytes }, (_, at) => value.subarray(at * bytes, (at + 1) * bytes));
+
+export const uuidsIn = <U extends Uuid = Uuid>(value: Uint8Array): U[] =>
+  Array.from({ length: value.length / UUID_BYTES }, (_, at) => uuidFromBytes<U>(value, at * UUID_BYTES));
+
 /** Of a lineage. */
 export const hashBytes = (hash: bigint): Uint8Array => {
   const bytes = new Uint8Array(8);
@@ -55,17 +55,14 @@ export const hashBytes = (hash: bigint): Uint8Array => {
   return bytes;
 };
 
-export const ruvRowOf = (bytes: Uint8Array): { server: ServerUuid; row: RuvRow } => ({
-  server: uuidFromBytes<ServerUuid>(bytes),
-  row: {
-    seen: readNumber(bytes, UUID_BYTES),
-    purged: readNumber(bytes, UUID_BYTES + NUMBER_BYTES),
-    lineage: {
-      at: readNumber(bytes, UUID_BYTES + 2 * NUMBER_BYTES),
-      hash: new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(UUID_BYTES + 3 * NUMBER_BYTES),
-    },
-  },
-});
+export const lineageHashOf = (value: Uint8Array, offset = 0): bigint =>
+  new DataView(value.buffer, value.byteOffset).getBigUint64(offset);
+
+export const ruvRowOf = (bytes: Uint8Array): { server: ServerUuid; row: RuvRow } => {
+  const [seen = 0, purged = 0, at = 0] = numbersOf(bytes.subarray(UUID_BYTES));
+  const hash = lineageHashOf(bytes, UUID_BYTES + 3 * NUMBER_BYTES);
+  return { server: uuidFromBytes<ServerUuid>(bytes), row: { seen, purged, lineage: { at, hash } } };
+};
 
 export const cursorBytes = ({ sequence, commit, scan }: Cursor): Uint8Array =>
   joinedBytes([numberBytes(sequence), commit, ...(scan ? [numberBytes(scan.sequence), uuidToBytes(scan.uuid)] : [])]);
@@ -74,10 +71,8 @@ export const cursorOf = (server: ServerUuid, bytes: Uint8Array): Cursor => ({
   server,
   sequence: readNumber(bytes, 0),
   commit: bytes.slice(NUMBER_BYTES, CURSOR_BYTES),
-  scan: bytes.length === SCAN_CURSOR_BYTES ? scanOf(bytes) : undefined,
-});
-
-const scanOf = (bytes: Uint8Array): CursorScan => ({
-  sequence: readNumber(bytes, CURSOR_BYTES),
-  uuid: uuidFromBytes<Uuid>(bytes, CURSOR_BYTES + NUMBER_BYTES),
+  scan:
+    bytes.length === SCAN_CURSOR_BYTES
+      ? { sequence: readNumber(bytes, CURSOR_BYTES), uuid: uuidAtEnd(bytes) }
+      : undefined,
 });

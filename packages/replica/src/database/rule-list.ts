@@ -2,7 +2,7 @@ import { type DomainUuid, sameBytes, type Value } from "@concordat/crdt";
 import { DOMAIN_RULES_BYTES_MAX, decodeValue, encodeValue, readValue } from "@concordat/protocol";
 import type { Operation, Store } from "@concordat/storage";
 import { isRecord } from "../api/is-record.js";
-import { MetaRow } from "./meta-row.js";
+import { MetaRow } from "./meta.js";
 
 /**
  * What was declared of attributes, by the names of `nameOfRule`. Rules that later versions add are kept, and ignored.
@@ -72,15 +72,11 @@ export const withLaterRules = (ours: RuleList, theirs: RuleList): RuleList => {
 const isLater = ([at, server]: Statement, other: Statement | undefined): boolean =>
   other === undefined || at > other[0] || (at === other[0] && server > other[1]);
 
+type RuledDatabase = { readonly domainUuid: DomainUuid; readonly rules: RuleList; readonly store: Store };
+
 /** For the copy of `domainUuid` that replaces a database. Whatever another domain has stated stands there. */
-export const carryRules = async (
-  {
-    domainUuid: ours,
-    rules,
-    store,
-  }: { readonly domainUuid: DomainUuid; readonly rules: RuleList; readonly store: Store },
-  domainUuid: DomainUuid,
-): Promise<Operation[]> => {
+export const carryRules = async (from: RuledDatabase, domainUuid: DomainUuid): Promise<Operation[]> => {
+  const { domainUuid: ours, rules, store } = from;
   const yielding = Object.entries(rules).map(([name, [, ...rest]]) => [name, [0, ...rest] as const]);
   return [
     RULES.write(domainUuid === ours ? rules : Object.fromEntries(yielding)),

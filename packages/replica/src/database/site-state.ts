@@ -1,7 +1,7 @@
 import { type Ruv, randomUuid, type Seen, type ServerUuid, UUID_BYTES } from "@concordat/crdt";
 import type { SiteRights } from "@concordat/protocol";
 import type { Random } from "../api/ports.js";
-import { jsonRow } from "./meta-row.js";
+import { jsonRow } from "./meta.js";
 
 /** What makes a database that of a site. It comes with a copy. Times are in microseconds. Model, section 10. */
 export interface SiteState {

@@ -1,40 +1,46 @@
-import type { RuvRow, ServerUuid, Uuid } from "@concordat/crdt";
-import { PartedRuv } from "@concordat/crdt";
+import { PartedRuv, type Uuid } from "@concordat/crdt";
 import type { KeyRange, Operation, Page, Row, Snapshot, Store } from "@concordat/storage";
 import { ReplicaError } from "../api/replica-error.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import {
   ALL_ENTRIES,
-  ALL_FEED_ROWS,
-  ALL_RUV_ROWS,
   behind,
   commitKey,
-  commitsFrom,
   entryKeyOfBytes,
   feedBetween,
-  NEWEST_COMMIT,
   numberOfKey,
+  SPACES,
   uuidAtEnd,
 } from "./key-space.js";
-import type { Head } from "./rows.js";
-import { NO_HEAD, RUV_ROW_BYTES, ruvRowOf } from "./rows.js";
+import { type Head, NO_HEAD, RUV_ROW_BYTES, ruvRowOf } from "./rows.js";
 
-export async function* pagesOf(
+export type Pages = AsyncGenerator<readonly Row[]>;
+
+/** The first rows of `range`. */
+export const pageOf = (
   snapshot: Pick<Snapshot, "scan">,
   range: KeyRange,
   rowsMax: number = REPLICA_LIMITS.pageRowsMax,
-): AsyncGenerator<readonly Row[]> {
-  const limits = { rowsMax, bytesMax: REPLICA_LIMITS.pageBytesMax };
+): Promise<Page> => snapshot.scan(range, { rowsMax, bytesMax: REPLICA_LIMITS.pageBytesMax });
+
+export async function* pagesOf(snapshot: Pick<Snapshot, "scan">, range: KeyRange, rowsMax?: number): Pages {
   for (let rest = range; ; ) {
-    const { rows, more } = await snapshot.scan(rest, limits);
+    const { rows, more } = await pageOf(snapshot, rest, rowsMax);
     if (rows.length > 0) yield rows;
     if (!more || rows.length === 0) return;
     rest = behind(range, rows.at(-1)?.key);
   }
 }
 
+/** For ranges that fit into memory. */
+export const allRowsIn = async (snapshot: Snapshot, range: KeyRange): Promise<Row[]> => {
+  const all: Row[] = [];
+  for await (const rows of pagesOf(snapshot, range)) all.push(...rows);
+  return all;
+};
+
 export const firstRowOf = async (snapshot: Snapshot, range: KeyRange): Promise<Row | undefined> =>
-  (await snapshot.scan(range, { rowsMax: 1, bytesMax: 1_024 })).rows[0];
+  (await pageOf(snapshot, range, 1)).rows[0];
 
 export const withSnapshot = async <T>(
   store: Pick<Store, "snapshot">,
@@ -49,7 +55,7 @@ export const withSnapshot = async <T>(
 };
 
 /** All rows of `range`, as the store has them now. */
-export async function* pagesIn(store: Pick<Store, "snapshot">, range: KeyRange): AsyncGenerator<readonly Row[]> {
+export async function* pagesIn(store: Pick<Store, "snapshot">, range: KeyRange): Pages {
   const snapshot = await store.snapshot();
   try {
     yield* pagesOf(snapshot, range);
@@ -60,13 +66,10 @@ export async function* pagesIn(store: Pick<Store, "snapshot">, range: KeyRange):
 
 /** The first rows of `range`, as the store has them now. */
 export const firstPageOf = (store: Store, range: KeyRange, rowsMax: number): Promise<Page> =>
-  withSnapshot(store, (snapshot) => snapshot.scan(range, { rowsMax, bytesMax: REPLICA_LIMITS.pageBytesMax }));
+  withSnapshot(store, (snapshot) => pageOf(snapshot, range, rowsMax));
 
-export const removalsOf = async (store: Store, range: KeyRange): Promise<Operation[]> => {
-  const operations: Operation[] = [];
-  for await (const rows of pagesIn(store, range)) operations.push(...removalsOfRows(rows));
-  return operations;
-};
+export const removalsOf = (store: Store, range: KeyRange): Promise<Operation[]> =>
+  withSnapshot(store, async (snapshot) => removalsOfRows(await allRowsIn(snapshot, range)));
 
 export const removalsOfRows = (rows: readonly Row[]): Operation[] => rows.map(({ key }) => ({ key, value: undefined }));
 
@@ -77,7 +80,7 @@ export const lastEntryOf = async (store: Store): Promise<Uuid | undefined> => {
 };
 
 export const readHead = async (snapshot: Snapshot): Promise<Head> => {
-  const newest = await firstRowOf(snapshot, NEWEST_COMMIT);
+  const newest = await firstRowOf(snapshot, { ...SPACES.commit, reverse: true });
   return newest ? { sequence: numberOfKey(newest.key), commit: newest.value } : NO_HEAD;
 };
 
@@ -124,24 +127,21 @@ export async function* withEntries<T>(
 
 /** The highest feed number up to `head` without an entry, within a few thousand rows. */
 export const newestFeedGap = async (snapshot: Snapshot, head: number): Promise<number> => {
-  const limits = { rowsMax: REPLICA_LIMITS.feedGapRowsMax, bytesMax: REPLICA_LIMITS.pageBytesMax };
-  const { rows } = await snapshot.scan({ ...ALL_FEED_ROWS, reverse: true }, limits);
+  const { rows } = await pageOf(snapshot, { ...SPACES.feed, reverse: true }, REPLICA_LIMITS.feedGapRowsMax);
   const gap = rows.findIndex(({ key }, index) => numberOfKey(key) !== head - index);
   return head - (gap === -1 ? rows.length : gap);
 };
 
 /** In the order of the server table. @throws ReplicaError `database_corrupt`. */
-export const readRuvRows = async (snapshot: Snapshot): Promise<{ server: ServerUuid; row: RuvRow }[]> => {
-  const all: { server: ServerUuid; row: RuvRow }[] = [];
-  for await (const rows of pagesOf(snapshot, ALL_RUV_ROWS)) {
-    for (const { key, value } of rows) {
-      // Records refer to servers by these numbers: a missing row would shift all later ones.
-      if (numberOfKey(key) !== all.length || value.length !== RUV_ROW_BYTES) throw brokenTable(all.length);
-      all.push(ruvRowOf(value));
-    }
-  }
-  return all;
-};
+export const readRuvRows = async (snapshot: Snapshot): Promise<ReturnType<typeof ruvRowOf>[]> =>
+  (await allRowsIn(snapshot, SPACES.ruv)).map(({ key, value }, index) => {
+    // Records refer to servers by these numbers: a missing row would shift all later ones.
+    if (numberOfKey(key) === index && value.length === RUV_ROW_BYTES) return ruvRowOf(value);
+    throw new ReplicaError(
+      "database_corrupt",
+      `row ${index} of the update vector is missing or damaged: restore a backup, or refresh from a partner`,
+    );
+  });
 
 export const ruvOfRows = (rows: readonly ReturnType<typeof ruvRowOf>[], before = PartedRuv.EMPTY): PartedRuv =>
   before.with(rows.map(({ server, row }) => [server, row] as const));
@@ -150,11 +150,5 @@ export const ruvOfRows = (rows: readonly ReturnType<typeof ruvRowOf>[], before =
 export const commitAt = async (snapshot: Snapshot, sequence: number): Promise<Uint8Array | undefined> => {
   // Most cursors are at the end of a commit.
   const [name] = await snapshot.getMany([commitKey(sequence)]);
-  return name ?? (await firstRowOf(snapshot, commitsFrom(sequence)))?.value;
+  return name ?? (await firstRowOf(snapshot, { ...SPACES.commit, from: commitKey(sequence) }))?.value;
 };
-
-const brokenTable = (index: number): ReplicaError =>
-  new ReplicaError(
-    "database_corrupt",
-    `row ${index} of the update vector is missing or damaged: restore a backup, or refresh from a partner`,
-  );

@@ -9,10 +9,15 @@ import { storedEntryOf } from "./rows.js";
 /**
  * Decodes the row of an entry. Does not validate it again; `verify` does.
  *
- * @throws ReplicaError `database_corrupt`.
+ * @param names only these attributes, if the rest is plain. @throws ReplicaError `database_corrupt`.
  */
-export const stateOf = (database: Database, value: Uint8Array): EntryState =>
-  stateOfRecord(database, storedEntryOf(value).record);
+export const stateOf = (database: Database, value: Uint8Array, names?: ReadonlySet<string>): EntryState =>
+  stateOfRecord(database, storedEntryOf(value).record, names);
+
+export const stateOfRecord = ({ table }: Database, record: Uint8Array, names?: ReadonlySet<string>): EntryState =>
+  reading(
+    () => (names && readPlainPart(record, table.servers, (one) => names.has(one))) ?? readEntry(record, table.servers),
+  );
 
 /**
  * The part of a stored entry that a merge with `incoming` needs: its attributes, and those in constraints. `undefined`
@@ -25,21 +30,9 @@ export const partFor = (
   record: Uint8Array,
   incoming: EntryState,
 ): LiveEntry | undefined => {
-  const { kind, attributes } = incoming;
-  if (kind !== "live") return undefined;
-  const { named } = index.constraints;
-  return reading(() => readPlainPart(record, table.servers, (name) => attributes.has(name) || named.has(name)));
+  const isNeeded = (name: string): boolean => incoming.attributes.has(name) || index.constraints.named.has(name);
+  return incoming.kind === "live" ? reading(() => readPlainPart(record, table.servers, isNeeded)) : undefined;
 };
-
-/** Only the attributes `names` if the rest is plain. @throws ReplicaError as `stateOf`. */
-export const partialStateOf = (database: Database, value: Uint8Array, names: ReadonlySet<string>): EntryState =>
-  partialStateOfRecord(database, storedEntryOf(value).record, names);
-
-export const partialStateOfRecord = ({ table }: Database, record: Uint8Array, names: ReadonlySet<string>): EntryState =>
-  reading(() => readPlainPart(record, table.servers, (name) => names.has(name)) ?? readEntry(record, table.servers));
-
-export const stateOfRecord = ({ table }: Database, record: Uint8Array): EntryState =>
-  reading(() => readEntry(record, table.servers));
 
 /** @throws ReplicaError `database_corrupt`. */
 export const reading = <T>(read: () => T): T => {

@@ -12,15 +12,15 @@ import {
 import {
   behind,
   derivedKey,
-  ENTRY_SPACE,
   entryKey,
   entryKeyOfBytes,
   numberBytes,
+  SPACES,
   togetherKey,
   togetherKeyOf,
   uuidAtEnd,
 } from "./key-space.js";
-import { NOT_IN_FEED, storedEntryOf } from "./rows.js";
+import { NOT_IN_FEED, storedEntryOf, uuidsIn } from "./rows.js";
 import { withSnapshot } from "./snapshot-reads.js";
 
 /** What is stored about a uuid that was created more than once. */
@@ -47,30 +47,25 @@ export const unitedRowBytes = ({ later, joined }: Omit<UnitedRow, "shown">, reco
 
 export const unitedRowOf = (bytes: Uint8Array): UnitedRow => {
   const countAt = (at: number): number => ((bytes[at] as number) << 8) | (bytes[at + 1] as number);
-  const later = Array.from({ length: countAt(0) }, (_, at) =>
-    uuidFromBytes<Uuid>(bytes, COUNT_BYTES + at * UUID_BYTES),
-  );
-  return { later, joined: countAt(2), shown: bytes.subarray(COUNT_BYTES + later.length * UUID_BYTES) };
+  const end = COUNT_BYTES + countAt(0) * UUID_BYTES;
+  return { later: uuidsIn(bytes.subarray(COUNT_BYTES, end)), joined: countAt(2), shown: bytes.subarray(end) };
 };
 
 /** A store or a snapshot. */
 export type RowSource = Pick<Snapshot, "getMany">;
 
-interface UnitingDatabase {
-  readonly hasUnited: boolean;
-  readonly store: Pick<Store, "getMany" | "snapshot">;
-}
+type Uniting = { readonly hasUnited: boolean; readonly store: Store };
 
 /** The rows of `source`, in which each uuid has the one entry that readers see. */
-export const shownRows = (database: UnitingDatabase, source: RowSource = database.store): RowSource =>
+export const shownRows = (database: Uniting, source: RowSource = database.store): RowSource =>
   database.hasUnited ? { getMany: (keys) => shownMany(source, keys) } : source;
 
 /** Runs `read` on what readers see now. */
-export const withShown = <T>(database: UnitingDatabase, read: (shown: Snapshot) => Promise<T>): Promise<T> =>
+export const withShown = <T>(database: Uniting, read: (shown: Snapshot) => Promise<T>): Promise<T> =>
   withSnapshot(database.store, (snapshot) => read(shownIn(database, snapshot)));
 
 /** `snapshot`, in which each uuid has the one entry that readers see. */
-export const shownIn = (database: UnitingDatabase, snapshot: Snapshot): Snapshot =>
+export const shownIn = (database: Uniting, snapshot: Snapshot): Snapshot =>
   database.hasUnited
     ? {
         getMany: (keys) => shownMany(snapshot, keys),
@@ -81,8 +76,9 @@ export const shownIn = (database: UnitingDatabase, snapshot: Snapshot): Snapshot
 
 const shownPage = async (snapshot: Snapshot, range: KeyRange, limits: PageLimits): Promise<Page> => {
   const stored = await snapshot.scan(range, limits);
-  if (range.from[0] !== ENTRY_SPACE) return stored;
-  const united = await snapshot.scan(togetherRange(range), limits);
+  const { from, to } = range;
+  if (from[0] !== SPACES.entry.byte) return stored;
+  const united = await snapshot.scan({ ...range, from: togetherKeyOf(from), to: to && togetherKeyOf(to) }, limits);
   const inOrder = (left: Row, right: Row): number => compareKeys(left.key, right.key) * (range.reverse ? -1 : 1);
   const found = united.rows.map(({ key, value }) => ({
     key: entryKeyOfBytes(key, 1),
@@ -99,15 +95,9 @@ const shownPage = async (snapshot: Snapshot, range: KeyRange, limits: PageLimits
   return { rows, more: end !== undefined || rows.length < whole.length };
 };
 
-const togetherRange = ({ from, to, reverse }: KeyRange): KeyRange => ({
-  from: togetherKeyOf(from),
-  ...(to && { to: togetherKeyOf(to) }),
-  ...(reverse && { reverse }),
-});
-
 /** Also finds an entry by the uuid that it had as a later creation, which programs may know. */
 const shownMany = async (source: RowSource, keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> => {
-  const entries = keys.filter(([space]) => space === ENTRY_SPACE);
+  const entries = keys.filter(([space]) => space === SPACES.entry.byte);
   if (entries.length === 0) return source.getMany(keys);
   const values = await source.getMany([
     ...keys,
@@ -119,7 +109,7 @@ const shownMany = async (source: RowSource, keys: readonly Uint8Array[]): Promis
   const asked: { readonly at: number; readonly uuid: Uuid }[] = [];
   let entry = -1;
   const shown = values.map((value, at) => {
-    if (keys[at]?.[0] !== ENTRY_SPACE) return value;
+    if (keys[at]?.[0] !== SPACES.entry.byte) return value;
     entry += 1;
     const [row, name] = [united[entry], derived[entry]];
     if (row) return unitedRowOf(row).shown;

@@ -5,7 +5,7 @@ import type { Random } from "../api/ports.js";
 import { ReplicaError } from "../api/replica-error.js";
 import type { SchemaInForce } from "../content/schema/schema-in-force.js";
 import { CommitBuilder } from "../database/commit-builder.js";
-import { contentOf } from "../database/current-database.js";
+import { contentOf, UNREADABLE } from "../database/current-database.js";
 import { Database, EMPTY_ROW } from "../database/database.js";
 import { identityOperations } from "../database/meta.js";
 import type { ServedDatabase } from "../database/replica-context.js";
@@ -121,7 +121,7 @@ export class StagingDatabases {
   /** Keeps unreadable databases, too: their content is unknown. */
   async dropAllBut(keep: readonly string[]): Promise<void> {
     for (const name of await this.storage.names()) {
-      if (keep.includes(name) || (await contentOf(this.storage, name, this.limits)).kind === "unreadable") continue;
+      if (keep.includes(name) || (await contentOf(this.storage, name, this.limits)) === UNREADABLE) continue;
       await this.storage.drop(name);
     }
   }
@@ -133,7 +133,7 @@ export class StagingDatabases {
   /** Leaves the copy for the next attempt, unless it is empty. */
   async close(): Promise<void> {
     const copy = this.#copy;
-    if (copy?.persistedServers === 0) return this.discard();
+    if (copy?.state.ruv.size === 0) return this.discard();
     this.#copy = undefined;
     await copy?.store.close();
   }

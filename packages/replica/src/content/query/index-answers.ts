@@ -1,11 +1,10 @@
-import type { Value } from "@concordat/crdt";
-import { UUID_BYTES } from "@concordat/crdt";
+import { UUID_BYTES, type Value } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import type { Snapshot, UseValue } from "@concordat/storage";
 import { columnName } from "../../api/column.js";
 import type { EntryKind } from "../../api/entry-kinds.js";
 import type { Database } from "../../database/database.js";
-import { ALL_INVALID, entryKeyOfBytes, indexKey, uniqueKey } from "../../database/key-space.js";
+import { entryKeyOfBytes, indexKey, SPACES, uniqueKey } from "../../database/key-space.js";
 import { firstRowOf, pagesOf } from "../../database/snapshot-reads.js";
 import { masksAnything } from "../../schema/constraint/constraints.js";
 import { encodeIndexed, valueNameOf } from "../../schema/constraint/indexed-values.js";
@@ -16,8 +15,7 @@ import { indexedEntries, orderedRows } from "./candidates.js";
 import { isMetByNone } from "./matching.js";
 import type { ParsedCondition, ParsedQuery } from "./parsed-query.js";
 import { rowsNamed } from "./plan-query.js";
-import type { MatchPage } from "./run-query.js";
-import { matchesIn, matchPages, type QueryContext } from "./run-query.js";
+import { type MatchPage, matchesIn, matchPages, type QueryContext } from "./run-query.js";
 import { isRangeExact, rangeOf } from "./value-range.js";
 
 /**
@@ -107,7 +105,7 @@ const countIndexed = async (
     const { merge, type = "json" } = (of?.schema ?? schema)[attribute] ?? {};
     if (eq !== undefined || merge === "set" || type === "json" || typeof type !== "string") return undefined;
     // Another node may have written several values to one entry. Such entries have no rows of their kind.
-    if (of === undefined && (await firstRowOf(snapshot, ALL_INVALID))) return undefined;
+    if (of === undefined && (await firstRowOf(snapshot, SPACES.invalid))) return undefined;
   }
   let count = 0;
   for await (const { length } of pagesOf(snapshot, orderedRows(ordered, rangeOf(condition)), ROWS_MAX)) count += length;

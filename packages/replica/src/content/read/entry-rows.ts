@@ -3,15 +3,7 @@ import { readEntry } from "@concordat/protocol";
 import type { Operation, Store } from "@concordat/storage";
 import type { Entry } from "../../api/entry.js";
 import { NO_MERGES } from "../../database/constraint-index.js";
-import {
-  ALL_RUV_ROWS,
-  ALL_TOGETHER,
-  ENTRY_SPACE,
-  numberOfKey,
-  RUV_SPACE,
-  TOGETHER_SPACE,
-  uuidAtEnd,
-} from "../../database/key-space.js";
+import { numberOfKey, SPACES, uuidAtEnd } from "../../database/key-space.js";
 import { ruvRowOf, storedEntryOf } from "../../database/rows.js";
 import { pagesIn } from "../../database/snapshot-reads.js";
 import { unitedRowOf } from "../../database/united-rows.js";
@@ -36,18 +28,21 @@ export const entryRowReader = async (store: Pick<Store, "snapshot">): Promise<En
   const united = new Set<Uuid>();
   const note = (rows: readonly Operation[]): void => {
     for (const { key, value } of rows) {
-      if (key[0] === RUV_SPACE && value) servers[numberOfKey(key)] = ruvRowOf(value).server;
-      if (key[0] === TOGETHER_SPACE) united[value ? "add" : "delete"](uuidAtEnd(key));
+      if (key[0] === SPACES.ruv.byte && value) servers[numberOfKey(key)] = ruvRowOf(value).server;
+      if (key[0] === SPACES.together.byte) united[value ? "add" : "delete"](uuidAtEnd(key));
     }
   };
-  for (const range of [ALL_RUV_ROWS, ALL_TOGETHER]) for await (const rows of pagesIn(store, range)) note(rows);
+  for (const range of [SPACES.ruv, SPACES.together]) for await (const rows of pagesIn(store, range)) note(rows);
   return (operations) => {
     // A record may name a server that its own commit announces.
     note(operations);
     return operations.flatMap((operation) => {
       const [space] = operation.key;
-      if (space === ENTRY_SPACE) return united.has(uuidAtEnd(operation.key)) ? [] : [entryRow(operation, servers)];
-      return space === TOGETHER_SPACE && operation.value ? unitedRows(operation.key, operation.value, servers) : [];
+      if (space === SPACES.entry.byte)
+        return united.has(uuidAtEnd(operation.key)) ? [] : [entryRow(operation, servers)];
+      return space === SPACES.together.byte && operation.value
+        ? unitedRows(operation.key, operation.value, servers)
+        : [];
     });
   };
 };

@@ -1,15 +1,14 @@
-import type { Uuid } from "@concordat/crdt";
-import { sameBytes } from "@concordat/crdt";
+import { sameBytes, type Uuid } from "@concordat/crdt";
 import { readEntryKind, readLostUuid } from "@concordat/protocol";
 import { expectRoom, type KeyRange, type Row, type Store } from "@concordat/storage";
 import { CommitBuilder } from "../../database/commit-builder.js";
 import { NO_CONSTRAINTS } from "../../database/constraint-index.js";
 import type { Database } from "../../database/database.js";
-import { ALL_ENTRIES, ALL_INVALID, ROWS_OF_SCHEMA, uuidAtEnd } from "../../database/key-space.js";
+import { ALL_ENTRIES, ROWS_OF_SCHEMA, SPACES, uuidAtEnd } from "../../database/key-space.js";
 import { FORMER_ROWS, ROWS_DESCRIPTION } from "../../database/meta.js";
 import { storedEntryOf } from "../../database/rows.js";
 import { pagesIn, pagesOf, removalsOfRows, withSnapshot } from "../../database/snapshot-reads.js";
-import { partialStateOf } from "../../database/stored-state.js";
+import { stateOf } from "../../database/stored-state.js";
 import { withShown } from "../../database/united-rows.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { hasValidators } from "../../schema/constraint/constraints.js";
@@ -55,7 +54,7 @@ const moveEntriesWith = async (database: Database, attributes: ReadonlySet<strin
   for await (const rows of entryPages(database)) {
     const builder = new CommitBuilder(database);
     for (const { value } of rows) {
-      const state = partialStateOf(database, value, attributes);
+      const state = stateOf(database, value, attributes);
       if (state.kind === "live" && [...attributes].some((name) => state.attributes.has(name)))
         builder.moveEntry(state.uuid, value);
     }
@@ -76,7 +75,7 @@ const makeRows = async (database: Database, signal?: AbortSignal): Promise<void>
   const rows = new BulkRows(index);
   for await (const page of shownPages(database)) {
     signal?.throwIfAborted();
-    for (const { value } of page) rows.add(partialStateOf(database, value, index.constraints.named));
+    for (const { value } of page) rows.add(stateOf(database, value, index.constraints.named));
     await rows.makeRoom(store);
   }
   await rows.finish(store, [], signal);
@@ -87,9 +86,7 @@ const makeRows = async (database: Database, signal?: AbortSignal): Promise<void>
 export const expectRoomForRows = async (database: Database, index = database.index): Promise<void> => {
   const { state, store } = database;
   for await (const page of shownPages(database)) {
-    const rows = page.flatMap(({ value }) =>
-      allRowsOf(partialStateOf(database, value, index.constraints.named), index),
-    );
+    const rows = page.flatMap(({ value }) => allRowsOf(stateOf(database, value, index.constraints.named), index));
     const ofEntry = rows.reduce((sum, { key, value }) => sum + key.length + value.length + ROW_BYTES, 0) / page.length;
     const neededBytes = WRITTEN_SHARE * ofEntry * state.totals.liveEntries;
     const isKnownToFit = await expectRoom(store, neededBytes, "the indexes", true).then(
@@ -114,11 +111,11 @@ const ROW_BYTES = 40;
 /** Says anew which entries the schema does not accept: its validators may have changed. */
 const checkEntries = async (database: Database, signal?: AbortSignal): Promise<void> => {
   const { index, store } = database;
-  await removeRows(store, [ALL_INVALID]);
+  await removeRows(store, [SPACES.invalid]);
   for await (const rows of shownPages(database)) {
     signal?.throwIfAborted();
     const operations = rows.flatMap(({ value }) =>
-      checkedRowsOf(partialStateOf(database, value, index.constraints.named), index),
+      checkedRowsOf(stateOf(database, value, index.constraints.named), index),
     );
     if (operations.length > 0) await store.commit({ operations });
   }

@@ -3,8 +3,8 @@ import type { PackedRecords, ValidatedEntry } from "@concordat/protocol";
 import type { Operation, Store } from "@concordat/storage";
 import type { RowRules } from "../../database/constraint-index.js";
 import type { Database } from "../../database/database.js";
-import { conflictKey } from "../../database/key-space.js";
-import { partialStateOfRecord } from "../../database/stored-state.js";
+import { conflictKey, NOTHING } from "../../database/key-space.js";
+import { stateOfRecord } from "../../database/stored-state.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { allRowsOf } from "../../schema/view/derived-rows.js";
 import { hasConflicts } from "../../schema/view/shown-conflicts.js";
@@ -32,7 +32,7 @@ export class BulkRows {
     const { servers } = database.table;
     for (let at = 0; at < records.length; at += 1) {
       if (validated[at]?.isPlain && this.#plain?.add(this.#run, records, at, servers)) continue;
-      this.add(partialStateOfRecord(database, records.at(at), named));
+      this.add(stateOfRecord(database, records.at(at), named));
     }
   }
 
@@ -78,5 +78,3 @@ export class BulkRows {
     this.#committing.catch(() => undefined);
   }
 }
-
-const NOTHING = new Uint8Array(0);

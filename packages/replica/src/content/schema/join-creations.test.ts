@@ -2,7 +2,7 @@ import type { Uuid } from "@concordat/crdt";
 import { memoryStorage, type Operation, type Storage, StorageError, type Store } from "@concordat/storage";
 import { expect, test } from "vitest";
 import { connect } from "../../connect.js";
-import { ALL_TOGETHER, conflictKey } from "../../database/key-space.js";
+import { conflictKey, SPACES } from "../../database/key-space.js";
 import { ROWS_DESCRIPTION } from "../../database/meta.js";
 import { unitedRowOf } from "../../database/united-rows.js";
 import { openReplica } from "../../index.js";
@@ -37,7 +37,7 @@ const upTo = (inner: Storage, last: number): Storage => {
 const asReleased = async (storage: Storage): Promise<void> => {
   const store = await storage.openStore((await storage.open()) as string);
   const snapshot = await store.snapshot();
-  const { rows } = await snapshot.scan(ALL_TOGETHER, { rowsMax: 100, bytesMax: 1 << 20 });
+  const { rows } = await snapshot.scan(SPACES.together, { rowsMax: 100, bytesMax: 1 << 20 });
   await snapshot.close();
   const operations = rows.flatMap(({ key, value }): Operation[] => [
     { key, value: undefined },

@@ -1,15 +1,10 @@
 import { UUID_BYTES } from "@concordat/crdt";
 import { joinedBytes } from "@concordat/protocol";
 import { BatchBuffer, type Operation, type Store } from "@concordat/storage";
-import {
-  contestedKey,
-  INDEX_SPACE,
-  memberKeyOfBytes,
-  UNIQUE_SPACE,
-  valueNameOfIndexKey,
-} from "../../database/key-space.js";
+import { contestedKey, NOTHING, SPACES } from "../../database/key-space.js";
+import { partsOf } from "../../database/rows.js";
 import { bufferOf } from "../../runtime/hexadecimal.js";
-import { entriesOfRow, fitsRow, isMany, manyRow } from "../../schema/constraint/index-row.js";
+import { entriesOfRow, isMany, rowsOfValue } from "../../schema/constraint/index-row.js";
 import { CLAIM_BYTES } from "../../schema/constraint/unique-index.js";
 
 const BYTES_MIN = 16 << 10;
@@ -97,7 +92,7 @@ interface AddedRow {
 
 /** How much an entry adds to a row that it may share. */
 const partBytes = (space: number): number =>
-  space === INDEX_SPACE ? UUID_BYTES : space === UNIQUE_SPACE ? CLAIM_BYTES : 0;
+  space === SPACES.index.byte ? UUID_BYTES : space === SPACES.unique.byte ? CLAIM_BYTES : 0;
 
 const isSameKey = (bytes: Uint8Array, row: AddedRow, start: number, keyEnd: number): boolean => {
   const length = keyEnd - start;
@@ -175,31 +170,17 @@ const addPage = async (
   if (shared.length === 0) return;
   const keys = shared.map(({ start, keyEnd }) => bytes.subarray(start, keyEnd));
   const values = await store.getMany(keys);
-  for (const [at, { keyEnd, end, more }] of shared.entries())
-    addParts(batch, keys[at] as Uint8Array, [bytes.subarray(keyEnd, end), ...(more ?? [])], values[at]);
+  for (const [at, { keyEnd, end, more = [] }] of shared.entries())
+    batch.add(withParts(keys[at] as Uint8Array, [bytes.subarray(keyEnd, end), ...more], values[at]));
 };
 
-/** Adds the parts of entries to a row. */
-const addParts = (
-  batch: BatchBuffer,
-  key: Uint8Array,
-  parts: readonly Uint8Array[],
-  stored: Uint8Array | undefined,
-): void => {
-  const [space] = key;
-  const entries = space === INDEX_SPACE ? entriesOfRow(stored) + parts.length : 0;
-  if (fitsRow(entries)) {
-    const value = joinedBytes(stored ? [stored, ...parts] : parts);
-    batch.put(key, value);
-    if (space === UNIQUE_SPACE && value.length > CLAIM_BYTES) batch.put(contestedKey(key.subarray(1)), NOTHING);
-    return;
-  }
-  batch.put(key, manyRow(entries));
-  const name = valueNameOfIndexKey(key);
-  const few = stored && !isMany(stored) ? stored : NOTHING;
-  for (let at = 0; at < few.length; at += UUID_BYTES)
-    batch.put(memberKeyOfBytes(name, few.subarray(at, at + UUID_BYTES)), NOTHING);
-  for (const uuid of parts) batch.put(memberKeyOfBytes(name, uuid), NOTHING);
+/** The rows that follow when entries add their parts to the one that is `stored` under `key`. */
+const withParts = (key: Uint8Array, parts: readonly Uint8Array[], stored = NOTHING): Operation[] => {
+  if (key[0] === SPACES.index.byte)
+    return isMany(stored)
+      ? rowsOfValue(key, parts, entriesOfRow(stored))
+      : rowsOfValue(key, [...partsOf(stored, UUID_BYTES), ...parts]);
+  const row = { key, value: joinedBytes([stored, ...parts]) };
+  const isContested = key[0] === SPACES.unique.byte && row.value.length > CLAIM_BYTES;
+  return isContested ? [row, { key: contestedKey(key.subarray(1)), value: NOTHING }] : [row];
 };
-
-const NOTHING = new Uint8Array(0);

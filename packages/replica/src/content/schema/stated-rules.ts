@@ -1,11 +1,9 @@
-import type { Uuid, Value } from "@concordat/crdt";
-import { sameBytes } from "@concordat/crdt";
+import { sameBytes, type Uuid, type Value } from "@concordat/crdt";
 import type { Operation } from "@concordat/storage";
 import { checkKinds, entryKindsOf, KIND, type KindAttribute, type StoredSchema } from "../../api/entry-kinds.js";
 import type { CreateHash } from "../../api/ports.js";
 import { ReplicaError } from "../../api/replica-error.js";
-import type { RuleChange, StatedRule } from "../../api/schema.js";
-import { type AttributeSchema, checkSchema, STATED_RULES } from "../../api/schema.js";
+import { type AttributeSchema, checkSchema, type RuleChange, STATED_RULES, type StatedRule } from "../../api/schema.js";
 import type { Database } from "../../database/database.js";
 import {
   type Declared,
@@ -16,7 +14,7 @@ import {
   type Statement,
 } from "../../database/rule-list.js";
 import { withSnapshot } from "../../database/snapshot-reads.js";
-import { partialStateOf } from "../../database/stored-state.js";
+import { stateOf } from "../../database/stored-state.js";
 import { constraintsOf } from "../../schema/constraint/constraints.js";
 import { readTargets, referencesOf, uniqueValuesOf } from "../../schema/constraint/ruled-values.js";
 import { violationsOf } from "../../schema/constraint/violations.js";
@@ -165,7 +163,7 @@ export const countBreaks = async (
   const claimed = new Set<string>();
   let count = 0;
   for await (const rows of shownPages(database)) {
-    const states = rows.map(({ value }) => partialStateOf(database, value, constraints.named));
+    const states = rows.map(({ value }) => stateOf(database, value, constraints.named));
     const references = states.map((state) => referencesOf(state, constraints).map(({ target }) => target));
     const wanted = new Set(references.flat().filter((target): target is Uuid => target !== undefined));
     const targets = await withSnapshot(database.store, (snapshot) => readTargets(database, snapshot, wanted));

@@ -2,8 +2,7 @@ import type { UniquePolicy } from "@concordat/crdt";
 import type { Operation } from "@concordat/storage";
 import { isDefinedKind } from "../../api/merge-kind.js";
 import type { Constraints } from "../../database/constraint-index.js";
-import { ROWS_DESCRIPTION } from "../../database/meta.js";
-import { jsonRow } from "../../database/meta-row.js";
+import { jsonRow, ROWS_DESCRIPTION } from "../../database/meta.js";
 
 /** The parts of a schema that affect how readers see existing entries. */
 export interface ViewSchema {

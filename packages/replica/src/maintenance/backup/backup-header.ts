@@ -1,7 +1,7 @@
 import { type DomainUuid, parseUuid, type ServerUuid } from "@concordat/crdt";
 import { ReplicaError } from "../../api/replica-error.js";
 import type { Totals } from "../../api/replica-status.js";
-import { FORMAT_VERSION } from "../../database/database-format.js";
+import { FORMAT_VERSION } from "../../database/meta.js";
 import { backupDamaged } from "./backup-blocks.js";
 
 export interface BackupHeader {

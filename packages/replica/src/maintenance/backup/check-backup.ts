@@ -1,7 +1,7 @@
 import type { Row } from "@concordat/storage";
 import type { BackupProgress, CompactOptions } from "../../api/maintenance.js";
 import type { CreateHash } from "../../api/ports.js";
-import { ENTRY_SPACE } from "../../database/key-space.js";
+import { SPACES } from "../../database/key-space.js";
 import { hexadecimal } from "../../runtime/hexadecimal.js";
 import { systemHash } from "../../runtime/system-ports.js";
 import { bytesOfRows } from "./backup-blocks.js";
@@ -54,7 +54,7 @@ export const takePages = async (
   for await (const rows of pages) {
     signal?.throwIfAborted();
     await take?.(rows);
-    entries += rows.filter(({ key }) => key[0] === ENTRY_SPACE).length;
+    entries += rows.filter(({ key }) => key[0] === SPACES.entry.byte).length;
     bytes += bytesOfRows(rows);
     onProgress?.({ entries, entriesTotal: liveEntries + tombstones, bytes });
   }

@@ -2,13 +2,7 @@ import type { ServerUuid } from "@concordat/crdt";
 import type { KeyRange, Operation, Row } from "@concordat/storage";
 import { CommitBuilder } from "../../database/commit-builder.js";
 import type { Database } from "../../database/database.js";
-import {
-  commitsBefore,
-  historiesFrom,
-  historyBefore,
-  serverIndexOfHistoryKey,
-  wholeHistoryOf,
-} from "../../database/key-space.js";
+import { commitsBefore, historiesFrom, historyBefore, numberOfKey, wholeHistoryOf } from "../../database/key-space.js";
 import { firstPageOf, removalsOfRows } from "../../database/snapshot-reads.js";
 import { forgetHistoryOperations, ownCommitBefore } from "../../history/own-history.js";
 import type { PurgeContext } from "../../history/purge.js";
@@ -73,7 +67,7 @@ const forgetFormerHistory = async (database: Database): Promise<readonly Operati
   for (let from = 0; ; ) {
     const [row] = await firstRows(database, historiesFrom(from), 1);
     if (row === undefined) return [];
-    const index = serverIndexOfHistoryKey(row.key);
+    const index = numberOfKey(row.key);
     const server = database.table.servers[index] as ServerUuid;
     const after = database.withdrawn.get(server);
     const range = after === undefined ? wholeHistoryOf(index) : historyBefore(index, after + 1);

@@ -111,7 +111,11 @@ const uuidsOf = async ({ replica }: TestNode): Promise<Uuid[]> => {
 };
 
 test("every kind of row is removed in the end, or has a limit", async () => {
-  expect(Object.keys(ROW_KINDS).sort()).toEqual(SPACES.map((byte) => String.fromCharCode(byte)).sort());
+  expect(Object.keys(ROW_KINDS).sort()).toEqual(
+    Object.values(SPACES)
+      .map(({ byte }) => String.fromCharCode(byte))
+      .sort(),
+  );
 
   let a = await testNode("a", { attributes: HELD });
   const b = await testNode("b", { attributes: FREE });

@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import { randomUuid, type Uuid, uuidToBytes } from "@concordat/crdt";
+import { randomUuid, UUID_BYTES, type Uuid, uuidToBytes } from "@concordat/crdt";
 import { joinedBytes } from "@concordat/protocol";
 import { memoryStorage, type Operation, type Storage } from "@concordat/storage";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -10,13 +10,15 @@ import {
   invalidKey,
   memberKey,
   metaKey,
+  numberBytes,
   purgeKey,
   referenceKey,
   uniqueKey,
 } from "../../database/key-space.js";
+import { uuidsIn } from "../../database/rows.js";
 import type { Schema } from "../../index.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
-import { isMany, manyRow, uuidsOfIndexRow } from "../../schema/constraint/index-row.js";
+import { isMany } from "../../schema/constraint/index-row.js";
 import { holdersOfRow, holdersRow } from "../../schema/constraint/unique-index.js";
 import {
   changed,
@@ -201,12 +203,12 @@ const found: readonly (readonly [name: string, problem: RegExp, damage: Damage])
   [
     "a row of few that says many",
     /lacks its member row[\s\S]*is marked as long, but its value is in 0 entries/,
-    (rows) => [{ ...few(rows), value: manyRow(2) }],
+    (rows) => [{ ...few(rows), value: numberBytes(2) }],
   ],
   [
     "a row of many with another number",
     new RegExp(`an index row counts 100 entries, but its value is in ${MANY_ENTRIES}`),
-    (rows) => [{ ...many(rows), value: manyRow(100) }],
+    (rows) => [{ ...many(rows), value: numberBytes(100) }],
   ],
   ["an empty row", /malformed index row: a key of \d+ bytes, a value of 0/, (rows) => [{ ...few(rows), value: EMPTY }]],
   [
@@ -217,7 +219,7 @@ const found: readonly (readonly [name: string, problem: RegExp, damage: Damage])
   [
     "a row of few that names one too many",
     /the index rows name entry \S+, which does not match/,
-    (rows) => [{ ...few(rows), value: rowOf([...uuidsOfIndexRow(few(rows).value), sound].sort()) }],
+    (rows) => [{ ...few(rows), value: rowOf([...uuidsIn(few(rows).value), sound].sort()) }],
   ],
   [
     "a row of few in another order",
@@ -237,17 +239,17 @@ const found: readonly (readonly [name: string, problem: RegExp, damage: Damage])
   [
     "a member row too many",
     /the member rows name entry \S+, which does not match/,
-    (rows) => [added(memberKey(many(rows).key.slice(1), sound))],
+    (rows) => [added(memberKey(many(rows).key, uuidToBytes(sound)))],
   ],
   [
     "a member row of nobody",
     /the member rows name entry \S+, which does not match/,
-    (rows) => [added(memberKey(many(rows).key.slice(1), ABSENT))],
+    (rows) => [added(memberKey(many(rows).key, uuidToBytes(ABSENT)))],
   ],
   [
     "a member row beside the row of few that names it",
     /the member rows name entry \S+, which does not match/,
-    (rows) => [added(memberKey(few(rows).key.slice(1), uuidsOfIndexRow(few(rows).value)[0] as Uuid))],
+    (rows) => [added(memberKey(few(rows).key, few(rows).value.slice(0, UUID_BYTES)))],
   ],
   [
     "a value in a member row",

@@ -19,7 +19,6 @@ import type { Database } from "../../database/database.js";
 import { isOwnCommitBytes, ownCommitOf } from "../../database/history-rows.js";
 import {
   ALL_ENTRIES,
-  ALL_FEED_ROWS,
   historyBefore,
   historySinceKey,
   NUMBER_BYTES,
@@ -179,7 +178,7 @@ class Verification {
 
   async #checkFeed(): Promise<void> {
     const { sequence } = await readHead(this.snapshot);
-    const row = await this.#firstOf({ ...ALL_FEED_ROWS, reverse: true });
+    const row = await this.#firstOf({ ...SPACES.feed, reverse: true });
     if (row && numberOfKey(row.key) > sequence)
       this.#report(`feed row ${numberOfKey(row.key)} is beyond the newest commit, ${sequence}`);
   }
@@ -189,7 +188,7 @@ class Verification {
       const row = await this.#firstOf({ from: Uint8Array.of(space) });
       if (row === undefined) return;
       space = row.key[0] as number;
-      if (!SPACES.includes(space))
+      if (!Object.values(SPACES).some(({ byte }) => byte === space))
         this.#report(`a row has an unknown kind of key, which begins with the byte ${space}`);
     }
   }

@@ -12,7 +12,7 @@ import { ReplicaError } from "../../api/replica-error.js";
 import { type TooLargeEntry, WriteBatch } from "../../content/write/write-batch.js";
 import { CommitBuilder } from "../../database/commit-builder.js";
 import type { Database } from "../../database/database.js";
-import { NO_STREAMS, withStream } from "../../database/unclaimed-streams.js";
+import { NO_STREAMS, withStream } from "../../database/uncovered-changes.js";
 import { evidenceOfChange } from "../../history/fork-evidence.js";
 import { withdrawnChanges, withdrawnClaims } from "../../history/own-history.js";
 import { purgeAsSupplier } from "../../history/purge.js";

@@ -1,8 +1,7 @@
 import { NO_LINEAGE, PartedRuv, type ServerUuid } from "@concordat/crdt";
 import { expect, test } from "vitest";
 import type { DatabaseState } from "../../database/database.js";
-import { NO_STREAMS } from "../../database/unclaimed-streams.js";
-import { NONE_UNCOVERED } from "../../database/uncovered-changes.js";
+import { NO_STREAMS } from "../../database/uncovered-changes.js";
 import { PartnerPosition } from "./partner-position.js";
 
 const US = "00000000-0000-4000-8000-000000000001" as ServerUuid;
@@ -22,7 +21,7 @@ const state = (seen: Readonly<Record<string, number>>, sequence: number): Databa
   clockMicros: 0,
   totals: { liveEntries: 9, tombstones: 0, recordBytes: 0 },
   unclaimed: NO_STREAMS,
-  uncovered: NONE_UNCOVERED,
+  uncovered: new Map(),
   purgedSequence: 0,
 });
 

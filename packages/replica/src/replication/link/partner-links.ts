@@ -4,7 +4,7 @@ import type { PartnerOptions } from "../../api/partner.js";
 import { ReplicaError } from "../../api/replica-error.js";
 import type { PartnerStatus, RefreshProgress } from "../../api/replica-status.js";
 import type { DatabaseState } from "../../database/database.js";
-import { jsonRow } from "../../database/meta-row.js";
+import { jsonRow } from "../../database/meta.js";
 import { isSameRights } from "../../database/site-state.js";
 import { Turn } from "../../runtime/turn.js";
 import type { PullingContext } from "../consumer/pull.js";

@@ -2,7 +2,7 @@ import type { Ruv } from "@concordat/crdt";
 import type { Channel } from "@concordat/protocol";
 import { faultyStorage, memoryStorage } from "@concordat/storage";
 import { expect, test } from "vitest";
-import { ENTRY_SPACE } from "../../database/key-space.js";
+import { SPACES } from "../../database/key-space.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { settled } from "../../testing/event-loop.js";
 import { Gate } from "../../testing/gate.js";
@@ -158,7 +158,7 @@ test("the first write of a refreshed node causes no scan of all entries, like an
     const snapshot = await takeSnapshot();
     const scan = snapshot.scan.bind(snapshot);
     snapshot.scan = (range, limits) => {
-      if (range.from[0] === ENTRY_SPACE) scans += 1;
+      if (range.from[0] === SPACES.entry.byte) scans += 1;
       return scan(range, limits);
     };
     return snapshot;

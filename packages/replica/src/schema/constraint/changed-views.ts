@@ -1,7 +1,7 @@
 import type { EntryState, Uuid } from "@concordat/crdt";
 import type { KeyRange, Snapshot } from "@concordat/storage";
 import type { Database } from "../../database/database.js";
-import { ALL_REFERENCES, behind, referenceKey, uuidsOfReferenceKey } from "../../database/key-space.js";
+import { behind, referenceKey, SPACES, uuidsOfReferenceKey } from "../../database/key-space.js";
 import { withSnapshot } from "../../database/snapshot-reads.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 
@@ -35,7 +35,7 @@ export const referrersSeenAnew = async (
 
 /** @returns the first uuid after `target` with referrers. */
 const addReferrers = async (snapshot: Snapshot, target: Uuid, found: Set<Uuid>): Promise<Uuid | undefined> => {
-  let range: KeyRange = { ...ALL_REFERENCES, from: referenceKey(target, FIRST) };
+  let range: KeyRange = { ...SPACES.reference, from: referenceKey(target, FIRST) };
   // Most targets are new entries without referrers.
   for (let rowsMax = 1; ; rowsMax = REPLICA_LIMITS.pageRowsMax) {
     const { rows, more } = await snapshot.scan(range, { rowsMax, bytesMax: REPLICA_LIMITS.pageBytesMax });

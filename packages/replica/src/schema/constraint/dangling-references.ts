@@ -3,7 +3,7 @@ import type { Snapshot } from "@concordat/storage";
 import type { ConstraintIndex } from "../../database/constraint-index.js";
 import type { Database } from "../../database/database.js";
 import { canGoOnFrom, type FeedPosition } from "../../database/feed-position.js";
-import { ALL_REFERENCES, behind, uuidsOfReferenceKey } from "../../database/key-space.js";
+import { behind, SPACES, uuidsOfReferenceKey } from "../../database/key-space.js";
 import { feedPagesBetween, pagesOf, readHead } from "../../database/snapshot-reads.js";
 import { stateOf } from "../../database/stored-state.js";
 import { readTargets, referencesOf, targetsOf } from "./ruled-values.js";
@@ -51,7 +51,7 @@ export async function* doubtfulReferences(
     return;
   }
   const found: ReferencePair[] = [];
-  for await (const rows of pagesOf(snapshot, behind(ALL_REFERENCES, place))) {
+  for await (const rows of pagesOf(snapshot, behind(SPACES.reference, place))) {
     const pairs = await doubtfulOf(
       database,
       snapshot,

@@ -1,22 +1,20 @@
-import { UUID_BYTES, type Uuid, uuidFromBytes, uuidToBytes } from "@concordat/crdt";
+import { UUID_BYTES } from "@concordat/crdt";
 import { joinedBytes } from "@concordat/protocol";
 import type { Operation } from "@concordat/storage";
-import { indexKey, memberKey, NUMBER_BYTES, numberBytes, readNumber } from "../../database/key-space.js";
+import { memberKey, NOTHING, NUMBER_BYTES, numberBytes, readNumber } from "../../database/key-space.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 
-/** The row of a value that too many entries show for one row. */
-export const manyRow = (entries: number): Uint8Array => numberBytes(entries);
-
 /**
- * The entries that show one value, ordered by uuid, so that one read finds them. If they do not fit, the row has their
- * number, and each entry has a row of its own, so that a change rewrites no long row. Removes none of those.
+ * The rows of the index row `key`: the entries that show its value, ordered by uuid, so that one read finds them. If
+ * they do not fit, the row has their number, and each entry has a row of its own, so that a change rewrites no long
+ * row. Removes none of those.
+ *
+ * @param others how many more have their own rows already.
  */
-export const rowsOfValue = (name: Uint8Array, uuids: readonly Uuid[]): Operation[] => {
-  const key = indexKey(name);
-  if (fitsRow(uuids.length))
-    return [{ key, value: uuids.length === 0 ? undefined : joinedBytes(uuids.map(uuidToBytes)) }];
-  const members = uuids.map((uuid) => ({ key: memberKey(name, uuid), value: new Uint8Array(0) }));
-  return [{ key, value: manyRow(uuids.length) }, ...members];
+export const rowsOfValue = (key: Uint8Array, uuids: readonly Uint8Array[], others = 0): Operation[] => {
+  if (fitsRow(others + uuids.length)) return [{ key, value: uuids.length === 0 ? undefined : joinedBytes(uuids) }];
+  const members = uuids.map((uuid) => ({ key: memberKey(key, uuid), value: NOTHING }));
+  return [{ key, value: numberBytes(others + uuids.length) }, ...members];
 };
 
 export const isMany = (row: Uint8Array): boolean => row.length === NUMBER_BYTES;
@@ -28,6 +26,3 @@ export const entriesOfRow = (row: Uint8Array | undefined): number => {
 };
 
 export const fitsRow = (entries: number): boolean => entries <= REPLICA_LIMITS.indexRowEntriesMax;
-
-export const uuidsOfIndexRow = (row: Uint8Array): Uuid[] =>
-  Array.from({ length: row.length / UUID_BYTES }, (_, at) => uuidFromBytes<Uuid>(row, at * UUID_BYTES));

@@ -1,6 +1,6 @@
 import { memoryStorage } from "@concordat/storage";
 import { expect, test } from "vitest";
-import { FORMAT, FORMAT_VERSION, hasFormat } from "./database-format.js";
+import { FORMAT, FORMAT_VERSION, hasFormat } from "./meta.js";
 
 test("a database of another format is refused, and one without is new", async () => {
   const storage = memoryStorage();
