@@ -408,3 +408,16 @@ describe("a node without the new schema shows the newest write, and lists what t
     }
   });
 });
+
+test.each([
+  ["tags", { add: ["b"] }, ["b", null], []],
+  ["settings", { set: { k: 1 } }, { k: 1 }, [null]],
+  ["hits", { increment: 1 }, 1, [null]],
+] as const)("the null of a JSON document beside %s is a value like any other", async (name, change, value, lost) => {
+  const uuid = await before("other", 1);
+  await old.replica.setSchema({ other: { type: "json" }, [name]: { type: "json" } });
+  await old.replica.modify(uuid, { [name]: null });
+  await a.replica.modify(uuid, { [name]: change });
+  expect(await everywhere(uuid, name)).toEqual(value);
+  expect((await conflictsOf(a)).flatMap(({ losers }) => losers.map((one) => one.value))).toEqual(lost);
+});

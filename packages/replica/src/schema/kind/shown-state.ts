@@ -23,6 +23,7 @@ import {
   versionsOf,
 } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
+import { isRecord } from "../../api/is-record.js";
 import type { DeclaredMerges } from "../../database/constraint-index.js";
 import { COUNTED, countedIn } from "./client-counts.js";
 import { type DeclaredMerge, isAlone, PARTED_KINDS, type PartedKind, partedKind } from "./declared-merge.js";
@@ -167,7 +168,7 @@ const leftOf = ({ set, map }: AttributeState, version: Version, notes: readonly 
     return left.length === value.length ? version : reduced(version, left.length === 0 ? undefined : left);
   }
   if (isGone(value)) return reduced(version, undefined);
-  if (!isObject(value)) return version;
+  if (!isRecord(value)) return version;
   const all = Object.entries(value);
   const left = all.filter(([key]) => !isRewritten(key));
   if (left.length === all.length) return version;
@@ -182,12 +183,9 @@ const reduced = (version: Version, value: Value | undefined): Version => ({
   value: value === undefined ? undefined : encodeValue(value),
 });
 
-const isObject = (value: Value): value is Readonly<Record<string, Value>> =>
-  typeof value === "object" && !Array.isArray(value) && !(value instanceof Uint8Array);
-
 /** Whether an attribute of `kind` can hold `value`. */
 export const takesValue = (kind: MergeKind, value: Value): boolean => {
-  if (kind === "map") return isObject(value);
+  if (kind === "map") return isRecord(value);
   return kind !== "counter" || Number.isSafeInteger(value);
 };
 
