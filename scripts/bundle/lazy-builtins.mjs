@@ -6,7 +6,7 @@ const require = createRequire(import.meta.url);
 const LAZY =
   /^(node:)?(child_process|crypto|dns|https?|net|readline|readline\/promises|stream\/consumers|timers\/promises|tls|zlib)$/;
 
-/** Makes esbuild load these modules of Node.js only when one of their exports is used. */
+/** Makes esbuild load these modules of Node.js only when one of their exports is used, and only once. */
 export const lazyBuiltins = {
   name: "lazy-builtins",
   setup: ({ onResolve, onLoad }) => {
@@ -15,9 +15,9 @@ export const lazyBuiltins = {
     );
     onLoad({ filter: /./, namespace: "lazy" }, ({ path }) => ({
       contents: Object.keys(require(`node:${path}`))
-        .map((name) => `get ${name}() { return require("node:${path}").${name}; }`)
+        .map((name) => `get ${name}() { return (loaded ??= require("node:${path}")).${name}; }`)
         .join(",")
-        .replace(/^(.*)$/s, "module.exports = {$1};"),
+        .replace(/^(.*)$/s, "let loaded; module.exports = {$1};"),
     }));
   },
 };
