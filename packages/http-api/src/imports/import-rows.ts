@@ -1,4 +1,4 @@
-import { type Replica, readAhead, recoverDiscarded, type Uuid } from "@concordat/replica";
+import { type Attributes, type Replica, recoverDiscarded, type Uuid } from "@concordat/replica";
 import { attributesFromJson, attributesToJson } from "../entry/entry-json.js";
 import { problemOfError } from "../problem/problem-of-error.js";
 import { type Cell, cellsOf, filledColumns } from "./cells.js";
@@ -22,7 +22,8 @@ export const importRows = async (replica: Replica, request: ImportRequest, keys:
   const step = new ImportStep(request, keys);
   const { answer, recovered } = step;
   try {
-    await withNotes(replica, (notes) => step.write(notes));
+    const unchanged = await unchangedAmong(replica, request);
+    await withNotes(replica, (notes) => step.write(notes, unchanged));
   } catch (error) {
     const at = answer.uuids.lastIndexOf(Object(error).entry);
     const operation = at < 0 ? answer.outcomes.length : at;
@@ -43,9 +44,8 @@ class ImportStep {
     private readonly keys: KeyFinder,
   ) {}
 
-  async write(notes: ImportNotes): Promise<void> {
+  async write(notes: ImportNotes, unchanged: ReadonlySet<ImportRow>): Promise<void> {
     const { rows } = this.request;
-    const unchanged = this.request.key === undefined ? await unchangedAmong(notes, rows) : new Set();
     await notes.load(rows.flatMap((row) => (unchanged.has(row) ? [] : [row.uuid, ...(row.former ?? [])])));
     for (const row of rows) {
       const uuid = unchanged.has(row) ? row.uuid : await this.keys.uuidOf(notes, row);
@@ -125,19 +125,13 @@ class ImportStep {
   }
 }
 
-/** The rows of a list that are as the entries with their own uuids. Most are, and then need no notes. */
-const unchangedAmong = async (
-  { transaction, schema }: ImportNotes,
-  rows: readonly ImportRow[],
-): Promise<Set<ImportRow>> => {
-  const listed = rows.filter(({ isDerived }) => isDerived);
-  const uuids = listed.map(({ uuid }) => uuid);
-  await readAhead(transaction, uuids);
-  const unchanged = new Set<ImportRow>();
-  for (const row of listed) {
-    const entry = await transaction.get(row.uuid);
-    const cells = entry && cellsOf(schema, row, attributesToJson(entry.attributes));
-    if (cells?.every(({ file, here }) => isEqual(file, here))) unchanged.add(row);
-  }
-  return unchanged;
+/** The rows of a list that are as the entries with their own uuids. Most are, and need neither notes nor the writer. */
+const unchangedAmong = async (replica: Replica, { rows, key }: ImportRequest): Promise<ReadonlySet<ImportRow>> => {
+  const listed = key === undefined ? rows.filter(({ isDerived }) => isDerived) : [];
+  const entries = await replica.getMany(listed.map(({ uuid }) => uuid));
+  const isAs = (row: ImportRow, here: Attributes | undefined): boolean =>
+    here !== undefined &&
+    (Object.keys(row.attributes).every((name) => row.attributes[name] === (here[name] ?? null)) ||
+      cellsOf(replica.schema, row, attributesToJson(here)).every(({ file, here }) => isEqual(file, here)));
+  return new Set(listed.filter((row, at) => isAs(row, entries[at]?.attributes)));
 };
