@@ -58,7 +58,7 @@ export { type JsonDocument, jsonDocuments } from "./json/json-documents.js";
 export { JsonError } from "./json/json-error.js";
 export { pointerTo } from "./json/json-pointer.js";
 export { parseJson, parseTypedJson } from "./json/parse-json.js";
-export { InvalidValue, isTagged, valueFromJson, valueToJson } from "./json/value-json.js";
+export { InvalidValue, isTagged, mapMembers, valueFromJson, valueToJson } from "./json/value-json.js";
 export {
   type CatchingUpJson,
   type CertificateJson,

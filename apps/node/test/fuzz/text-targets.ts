@@ -122,13 +122,16 @@ const readImport = async (bytes: Uint8Array): Promise<boolean> => {
     .toString()
     .split(/\r\n|\n|\r/).length;
   const { plan, text } = await planBytes(unpacked(inHalves()), {}, {});
-  let isRead = true;
-  for await (const rows of rowsOf(text, plan))
-    for (const { line, kind } of rows) {
-      if (bytes[0] !== 0x1f && (line < 1 || line > lines)) throw new Violation(`line ${line} of ${lines}`);
-      if (kind === "bad") isRead = false;
-    }
-  return isRead;
+  const expectLine = (line: number): void => {
+    if (bytes[0] !== 0x1f && (line < 1 || line > lines)) throw new Violation(`line ${line} of ${lines}`);
+  };
+  try {
+    for await (const { line } of rowsOf(text, plan)) expectLine(line);
+  } catch (error) {
+    if (error instanceof TextError) expectLine(error.line);
+    throw error;
+  }
+  return true;
 };
 
 const isJsonRefusal = (error: unknown): boolean => error instanceof JsonError && error.line > 0 && error.column > 0;

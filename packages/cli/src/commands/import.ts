@@ -1,20 +1,22 @@
 import { randomUUID } from "node:crypto";
+import { rm } from "node:fs/promises";
 import { resolve } from "node:path";
 import type { Command } from "@commander-js/extra-typings";
 import type { Uuid } from "@concordat/crdt";
 import { CommandError, formatCount, formatEntries } from "@concordat/daemon/console";
-import type { ImportedRows, ImportRequest, ImportSummary, UndoAnswer } from "@concordat/http-api/imports";
+import type { ImportRequest, ImportSummary, UndoAnswer } from "@concordat/http-api/imports";
 import { commandText, run, type SchemaJson } from "@concordat/http-api/json";
 import { InvalidArgumentError } from "commander";
 import type { DaemonClient } from "../client/daemon-client.js";
-import { type Comparison, compareFirst, expectOneList, refusalOf } from "../import/compare-first.js";
+import { type Comparison, compareFirst } from "../import/compare-first.js";
 import { rulesOfAll } from "../import/import-options.js";
 import { type OpenedImport, type OpenOptions, openImport } from "../import/open-import.js";
-import { type ReleasedState, readReleasedState } from "../import/released-state.js";
-import { importFailure, reportLines } from "../import/report.js";
-import { bodyOf, type ImportBatch, type SentRows, sendRows } from "../import/send.js";
-import { planLines } from "../import/show.js";
-import { typedUuid } from "../import/typed-uuid.js";
+import { rowsOf } from "../import/plan.js";
+import { doubtRefusal, expectOneList, importFailure } from "../import/refusals.js";
+import { planLines, reportLines } from "../import/report.js";
+import { typedUuid } from "../import/row.js";
+import { readReleasedImport } from "../import/row-identity.js";
+import { type SendOptions, type SentRows, sendRows } from "../import/send.js";
 import { type Answer, tell } from "../terminal/answer.js";
 import { confirm } from "../terminal/confirm.js";
 import { interruptible } from "../terminal/interruptible.js";
@@ -109,45 +111,43 @@ const nameOfImport = (file: string): string => (file === "-" ? file : resolve(fi
 /** read → plan → show → compare → ask → send → report */
 const importFile = async (context: CommandContext, options: Choices, file: string): Promise<Answer> => {
   const { terminal } = context;
-  const name = nameOfImport(file);
   const importInto = async (daemon: DaemonClient): Promise<Answer> => {
     const schema = await daemon.json<SchemaJson>({ method: "GET", path: "/v1/schema" });
     const { attributes } = schema;
-    const textsAmong = (body: readonly string[]): Promise<readonly string[]> =>
-      daemon.json({ method: "POST", path: "/v1/admin/imports/texts", body });
+    const post: SendOptions["post"] = (route, body) =>
+      daemon.json({ method: "POST", path: `/v1/admin/imports/${route}`, body });
+    const textsAmong = (names: readonly string[]): Promise<readonly string[]> => post("texts", names);
     await textsAmong([]).catch((cause: unknown) => {
       if (Object(cause).status !== 404) throw cause;
       const remedy = "restart it, so that it runs this one";
       throw new CommandError("the node runs an earlier version: nothing was imported", { remedy, cause });
     });
     const opened = await openImport(file, { ...options, textsAmong }, rulesOfAll(schema));
-    await tell(terminal, { json: [], says: planLines(file, opened.encoding, opened.plan) });
+    await tell(terminal, { json: [], says: planLines(file, opened) });
     const id = randomUUID() as Uuid;
-    const post = (batch: ImportBatch, more: Partial<ImportRequest>): Promise<ImportedRows> => {
-      const body = bodyOf(batch, { id, file: name, replaces: options.replace, ...more });
-      return daemon.json({ method: "POST", path: "/v1/admin/imports/rows", body });
-    };
     const { totals } = await daemon.json<{ totals: Totals }>({ method: "GET", path: "/v1/status" });
     const isNew = totals.liveEntries + totals.tombstones === 0;
     const unique = Object.keys(attributes).filter((one) => attributes[one]?.unique);
-    const released = file === "-" || options.restart ? undefined : await readReleasedState(file);
+    const released = file === "-" || options.restart ? undefined : await readReleasedImport(`${file}.import`);
     const only = options.uuid && new Set(options.uuid.map((text) => typedUuid(text) ?? text));
-    const mayFind = !options.restart && !only;
+    const request = { id, file: nameOfImport(file), replaces: options.replace, key: options.key };
+    const sending = { request, post, only, released };
     // In an empty database, only a file can contradict itself.
     const hasNames = unique.length > 0 || (opened.plan.kind === "table" && opened.plan.hasUuids);
     const isCompared = !released && (!isNew || hasNames);
-    const search = { daemon, opened, file: name, key: options.key, only, mayFind, unique, post };
-    const found = isCompared ? await compareFirst(search) : undefined;
-    if (found) expectOneList(file, opened.plan.kind === "table", found);
+    const mayFind = !options.restart && !only;
+    const found = isCompared ? await compareFirst(opened, sending, mayFind ? unique : undefined) : undefined;
+    if (found) expectOneList(file, opened.plan.kind === "table", found.sent, found.key);
     if (options.dryRun) return { json: [opened.plan], says: found ? reportLines(found.sent, found.key, true) : [] };
     const more = await decide({ daemon, terminal, options, file, found });
     const startedAtMs = performance.now();
-    const sent =
-      found?.isNothing && !more.replaces
-        ? found.sent
-        : await send({ terminal, opened, file, name, only, released, post: (batch) => post(batch, more) });
+    const isDone = found?.isNothing && !more.replaces;
+    const sent = isDone
+      ? found.sent
+      : await send(terminal, file, opened, { ...sending, request: { ...request, ...more } });
+    if (released) await rm(`${file}.import`, { force: true });
     const counts = { ...sent.counts, kept: sent.counts.kept + sent.counts.deleted };
-    if (counts.created + counts.changed > 0) await daemon.json({ method: "POST", path: `/v1/admin/imports/${id}/end` });
+    if (counts.created + counts.changed > 0) await post(`${id}/end`, undefined);
     for (const line of reportLines(sent, more.key)) terminal.say(`concordat: ${line}`);
     const named = new Set(options.uuid).size;
     if (sent.imported < named)
@@ -161,8 +161,8 @@ const importFile = async (context: CommandContext, options: Choices, file: strin
   };
   return context.withDaemon(importInto).catch(async (error: unknown) => {
     if (!options.dryRun || Object(error).code !== "daemon_not_running") throw error;
-    const { plan, encoding } = await openImport(file, options, (await context.loadConfig()).attributes);
-    return { json: [plan], says: planLines(file, encoding, plan) };
+    const opened = await openImport(file, options, (await context.loadConfig()).attributes);
+    return { json: [opened.plan], says: planLines(file, opened) };
   });
 };
 
@@ -179,18 +179,19 @@ interface Decision {
 /** What is written, after a person was asked. @throws CommandError if that is nothing */
 const decide = async ({ daemon, terminal, options, file, found }: Decision): Promise<Partial<ImportRequest>> => {
   const mayAsk = terminal.interactive && !options.yes;
-  const { doubt, key = options.key } = found ?? {};
-  if (found?.isUnedited && !options.replace) {
-    const { print } = found;
+  const { doubt, key = options.key, uneditedPrint: print } = found ?? {};
+  if (print !== undefined && !options.replace) {
     if (mayAsk) return { print, replaces: await confirm(`${UNEDITED}. Put back what was changed here since?`) };
     const imports = await daemon.json<readonly ImportSummary[]>({ method: "GET", path: "/v1/admin/imports" });
     const isDone = imports.some((one) => one.print === print && one.undoneAt === undefined);
     if (isDone) terminal.say(`concordat: ${UNEDITED}, and it was put back before: --replace does so again`);
     return { print, replaces: !isDone };
   }
-  if (doubt && !mayAsk) throw refusalOf(file, doubt);
-  if (doubt)
-    terminal.say(`line ${formatCount(doubt.line)} has the ${doubt.key} of an entry, and another ${doubt.differs}`);
+  if (doubt) {
+    const words = `line ${formatCount(doubt.line)} has the ${doubt.key} of an entry, and another ${doubt.differs}`;
+    if (!mayAsk) throw doubtRefusal(file, words, doubt.key);
+    terminal.say(words);
+  }
   const isMeant = doubt !== undefined && (await confirm(`Is a row the entry with its ${doubt.key}?`));
   if (!mayAsk || found?.isNothing) return { key };
   if (!doubt) for (const line of found ? reportLines(found.sent, found.key, true) : []) terminal.say(line);
@@ -203,31 +204,21 @@ interface Totals {
   readonly tombstones: number;
 }
 
-interface Sending {
-  readonly terminal: Terminal;
-  readonly opened: OpenedImport;
-  readonly file: string;
-  readonly name: string;
-  readonly only: ReadonlySet<string> | undefined;
-  readonly released: ReleasedState | undefined;
-  readonly post: (batch: ImportBatch) => Promise<ImportedRows>;
-}
-
-const send = async ({ terminal, opened, file, name, only, released, post }: Sending): Promise<SentRows> => {
+const send = async (
+  terminal: Terminal,
+  file: string,
+  opened: OpenedImport,
+  options: SendOptions,
+): Promise<SentRows> => {
   const progress = reportProgress(terminal, "importing");
-  const [sent, isCancelled] = await interruptible(async (signal) => {
-    const onProgress = (entries: number): void =>
-      progress.update({ entries, bytes: opened.bytesRead(), bytesTotal: opened.bytes });
-    const rows = opened.rows(released !== undefined);
-    return [
-      await sendRows(rows, { file: name, send: post, only, released, onProgress, signal }),
-      signal.aborted,
-    ] as const;
+  const onAnswer = ({ imported }: SentRows): void => progress.update({ entries: imported, ...opened.progress() });
+  const rows = rowsOf(opened.text, opened.plan, options.released !== undefined);
+  return interruptible(async (signal) => {
+    const sent = await sendRows(rows, { ...options, onAnswer, signal });
+    const failure = importFailure(file, sent, signal.aborted);
+    if (failure) throw failure;
+    return sent;
   }).finally(() => progress.finish());
-  const failure = importFailure(file, sent, isCancelled);
-  if (failure) throw failure;
-  await released?.forget();
-  return sent;
 };
 
 const undo = async (

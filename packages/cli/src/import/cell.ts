@@ -8,15 +8,15 @@ import { type DecimalSign, localNumber } from "./local-number.js";
  */
 export type CellType = "text" | "number" | "boolean";
 
-export type Cell =
-  /** No value. */
-  | { readonly kind: "empty" }
-  | { readonly kind: "plain"; readonly type: CellType; readonly json: Json }
-  /** Written as JSON, so that the column does not matter. */
-  | { readonly kind: "json"; readonly json: Json }
-  | { readonly kind: "ambiguous" }
-  /** A spreadsheet has left out digits. */
-  | { readonly kind: "shortened" };
+export interface Cell {
+  /**
+   * `json`: written as JSON, so that the column does not matter. `ambiguous`: countries read the number differently.
+   * `shortened`: a spreadsheet has left out digits.
+   */
+  readonly type: CellType | "empty" | "json" | "ambiguous" | "shortened";
+  /** Null if it is empty; as it is written if that is unclear. */
+  readonly json: Json;
+}
 
 export interface CellRules {
   /** Whether the column stays as it is written. */
@@ -26,31 +26,35 @@ export interface CellRules {
   readonly hasTruths: boolean;
 }
 
-const EMPTY: Cell = { kind: "empty" };
+/** Most numbers: whole, and so short that they are exact. */
+const PLAIN_NUMBER = /^[1-9]\d{0,14}$/;
+
+const EMPTY: Cell = { type: "empty", json: null };
 
 export const readCell = (cell: string, { isText, decimal, hasTruths }: CellRules): Cell => {
   if (cell === "" || cell === "\\N" || (cell === "NULL" && !isText)) return EMPTY;
   if (/^[A-Za-z]/.test(cell)) return isText ? text(cell) : word(cell, hasTruths);
+  if (!isText && PLAIN_NUMBER.test(cell)) return { type: "number", json: Number(cell) };
   const json = /^["[{]/.test(cell) ? jsonIn(cell) : undefined;
-  if (json !== undefined) return { kind: "json", json };
+  if (json !== undefined) return { type: "json", json };
   // Programs write ="01067" to keep the zero in a spreadsheet.
   const kept = /^="(.*)"$/s.exec(cell)?.[1];
   if (isText || kept !== undefined) return text(kept ?? cell);
-  if (isShortened(cell)) return { kind: "shortened" };
+  if (isShortened(cell)) return { type: "shortened", json: cell };
   const number = localNumber(/[０-９]/.test(cell) ? cell.normalize("NFKC") : cell, decimal);
-  if (number === "ambiguous") return { kind: "ambiguous" };
+  if (number === "ambiguous") return { type: "ambiguous", json: cell };
   if (number === undefined || isCode(number)) return word(cell, hasTruths);
   // Fifteen digits are exact.
   const isExact = number.length <= 15 && !/e/i.test(number);
-  return { kind: "plain", type: "number", json: isExact ? Number(number) : parseTypedJson(number) };
+  return { type: "number", json: isExact ? Number(number) : parseTypedJson(number) };
 };
 
 const word = (cell: string, hasTruths: boolean): Cell => {
   const truth = hasTruths || /^(?:true|false)$/i.test(cell) ? truthOf(cell) : undefined;
-  return truth === undefined ? text(cell) : { kind: "plain", type: "boolean", json: truth };
+  return truth === undefined ? text(cell) : { type: "boolean", json: truth };
 };
 
-const text = (cell: string): Cell => ({ kind: "plain", type: "text", json: cell });
+const text = (cell: string): Cell => ({ type: "text", json: cell });
 
 /** Spreadsheets show numbers with many digits as 4.90154E+14, and save that. */
 const isShortened = (cell: string): boolean => {
@@ -90,10 +94,14 @@ export const hasTruths = (cells: readonly string[]): boolean =>
   TRUTHS.some((words) => words.every((word) => cells.includes(word)));
 
 /** The same for every way in which a spreadsheet may save a cell. @param read the cell, not kept as text */
-export const canonicalCell = (cell: string, read: Cell): string => {
-  if (read.kind !== "plain" && read.kind !== "json") return read.kind === "empty" ? "" : cell;
-  return typeof read.json === "string" ? read.json.normalize() : JSON.stringify(read.json);
+export const canonicalCell = (cell: string, { type, json }: Cell): string => {
+  if (typeof json !== "string") return type === "empty" ? "" : JSON.stringify(json);
+  return type === "text" || type === "json" ? json.normalize() : cell;
 };
+
+export const shortened = (text: string): string => (text.length > 40 ? `${text.slice(0, 39)}…` : text);
+
+export const quoted = (cell: string): string => JSON.stringify(shortened(cell));
 
 /** @param types of the values in its column, of which one stands as it is */
 export const writeCell = (json: Json, types: ReadonlySet<string>, decimal: DecimalSign): string => {

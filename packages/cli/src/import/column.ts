@@ -1,4 +1,4 @@
-import { type Cell, type CellRules, type CellType, readCell, truthOf } from "./cell.js";
+import { type Cell, type CellRules, type CellType, quoted, readCell, truthOf } from "./cell.js";
 import { UnclearFile } from "./import-options.js";
 import { type DecimalSign, localNumber } from "./local-number.js";
 
@@ -14,10 +14,10 @@ export interface Column extends CellRules {
 export type CellFault = readonly [message: string, remedy: string];
 
 /** What keeps a cell from being read as its column is. The first value gives the column its type. */
-export const cellFault = (column: Column, cell: string, read: Cell): CellFault | undefined => {
-  const found = read.kind === "plain" ? read.type : undefined;
+export const cellFault = (column: Column, cell: string, { type }: Cell): CellFault | undefined => {
+  const found = type === "text" || type === "number" || type === "boolean" ? type : undefined;
   column.type ??= found;
-  if (read.kind === "shortened")
+  if (type === "shortened")
     return [
       `has ${quoted(cell)}: a spreadsheet has shortened the number, and its last digits are lost`,
       `give the column the format "0" or "Text" there and save it again, or keep it as it is: ${asText(column)}`,
@@ -28,7 +28,7 @@ export const cellFault = (column: Column, cell: string, read: Cell): CellFault |
       `write several elements as a list in the cell, ["a","b"], and one with such a sign as ["${cell.slice(0, 20)}"]`,
     ];
   if (column.type === "text") return undefined;
-  if (read.kind === "ambiguous")
+  if (type === "ambiguous")
     return [
       `has ${quoted(cell)}, which countries read differently`,
       `add --decimal comma or --decimal point, or ${keep(column)}`,
@@ -61,7 +61,7 @@ export const typeOf = (column: Column, cells: readonly string[]): CellType | und
     const read = readCell(cell, column);
     const fault = cellFault(column, cell, read);
     if (fault) throw unclear(...fault);
-    if (read.kind === "plain") plain[read.type].push(cell);
+    plain[read.type as CellType]?.push(cell);
   }
   const [odd] = plain.text;
   if (column.isText || odd === undefined) return column.type;
@@ -98,5 +98,3 @@ export const totalNotes = (sample: readonly (readonly string[])[]): readonly str
     ? [`its last line begins with ${quoted(name)}: if that is no entry, take it out`]
     : [];
 };
-
-export const quoted = (cell: string): string => JSON.stringify(cell.length > 40 ? `${cell.slice(0, 39)}…` : cell);

@@ -1,16 +1,33 @@
-import { isJsonObject, type Json, type JsonObject, parseTypedJson } from "@concordat/http-api/json";
+import {
+  isJsonObject,
+  isTagged,
+  type Json,
+  type JsonObject,
+  mapMembers,
+  parseTypedJson,
+} from "@concordat/http-api/json";
+import { UnclearFile } from "./import-options.js";
+
+/**
+ * Removes null members, with which tables and programs express a missing value. A null in a list stays, because
+ * removing it would move the values behind it.
+ */
+export const presentMembers = (object: JsonObject): JsonObject =>
+  mapMembers(Object.fromEntries(Object.entries(object).filter(([, member]) => member !== null)), present);
+
+const present = (json: Json): Json => {
+  if (Array.isArray(json)) return (json as readonly Json[]).map(present);
+  if (!isJsonObject(json)) return json;
+  if (isTagged(json)) return isJsonObject(json.$object) ? { $object: presentMembers(json.$object) } : json;
+  const members = presentMembers(json);
+  // The remaining members may look like a tagged value, so tag the object.
+  return isTagged(members) ? { $object: members } : members;
+};
 
 /** Replaces the objects with which MongoDB (Extended JSON) and DynamoDB write a value of a type. */
 export const plainValues = (object: JsonObject): JsonObject => {
-  const members = Object.entries(object);
-  const isDynamo = members.length > 0 && members.every(([, value]) => dynamoValue(value) !== undefined);
-  const plain = isDynamo ? dynamoValue : mongoValue;
-  return Object.fromEntries(members.map(([name, value]) => [name, plain(value) ?? null]));
-};
-
-const only = (json: Json): readonly [string, Json] | undefined => {
-  const members = isJsonObject(json) ? Object.entries(json) : [];
-  return members.length === 1 ? members[0] : undefined;
+  const isDynamo = Object.values(object).every((value) => dynamoValue(value) !== undefined);
+  return mapMembers(object, isDynamo ? dynamoOrNull : mongoValue);
 };
 
 const mongoValue = (json: Json): Json => {
@@ -20,21 +37,14 @@ const mongoValue = (json: Json): Json => {
   const [type = ""] = names;
   const isTyped = Object.hasOwn(MONGO_TYPES, type) && names.every((name) => name.startsWith("$"));
   const value = isTyped ? MONGO_TYPES[type]?.(json[type] ?? null, json) : undefined;
-  if (value !== undefined) return value;
-  return Object.fromEntries(Object.entries(json).map(([name, member]) => [name, mongoValue(member)]));
+  return value === undefined ? mapMembers(json, mongoValue) : value;
 };
-
-/** A value of a known type that has no counterpart here. */
-export class UnreadValue extends Error {}
 
 const textIn = (json: Json): Json | undefined => (typeof json === "string" ? json : undefined);
 const number = (json: Json): Json | undefined => (typeof json === "string" ? numberIn(json) : undefined);
-const unread =
-  (type: string, remedy = "take it out") =>
-  (): never => {
-    throw new UnreadValue(`has a ${type} of MongoDB, which is no value here: ${remedy}`);
-  };
-const unreadUuid = unread("$binary with subType 03", "it is a uuid whose order of bytes only its program knows");
+const unread = (type: string, remedy = "take it out"): never => {
+  throw new UnclearFile(`has a ${type} of MongoDB, which is no value here: ${remedy}`);
+};
 
 /** All types of Extended JSON, in both of its versions: mongodb.com/docs/manual/reference/mongodb-extended-json. */
 const MONGO_TYPES: Readonly<Record<string, (value: Json, object: JsonObject) => Json | undefined>> = {
@@ -58,13 +68,13 @@ const MONGO_TYPES: Readonly<Record<string, (value: Json, object: JsonObject) => 
     const { base64, subType } = isJsonObject(json) ? json : { base64: json, subType: $type };
     if (typeof base64 !== "string") return undefined;
     const type = Number.parseInt(String(subType), 16);
-    if (type === 3) unreadUuid();
+    if (type === 3) unread("$binary with subType 03", "it is a uuid whose order of bytes only its program knows");
     const digits = Buffer.from(base64, "base64").toString("hex");
     return type === 4 ? digits.replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-") : { $bytes: base64 };
   },
   $undefined: () => null,
-  $minKey: unread("$minKey"),
-  $maxKey: unread("$maxKey"),
+  $minKey: () => unread("$minKey"),
+  $maxKey: () => unread("$maxKey"),
 };
 
 /** Such as NaN, which JSON lacks, the text stays. */
@@ -72,7 +82,8 @@ const numberIn = (text: string): Json =>
   /^-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?$/.test(text) ? parseTypedJson(text) : text;
 
 const dynamoValue = (json: Json): Json | undefined => {
-  const [type, value = null] = only(json) ?? [];
+  const [[type, value = null] = [], other] = isJsonObject(json) ? Object.entries(json) : [];
+  if (other) return undefined;
   const list = Array.isArray(value) ? (value as readonly Json[]) : undefined;
   if (type === "S" && typeof value === "string") return value;
   if (type === "N" && typeof value === "string") return numberIn(value);
@@ -82,7 +93,8 @@ const dynamoValue = (json: Json): Json | undefined => {
   if (type === "SS" && list) return list;
   if (type === "NS" && list) return list.map((one) => numberIn(String(one)));
   if (type === "BS" && list) return list.map((one) => ({ $bytes: one }));
-  if (type === "L" && list) return list.map((one) => dynamoValue(one) ?? null);
-  if (type !== "M" || !isJsonObject(value)) return undefined;
-  return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, dynamoValue(member) ?? null]));
+  if (type === "L" && list) return list.map(dynamoOrNull);
+  return type === "M" && isJsonObject(value) ? mapMembers(value, dynamoOrNull) : undefined;
 };
+
+const dynamoOrNull = (json: Json): Json => dynamoValue(json) ?? null;

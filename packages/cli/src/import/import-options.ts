@@ -22,11 +22,14 @@ export type Schema = Readonly<Record<string, { readonly merge: string; readonly 
 export const rulesOfAll = ({ attributes, kinds = {} }: SchemaJson): Schema =>
   Object.assign({}, ...Object.values(kinds), attributes);
 
-/** A sentence about a file that has no plan before its author says more. */
+/** The remedy where a message says all. */
+export const CORRECT = "correct it";
+
+/** A sentence about a file, or about a row of it, that cannot be read before its author says more. */
 export class UnclearFile extends Error {
   constructor(
     message: string,
-    readonly remedy: string,
+    readonly remedy = CORRECT,
   ) {
     super(message);
   }

@@ -1,77 +1,80 @@
+import { hash } from "node:crypto";
+import { TextError } from "@concordat/config";
 import {
   ENTRY_MEMBERS,
   isJsonObject,
   type Json,
   JsonError,
   type JsonObject,
+  jsonDocuments,
   parseTypedJson,
 } from "@concordat/http-api/json";
-import { plainValues, UnreadValue } from "./foreign-values.js";
-import type { JsonPlan } from "./plan.js";
-import { presentMembers } from "./present-members.js";
-import type { SourceEntry } from "./source-row.js";
-import { typedUuid } from "./typed-uuid.js";
+import { textLines } from "../client/text-lines.js";
+import { plainValues, presentMembers } from "./foreign-values.js";
+import { CORRECT, UnclearFile } from "./import-options.js";
+import { type JsonPlan, listInMember } from "./json-plan.js";
+import { ENTRY_BYTES_MAX, inLine, NO_UUID, type Row, typedUuid } from "./row.js";
 
-/** An entry, or what is wrong with its text. */
-export type JsonRow =
-  | ({ readonly kind: "entry" } & SourceEntry)
-  | { readonly kind: "empty" }
-  | {
-      readonly kind: "bad";
-      readonly message: string;
-      /** The number of lines in the text before the mistake. */
-      readonly linesBefore?: number;
-    };
+/** Reads `{"uuid": "…" (optional), "attributes": {…}}`, and lines of an export. @throws TextError */
+export async function* jsonRows(
+  pieces: AsyncIterable<string>,
+  plan: JsonPlan,
+  isReleased: boolean,
+): AsyncGenerator<Row> {
+  if (plan.layout === "lines") {
+    let line = 0;
+    for await (const texts of textLines(pieces, ENTRY_BYTES_MAX))
+      for (const text of texts) {
+        line += 1;
+        if (text.trim() !== "") yield jsonRow(text, plan, line);
+      }
+    return;
+  }
+  const decoder = new TextDecoder();
+  const documents = jsonDocuments(listInMember(pieces, plan.rows[0]), ENTRY_BYTES_MAX);
+  for await (const { ordinal, line, columnsBefore, bytes } of documents) {
+    const row = jsonRow(decoder.decode(bytes), plan, line, columnsBefore);
+    yield isReleased ? { ...row, releasedKey: `${ordinal} ${hash("sha256", bytes)}` } : row;
+  }
+}
 
-/**
- * Reads `{"uuid": "…" (optional), "attributes": {…}}`, and lines of an export.
- *
- * @param columnsBefore the position of the text in its line
- */
-export const readJsonRow = (text: string, { isBare, rows }: JsonPlan, columnsBefore = 0): JsonRow => {
-  if (text.trim() === "") return { kind: "empty" };
-  let json: Json;
+/** @param columnsBefore the position of the text in its line @throws TextError */
+export const jsonRow = (text: string, plan: JsonPlan, line: number, columnsBefore = 0): Row => {
   try {
-    json = parseTypedJson(text);
+    return inLine(line, () => rowOf(entryIn(parseTypedJson(text), plan), text, line));
   } catch (error) {
     if (!(error instanceof JsonError)) throw error;
     const column = error.line === 1 ? columnsBefore + error.column : error.column;
     const message = `is not valid JSON, at column ${column}: ${slipIn(text) ?? error.reason}`;
-    return { ...bad(message), linesBefore: error.line - 1 };
+    throw new TextError(message, line + error.line - 1, CORRECT);
   }
-  for (const member of rows.slice(1)) json = (isJsonObject(json) && json[member]) || null;
-  if (!isJsonObject(json)) return bad('is no object: write {"attributes": {…}}');
-  const isWhole = isJsonObject(json.attributes ?? null) && Object.keys(json).every((name) => MEMBERS.has(name));
-  if (isBare && !isWhole) {
-    const { uuid = null, ...attributes } = json;
-    const isUuid = typeof uuid !== "string" || typedUuid(uuid) !== undefined;
-    try {
-      json = isUuid ? { uuid, attributes: plainValues(attributes) } : { attributes: plainValues(json) };
-    } catch (error) {
-      if (error instanceof UnreadValue) return bad(error.message);
-      throw error;
-    }
-  }
-  return entryOf(json, text);
 };
 
-const entryOf = (json: JsonObject, text: string): JsonRow => {
-  const unknown = Object.keys(json).find((name) => !MEMBERS.has(name));
-  if (unknown !== undefined) return bad(strayMember(json, JSON.stringify(unknown)));
-  const { attributes, hiddenValues, createdAt, modifiedAt, state, conflictOf } = json;
-  if (!isJsonObject(attributes)) return bad('has no "attributes" object');
-  if (hiddenValues !== undefined && !isJsonObject(hiddenValues)) return bad('has "hiddenValues" that are no object');
-  const typed = json.uuid ?? undefined;
-  if (typed !== undefined && typeof typed !== "string") return bad('has a "uuid" that is no string');
-  const uuid = typed === undefined ? undefined : typedUuid(typed);
-  if (typed !== undefined && uuid === undefined) return bad(`has the "uuid" ${JSON.stringify(typed)}, ${NO_UUID}`);
+const entryIn = (document: Json, { isBare, rows }: JsonPlan): JsonObject => {
+  const json = rows.slice(1).reduce((outer, member) => (isJsonObject(outer) && outer[member]) || null, document);
+  if (!isJsonObject(json)) throw new UnclearFile('is no object: write {"attributes": {…}}');
+  if (!isBare || (isJsonObject(json.attributes) && strayMember(json) === undefined)) return json;
+  const { uuid = null, ...attributes } = json;
+  const isUuid = typeof uuid !== "string" || typedUuid(uuid) !== undefined;
+  return isUuid ? { uuid, attributes: plainValues(attributes) } : { attributes: plainValues(json) };
+};
+
+const rowOf = (json: JsonObject, text: string, line: number): Row => {
+  const { attributes, hiddenValues, createdAt, modifiedAt, state, conflictOf, uuid: typed = null } = json;
+  const stray = strayMember(json);
+  if (stray !== undefined) throw new UnclearFile(strayWords(json, JSON.stringify(stray)));
+  if (!isJsonObject(attributes)) throw new UnclearFile('has no "attributes" object');
+  if (hiddenValues !== undefined && !isJsonObject(hiddenValues))
+    throw new UnclearFile('has "hiddenValues" that are no object');
+  const uuid = typeof typed === "string" ? typedUuid(typed) : undefined;
+  if (typed !== null && !uuid) throw new UnclearFile(`has the "uuid" ${JSON.stringify(typed)}, ${NO_UUID}`);
   if (state !== undefined && (uuid === undefined || typeof state !== "string"))
-    return bad('has a "state" that is no string, or no "uuid"');
-  const [, day = "", micros = ""] = /^(.*)\.(\d{6})Z$/.exec(String(modifiedAt)) ?? [];
-  const isWhole = uuid !== undefined && state === undefined && hiddenValues === undefined && micros !== "";
+    throw new UnclearFile('has a "state" that is no string, or no "uuid"');
   const formerOf = state === undefined && typeof conflictOf === "string" ? typedUuid(conflictOf) : undefined;
+  const isWhole = uuid !== undefined && state === undefined && hiddenValues === undefined && !formerOf;
+  const [, seconds, micros] = (isWhole && /^(.*)\.(\d{6})Z$/.exec(String(modifiedAt))) || [];
   return {
-    kind: "entry",
+    line,
     uuid: formerOf ?? uuid,
     isAddition: formerOf && true,
     // Most lines have no null, in any notation, and need no copy.
@@ -80,19 +83,8 @@ const entryOf = (json: JsonObject, text: string): JsonRow => {
     exported: createdAt !== undefined && text.length >= LARGE_CHARACTERS_MIN ? true : undefined,
     state,
     hasUnread: json.unread !== undefined,
-    since: isWhole && !formerOf ? Date.parse(`${day}Z`) * 1_000 + Number(micros) : undefined,
+    since: micros === undefined ? undefined : Date.parse(`${seconds}Z`) * 1_000 + Number(micros),
   };
-};
-
-export const NO_UUID =
-  "which is none: write 36 characters such as 0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f, or leave it out";
-
-const strayMember = ({ modifiedAt, attributes }: JsonObject, name: string): string => {
-  if (modifiedAt !== undefined)
-    return `was exported by a newer version, which says ${name} of an entry: import it with that version, or take ${name} out of every line`;
-  return attributes === undefined
-    ? `has no "attributes", but ${name}: if its members are the attributes, run concordat import --bare FILE`
-    : `has ${name} beside "attributes": what belongs to the entry goes inside "attributes", or, if all of it does, run concordat import --bare FILE`;
 };
 
 /** An entry with a shorter line is never over the size limit for writes. */
@@ -101,6 +93,16 @@ const LARGE_CHARACTERS_MIN = 1 << 20;
 /** All members of an exported entry. This node sets most of them itself. */
 const MEMBERS: ReadonlySet<string> = new Set([...ENTRY_MEMBERS, "deletedAt", "state"]);
 
+const strayMember = (json: JsonObject): string | undefined => Object.keys(json).find((name) => !MEMBERS.has(name));
+
+const strayWords = ({ modifiedAt, attributes }: JsonObject, name: string): string => {
+  if (modifiedAt !== undefined)
+    return `was exported by a newer version, which says ${name} of an entry: import it with that version, or take ${name} out of every line`;
+  return attributes === undefined
+    ? `has no "attributes", but ${name}: if its members are the attributes, run concordat import --bare FILE`
+    : `has ${name} beside "attributes": what belongs to the entry goes inside "attributes", or, if all of it does, run concordat import --bare FILE`;
+};
+
 /** What other formats allow, and JSON does not. */
 const slipIn = (text: string): string | undefined => {
   if (/^\s*(?:#|\/\/|\/\*)/.test(text)) return "this is a comment, and JSON has none: take it out";
@@ -108,5 +110,3 @@ const slipIn = (text: string): string | undefined => {
   if (/[:[,]\s*-?(?:NaN|Infinity)\b/.test(text)) return "NaN and Infinity are no JSON: write null";
   return /,\s*[}\]]/.test(text) ? "nothing may follow the last comma: take it out" : undefined;
 };
-
-const bad = (message: string): Extract<JsonRow, { kind: "bad" }> => ({ kind: "bad", message });

@@ -1,8 +1,8 @@
 import { strictTexts } from "@concordat/config";
 import { expect, it } from "vitest";
 import { type ImportOptions, type Schema, UnclearFile } from "./import-options.js";
-import { type ImportPlan, planImport } from "./plan.js";
-import { rowsOf } from "./rows.js";
+import { type ImportPlan, planImport, rowsOf } from "./plan.js";
+import { readRows } from "./testing/read-rows.js";
 
 const SCHEMA = { groups: { merge: "set" }, address: { merge: "map" } } as unknown as Schema;
 
@@ -23,12 +23,8 @@ const read = async (text: string, options: Partial<ImportOptions> = {}): Promise
   }
 };
 
-const rowsIn = async (text: string, plan: ImportPlan): Promise<unknown[]> => {
-  const rows: unknown[] = [];
-  for await (const group of rowsOf(strictTexts(inPieces(text), "utf-8"), plan))
-    rows.push(...group.map((row) => (row.kind === "bad" ? `line ${row.line} ${row.message}` : row.attributes)));
-  return rows;
-};
+const rowsIn = (text: string, plan: ImportPlan): Promise<unknown[]> =>
+  readRows(rowsOf(strictTexts(inPieces(text), "utf-8"), plan));
 
 const ANNA = { name: "Anna", town: "Lund" };
 const BO = { name: "Bo", town: "Oslo" };
@@ -67,6 +63,11 @@ it.each<[string, string, Partial<ImportOptions>?]>([
   [
     "the list in an object of an object",
     '{"errors": [], "data": {"total": 2, "users": [{"name":"Anna","town":"Lund"},\n{"name":"Bo","town":"Oslo"}], "x": {"users": [1]}}}',
+    { rows: "data.users" },
+  ],
+  [
+    "such a list behind another object",
+    '{"meta": {"page": {"size": 2}}, "data": {"users": [{"name":"Anna","town":"Lund"},{"name":"Bo","town":"Oslo"}]}}',
     { rows: "data.users" },
   ],
   [
@@ -120,6 +121,7 @@ it.each<[string, string | RegExp, Partial<ImportOptions>?]>([
   [`{"data":{"users":[${'{"name":"Anna"},'.repeat(9)}{"name":"Bo"}]}}`, "--rows data.users", { bare: true }],
   ['{"schema":{"fields":[{"name":"a"}]},"data":[{"a":"Anna"},{"a":"Bo"}]}', "--rows data;"],
   ['{"users":{"u1":{"name":"Anna"},"u2":{"name":"Bo"}},"groups":{"g":{"name":"x"}}}', `jq -c '.["users"] |`],
+  ['{"meta":{"tags":["x"]},"data":{"users":[{"name":"Anna"}]}}', "--rows data.users"],
   ['{"values":[["name"],["Anna"]]}', "jq -r '.values[] | @csv' FILE"],
   ['{"name":{"0":"Anna"},"age":{"0":41}}', 'orient="records"'],
 ])("asks before it reads %j", async (text, expected, options) => {
@@ -155,7 +157,7 @@ it.each<[string, string, unknown, Partial<ImportOptions>?]>([
 });
 
 it("says that the file has no list where --rows names one", async () => {
-  await expect(read('{"data":[{"a":1}]}', { rows: "dat" })).rejects.toThrow('has no list in "dat"');
+  expect(await read('{"data":[{"a":1}]}', { rows: "dat" })).toEqual([expect.stringContaining('has no list in "dat"')]);
   expect(await read('{"data":[]}', { rows: "data" })).toEqual([]);
 });
 
@@ -264,8 +266,8 @@ it("reads every type of DynamoDB", async () => {
 
 it("a row that does not fit the plan is named with its line", async () => {
   const plan = planOf("a,b\n1,x\n");
-  expect(await rowsIn('a,b\n1,x\n"2\n",x\nn/a,y\n', plan)).toContain(
-    'line 5 has "n/a", where earlier lines have numbers, in column "a": mend it, or keep the column as it is written: --text "a"',
+  expect(await rowsIn('a,b\n1,x\n2,"x\ny"\nn/a,y\n', plan)).toContain(
+    'line 5 has "n/a", where earlier lines have numbers, in column "a": mend it, or keep the column as it is written: --text "a": correct it',
   );
   expect(await rowsIn("a,b\n1,x\nb,a\nx,1\n", plan)).toContainEqual(expect.stringMatching(/^line 3 .*another order/));
   expect(await rowsIn("a,b\n1,x\n1.200,x\n", plan)).toContainEqual(expect.stringContaining("--decimal comma"));

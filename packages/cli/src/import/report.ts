@@ -1,7 +1,44 @@
-import { CommandError, formatCount, formatEntries } from "@concordat/daemon/console";
+import { formatCount, formatEntries } from "@concordat/daemon/console";
 import type { Json } from "@concordat/http-api/json";
-import { DaemonProblem } from "../client/problem-of.js";
+import { formatTable } from "../terminal/table.js";
+import { quoted, shortened } from "./cell.js";
+import type { PlannedBytes } from "./open-import.js";
 import type { SentRows } from "./send.js";
+import type { ColumnPlan, TablePlan } from "./table-plan.js";
+
+/** A plan in words, at most a screen of them. */
+export const planLines = (file: string, { plan, encoding }: PlannedBytes): readonly string[] => {
+  const [name, code] = [file === "-" ? "stdin" : file, encoding.toUpperCase()];
+  if (plan.kind === "table") return tableLines(`${name}: a table in ${code}`, plan);
+  const format = plan.kind === "ldif" ? "LDIF" : plan.layout === "lines" ? "JSON, one entry a line" : "JSON";
+  const [list, member] = plan.kind === "json" ? plan.rows : [];
+  const where = list === undefined ? "" : `, the list in ${list}${member === undefined ? "" : `, of each ${member}`}`;
+  return [`${name}: ${format}, in ${code}${where}; an entry with a uuid replaces the one that has it`];
+};
+
+const COLUMNS_MAX = 12;
+const SEPARATORS: Readonly<Record<string, string>> = { ";": "semicolons", ",": "commas", "\t": "tabs", "|": "bars" };
+
+const tableLines = (subject: string, { separator, columns, decimal, linesAbove, hasUuids, notes }: TablePlan) => {
+  const above = linesAbove > 1 ? `, the first row in line ${formatCount(linesAbove + 1)}` : "";
+  const sign = decimal === undefined ? "" : `, with a decimal ${decimal}`;
+  return [
+    `${subject}, ${columns.length} columns between ${SEPARATORS[separator] ?? JSON.stringify(separator)}${sign}${above}:`,
+    ...formatTable(columns.slice(0, COLUMNS_MAX).map((one) => ["", one.name, typeWords(one), quoted(one.sample)])),
+    ...(columns.length > COLUMNS_MAX ? [`  and ${formatCount(columns.length - COLUMNS_MAX)} more`] : []),
+    hasUuids
+      ? "each row changes only these attributes of its entry, or creates it; an empty cell removes the value"
+      : "each row is an entry; an empty cell gives no attribute",
+    ...notes.map((note) => `concordat: ${note}`),
+  ];
+};
+
+const typeWords = ({ use, type, isSet, path }: ColumnPlan): string => {
+  if (use !== "attribute") return { uuid: "the entry", mark: "what the row had", nothing: "left out" }[use];
+  const [attribute, ...members] = path;
+  const place = members.length === 0 ? "" : `, ${members.join(".")} in ${attribute}`;
+  return `${isSet ? "a set" : type === "boolean" ? "true or false" : (type ?? "as written")}${place}`;
+};
 
 /** What an import did beside what its plan says, or would do, in a line for each matter. */
 export const reportLines = (sent: SentRows, key = "uuid", isPlan = false): readonly string[] => {
@@ -31,39 +68,5 @@ export const reportLines = (sent: SentRows, key = "uuid", isPlan = false): reado
   ].filter((line): line is string => Boolean(line));
 };
 
-const shown = (json: Json): string => {
-  const text = typeof json === "string" ? json : JSON.stringify(json);
-  return json === null ? "empty" : text.length > 40 ? `${text.slice(0, 39)}…` : text;
-};
-
-/** Why an import stopped, with the first line at fault; `undefined` if it did not. */
-export const importFailure = (file: string, sent: SentRows, isCancelled: boolean): CommandError | undefined => {
-  const { imported, lastLineSent, failure } = sent;
-  // Rows are read ahead of what is sent.
-  const badRow = isCancelled ? undefined : sent.badRow;
-  const lines = failure?.batch.map(([line]) => formatCount(line)) ?? [];
-  const next = lines[0] ?? formatCount(badRow?.line ?? lastLineSent + 1);
-  const again = `run the command again: it continues at line ${next} without duplicates`;
-  const after = lastLineSent === 0 ? "nothing was sent" : `no line after ${formatCount(lastLineSent)} was imported`;
-  const stopped = (message: string, rest: string, remedy = "correct it", cause?: unknown): CommandError =>
-    new CommandError(`${file}: ${message}`, {
-      ...(cause instanceof CommandError && { exitCode: cause.exitCode }),
-      code: "import_stopped",
-      details: [`imported ${formatEntries(imported)}; ${rest}`],
-      remedy: `${remedy}, then ${again}`,
-      cause,
-    });
-  if (failure) {
-    const { error } = failure;
-    const message = error instanceof Error ? error.message : String(error);
-    const isRefused = error instanceof DaemonProblem;
-    const line = isRefused ? lines[error.operation ?? -1] : undefined;
-    const verdict = isRefused ? "were not, because each transaction succeeds or fails as a whole" : "may have been";
-    // The rest of the place refers to the request, which the user never sees.
-    const what = line ? `line ${line} was refused: ${message.replace("/attributes/", "")}` : message;
-    return stopped(what, `lines ${lines[0]} to ${lines.at(-1)} ${verdict}; ${after}`, undefined, error);
-  }
-  if (badRow) return stopped(`line ${formatCount(badRow.line)} ${badRow.message}`, after, badRow.remedy);
-  if (!isCancelled) return undefined;
-  return new CommandError(`cancelled: imported ${formatEntries(imported)}`, { code: "cancelled", remedy: again });
-};
+const shown = (json: Json): string =>
+  shortened(typeof json === "string" ? json : json === null ? "empty" : JSON.stringify(json));

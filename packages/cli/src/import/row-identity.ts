@@ -1,7 +1,9 @@
 import { hash } from "node:crypto";
-import type { Uuid } from "@concordat/crdt";
+import { readFile } from "node:fs/promises";
+import { parseUuid, type Uuid } from "@concordat/crdt";
+import { derivedUuid, readableContent } from "@concordat/daemon/files";
+import type { Row } from "./row.js";
 import { SeenUuids } from "./seen-uuids.js";
-import type { SourceEntry } from "./source-row.js";
 
 /**
  * Gives a row without a uuid one that follows from its values. So a row is the same entry in each file, each time it is
@@ -11,22 +13,36 @@ export class RowIdentity {
   readonly #seen = new SeenUuids();
   readonly #repeated = new Map<Uuid, number>();
 
-  /** @param file from whose path the uuids of 0.2.0 follow, too */
-  constructor(private readonly file: string) {}
+  /**
+   * @param file from whose path the uuids of 0.2.0 follow, too
+   * @param released the import from which those of 0.1.0 follow
+   */
+  constructor(
+    private readonly file: string,
+    private readonly released: Uuid | undefined,
+  ) {}
 
-  /** @returns its uuid, and the one that 0.2.0 gave to it */
-  uuidsOf({ attributes, identity = JSON.stringify(attributes), name = identity }: SourceEntry): [Uuid, Uuid] {
-    const beginning = hash("sha1", name);
-    const single = rowUuid(beginning, identity);
-    if (!this.#seen.add(single)) return [single, rowUuid(beginning, `${this.file}\n${identity}`)];
-    const times = (this.#repeated.get(single) ?? 0) + 1;
-    this.#repeated.set(single, times);
-    return [rowUuid(beginning, `${times}\n${identity}`), rowUuid(beginning, `${this.file}\n${times}\n${identity}`)];
+  /** @returns its uuid, and those that earlier versions gave to it */
+  uuidsOf({ attributes, identity = JSON.stringify(attributes), name, line, releasedKey }: Row): [Uuid, Uuid[]] {
+    const digits = hash("sha1", identity);
+    const beginning = name === undefined ? digits : hash("sha1", name);
+    const single = rowUuid(beginning, digits);
+    const times = this.#seen.add(single) ? (this.#repeated.get(single) ?? 0) + 1 : 0;
+    if (times > 0) this.#repeated.set(single, times);
+    const counted = times > 0 ? `${times}\n${identity}` : identity;
+    const former = [rowUuid(beginning, hash("sha1", `${this.file}\n${counted}`))];
+    if (this.released) former.unshift(derivedUuid(this.released, releasedKey ?? String(line)));
+    return [times > 0 ? rowUuid(beginning, hash("sha1", counted)) : single, former];
   }
 }
 
 /** Version 8 (RFC 9562): a way of our own. */
-const rowUuid = (first: string, content: string): Uuid => {
-  const rest = hash("sha1", content);
-  return `${first.slice(0, 8)}-${first.slice(8, 12)}-8${rest.slice(0, 3)}-a${rest.slice(3, 6)}-${rest.slice(6, 18)}` as Uuid;
+const rowUuid = (first: string, rest: string): Uuid =>
+  `${first.slice(0, 8)}-${first.slice(8, 12)}-8${rest.slice(0, 3)}-a${rest.slice(3, 6)}-${rest.slice(6, 18)}` as Uuid;
+
+/** The import that 0.1.0 noted at `path`, beside a file at which it was cut. */
+export const readReleasedImport = async (path: string): Promise<Uuid | undefined> => {
+  const text = await readFile(path, "utf8").catch(() => undefined);
+  if (text === undefined) return undefined;
+  return parseUuid(String(Object(readableContent(JSON.parse(text), "importJournal", path)).importUuid));
 };

@@ -1,9 +1,10 @@
 import { gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { unpacked } from "./open-bytes.js";
 import { type OpenOptions, planBytes } from "./open-import.js";
-import { rowsOf } from "./rows.js";
-import { unpacked } from "./unpacked.js";
+import { rowsOf } from "./plan.js";
+import { readRows } from "./testing/read-rows.js";
 
 const withMark = (text: string): string => `\ufeff${text}`;
 const ENCODINGS = {
@@ -35,10 +36,7 @@ async function* inChunks(bytes: Uint8Array, size: number): AsyncGenerator<Uint8A
 
 const read = async (bytes: Uint8Array, size: number, options: Partial<OpenOptions> = {}): Promise<unknown[]> => {
   const { plan, text } = await planBytes(unpacked(inChunks(bytes, size)), options, {});
-  const found: unknown[] = [];
-  for await (const rows of rowsOf(text, plan))
-    found.push(...rows.map((row) => (row.kind === "bad" ? row.message : row.attributes)));
-  return found;
+  return readRows(rowsOf(text, plan));
 };
 
 it("reads the same entries from a file in any encoding and layout, in pieces of any size", async () => {

@@ -1,27 +1,30 @@
 import { setImmediate } from "node:timers/promises";
 import { TextError } from "@concordat/config";
 import type { Uuid } from "@concordat/crdt";
-import type { DifferentValue, ImportedRows, ImportRequest, RowOutcome } from "@concordat/http-api/imports";
-import { remedyOf } from "./read.js";
-import type { ReleasedState } from "./released-state.js";
+import type { ImportedRows, ImportRequest, RowOutcome } from "@concordat/http-api/imports";
+import type { Row } from "./row.js";
 import { RowIdentity } from "./row-identity.js";
 import { SeenUuids } from "./seen-uuids.js";
-import type { SourceEntry, SourceRow } from "./source-row.js";
 
 /** A row as JSON, as the daemon takes it. */
-type RowText = readonly [line: number, json: string];
+interface RowText {
+  readonly line: number;
+  readonly json: string;
+  readonly isDerived: boolean;
+}
 
 /** Rows that are written together or not at all. */
 export type ImportBatch = readonly RowText[];
 
 export interface SendOptions {
-  /** The file from whose rows the uuids follow. */
-  readonly file: string;
-  readonly send: (batch: ImportBatch) => Promise<ImportedRows>;
+  readonly request: Omit<ImportRequest, "line" | "rows">;
+  /** Posts to a route below `/imports`. */
+  readonly post: <Answer>(route: string, body: unknown) => Promise<Answer>;
   /** The uuids of the entries to import; all by default. */
   readonly only?: ReadonlySet<string> | undefined;
-  readonly released?: ReleasedState | undefined;
-  readonly onProgress?: (entries: number) => void;
+  /** The import of 0.1.0 that began with this file. */
+  readonly released?: Uuid | undefined;
+  readonly onAnswer?: (sent: SentRows, batch: ImportBatch, answer: ImportedRows) => void;
   /** Sends no more batches after it aborts, but waits for the one in transit. */
   readonly signal?: AbortSignal;
 }
@@ -39,23 +42,19 @@ export class SentRows {
   /** Every row up to this line is imported, or part of the failure. */
   lastLineSent = 0;
   failure?: { readonly batch: ImportBatch; readonly error: unknown };
-  badRow?: { readonly line: number; readonly message: string; readonly remedy?: string };
-  readonly #seen = new SeenUuids();
+  badRow?: TextError;
 
-  add(batch: ImportBatch, answer: ImportedRows): void {
-    const lineOf = (at: number): number => batch[at]?.[0] ?? 0;
+  /** @param isDoubled whether an earlier row had this entry */
+  add(batch: ImportBatch, answer: ImportedRows, isDoubled: (row: RowText, uuid: Uuid) => boolean): void {
     this.imported += batch.length;
     this.unlike += answer.unlike;
     for (const outcome of answer.outcomes) this.counts[outcome] += 1;
-    for (const kind of ["contested", "edits"] as const) {
-      const some = answer[kind].slice(0, EXAMPLES_MAX - this.examples[kind].length);
-      this.examples[kind].push(...some.map((one): DifferentValue => ({ ...one, operation: lineOf(one.operation) })));
-    }
-    answer.uuids.forEach((uuid, at) => {
-      if (!this.#seen.add(uuid)) return;
-      this.doubled.count += 1;
-      this.doubled.firstLine ||= lineOf(at);
-    });
+    for (const kind of ["contested", "edits"] as const)
+      for (const one of answer[kind].slice(0, EXAMPLES_MAX - this.examples[kind].length))
+        this.examples[kind].push({ ...one, operation: batch[one.operation]?.line ?? 0 });
+    const doubled = batch.filter((row, at) => isDoubled(row, answer.uuids[at] as Uuid));
+    this.doubled.count += doubled.length;
+    this.doubled.firstLine ||= doubled[0]?.line ?? 0;
   }
 }
 
@@ -71,22 +70,25 @@ const BATCH_CHARACTERS_MAX = 1024 * 1024;
 const HELD_CHARACTERS_MAX = 64 * 1024 * 1024;
 
 /** Sends rows in their order, and reads a batch while the one before is written. Stops at a bad row or a failure. */
-export const sendRows = async (
-  groups: AsyncIterable<readonly SourceRow[]>,
-  options: SendOptions,
-): Promise<SentRows> => {
-  const { send, onProgress, signal } = options;
-  const sent = new SentRows();
+export const sendRows = async (rows: AsyncIterable<Row>, options: SendOptions): Promise<SentRows> => {
+  const { request, post, onAnswer, signal } = options;
+  const [sent, seen] = [new SentRows(), new SeenUuids()];
+  // Without a key, each row of a list has a uuid of its own.
+  const isDoubled = (row: RowText, uuid: Uuid): boolean => (!row.isDerived || !!request.key) && seen.add(uuid);
+  const send = async (batch: ImportBatch): Promise<void> => {
+    const line = batch.at(-1)?.line ?? 0;
+    sent.lastLineSent = Math.max(sent.lastLineSent, line);
+    const body = `${JSON.stringify({ ...request, line }).slice(0, -1)},"rows":[${batch.map(({ json }) => json).join()}]}`;
+    const answer = await post<ImportedRows>("rows", body);
+    sent.add(batch, answer, isDoubled);
+    onAnswer?.(sent, batch, answer);
+  };
   let inFlight: Promise<unknown> | undefined;
   try {
-    for await (const batch of batchesOf(groups, options, sent)) {
+    for await (const batch of batchesOf(rows, options, sent)) {
       await inFlight;
       if (sent.failure || signal?.aborted) break;
-      onProgress?.(sent.imported);
-      sent.lastLineSent = Math.max(sent.lastLineSent, batch.at(-1)?.[0] ?? 0);
-      inFlight = send(batch)
-        .then((answer) => sent.add(batch, answer))
-        .catch((error: unknown) => Object.assign(sent, { failure: { batch, error } }));
+      inFlight = send(batch).catch((error: unknown) => Object.assign(sent, { failure: { batch, error } }));
       // The request leaves only when the event loop turns.
       await setImmediate();
     }
@@ -96,72 +98,50 @@ export const sendRows = async (
   return sent;
 };
 
-/** A large row is a batch by itself, so that only it fails if it is too large. */
 async function* batchesOf(
-  groups: AsyncIterable<readonly SourceRow[]>,
-  { file, only, released }: SendOptions,
+  rows: AsyncIterable<Row>,
+  { request, only, released }: SendOptions,
   sent: SentRows,
 ): AsyncGenerator<ImportBatch> {
-  const identity = new RowIdentity(file);
+  const identity = new RowIdentity(request.file, released);
   const [ready, held] = [new Batches(), new Batches()];
   try {
-    for await (const group of groups) {
-      for (const row of group) {
-        if (row.kind === "bad") sent.badRow = row;
-        if (row.kind === "bad") return yield* ready.all;
-        if (only && !only.has(row.uuid ?? "")) continue;
-        if (row.hasUnread) sent.withUnread += 1;
-        const isHeld = (row.hiddenValues || row.isAddition) && held.characters < HELD_CHARACTERS_MAX;
-        (isHeld ? held : ready).add(row.line, requestOf(row, identity, released));
-      }
-      yield* ready.all.splice(0, ready.all.length - 1);
+    for await (const row of rows) {
+      if (only && !only.has(row.uuid ?? "")) continue;
+      if (row.hasUnread) sent.withUnread += 1;
+      const isHeld = (row.hiddenValues || row.isAddition) && held.characters < HELD_CHARACTERS_MAX;
+      (isHeld ? held : ready).add(textOfRow(row, identity));
+      if (ready.all.length > 1) yield* ready.all.splice(0, 1);
     }
-    yield* [...ready.all, ...held.all];
   } catch (error) {
     if (!(error instanceof TextError)) throw error;
-    sent.badRow = { line: error.line, message: error.message, remedy: remedyOf(error) };
-    yield* ready.all;
+    sent.badRow = error;
   }
+  yield* sent.badRow ? ready.all : [...ready.all, ...held.all];
 }
 
+/** A large row is a batch by itself, so that only it fails if it is too large. */
 class Batches {
   readonly all: RowText[][] = [];
   characters = 0;
   /** The characters before the last batch. */
   #before = 0;
 
-  add(line: number, json: string): void {
-    const last = this.all.at(-1);
-    const fits = this.characters - this.#before + json.length <= BATCH_CHARACTERS_MAX;
-    if (last === undefined || !fits || last.length === BATCH_ROWS_MAX) {
+  add(row: RowText): void {
+    const fits = this.characters - this.#before + row.json.length <= BATCH_CHARACTERS_MAX;
+    if (!fits || (this.all.at(-1)?.length ?? BATCH_ROWS_MAX) === BATCH_ROWS_MAX) {
       this.all.push([]);
       this.#before = this.characters;
     }
-    this.all.at(-1)?.push([line, json]);
-    this.characters += json.length;
+    this.all.at(-1)?.push(row);
+    this.characters += row.json.length;
   }
 }
 
-const requestOf = (row: SourceEntry & { line: number }, identity: RowIdentity, released?: ReleasedState): string => {
-  const { cells, attributes, isPart, base, since, isAddition, hiddenValues, exported, state } = row;
-  const [uuid, ...former]: Uuid[] = row.uuid === undefined ? identity.uuidsOf(row) : [row.uuid];
-  const listed = row.uuid === undefined || undefined;
-  if (listed && released) former.unshift(released.uuidOf(row.releasedKey ?? String(row.line)));
-  return JSON.stringify({
-    uuid,
-    attributes: cells ?? attributes,
-    isDerived: listed,
-    former: listed && former,
-    isPart,
-    base,
-    since,
-    isAddition,
-    hiddenValues,
-    exported,
-    state,
-  });
+const textOfRow = (row: Row, identity: RowIdentity): RowText => {
+  const { line, attributes, isPart, base, since, isAddition, hiddenValues, exported, state } = row;
+  const [uuid, former] = row.uuid === undefined ? identity.uuidsOf(row) : [row.uuid];
+  const isDerived = former && true;
+  const all = { uuid, attributes, isDerived, former, isPart, base, since, isAddition, hiddenValues, exported, state };
+  return { line, json: JSON.stringify(all), isDerived: isDerived ?? false };
 };
-
-/** The body of a request. */
-export const bodyOf = (batch: ImportBatch, head: Omit<ImportRequest, "line" | "rows">): string =>
-  `${JSON.stringify({ ...head, line: batch.at(-1)?.[0] }).slice(0, -1)},"rows":[${batch.map(([, json]) => json).join()}]}`;

@@ -1,17 +1,12 @@
-import { type CellType, hasTruths, readPath } from "./cell.js";
-import { columnNotes, decimalOf, quoted, totalNotes, typeOf } from "./column-type.js";
+import { hasTruths, quoted, readPath } from "./cell.js";
+import { type Column, columnNotes, decimalOf, totalNotes, typeOf } from "./column.js";
 import { type ImportOptions, type Schema, UnclearFile } from "./import-options.js";
 import type { DecimalSign } from "./local-number.js";
 import { isSameRow, layoutsOf, strangeName, type TableLayout } from "./table-layout.js";
 import { isMarkCell, MARK_COLUMN } from "./write-table.js";
 
-export interface TablePlan {
+export interface TablePlan extends Pick<TableLayout, "separator" | "linesAbove" | "titles"> {
   readonly kind: "table";
-  readonly separator: string;
-  /** The number of lines before the first row: those with the names, and with a title. */
-  readonly linesAbove: number;
-  /** The rows above the names. */
-  readonly titles: readonly (readonly string[])[];
   readonly columns: readonly ColumnPlan[];
   readonly decimal: DecimalSign | undefined;
   /** Whether separators are missing where the last cells of a row are empty. */
@@ -22,18 +17,10 @@ export interface TablePlan {
   readonly notes: readonly string[];
 }
 
-export interface ColumnPlan {
-  readonly name: string;
+export interface ColumnPlan extends Omit<Column, "decimal"> {
   readonly use: "uuid" | "attribute" | "nothing" | "mark";
   /** The attribute, and the members in it. */
   readonly path: readonly string[];
-  /** `undefined` until a value shows it. */
-  readonly type: CellType | undefined;
-  /** Whether the attribute is a set, of which a cell holds one element or a list. */
-  readonly isSet: boolean;
-  readonly isText: boolean;
-  /** Whether words such as WAHR and VRAI are truth values. */
-  readonly hasTruths: boolean;
   /** Whether its numbers are whole, as far as the plan has seen them. */
   readonly isWhole: boolean;
   readonly sample: string;
@@ -111,11 +98,8 @@ const expectNames = (
       `take that line out if it is a title, or name them: --columns ${Array.from({ length: Math.min(names.length, 3) }, (_, index) => `NAME${index + 1}`).join()}${names.length > 3 ? ",…" : ""}`,
     );
   const seen = new Set<string>();
-  for (const name of names) {
-    if (name !== "" && seen.has(name))
-      throw new UnclearFile(`two of its columns are called ${quoted(name)}`, "give each a name of its own");
-    seen.add(name);
-  }
+  const twice = names.find((name) => name !== "" && seen.size === seen.add(name).size);
+  if (twice) throw new UnclearFile(`two of its columns are called ${quoted(twice)}`, "give each a name of its own");
   const unnamed = Array.from({ length: width }, (_, index) => index).find(
     (index) => !names[index] && sample.filter((record) => record[index]).length > sample.length / 10,
   );

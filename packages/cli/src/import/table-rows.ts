@@ -1,25 +1,25 @@
+import { TextError } from "@concordat/config";
 import { formatBytes } from "@concordat/daemon/console";
 import { isJsonObject, isTagged, type Json } from "@concordat/http-api/json";
-import { type Cell, canonicalCell, readCell } from "./cell.js";
-import { type Column, cellFault, quoted } from "./column-type.js";
+import { type Cell, canonicalCell, quoted, readCell } from "./cell.js";
+import { type Column, cellFault } from "./column.js";
 import { CsvReader } from "./csv-reader.js";
-import { NO_UUID } from "./json-row.js";
-import { ENTRY_BYTES_MAX, type SourceRow } from "./source-row.js";
+import { CORRECT, UnclearFile } from "./import-options.js";
+import { ENTRY_BYTES_MAX, inLine, NO_UUID, type Row, typedUuid } from "./row.js";
 import { isDrawn, isSameRow } from "./table-layout.js";
 import type { TablePlan } from "./table-plan.js";
-import { typedUuid } from "./typed-uuid.js";
 import { isMarkCell } from "./write-table.js";
 
-/** The rows of a table as its plan reads them. */
+/** The rows of a table as its plan reads them. @throws TextError */
 export async function* tableRows(
   text: AsyncIterable<string>,
   plan: TablePlan,
   isReleased: boolean,
-): AsyncGenerator<readonly SourceRow[]> {
+): AsyncGenerator<Row> {
   const csv = new CsvReader(plan.separator, isReleased);
   const names = plan.columns.map(({ name }) => name);
   const readRow = rowReader(plan);
-  let [line, ordinal] = [0, 0];
+  let [lineBefore, ordinal] = [0, 0];
   const recordAt = (index: number): readonly string[] => csv.rows[index]?.record ?? [];
   /** Where lists were joined, the table begins again: with the names, or a title like the one above them. */
   const isAgain = (index: number): boolean =>
@@ -29,32 +29,28 @@ export async function* tableRows(
         firstWord(recordAt(index)[0] ?? "") === firstWord(title) &&
         isSameRow(recordAt(index + plan.titles.length - at), names),
     );
-  /** @param held the number of rows that wait for those after them */
-  const taken = (held: number): SourceRow[] => {
-    const rows: SourceRow[] = [];
-    const count = Math.max(csv.rows.length - held, 0);
-    csv.rows.slice(0, count).forEach(({ record, line: end, raw }, index) => {
-      const begin = line + 1;
-      line = end;
-      if (begin <= plan.linesAbove || record.every((cell) => cell === "")) return;
+  for await (const piece of withEnd(text)) {
+    const mistake = csv.feed(piece);
+    // A row that may be a title waits for those after it.
+    const count = Math.max(csv.rows.length - (mistake || piece === undefined ? 0 : plan.titles.length), 0);
+    for (const [index, { record, line: end, raw }] of csv.rows.slice(0, count).entries()) {
+      const line = lineBefore + 1;
+      lineBefore = end;
+      if (line <= plan.linesAbove || record.every((cell) => cell === "")) continue;
       ordinal += 1;
-      if (isAgain(index) || isDrawn(record)) return;
-      const row = readRow(record, begin);
-      rows.push(isReleased && row.kind === "entry" ? { ...row, releasedKey: `${ordinal} ${raw?.trim()}` } : row);
-    });
+      if (isAgain(index) || isDrawn(record)) continue;
+      const row = inLine(line, () => readRow(record, line));
+      yield isReleased ? { ...row, releasedKey: `${ordinal} ${raw?.trim()}` } : row;
+    }
     csv.rows.splice(0, count);
-    return rows;
-  };
-  let mistake: string | undefined;
-  for await (const piece of text) {
-    mistake = csv.feed(piece);
-    if (mistake) break;
-    yield taken(plan.titles.length);
+    if (mistake)
+      throw new TextError(mistake === "CSV_MAX_RECORD_SIZE" ? TOO_LARGE : OPEN_QUOTE, lineBefore + 1, CORRECT);
   }
-  mistake ??= csv.feed(undefined);
-  yield taken(0);
-  if (mistake)
-    yield [{ kind: "bad", line: line + 1, message: mistake === "CSV_MAX_RECORD_SIZE" ? TOO_LARGE : OPEN_QUOTE }];
+}
+
+async function* withEnd(text: AsyncIterable<string>): AsyncGenerator<string | undefined> {
+  yield* text;
+  yield undefined;
 }
 
 const firstWord = (cell: string): string => cell.split(/[\s:]/, 1)[0] ?? "";
@@ -62,66 +58,57 @@ const firstWord = (cell: string): string => cell.split(/[\s:]/, 1)[0] ?? "";
 const OPEN_QUOTE = "begins a value in quotes that does not end: close it, or write two quotes for one inside it";
 const TOO_LARGE = `has more than ${formatBytes(ENTRY_BYTES_MAX)}, more than an entry may have`;
 
-const rowReader = ({
-  columns,
-  decimal,
-  hasShortRows,
-}: TablePlan): ((record: readonly string[], line: number) => SourceRow) => {
+const rowReader = ({ columns, decimal, hasShortRows }: TablePlan) => {
   const names = new Set(columns.map(({ name }) => name));
-  const uuidIndex = columns.findIndex(({ use }) => use === "uuid");
-  const markIndex = columns.findIndex(({ use }) => use === "mark");
+  const [uuidIndex = -1, markIndex = -1] = ["uuid", "mark"].map((one) => columns.findIndex(({ use }) => use === one));
   // Parents come before their members.
   const ofAttributes = columns
     .map((column, index) => ({ ...column, index, decimal }))
     .filter(({ use }) => use === "attribute")
     .sort((one, other) => one.path.length - other.path.length);
-  return (record, line) => {
-    const bad = (message: string): SourceRow => ({ kind: "bad", line, message });
+  return (record: readonly string[], line: number): Row => {
     if (record.length === 1 && columns.length > 2 && !hasShortRows)
-      return bad(`has 1 column, and the table has ${columns.length}`);
+      throw new UnclearFile(`has 1 column, and the table has ${columns.length}`);
     if (record.length > 1 && record.every((cell) => names.has(cell)))
-      return bad("has the names of the columns in another order: import what follows as a file of its own");
+      throw new UnclearFile("has the names of the columns in another order: import what follows as a file of its own");
     const stray = record.findIndex((cell, index) => cell !== "" && !columns[index]?.name);
-    if (stray >= 0) return bad(`has ${quoted(record[stray] ?? "")} in column ${stray + 1}, which has no name`);
-    const given = (uuidIndex >= 0 && record[uuidIndex]) || undefined;
-    const uuid = given === undefined ? undefined : typedUuid(given);
-    if (given && uuid === undefined) return bad(`has the uuid ${quoted(given)}, ${NO_UUID}`);
+    if (stray >= 0)
+      throw new UnclearFile(`has ${quoted(record[stray] ?? "")} in column ${stray + 1}, which has no name`);
+    const given = uuidIndex >= 0 && record[uuidIndex];
+    const uuid = given ? typedUuid(given) : undefined;
+    if (given && uuid === undefined) throw new UnclearFile(`has the uuid ${quoted(given)}, ${NO_UUID}`);
     const base = (uuid && record[markIndex]) || undefined;
     if (base && !isMarkCell(base))
-      return bad(`has ${quoted(base)} where the export noted what the row had: put that back, or empty the cell`);
-    const cells: Record<string, Json> = {};
-    // Only a row with a uuid removes what an entry has in its empty cells.
-    const attributes = uuid ? cells : {};
-    const identity: string[] = [];
+      throw new UnclearFile(
+        `has ${quoted(base)} where the export noted what the row had: put that back, or empty the cell`,
+      );
+    const attributes: Record<string, Json> = {};
+    let [identity, name]: (string | undefined)[] = [];
     for (const column of ofAttributes) {
       const text = record[column.index] ?? "";
-      const read = readCell(text, column);
-      const fault = cellFault(column, text, read);
-      if (fault) return bad(`${fault[0]}, in column ${quoted(column.name)}: ${fault[1]}`);
-      const json = read.kind === "empty" ? null : valueIn(column, text, read);
-      if (!place(cells, column.path, json))
-        return bad(`has a value in column ${quoted(column.name)}, and one for all of ${quoted(column.path[0] ?? "")}`);
-      if (json === null || uuid) continue;
-      place(attributes, column.path, json);
-      identity.push(
-        column.name,
-        canonicalCell(text, column.isText ? readCell(text, { ...column, isText: false }) : read),
-      );
+      const cell = readCell(text, column);
+      const fault = cellFault(column, text, cell);
+      if (fault) throw new UnclearFile(`${fault[0]}, in column ${quoted(column.name)}: ${fault[1]}`);
+      if (!place(attributes, column.path, valueIn(column, text, cell)))
+        throw new UnclearFile(
+          `has a value in column ${quoted(column.name)}, and one for all of ${quoted(column.path[0] ?? "")}`,
+        );
+      if (cell.json === null || uuid) continue;
+      const canonical = canonicalCell(text, column.isText ? readCell(text, { ...column, isText: false }) : cell);
+      identity = `${identity === undefined ? "" : `${identity}\n`}${column.name}\n${canonical}`;
+      name ??= canonical;
     }
-    const name = identity[1];
-    return { kind: "entry", line, uuid, attributes, cells, isPart: true, base, name, identity: identity.join("\n") };
+    return { line, uuid, attributes, isPart: true, base, name, identity: identity ?? "" };
   };
 };
 
-const valueIn = ({ type, isSet }: Column, cell: string, read: Cell): Json => {
-  if (read.kind !== "json") {
-    const json = read.kind === "plain" && (type !== "text" || read.type === "text") ? read.json : cell;
-    return isSet ? [json] : json;
-  }
-  const { json } = read;
-  if (isSet && !Array.isArray(json)) return [json];
+/** Null for an empty cell. */
+const valueIn = (column: Column, text: string, { type, json }: Cell): Json => {
+  if (type === "empty") return null;
+  const value = column.type === "text" && type !== "text" && type !== "json" ? text : json;
+  if (column.isSet && !Array.isArray(value)) return [value];
   // As a whole, not member by member.
-  return isJsonObject(json) && !isTagged(json) ? { $object: json } : json;
+  return type === "json" && isJsonObject(value) && !isTagged(value) ? { $object: value } : value;
 };
 
 /** Sets the member at `path`. Returns `false` if something else is in its way. */

@@ -1,9 +1,11 @@
+import { TextError } from "@concordat/config";
 import type { Uuid } from "@concordat/crdt";
-import { readJsonRow } from "../import/json-row.js";
+import { presentMembers } from "../import/foreign-values.js";
+import { jsonRow } from "../import/json-rows.js";
 import type { DecimalSign } from "../import/local-number.js";
+import { unpacked } from "../import/open-bytes.js";
 import { planBytes } from "../import/open-import.js";
-import { rowsOf } from "../import/rows.js";
-import { unpacked } from "../import/unpacked.js";
+import { rowsOf } from "../import/plan.js";
 
 /** @deprecated */
 export interface ImportText {
@@ -41,13 +43,18 @@ export async function* importTexts(chunks: AsyncIterable<Uint8Array>, csv?: CsvO
   const options = { bare: false, text: [...(csv?.text ?? [])], decimal: csv?.decimal };
   const { plan, text } = await planBytes(unpacked(chunks), options, {});
   const place = { columnsBefore: 0, lineBytes: undefined, bytesRead: 0 };
-  for await (const rows of rowsOf(text, plan))
-    for (const row of rows) {
-      const { line } = row;
-      const key = String(line);
-      if (row.kind === "bad") yield { ...place, line, key, text: "", fault: row.message };
-      else yield { ...place, line, key, text: JSON.stringify({ uuid: row.uuid, attributes: row.attributes }) };
-    }
+  try {
+    for await (const { line, uuid, attributes } of rowsOf(text, plan))
+      yield {
+        ...place,
+        line,
+        key: String(line),
+        text: JSON.stringify({ uuid, attributes: presentMembers(attributes) }),
+      };
+  } catch (error) {
+    if (!(error instanceof TextError)) throw error;
+    yield { ...place, line: error.line, key: String(error.line), text: "", fault: error.message };
+  }
 }
 
 /** @deprecated Use `rowsOf`. */
@@ -58,10 +65,15 @@ export const parseImportLine = (
   isBare = false,
 ): ImportLine => {
   if (text === undefined) return { kind: "bad", message: "is not valid UTF-8" };
-  const row = readJsonRow(text, { kind: "json", layout: "lines", rows: [], isBare }, columnsBefore);
-  if (row.kind !== "entry") return row;
-  const { uuid, attributes, hiddenValues, hasUnread = false } = row;
-  const known = uuid ?? uuidOfLine?.();
-  const json = JSON.stringify({ op: known ? "put" : "create", uuid: known, attributes, hiddenValues });
-  return { kind: "operation", json, uuid, hasUnread, hasHidden: hiddenValues !== undefined };
+  if (text.trim() === "") return { kind: "empty" };
+  try {
+    const row = jsonRow(text, { kind: "json", layout: "lines", rows: [], isBare }, 1, columnsBefore);
+    const { uuid, attributes, hiddenValues, hasUnread = false } = row;
+    const known = uuid ?? uuidOfLine?.();
+    const json = JSON.stringify({ op: known ? "put" : "create", uuid: known, attributes, hiddenValues });
+    return { kind: "operation", json, uuid, hasUnread, hasHidden: hiddenValues !== undefined };
+  } catch (error) {
+    if (!(error instanceof TextError)) throw error;
+    return { kind: "bad", message: error.message, linesBefore: error.line - 1 };
+  }
 };

@@ -5,10 +5,10 @@ import { entryLines } from "@concordat/http-api/json";
 import { type ApiUnderTest, openApi } from "@concordat/http-api/testing";
 import type { Replica, Schema as ReplicaSchema } from "@concordat/replica";
 import type { Schema } from "../import-options.js";
+import { unpacked } from "../open-bytes.js";
 import { type OpenOptions, planBytes } from "../open-import.js";
-import { rowsOf } from "../rows.js";
-import { bodyOf, type SentRows, sendRows } from "../send.js";
-import { unpacked } from "../unpacked.js";
+import { rowsOf } from "../plan.js";
+import { type SentRows, sendRows } from "../send.js";
 
 /** A node that takes imports, without a process. */
 export interface NodeUnderTest extends Pick<ApiUnderTest, "send"> {
@@ -37,8 +37,8 @@ export const nodeUnderTest = async (schema: ReplicaSchema = {}): Promise<NodeUnd
       const source = unpacked(ReadableStream.from([bytes]));
       const { plan, text } = await planBytes(source, options, schema as unknown as Schema);
       return sendRows(rowsOf(text, plan), {
-        file,
-        send: (batch) => request("POST", "/imports/rows", bodyOf(batch, { id, file, key, replaces })),
+        request: { id, file, key, replaces },
+        post: (route, body) => request("POST", `/imports/${route}`, String(body)),
       });
     },
     imports: () => request("GET", "/imports"),

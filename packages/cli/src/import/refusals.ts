@@ -1,0 +1,79 @@
+import { TextError } from "@concordat/config";
+import { CommandError, EXIT_CODE, formatCount, formatEntries } from "@concordat/daemon/console";
+import { DaemonProblem } from "../client/problem-of.js";
+import { CORRECT, UnclearFile } from "./import-options.js";
+import type { SentRows } from "./send.js";
+
+/** What keeps a file from having a plan, as a `CommandError`. Other errors stay as they are. */
+export const fileRefusal = (file: string, cause: unknown): unknown => {
+  if (cause instanceof UnclearFile) {
+    const { message, remedy } = cause;
+    return new CommandError(`${file}: ${message}`, { exitCode: EXIT_CODE.usage, code: "unreadable", remedy });
+  }
+  if (!(cause instanceof TextError)) return cause;
+  const options = { details: ["nothing was imported"], remedy: remedyOf(cause), cause };
+  return new CommandError(`${file}: line ${cause.line} ${cause.message}`, { code: "import_stopped", ...options });
+};
+
+/** Names the option for each way in which a text may be meant. */
+const remedyOf = ({ remedy, readings }: TextError): string => {
+  const ways = readings.map(
+    ([encoding, word]) => `--encoding ${encoding.toLowerCase()}${word && ` for ${JSON.stringify(word)}`}`,
+  );
+  return ways.length === 0 ? remedy : `say how it is meant: ${ways.join(", ")}`;
+};
+
+/** @throws CommandError for a file that says two things of one entry, or that is about other entries */
+export const expectOneList = (file: string, isTable: boolean, sent: SentRows, key: string | undefined): void => {
+  const { doubled, unlike, counts } = sent;
+  const by = key ?? "uuid";
+  if (isTable && doubled.count > 0) {
+    const remedy = key === undefined ? "to add an entry, empty its uuid" : `leave one line for each ${by}`;
+    throw refusal(file, `line ${formatCount(doubled.firstLine)} has the ${by} of an earlier line`, remedy);
+  }
+  if (unlike > 0 && unlike === counts.changed + counts.same + counts.kept) {
+    const remedy = "this is another list: add --restart to add its rows beside them, or --key COLUMN";
+    throw refusal(file, `by ${by}, its rows find ${formatCount(unlike)} entries that are about something else`, remedy);
+  }
+};
+
+/** Where nobody can be asked whether rows are the entries with their `key`. */
+export const doubtRefusal = (file: string, doubt: string, key = ""): CommandError => {
+  const remedy = `to change the entries that the rows name, to which others may refer, add --key ${/^[\w-]+$/.test(key) ? key : JSON.stringify(key)}; to add such rows beside them, add --restart`;
+  return refusal(file, doubt, remedy, "other_import");
+};
+
+const refusal = (file: string, message: string, remedy: string, code?: "other_import"): CommandError =>
+  new CommandError(`${file}: ${message}: nothing was imported`, { code: code ?? "import_stopped", remedy });
+
+/** Why an import stopped, with the first line at fault; `undefined` if it did not. */
+export const importFailure = (file: string, sent: SentRows, isCancelled: boolean): CommandError | undefined => {
+  const { imported, lastLineSent, failure } = sent;
+  // Rows are read ahead of what is sent.
+  const badRow = isCancelled ? undefined : sent.badRow;
+  const lines = failure?.batch.map(({ line }) => formatCount(line)) ?? [];
+  const next = lines[0] ?? formatCount(badRow?.line ?? lastLineSent + 1);
+  const again = `run the command again: it continues at line ${next} without duplicates`;
+  const after = lastLineSent === 0 ? "nothing was sent" : `no line after ${formatCount(lastLineSent)} was imported`;
+  const stopped = (message: string, rest: string, remedy = CORRECT, cause?: unknown): CommandError =>
+    new CommandError(`${file}: ${message}`, {
+      ...(cause instanceof CommandError && { exitCode: cause.exitCode }),
+      code: "import_stopped",
+      details: [`imported ${formatEntries(imported)}; ${rest}`],
+      remedy: `${remedy}, then ${again}`,
+      cause,
+    });
+  if (failure) {
+    const { error } = failure;
+    const message = error instanceof Error ? error.message : String(error);
+    const isRefused = error instanceof DaemonProblem;
+    const line = isRefused ? lines[error.operation ?? -1] : undefined;
+    const verdict = isRefused ? "were not, because each transaction succeeds or fails as a whole" : "may have been";
+    // The rest of the place refers to the request, which the user never sees.
+    const what = line ? `line ${line} was refused: ${message.replace("/attributes/", "")}` : message;
+    return stopped(what, `lines ${lines[0]} to ${lines.at(-1)} ${verdict}; ${after}`, undefined, error);
+  }
+  if (badRow) return stopped(`line ${formatCount(badRow.line)} ${badRow.message}`, after, remedyOf(badRow));
+  if (!isCancelled) return undefined;
+  return new CommandError(`cancelled: imported ${formatEntries(imported)}`, { code: "cancelled", remedy: again });
+};
