@@ -58,7 +58,9 @@ export const hashBytes = (hash: bigint): Uint8Array => {
 export const lineageHashOf = (value: Uint8Array, offset = 0): bigint =>
   new DataView(value.buffer, value.byteOffset).getBigUint64(offset);
 
-export const ruvRowOf = (bytes: Uint8Array): { server: ServerUuid; row: RuvRow } => {
+export type ServerRow = { readonly server: ServerUuid; readonly row: RuvRow };
+
+export const ruvRowOf = (bytes: Uint8Array): ServerRow => {
   const [seen = 0, purged = 0, at = 0] = numbersOf(bytes.subarray(UUID_BYTES));
   const hash = lineageHashOf(bytes, UUID_BYTES + 3 * NUMBER_BYTES);
   return { server: uuidFromBytes<ServerUuid>(bytes), row: { seen, purged, lineage: { at, hash } } };

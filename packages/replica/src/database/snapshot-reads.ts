@@ -12,7 +12,7 @@ import {
   SPACES,
   uuidAtEnd,
 } from "./key-space.js";
-import { type Head, NO_HEAD, RUV_ROW_BYTES, ruvRowOf } from "./rows.js";
+import { type Head, NO_HEAD, RUV_ROW_BYTES, ruvRowOf, type ServerRow } from "./rows.js";
 
 export type Pages = AsyncGenerator<readonly Row[]>;
 
@@ -133,7 +133,7 @@ export const newestFeedGap = async (snapshot: Snapshot, head: number): Promise<n
 };
 
 /** In the order of the server table. @throws ReplicaError `database_corrupt`. */
-export const readRuvRows = async (snapshot: Snapshot): Promise<ReturnType<typeof ruvRowOf>[]> =>
+export const readRuvRows = async (snapshot: Snapshot): Promise<ServerRow[]> =>
   (await allRowsIn(snapshot, SPACES.ruv)).map(({ key, value }, index) => {
     // Records refer to servers by these numbers: a missing row would shift all later ones.
     if (numberOfKey(key) === index && value.length === RUV_ROW_BYTES) return ruvRowOf(value);
@@ -143,7 +143,7 @@ export const readRuvRows = async (snapshot: Snapshot): Promise<ReturnType<typeof
     );
   });
 
-export const ruvOfRows = (rows: readonly ReturnType<typeof ruvRowOf>[], before = PartedRuv.EMPTY): PartedRuv =>
+export const ruvOfRows = (rows: readonly ServerRow[], before = PartedRuv.EMPTY): PartedRuv =>
   before.with(rows.map(({ server, row }) => [server, row] as const));
 
 /** `undefined` if no commit has reached `sequence`. */

@@ -2,8 +2,7 @@ import { type PartedRuv, rowsBeside } from "@concordat/crdt";
 import type { Snapshot } from "@concordat/storage";
 import type { Database } from "./database.js";
 import { ruvKey } from "./key-space.js";
-import type { Head } from "./rows.js";
-import { ruvRowOf } from "./rows.js";
+import { type Head, ruvRowOf } from "./rows.js";
 import { readHead, readRuvRows, ruvOfRows } from "./snapshot-reads.js";
 
 /** A snapshot with its version vector and newest commit. */
@@ -42,12 +41,8 @@ export const withStatedSnapshot = async <T>(
 };
 
 /** Reads only the rows that differ between `before` and the running commit. */
-const readMovedRows = async (
-  { pendingRuv, table }: Database,
-  snapshot: Snapshot,
-  before: PartedRuv,
-): Promise<PartedRuv> => {
-  const moved = [...rowsBeside(pendingRuv, before)].filter(([server, row]) => before.get(server) !== row);
-  const stored = await snapshot.getMany(moved.map(([server]) => ruvKey(table.indexOf(server))));
+const readMovedRows = async (database: Database, snapshot: Snapshot, before: PartedRuv): Promise<PartedRuv> => {
+  const moved = [...rowsBeside(database.pendingRuv, before)].filter(([server, row]) => before.get(server) !== row);
+  const stored = await snapshot.getMany(moved.map(([server]) => ruvKey(database.table.indexOf(server))));
   return ruvOfRows(stored.filter((bytes) => bytes !== undefined).map(ruvRowOf), before);
 };

@@ -50,7 +50,7 @@ export class StagingDatabases {
     const name = newDatabaseName(this.random);
     const store = await this.storage.openStore(name);
     const identity = { domainUuid, serverUuid: supplier, refreshFrom: supplier };
-    this.#copy = Database.unwritten(name, store, identity, servers, this.limits, this.random);
+    this.#copy = new Database(name, store, identity, servers, this.limits, this.random);
     const first = new CommitBuilder(this.#copy);
     first.addOperations(identityOperations(identity));
     for (const { server, purged } of rows) if (purged > 0) first.setRow(server, { ...EMPTY_ROW, purged });

@@ -9,10 +9,9 @@ import {
   visibleKind,
 } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
-import type { DeclaredMerges } from "../../database/constraint-index.js";
+import type { DeclaredMerge, DeclaredMerges } from "../../database/constraint-index.js";
 import { shownValues } from "../../schema/constraint/ruled-values.js";
-import { type DeclaredMerge, hasOtherKinds } from "../../schema/kind/declared-merge.js";
-import { STANDING, type Standing, shownState, standingsOf } from "../../schema/kind/shown-state.js";
+import { hasOtherKinds, STANDING, type Standing, shownState, standingsOf } from "../../schema/kind/shown-state.js";
 import { withElements, withWhole, writeNamed } from "../write/kind-writes.js";
 
 /**

@@ -2,6 +2,7 @@ import { elementKey, type Value } from "@concordat/crdt";
 import type { Attributes } from "../../api/entry.js";
 import { storedValue } from "../../api/given-value.js";
 import { elementsOf, encodeIndexed } from "../../schema/constraint/indexed-values.js";
+import { ownOf } from "../../schema/view/kind-view.js";
 import { compareValues } from "./order-place.js";
 
 export interface Total {
@@ -53,8 +54,8 @@ const addTo = (total: Total, value: Value): void => {
 };
 
 const elementsIn = (attributes: Attributes, name: string | undefined): readonly Value[] => {
-  const shown = name !== undefined && Object.hasOwn(attributes, name) ? attributes[name] : undefined;
+  const shown = name === undefined ? undefined : ownOf(attributes, name);
   return shown === undefined ? [] : elementsOf(shown);
 };
 
-const isBefore = (one: Value, other: Value): boolean => (compareValues(storedValue(one), storedValue(other)) ?? 0) < 0;
+const isBefore = (one: Value, other: Value): boolean => compareValues(storedValue(one), storedValue(other)) < 0;

@@ -1,22 +1,20 @@
-import { UUID_BYTES, type Value } from "@concordat/crdt";
+import { UUID_BYTES } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import type { Snapshot, UseValue } from "@concordat/storage";
-import { columnName } from "../../api/column.js";
 import type { EntryKind } from "../../api/entry-kinds.js";
 import type { Database } from "../../database/database.js";
-import { entryKeyOfBytes, indexKey, SPACES, uniqueKey } from "../../database/key-space.js";
+import { entryKeyOfBytes, SPACES, uniqueKey } from "../../database/key-space.js";
 import { firstRowOf, pagesOf } from "../../database/snapshot-reads.js";
 import { masksAnything } from "../../schema/constraint/constraints.js";
-import { encodeIndexed, valueNameOf } from "../../schema/constraint/indexed-values.js";
+import { encodeIndexed, indexKeyOf } from "../../schema/constraint/indexed-values.js";
+import { isRangeExact, rangeOf } from "../../schema/constraint/ordered-value.js";
 import { valueKeyBytes, valueKeyOf } from "../../schema/constraint/ruled-values.js";
 import { CLAIM_BYTES } from "../../schema/constraint/unique-index.js";
 import { unmaskedView } from "../read/entry-reader.js";
-import { indexedEntries, orderedRows } from "./candidates.js";
+import { countIn, membersKey, orderedRows, rowsNamed } from "./candidates.js";
 import { isMetByNone } from "./matching.js";
 import type { ParsedCondition, ParsedQuery } from "./parsed-query.js";
-import { rowsNamed } from "./plan-query.js";
 import { type MatchPage, matchesIn, matchPages, type QueryContext } from "./run-query.js";
-import { isRangeExact, rangeOf } from "./value-range.js";
 
 /**
  * The result of a query for one value, where two reads of a store in memory tell: the most frequent query. `undefined`
@@ -46,8 +44,7 @@ const onlyKey = (
   const { attribute, eq = "" } = condition;
   const { constraints, createHash } = index;
   const indexed = rowsNamed(constraints, "index", of, attribute);
-  if (indexed !== undefined)
-    return store.readNow?.(indexKey(valueNameOf(indexed, encodeIndexed(eq), createHash)), onlyShowing);
+  if (indexed !== undefined) return store.readNow?.(indexKeyOf(indexed, encodeIndexed(eq), createHash), onlyShowing);
   // A number may have been claimed in another encoding.
   const hasRow = typeof eq === "string" && !isMetByNone(of, condition);
   const unique = hasRow ? rowsNamed(constraints, "unique", of, attribute) : undefined;
@@ -86,11 +83,9 @@ const countIndexed = async (
   { conditions: [condition], of }: ParsedQuery,
 ): Promise<number | undefined> => {
   const { constraints, createHash } = index;
-  const countShowing = (name: string, value: Value): Promise<number> =>
-    indexedEntries(snapshot, valueNameOf(name, encodeIndexed(value), createHash));
   if (condition === undefined) {
-    const members = columnName("member", of?.name ?? "");
-    return constraints.former?.changed.has(members) ? undefined : countShowing(members, true);
+    const key = of && membersKey(index, of);
+    return key && countIn(snapshot, [key]);
   }
   const { attribute, eq } = condition;
   const { unique, reference, schema } = constraints;
@@ -98,7 +93,7 @@ const countIndexed = async (
   if (of === undefined && (unique.includes(attribute) || reference.includes(attribute))) return undefined;
   const isOne = eq !== undefined && Object.keys(condition).length === 2;
   const indexed = rowsNamed(constraints, "index", of, attribute);
-  if (isOne && indexed !== undefined) return countShowing(indexed, eq);
+  if (isOne && indexed !== undefined) return countIn(snapshot, [indexKeyOf(indexed, encodeIndexed(eq), createHash)]);
   const ordered = rowsNamed(constraints, "ordered", of, attribute);
   if (ordered === undefined || !isRangeExact(condition)) return undefined;
   if (!isOne) {

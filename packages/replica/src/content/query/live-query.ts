@@ -2,8 +2,7 @@ import type { Uuid } from "@concordat/crdt";
 import type { Entry } from "../../api/entry.js";
 import type { LiveResult } from "../../api/query.js";
 import type { Change } from "../../api/reading.js";
-import type { FeedPosition } from "../../database/feed-position.js";
-import { newestPosition } from "../../database/feed-position.js";
+import { type FeedPosition, newestPosition } from "../../database/feed-position.js";
 import { AbortScope } from "../../runtime/abort-scope.js";
 import { CommitSignal } from "../../runtime/commit-signal.js";
 import { listedView, NONE_INCLUDED } from "../../schema/view/kind-view.js";
@@ -11,8 +10,7 @@ import { changePagesFrom } from "../read/change-feed.js";
 import { compareInOrder, type OrderPlace } from "./order-place.js";
 import type { ParsedQuery } from "./parsed-query.js";
 import type { QuerySource } from "./query-source.js";
-import type { Match } from "./run-query.js";
-import { type IncludingEntry, includedOf, matchesIn } from "./run-query.js";
+import { type IncludingEntry, includedOf, type Match, matchesIn } from "./run-query.js";
 
 /** One result that all readers of equal live queries share. A change costs one search for its position. */
 export class LiveQuery {
@@ -171,14 +169,11 @@ class LiveWindow {
     if (query.include.length === 0 || !query.of) return;
     const uuids = new Set(changed.map(({ uuid }) => uuid));
     const named = new Set<unknown>(changed.flatMap(({ attributes = {} }) => Object.values(attributes).flat()));
-    const stale = this.#matches.filter(
-      ({ entry }) =>
-        (entry as IncludingEntry).included === NONE_INCLUDED ||
-        named.has(entry.uuid) ||
-        [...includedOf(entry, query.include), ...includedIn(entry).map(({ uuid }) => uuid)].some((one) =>
-          uuids.has(one),
-        ),
-    );
+    const stale = this.#matches.filter(({ entry }) => {
+      if ((entry as IncludingEntry).included === NONE_INCLUDED || named.has(entry.uuid)) return true;
+      const others = [...includedOf(entry, query.include), ...includedIn(entry).map(({ uuid }) => uuid)];
+      return others.some((uuid) => uuids.has(uuid));
+    });
     const found = stale.map(({ entry }) => entry);
     const entries = await source.including(found, query);
     for (const [at, entry] of entries.entries()) this.#put({ entry, place: (stale[at] as Match).place });
@@ -193,12 +188,12 @@ class LiveWindow {
     }
     this.#remove(change.uuid);
     if (change.kind === "delete") return;
-    const { query } = this;
-    const [match] = matchesIn([listedView(change.entry, query.of)], query);
-    if (match === undefined || (query.after && this.#compare(match.place, query.after) <= 0)) return;
+    const { after, of, reverse } = this.query;
+    const [match] = matchesIn([listedView(change.entry, of)], this.query);
+    if (match === undefined || (after && compareInOrder(match.place, after, reverse) <= 0)) return;
     const last = this.#matches.at(-1);
     // An entry behind the window is found once there is room.
-    if (this.#hasMore && (last === undefined || this.#compare(match.place, last.place) > 0)) return;
+    if (this.#hasMore && (last === undefined || compareInOrder(match.place, last.place, reverse) > 0)) return;
     this.#put(match);
     if (this.#matches.length <= this.#limit) return;
     this.#hasMore = true;
@@ -222,13 +217,9 @@ class LiveWindow {
     let [from, to] = [0, this.#matches.length];
     while (from < to) {
       const middle = (from + to) >>> 1;
-      if (this.#compare((this.#matches[middle] as Match).place, place) < 0) from = middle + 1;
+      if (compareInOrder((this.#matches[middle] as Match).place, place, this.query.reverse) < 0) from = middle + 1;
       else to = middle;
     }
     return from;
-  }
-
-  #compare(left: OrderPlace, right: OrderPlace): number {
-    return compareInOrder(left, right) * (this.query.reverse ? -1 : 1);
   }
 }

@@ -11,7 +11,7 @@ import { feedPagesBetween } from "../../database/snapshot-reads.js";
 import { stateOf } from "../../database/stored-state.js";
 import { withShown } from "../../database/united-rows.js";
 import { AbortScope, endedByReturn } from "../../runtime/abort-scope.js";
-import { viewsOf } from "./entry-reader.js";
+import { storedViews } from "./entry-reader.js";
 
 export interface ChangeFeedContext {
   /** The current database; a refresh replaces it. */
@@ -84,13 +84,14 @@ const pageAfter = (database: Database, position: FeedPosition): Promise<FeedPage
     if (!(await canGoOnFrom(database, snapshot, position))) return undefined;
     const { index } = database;
     for await (const rows of feedPagesBetween(snapshot, position.sequence, newest.sequence)) {
-      const states = rows.map(({ entry }) => entry && stateOf(database, entry));
-      const entries = await viewsOf(database, snapshot, states);
+      const values = rows.map(({ entry }) => entry);
+      const entries = await storedViews(database, snapshot, values);
       // The schema changed meanwhile: discard what was read.
       if (database.index !== index) return { changes: [], position };
       const changes = rows.flatMap(({ sequence }, at): Change | [] => {
-        const [state, entry, text] = [states[at], entries[at], feedPositionText({ ...newest, sequence })];
+        const [value, entry, text] = [values[at], entries[at], feedPositionText({ ...newest, sequence })];
         if (entry) return { kind: "put", position: text, uuid: entry.uuid, attributes: entry.attributes, entry };
+        const state = value && stateOf(database, value);
         return state ? { kind: "delete", position: text, uuid: state.conflictOf ?? state.uuid } : [];
       });
       return { changes, position: { ...newest, sequence: rows.at(-1)?.sequence ?? newest.sequence } };

@@ -1,4 +1,4 @@
-import type { EntryState, Uuid } from "@concordat/crdt";
+import type { Uuid } from "@concordat/crdt";
 import { PlainValues } from "@concordat/protocol";
 import { uuidArgument } from "../../api/arguments.js";
 import type { Entry, Lookup } from "../../api/entry.js";
@@ -14,7 +14,7 @@ import { reading, readStates, stateOf } from "../../database/stored-state.js";
 import { type RowSource, shownIn, shownRows } from "../../database/united-rows.js";
 import { masksAnything } from "../../schema/constraint/constraints.js";
 import { masksOf } from "../../schema/constraint/mask.js";
-import { entryView, lookupView } from "../../schema/view/entry-view.js";
+import { liveView, lookupView } from "../../schema/view/entry-view.js";
 import { listedView } from "../../schema/view/kind-view.js";
 import { plainEntryView } from "../../schema/view/plain-entry-view.js";
 
@@ -40,9 +40,7 @@ export const unmaskedView = (
   const { merges } = index.constraints;
   const plain = reading(() => plainEntryView(merges, table.servers, buffer, RECORD_OFFSET, length, uuid, of));
   if (plain !== undefined) return plain ?? undefined;
-  if (of) return listedView(unmaskedView(database, buffer, length, uuid), of);
-  const state = stateOf(database, buffer.slice(0, length));
-  return state.kind === "live" ? entryView(state, merges) : undefined;
+  return listedView(liveView(stateOf(database, buffer.slice(0, length)), merges), of);
 };
 
 export const readLookup = async (database: Database, uuid: Uuid): Promise<Lookup> => {
@@ -57,26 +55,18 @@ export const readEntries = async (database: Database, uuids: readonly Uuid[]): P
 };
 
 /** `undefined` for an entry that is not live. */
-export const viewsOf = async (
-  database: Database,
-  source: RowSource,
-  states: readonly (EntryState | undefined)[],
-): Promise<(Entry | undefined)[]> => {
-  const { merges } = database.index.constraints;
-  const masks = await masksOf(database, source, states);
-  return states.map((state, index) => (state?.kind === "live" ? entryView(state, merges, masks[index]) : undefined));
-};
-
 export const storedViews = async (
   database: Database,
   source: RowSource,
   values: readonly (Uint8Array | undefined)[],
   of?: EntryKind,
 ): Promise<(Entry | undefined)[]> => {
-  if (!masksAnything(database.index.constraints))
+  const { constraints } = database.index;
+  if (!masksAnything(constraints))
     return values.map((value) => unmaskedView(database, value && inOneBuffer(value), value?.length, undefined, of));
   const states = values.map((value) => value && stateOf(database, value));
-  return (await viewsOf(database, source, states)).map((entry) => listedView(entry, of));
+  const masks = await masksOf(database, source, states);
+  return states.map((state, at) => listedView(liveView(state, constraints.merges, masks[at]), of));
 };
 
 const ONE_BUFFER = new Uint8Array(4_096);

@@ -7,7 +7,7 @@ import { numberOfKey, SPACES, uuidAtEnd } from "../../database/key-space.js";
 import { ruvRowOf, storedEntryOf } from "../../database/rows.js";
 import { pagesIn } from "../../database/snapshot-reads.js";
 import { unitedRowOf } from "../../database/united-rows.js";
-import { entryView } from "../../schema/view/entry-view.js";
+import { liveView } from "../../schema/view/entry-view.js";
 
 /** `undefined` for a deleted entry. */
 export interface EntryRow {
@@ -36,26 +36,17 @@ export const entryRowReader = async (store: Pick<Store, "snapshot">): Promise<En
   return (operations) => {
     // A record may name a server that its own commit announces.
     note(operations);
-    return operations.flatMap((operation) => {
-      const [space] = operation.key;
-      if (space === SPACES.entry.byte)
-        return united.has(uuidAtEnd(operation.key)) ? [] : [entryRow(operation, servers)];
-      return space === SPACES.together.byte && operation.value
-        ? unitedRows(operation.key, operation.value, servers)
-        : [];
+    return operations.flatMap(({ key, value }) => {
+      if (key[0] === SPACES.entry.byte) return united.has(uuidAtEnd(key)) ? [] : [entryRow(key, value, servers)];
+      if (key[0] !== SPACES.together.byte || value === undefined) return [];
+      // The one entry of all creations, and no other. This row comes after theirs.
+      const { later, shown } = unitedRowOf(value);
+      return [...later.map((uuid) => ({ uuid, entry: undefined })), entryRow(key, shown, servers)];
     });
   };
 };
 
-/** Of a uuid that was created more than once: the one entry, and no other. They come after those of its creations. */
-const unitedRows = (key: Uint8Array, value: Uint8Array, servers: readonly ServerUuid[]): EntryRow[] => {
-  const { later, shown } = unitedRowOf(value);
-  return [...later.map((uuid) => ({ uuid, entry: undefined })), entryRow({ key, value: shown }, servers)];
-};
-
-const entryRow = ({ key, value }: Operation, servers: readonly ServerUuid[]): EntryRow => {
-  const uuid = uuidAtEnd(key);
+const entryRow = (key: Uint8Array, value: Uint8Array | undefined, servers: readonly ServerUuid[]): EntryRow => {
   const state = value && readEntry(storedEntryOf(value).record, servers);
-  const isShown = state?.kind === "live" && state.conflictOf === undefined;
-  return { uuid, entry: isShown ? entryView(state, NO_MERGES) : undefined };
+  return { uuid: uuidAtEnd(key), entry: state?.conflictOf ? undefined : liveView(state, NO_MERGES) };
 };

@@ -1,10 +1,11 @@
-import { type EntryState, type ServerUuid, UUID_BYTES, uuidFromBytes, uuidToBytes } from "@concordat/crdt";
+import { type EntryState, type ServerUuid, UUID_BYTES, uuidToBytes } from "@concordat/crdt";
 import { type EntryLimits, encodeEntry, joinedBytes, readEntry, validateEntry } from "@concordat/protocol";
 import type { CreateHash } from "../../api/ports.js";
 import type { ContentDigest } from "../../api/reading.js";
 import { ReplicaError } from "../../api/replica-error.js";
 import type { Database } from "../../database/database.js";
 import { ALL_ENTRIES } from "../../database/key-space.js";
+import { uuidsIn } from "../../database/rows.js";
 import { pagesIn } from "../../database/snapshot-reads.js";
 import { stateOf } from "../../database/stored-state.js";
 import { bufferOf, hexadecimal } from "../../runtime/hexadecimal.js";
@@ -33,9 +34,7 @@ export const neutralRecord = (state: EntryState): Uint8Array => {
 };
 
 /** The record refers to `servers`, their uuids, by index. */
-const recordWithServers = (
-  state: EntryState,
-): { readonly record: Uint8Array; readonly servers: readonly Uint8Array[] } => {
+const recordWithServers = (state: EntryState): { record: Uint8Array; servers: Uint8Array[] } => {
   const indexes = new Map<ServerUuid, number>();
   const record = encodeEntry(state, (server) => {
     const index = indexes.get(server) ?? indexes.size;
@@ -61,11 +60,8 @@ export const stateOfText = (text: string, limits: EntryLimits): EntryState => {
   try {
     const bytes = new Uint8Array(Buffer.from(text, "base64"));
     if (bytes[0] !== FORMAT) throw new Error(`it has the format ${bytes[0]}, and this version reads ${FORMAT}`);
-    const count = ((bytes[1] ?? 0) << 8) | (bytes[2] ?? 0);
-    const servers = Array.from({ length: count }, (_, index) =>
-      uuidFromBytes<ServerUuid>(bytes, HEADER_BYTES + index * UUID_BYTES),
-    );
-    const record = bytes.subarray(HEADER_BYTES + count * UUID_BYTES);
+    const end = HEADER_BYTES + (((bytes[1] ?? 0) << 8) | (bytes[2] ?? 0)) * UUID_BYTES;
+    const [servers, record] = [uuidsIn<ServerUuid>(bytes.subarray(HEADER_BYTES, end)), bytes.subarray(end)];
     validateEntry(record, servers, limits);
     return readEntry(record, servers);
   } catch (cause) {

@@ -1,6 +1,5 @@
 import {
   PartedRuv,
-  type Ruv,
   rowsBeside,
   type ServerUuid,
   seenIn,
@@ -11,8 +10,10 @@ import {
 import { joinedBytes, PARTED_SERVERS_MAX } from "@concordat/protocol";
 import type { WaitOptions, WaitOutcome } from "../../api/reading.js";
 import { ReplicaError } from "../../api/replica-error.js";
+import type { Database } from "../../database/database.js";
 import { numberBytes } from "../../database/key-space.js";
 import type { ReplicaContext } from "../../database/replica-context.js";
+import { partsOf } from "../../database/rows.js";
 import { AbortScope } from "../../runtime/abort-scope.js";
 import { bufferOf } from "../../runtime/hexadecimal.js";
 
@@ -30,23 +31,16 @@ interface TokenRow {
   readonly seen: number;
 }
 
-/** What the replica had seen at its last write. */
-interface LastWrite {
-  readonly server: ServerUuid;
-  readonly ruv: Ruv;
-}
-
 /**
  * A replica that covers the token has every write that it was returned for.
  *
- * @param lastWrite implies what its author had seen, which is left out (model, 5): a token must fit into an HTTP
- * header.
+ * Its last write implies what it had seen then, which is left out (model, 5): a token must fit into an HTTP header.
  */
-export const encodeToken = (ruv: Ruv, lastWrite?: LastWrite): string => {
-  const known = lastWrite?.ruv ?? PartedRuv.EMPTY;
+export const tokenOf = ({ serverUuid, state: { ruv, writtenRuv } }: Database): string => {
+  const known = writtenRuv ?? PartedRuv.EMPTY;
   const rows = [...rowsBeside(ruv, known)].filter(([server, { seen }]) => seen > (known.get(server)?.seen ?? 0));
-  const own = lastWrite && ruv.get(lastWrite.server);
-  if (lastWrite && own && !rows.some(([server]) => server === lastWrite.server)) rows.push([lastWrite.server, own]);
+  const own = writtenRuv && ruv.get(serverUuid);
+  if (own && !rows.some(([server]) => server === serverUuid)) rows.push([serverUuid, own]);
   rows.sort(([left], [right]) => (left < right ? -1 : 1));
   const parts = rows.flatMap(([server, { seen }]) => [uuidToBytes(server), numberBytes(seen).subarray(-TIME_BYTES)]);
   return bufferOf(joinedBytes([Uint8Array.of(FORMAT), ...parts])).toString("base64url");
@@ -58,13 +52,11 @@ const decodeToken = (token: string): TokenRow[] => {
   const count = (bytes.length - 1) / ROW_BYTES;
   const isWhole = Number.isInteger(count) && count >= 0 && count <= PARTED_SERVERS_MAX && bytes[0] === FORMAT;
   if (!isWhole || bytes.toString("base64url") !== token) throw invalidToken();
-  return Array.from({ length: count }, (_, index) => rowAt(bytes, 1 + index * ROW_BYTES));
-};
-
-const rowAt = (bytes: Buffer, offset: number): TokenRow => {
-  const seen = bytes.readUIntBE(offset + UUID_BYTES, TIME_BYTES - 1) * 256 + (bytes[offset + ROW_BYTES - 1] ?? 0);
-  if (!Number.isSafeInteger(seen)) throw invalidToken();
-  return { server: uuidFromBytes<ServerUuid>(bytes, offset), seen };
+  return partsOf(bytes.subarray(1), ROW_BYTES).map((row) => {
+    const seen = row.subarray(UUID_BYTES).reduce((high, byte) => high * 256 + byte, 0);
+    if (!Number.isSafeInteger(seen)) throw invalidToken();
+    return { server: uuidFromBytes<ServerUuid>(row), seen };
+  });
 };
 
 const invalidToken = (): ReplicaError =>

@@ -1,13 +1,13 @@
-import { sameBytes, type Uuid } from "@concordat/crdt";
+import { type EntryState, sameBytes, type Uuid } from "@concordat/crdt";
 import { readEntryKind, readLostUuid } from "@concordat/protocol";
-import { expectRoom, type KeyRange, type Row, type Store } from "@concordat/storage";
+import { expectRoom, type KeyRange, type Row, type Snapshot, type Store } from "@concordat/storage";
 import { CommitBuilder } from "../../database/commit-builder.js";
 import { NO_CONSTRAINTS } from "../../database/constraint-index.js";
 import type { Database } from "../../database/database.js";
 import { ALL_ENTRIES, ROWS_OF_SCHEMA, SPACES, uuidAtEnd } from "../../database/key-space.js";
 import { FORMER_ROWS, ROWS_DESCRIPTION } from "../../database/meta.js";
 import { storedEntryOf } from "../../database/rows.js";
-import { pagesIn, pagesOf, removalsOfRows, withSnapshot } from "../../database/snapshot-reads.js";
+import { type Pages, pagesIn, pagesOf, removalsOfRows, withSnapshot } from "../../database/snapshot-reads.js";
 import { stateOf } from "../../database/stored-state.js";
 import { withShown } from "../../database/united-rows.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
@@ -73,9 +73,9 @@ const makeRows = async (database: Database, signal?: AbortSignal): Promise<void>
   await expectRoomForRows(database);
   await removeRows(store, ROWS_OF_SCHEMA);
   const rows = new BulkRows(index);
-  for await (const page of shownPages(database)) {
+  for await (const states of shownStates(database, index.constraints.named)) {
     signal?.throwIfAborted();
-    for (const { value } of page) rows.add(stateOf(database, value, index.constraints.named));
+    for (const state of states) rows.add(state);
     await rows.makeRoom(store);
   }
   await rows.finish(store, [], signal);
@@ -85,9 +85,8 @@ const makeRows = async (database: Database, signal?: AbortSignal): Promise<void>
 /** Asks before the present rows go, whose room is used again. Judges by the first entries. */
 export const expectRoomForRows = async (database: Database, index = database.index): Promise<void> => {
   const { state, store } = database;
-  for await (const page of shownPages(database)) {
-    const rows = page.flatMap(({ value }) => allRowsOf(stateOf(database, value, index.constraints.named), index));
-    const ofEntry = rows.reduce((sum, { key, value }) => sum + key.length + value.length + ROW_BYTES, 0) / page.length;
+  for await (const states of shownStates(database, index.constraints.named)) {
+    const ofEntry = bytesOf(states.flatMap((one) => allRowsOf(one, index))) / states.length;
     const neededBytes = WRITTEN_SHARE * ofEntry * state.totals.liveEntries;
     const isKnownToFit = await expectRoom(store, neededBytes, "the indexes", true).then(
       () => true,
@@ -95,9 +94,7 @@ export const expectRoomForRows = async (database: Database, index = database.ind
     );
     if (isKnownToFit) return;
     let presentBytes = 0;
-    for (const range of ROWS_OF_SCHEMA)
-      for await (const present of pagesIn(store, range))
-        for (const { key, value } of present) presentBytes += key.length + value.length + ROW_BYTES;
+    for (const range of ROWS_OF_SCHEMA) for await (const rows of pagesIn(store, range)) presentBytes += bytesOf(rows);
     return expectRoom(store, Math.max(0, neededBytes - presentBytes), "what the indexes take in addition", true);
   }
 };
@@ -108,15 +105,16 @@ const WRITTEN_SHARE = 1.5;
 /** What a row takes in a store beside its key and its value, in pages that are not full. */
 const ROW_BYTES = 40;
 
+const bytesOf = (rows: readonly Row[]): number =>
+  rows.reduce((sum, { key, value }) => sum + key.length + value.length + ROW_BYTES, 0);
+
 /** Says anew which entries the schema does not accept: its validators may have changed. */
 const checkEntries = async (database: Database, signal?: AbortSignal): Promise<void> => {
   const { index, store } = database;
   await removeRows(store, [SPACES.invalid]);
-  for await (const rows of shownPages(database)) {
+  for await (const states of shownStates(database, index.constraints.named)) {
     signal?.throwIfAborted();
-    const operations = rows.flatMap(({ value }) =>
-      checkedRowsOf(stateOf(database, value, index.constraints.named), index),
-    );
+    const operations = states.flatMap((state) => checkedRowsOf(state, index));
     if (operations.length > 0) await store.commit({ operations });
   }
 };
@@ -164,10 +162,13 @@ const endFeed = async (database: Database): Promise<void> => {
   await builder.commit();
 };
 
-/** With the one entry that readers see of each uuid. */
-export const shownPages = (database: Database): AsyncGenerator<readonly Row[]> =>
-  pagesOf({ scan: (range, limits) => withShown(database, (shown) => shown.scan(range, limits)) }, ALL_ENTRIES);
+/** The one entry that readers see of each uuid, in pages; of most, only the attributes `named`. */
+export async function* shownStates(database: Database, named: ReadonlySet<string>): AsyncGenerator<EntryState[]> {
+  const scan: Snapshot["scan"] = (range, limits) => withShown(database, (shown) => shown.scan(range, limits));
+  for await (const rows of pagesOf({ scan }, ALL_ENTRIES))
+    yield rows.map(({ value }) => stateOf(database, value, named));
+}
 
 /** Uses a snapshot for each page: an embedded store cannot reuse space while an older snapshot is open. */
-const entryPages = ({ store }: Database): AsyncGenerator<readonly Row[]> =>
+const entryPages = ({ store }: Database): Pages =>
   pagesOf({ scan: (range, limits) => withSnapshot(store, (stored) => stored.scan(range, limits)) }, ALL_ENTRIES);

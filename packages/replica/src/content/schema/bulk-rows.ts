@@ -9,7 +9,7 @@ import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { allRowsOf } from "../../schema/view/derived-rows.js";
 import { hasConflicts } from "../../schema/view/shown-conflicts.js";
 import { PlainRows } from "./plain-rows.js";
-import { commitRun, RowRun, StoredKeys } from "./row-run.js";
+import { RowRun, RunWriter } from "./row-run.js";
 import { appliedOperations } from "./view-schema.js";
 
 /** Makes the rows of many entries, in sorted runs: each touches few pages of the store. */
@@ -18,7 +18,7 @@ export class BulkRows {
   #runBytesMax: number = REPLICA_LIMITS.indexRunBytesMin;
   #committing = Promise.resolve();
   readonly #plain: PlainRows | undefined;
-  readonly #stored = new StoredKeys();
+  readonly #writer = new RunWriter();
   /** Whether a uuid may have several creations, whose rows follow from what readers see of them together. */
   #hasLater = false;
 
@@ -48,10 +48,9 @@ export class BulkRows {
   /** Call it after additions. Resolves during a commit, unless the one before still runs. */
   async makeRoom(store: Store): Promise<void> {
     if (this.#run.byteLength < this.#runBytesMax) return;
-    await this.#committing;
     // As much as all before it: each run rewrites the pages of those, and the last one delays the end.
     this.#runBytesMax = Math.min(2 * this.#runBytesMax, REPLICA_LIMITS.indexRunBytesMax);
-    this.#commitRun(store);
+    await this.#commitRun(store);
   }
 
   async settled(): Promise<void> {
@@ -66,15 +65,15 @@ export class BulkRows {
 
   /** @param last operations for the final commit. */
   async finish(store: Store, last: readonly Operation[], signal: AbortSignal | undefined): Promise<void> {
-    await this.#committing;
-    this.#commitRun(store, last, signal);
+    await this.#commitRun(store, last, signal);
     await this.#committing;
   }
 
-  #commitRun(store: Store, last?: readonly Operation[], signal?: AbortSignal): void {
-    const run = this.#run;
+  /** Resolves once it has begun. */
+  async #commitRun(store: Store, last?: readonly Operation[], signal?: AbortSignal): Promise<void> {
+    await this.#committing;
+    this.#committing = this.#writer.commit(store, this.#run, last, signal);
     this.#run = new RowRun();
-    this.#committing = commitRun(store, run, { stored: this.#stored, last, signal });
     this.#committing.catch(() => undefined);
   }
 }

@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { indexKey, uniqueKey } from "../../database/key-space.js";
 import { CLAIM_BYTES } from "../../schema/constraint/unique-index.js";
-import { commitRun, RowRun, StoredKeys } from "./row-run.js";
+import { RowRun, RunWriter } from "./row-run.js";
 
 const uuidOf = (index: number): Uint8Array =>
   uuidToBytes(`00000000-0000-4000-8000-${index.toString(16).padStart(12, "0")}` as Uuid);
@@ -21,11 +21,11 @@ const committed = async (values: readonly number[], cuts: ReadonlySet<number>): 
   const storage = memoryStorage();
   await storage.open();
   const store = await storage.openStore("main");
-  const stored = new StoredKeys();
+  const writer = new RunWriter();
   let run = new RowRun();
   for (const [index, value] of values.entries()) {
     if (cuts.has(index)) {
-      await commitRun(store, run, { stored });
+      await writer.commit(store, run);
       run = new RowRun();
     }
     run.add(indexKey(Uint8Array.of(value)), uuidOf(index));
@@ -33,7 +33,7 @@ const committed = async (values: readonly number[], cuts: ReadonlySet<number>): 
     claim.set(uuidOf(index));
     run.add(uniqueKey(Uint8Array.of(value)), claim);
   }
-  await commitRun(store, run, { stored });
+  await writer.commit(store, run);
   return rowsOf(store);
 };
 

@@ -4,7 +4,7 @@ import { BatchBuffer, type Operation, type Store } from "@concordat/storage";
 import { contestedKey, NOTHING, SPACES } from "../../database/key-space.js";
 import { partsOf } from "../../database/rows.js";
 import { bufferOf } from "../../runtime/hexadecimal.js";
-import { entriesOfRow, isMany, rowsOfValue } from "../../schema/constraint/index-row.js";
+import { entriesOfRow, isMany, rowsOfValue } from "../../schema/constraint/indexed-values.js";
 import { CLAIM_BYTES } from "../../schema/constraint/unique-index.js";
 
 const BYTES_MIN = 16 << 10;
@@ -46,7 +46,7 @@ export class RowRun {
   }
 
   /** Each key once, in order. */
-  sorted(): SortedRun {
+  sorted(): { readonly bytes: Uint8Array; readonly rows: readonly AddedRow[] } {
     const [bytes, starts] = [this.#bytes, this.#starts];
     // Texts with a character for each byte sort like the bytes, in a third of the time.
     const texts = starts.slice(1).map((end, row) => bufferOf(bytes).toString("latin1", starts[row], end));
@@ -77,11 +77,6 @@ export class RowRun {
   }
 }
 
-export interface SortedRun {
-  readonly bytes: Uint8Array;
-  readonly rows: readonly AddedRow[];
-}
-
 /** A key, up to `keyEnd`, with what one entry adds to its row. Others add `more`, ordered by uuid, as rows are. */
 interface AddedRow {
   readonly start: number;
@@ -102,76 +97,53 @@ const isSameKey = (bytes: Uint8Array, row: AddedRow, start: number, keyEnd: numb
   return true;
 };
 
-/** Which keys earlier runs may have stored, so that the others need not be read. One bit for each hash of a key. */
-export class StoredKeys {
-  #bits: Uint8Array | undefined;
+/** Adds runs to the stored rows, one at a time, since they may share rows. */
+export class RunWriter {
+  /** Which keys earlier runs may have stored, so that the others need not be read. One bit for each hash of a key. */
+  #stored: Uint8Array | undefined;
 
-  add(bytes: Uint8Array, row: AddedRow): void {
-    this.#bits ??= new Uint8Array(2 ** 20);
-    const hash = hashOf(bytes, row);
-    this.#bits[hash >> 3] = (this.#bits[hash >> 3] as number) | (1 << (hash & 7));
-  }
-
-  mayHave(bytes: Uint8Array, row: AddedRow): boolean {
-    if (this.#bits === undefined) return false;
-    const hash = hashOf(bytes, row);
-    return ((this.#bits[hash >> 3] as number) & (1 << (hash & 7))) !== 0;
+  /** @param last for the final commit of the last run. */
+  async commit(store: Store, run: RowRun, last?: readonly Operation[], signal?: AbortSignal): Promise<void> {
+    const { bytes, rows } = run.sorted();
+    let committing = Promise.resolve();
+    let next = 0;
+    do {
+      signal?.throwIfAborted();
+      const batch = new BatchBuffer();
+      const shared: AddedRow[] = [];
+      for (let pageBytes = 0; next < rows.length && pageBytes < PAGE_BYTES; next += 1) {
+        const row = rows[next] as AddedRow;
+        pageBytes += (row.end - row.start) * (1 + (row.more?.length ?? 0));
+        if (row.more || (this.#stored && hasBit(this.#stored, hashOf(bytes, row)))) shared.push(row);
+        else batch.putSpan(bytes, row.start, row.keyEnd, row.end);
+      }
+      const keys = shared.map(({ start, keyEnd }) => bytes.subarray(start, keyEnd));
+      const values = keys.length === 0 ? [] : await store.getMany(keys);
+      for (const [at, { keyEnd, end, more = [] }] of shared.entries())
+        batch.add(withParts(keys[at] as Uint8Array, [bytes.subarray(keyEnd, end), ...more], values[at]));
+      if (last && next === rows.length) batch.add(last);
+      await committing;
+      committing = store.commit(batch);
+      committing.catch(() => undefined);
+    } while (next < rows.length);
+    if (last === undefined) {
+      this.#stored ??= new Uint8Array(2 ** 20);
+      for (const row of rows) setBit(this.#stored, hashOf(bytes, row));
+    }
+    await committing;
   }
 }
+
+const hasBit = (bits: Uint8Array, at: number): boolean => ((bits[at >> 3] as number) & (1 << (at & 7))) !== 0;
+
+const setBit = (bits: Uint8Array, at: number): void => {
+  bits[at >> 3] = (bits[at >> 3] as number) | (1 << (at & 7));
+};
 
 const hashOf = (bytes: Uint8Array, { start, keyEnd }: AddedRow): number => {
   let hash = 0x811c9dc5;
   for (let at = start; at < keyEnd; at += 1) hash = Math.imul(hash ^ (bytes[at] as number), 0x01000193);
   return (hash ^ (hash >>> 15)) & (2 ** 23 - 1);
-};
-
-export interface RunOptions {
-  /** Of the runs before. */
-  readonly stored: StoredKeys;
-  /** For the final commit of the last run. */
-  readonly last?: readonly Operation[] | undefined;
-  readonly signal?: AbortSignal | undefined;
-}
-
-/** Adds a run to the stored rows. Call it one at a time, since runs may share rows. */
-export const commitRun = async (store: Store, run: RowRun, { stored, last, signal }: RunOptions): Promise<void> => {
-  const { bytes, rows } = run.sorted();
-  let committing = Promise.resolve();
-  let next = 0;
-  do {
-    signal?.throwIfAborted();
-    const first = next;
-    for (let pageBytes = 0; next < rows.length && pageBytes < PAGE_BYTES; next += 1) {
-      const { start, end, more } = rows[next] as AddedRow;
-      pageBytes += (end - start) * (1 + (more?.length ?? 0));
-    }
-    const batch = new BatchBuffer();
-    await addPage(store, batch, { bytes, rows: rows.slice(first, next) }, stored);
-    if (last && next === rows.length) batch.add(last);
-    await committing;
-    committing = store.commit(batch);
-    committing.catch(() => undefined);
-  } while (next < rows.length);
-  if (last === undefined) for (const row of rows) stored.add(bytes, row);
-  await committing;
-};
-
-const addPage = async (
-  store: Store,
-  batch: BatchBuffer,
-  { bytes, rows }: SortedRun,
-  stored: StoredKeys,
-): Promise<void> => {
-  const shared: AddedRow[] = [];
-  for (const row of rows) {
-    if (row.more || stored.mayHave(bytes, row)) shared.push(row);
-    else batch.putSpan(bytes, row.start, row.keyEnd, row.end);
-  }
-  if (shared.length === 0) return;
-  const keys = shared.map(({ start, keyEnd }) => bytes.subarray(start, keyEnd));
-  const values = await store.getMany(keys);
-  for (const [at, { keyEnd, end, more = [] }] of shared.entries())
-    batch.add(withParts(keys[at] as Uint8Array, [bytes.subarray(keyEnd, end), ...more], values[at]));
 };
 
 /** The rows that follow when entries add their parts to the one that is `stored` under `key`. */

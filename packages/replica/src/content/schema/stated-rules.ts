@@ -1,4 +1,4 @@
-import { sameBytes, type Uuid, type Value } from "@concordat/crdt";
+import { sameBytes, type Value } from "@concordat/crdt";
 import type { Operation } from "@concordat/storage";
 import { checkKinds, entryKindsOf, KIND, type KindAttribute, type StoredSchema } from "../../api/entry-kinds.js";
 import type { CreateHash } from "../../api/ports.js";
@@ -13,12 +13,10 @@ import {
   type RuleList,
   type Statement,
 } from "../../database/rule-list.js";
-import { withSnapshot } from "../../database/snapshot-reads.js";
-import { stateOf } from "../../database/stored-state.js";
 import { constraintsOf } from "../../schema/constraint/constraints.js";
-import { readTargets, referencesOf, uniqueValuesOf } from "../../schema/constraint/ruled-values.js";
+import { readTargets, referencesOf, targetsOf, uniqueValuesOf } from "../../schema/constraint/ruled-values.js";
 import { violationsOf } from "../../schema/constraint/violations.js";
-import { shownPages } from "./apply-schema.js";
+import { shownStates } from "./apply-schema.js";
 
 /**
  * By the names of the list. A kind is there by its attribute `kind`, whose default says that entries without it are.
@@ -162,15 +160,13 @@ export const countBreaks = async (
   const constraints = constraintsOf(attributes, "earliest", kinds && entryKindsOf(kinds, unnamed));
   const claimed = new Set<string>();
   let count = 0;
-  for await (const rows of shownPages(database)) {
-    const states = rows.map(({ value }) => stateOf(database, value, constraints.named));
-    const references = states.map((state) => referencesOf(state, constraints).map(({ target }) => target));
-    const wanted = new Set(references.flat().filter((target): target is Uuid => target !== undefined));
-    const targets = await withSnapshot(database.store, (snapshot) => readTargets(database, snapshot, wanted));
+  for await (const states of shownStates(database, constraints.named)) {
+    const references = states.map((state) => referencesOf(state, constraints));
+    const targets = await readTargets(database, database.store, targetsOf(references.flat()));
     for (const [at, state] of states.entries()) {
       const claims = [...uniqueValuesOf(state, { constraints, createHash }).keys()];
       const isLate = claims.some((claim) => claimed.has(claim));
-      const isDangling = references[at]?.some((target) => target && !targets.has(target));
+      const isDangling = references[at]?.some(({ target }) => target && !targets.has(target));
       if (isLate || isDangling || violationsOf(state, constraints).length > 0) count += 1;
       for (const claim of claims) claimed.add(claim);
     }

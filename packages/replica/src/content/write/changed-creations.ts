@@ -11,8 +11,7 @@ import {
   valuesIn,
   versionsOf,
 } from "@concordat/crdt";
-import type { DeclaredMerges } from "../../database/constraint-index.js";
-import type { DeclaredMerge } from "../../schema/kind/declared-merge.js";
+import type { DeclaredMerge, DeclaredMerges } from "../../database/constraint-index.js";
 import { JOINT } from "../../schema/kind/shown-state.js";
 import {
   changeElements,

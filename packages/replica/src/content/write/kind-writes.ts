@@ -20,8 +20,7 @@ import { encodeValue } from "@concordat/protocol";
 import type { ClientCount } from "../../api/entry.js";
 import { ReplicaError } from "../../api/replica-error.js";
 import { COUNTED, newInCount, settledCounts } from "../../schema/kind/client-counts.js";
-import { hasOtherKinds } from "../../schema/kind/declared-merge.js";
-import { JOINT, shownState } from "../../schema/kind/shown-state.js";
+import { hasOtherKinds, JOINT, shownState } from "../../schema/kind/shown-state.js";
 
 /**
  * Writes a plain value that replaces all that the attribute holds, of any kind, or removes it. Beside other kinds, a

@@ -8,8 +8,7 @@ import {
   visibleKind,
 } from "@concordat/crdt";
 import { ReplicaError } from "../../api/replica-error.js";
-import type { DeclaredMerges } from "../../database/constraint-index.js";
-import type { DeclaredMerge } from "../../schema/kind/declared-merge.js";
+import type { DeclaredMerge, DeclaredMerges } from "../../database/constraint-index.js";
 import { shownState } from "../../schema/kind/shown-state.js";
 import { encodedValue, joinedValue, visibleValue } from "../../schema/kind/visible-value.js";
 import { writeNamed } from "./kind-writes.js";

@@ -21,7 +21,7 @@ import { isRecord } from "../../api/is-record.js";
 import { type DefinedKind, isDefinedKind } from "../../api/merge-kind.js";
 import { ReplicaError } from "../../api/replica-error.js";
 import { countedIn } from "../../schema/kind/client-counts.js";
-import { hasOtherKinds, isAlone } from "../../schema/kind/declared-merge.js";
+import { hasOtherKinds, isAlone } from "../../schema/kind/shown-state.js";
 import { encodedValue, joinedValue, visibleValue } from "../../schema/kind/visible-value.js";
 import { hasLostValues } from "../../schema/view/shown-conflicts.js";
 import {

@@ -18,7 +18,7 @@ import {
 import { uuidsIn } from "../../database/rows.js";
 import type { Schema } from "../../index.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
-import { isMany } from "../../schema/constraint/index-row.js";
+import { isMany } from "../../schema/constraint/indexed-values.js";
 import { holdersOfRow, holdersRow } from "../../schema/constraint/unique-index.js";
 import {
   changed,

@@ -3,19 +3,16 @@ import {
   type EntryState,
   newestChangeOfEntry,
   type RuvRow,
-  type ServerUuid,
   sameBytes,
   UUID_BYTES,
   type Uuid,
-  uuidFromBytes,
 } from "@concordat/crdt";
 import { decodeEntry, encodeEntry } from "@concordat/protocol";
-import { type KeyRange, type Row, type Snapshot, StorageError } from "@concordat/storage";
+import { StorageError } from "@concordat/storage";
 import type { VerifyOptions, VerifyReport } from "../../api/maintenance.js";
-import type { CreateHash, Hash } from "../../api/ports.js";
+import type { Hash } from "../../api/ports.js";
 import { neutralRecord } from "../../content/read/neutral-record.js";
-import type { ConstraintIndex } from "../../database/constraint-index.js";
-import type { Database } from "../../database/database.js";
+import { EMPTY_ROW } from "../../database/database.js";
 import { isOwnCommitBytes, ownCommitOf } from "../../database/history-rows.js";
 import {
   ALL_ENTRIES,
@@ -24,15 +21,16 @@ import {
   NUMBER_BYTES,
   numberOfKey,
   SPACES,
+  uuidAtEnd,
 } from "../../database/key-space.js";
 import { ROWS_DESCRIPTION, readMeta } from "../../database/meta.js";
 import type { ReplicaContext } from "../../database/replica-context.js";
-import { storedEntryOf } from "../../database/rows.js";
+import { type ServerRow, storedEntryOf } from "../../database/rows.js";
 import { ServerTable } from "../../database/server-table.js";
-import { pagesOf, readHead, readRuvRows } from "../../database/snapshot-reads.js";
+import { firstRowOf, pagesOf, readHead, readRuvRows } from "../../database/snapshot-reads.js";
 import { hexadecimal } from "../../runtime/hexadecimal.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
-import { DerivedRows, type StoredState } from "./derived-rows.js";
+import { DerivedRows, type StoredState, type Verification } from "./derived-rows.js";
 
 /**
  * Checks the invariants of a database at one moment. Reports damage of any kind; rejects only when the store fails, or
@@ -50,210 +48,150 @@ export const verifyDatabase = async (
     const former = constraints.former && { ...constraints.former };
     return [database, { ...index, constraints: { ...constraints, former } }, await database.store.snapshot()] as const;
   });
+  const problems: string[] = [];
+  const report = (problem: string): void => {
+    if (problems.length < REPLICA_LIMITS.problemsMax) problems.push(problem);
+  };
   try {
-    return await new Verification(database, index, snapshot, options, createHash).run();
+    const rows = await decoded(readRuvRows(snapshot), report);
+    const table = rows ? new ServerTable(rows.map(({ server }) => server)) : database.table;
+    if (rows && new Set(table.servers).size !== rows.length) report("the server table names a server twice");
+    const context = { database, index, snapshot, table, report };
+    const found = await checkEntries(context, options, createHash());
+    await checkSchema(context, found);
+    await checkFeed(context);
+    await checkUnknown(context);
+    await checkMeta(context, found, rows ?? []);
+    const sha256 = found.content && hexadecimal(found.content.digest());
+    return { entriesChecked: found.live + found.tombstone, sha256, problems };
   } finally {
     await snapshot.close();
+  }
+};
+
+/** What all entries add up to. */
+interface Found extends Record<EntryState["kind"] | "bytes" | "newestMicros" | "newestOwnMicros", number> {
+  /** The content digest, while it includes every entry. */
+  content: Hash | undefined;
+}
+
+/** With the rows that follow from them. */
+const checkEntries = async (context: Verification, options: VerifyOptions, content: Hash): Promise<Found> => {
+  const { liveEntries, tombstones } = context.database.state.totals;
+  const found: Found = { live: 0, tombstone: 0, bytes: 0, newestMicros: 0, newestOwnMicros: 0, content };
+  const derivedRows = new DerivedRows(context);
+  for await (const rows of pagesOf(context.snapshot, ALL_ENTRIES)) {
+    options.signal?.throwIfAborted();
+    const stored: StoredState[] = [];
+    for (const { key, value } of rows) {
+      if (key.length !== 1 + UUID_BYTES || value.length <= NUMBER_BYTES) {
+        context.report(`malformed entry row: a key of ${key.length} bytes, a value of ${value.length}`);
+        continue;
+      }
+      const [uuid, { sequence, record }] = [uuidAtEnd(key), storedEntryOf(value)];
+      const state = checkRecord(context, found, uuid, record);
+      if (state?.uuid === uuid) stored.push({ state, sequence });
+      else found.content = undefined;
+    }
+    await derivedRows.checkEntries(stored);
+    for (const { state } of stored) found.content?.update(neutralRecord(state));
+    options.onProgress?.({ entries: found.live + found.tombstone, entriesTotal: liveEntries + tombstones });
+  }
+  await derivedRows.checkRows();
+  return found;
+};
+
+const checkRecord = (context: Verification, found: Found, uuid: Uuid, record: Uint8Array): EntryState | undefined => {
+  const { database, report, table } = context;
+  found.bytes += record.length;
+  try {
+    const state = decodeEntry(record, table.servers, database.limits);
+    const { conflictOf, createdAt } = state;
+    if (state.uuid !== uuid) report(`entry ${uuid} is stored under another uuid than its record's ${state.uuid}`);
+    if (conflictOf !== undefined && conflictUuid(conflictOf, createdAt) !== uuid)
+      report(`entry ${uuid} is marked as a conflict of ${conflictOf}, but has not its derived uuid`);
+    found[state.kind] += 1;
+    const { ts, server } = newestChangeOfEntry(state);
+    found.newestMicros = Math.max(found.newestMicros, ts);
+    if (server === database.serverUuid) found.newestOwnMicros = Math.max(found.newestOwnMicros, ts);
+    if (!sameBytes(encodeEntry(state, table.indexOf), record)) report(`entry ${uuid} is not in its canonical encoding`);
+    return state;
+  } catch (error) {
+    report(`entry ${uuid} cannot be decoded: ${messageOf(error)}`);
+    return undefined;
   }
 };
 
 const NO_SCHEMA_ROWS =
   "the index and constraint rows could not be built, and are not in use: free space if the storage is full, and they are built";
 
-class Verification {
-  readonly #content: Hash;
-  /** Whether the content digest includes every entry. */
-  #isContentWhole = true;
-  readonly #problems: string[] = [];
-  readonly #derivedRows: DerivedRows;
-  #rows: readonly { readonly server: ServerUuid; readonly row: RuvRow }[] = [];
-  #table: ServerTable;
-  #live = 0;
-  #tombstones = 0;
-  #bytes = 0;
-  #newestMicros = 0;
-  #newestOwnMicros = 0;
+const checkSchema = async ({ index, report, snapshot }: Verification, found: Found): Promise<void> => {
+  if (index.rows !== "whole") return report(NO_SCHEMA_ROWS);
+  const description = await ROWS_DESCRIPTION.read(snapshot);
+  const expected = index.constraints.former ?? index.constraints;
+  const isMade = description !== undefined && sameBytes(description, expected.description);
+  if (!isMade && found.live + found.tombstone > 0)
+    report("the rows of constraints are incomplete, or belong to another schema than the current one");
+};
 
-  constructor(
-    private readonly database: Database,
-    private readonly index: ConstraintIndex,
-    private readonly snapshot: Snapshot,
-    private readonly options: VerifyOptions,
-    createHash: CreateHash,
-  ) {
-    this.#content = createHash();
-    this.#table = database.table;
-    const [stateOf, report] = [this.#stateOf.bind(this), this.#report.bind(this)];
-    this.#derivedRows = new DerivedRows({ database, snapshot, index, stateOf, report });
-  }
+const checkFeed = async ({ report, snapshot }: Verification): Promise<void> => {
+  const { sequence } = await readHead(snapshot);
+  const row = await firstRowOf(snapshot, { ...SPACES.feed, reverse: true });
+  if (row && numberOfKey(row.key) > sequence)
+    report(`feed row ${numberOfKey(row.key)} is beyond the newest commit, ${sequence}`);
+};
 
-  async run(): Promise<VerifyReport> {
-    await this.#readVector();
-    await this.#checkEntries();
-    await this.#derivedRows.checkRows();
-    await this.#checkSchema();
-    await this.#checkFeed();
-    await this.#checkUnknown();
-    await this.#checkMeta();
-    const sha256 = this.#isContentWhole ? hexadecimal(this.#content.digest()) : undefined;
-    return { entriesChecked: this.#live + this.#tombstones, sha256, problems: this.#problems };
+const checkUnknown = async ({ report, snapshot }: Verification): Promise<void> => {
+  for (let space = 0; space <= 0xff; space += 1) {
+    const row = await firstRowOf(snapshot, { from: Uint8Array.of(space) });
+    if (row === undefined) return;
+    space = row.key[0] as number;
+    if (!Object.values(SPACES).some(({ byte }) => byte === space))
+      report(`a row has an unknown kind of key, which begins with the byte ${space}`);
   }
+};
 
-  async #readVector(): Promise<void> {
-    const rows = await this.#reading(() => readRuvRows(this.snapshot));
-    if (rows === undefined) return;
-    this.#rows = rows;
-    this.#table = new ServerTable(rows.map(({ server }) => server));
-    if (new Set(this.#table.servers).size !== rows.length) this.#report("the server table names a server twice");
-  }
+const checkMeta = async (context: Verification, found: Found, rows: readonly ServerRow[]): Promise<void> => {
+  const { report, snapshot } = context;
+  const described = readMeta(snapshot).then((meta) => meta ?? void report("the database lacks its own description"));
+  const meta = await decoded(described, report);
+  if (meta === undefined) return;
+  const { liveEntries, tombstones, recordBytes } = meta.totals;
+  const { live, tombstone, bytes, newestMicros, newestOwnMicros } = found;
+  const totals = `${liveEntries} + ${tombstones} entries, ${recordBytes} bytes`;
+  if (liveEntries !== live || tombstones !== tombstone || recordBytes !== bytes)
+    report(`the totals are ${totals}; found ${live} + ${tombstone}, ${bytes}`);
+  if (meta.clockMicros < newestMicros) report(`the clock is at ${meta.clockMicros}, a change at ${newestMicros}`);
+  const ownIndex = rows.findIndex(({ server }) => server === meta.serverUuid);
+  const own = rows[ownIndex]?.row ?? EMPTY_ROW;
+  if (own.seen > meta.clockMicros)
+    report(`the vector claims this server up to ${own.seen}, the clock is at ${meta.clockMicros}`);
+  for (const { server, row } of rows)
+    if (row.purged > row.seen) report(`the vector has purged ${server} up to ${row.purged}, and seen ${row.seen}`);
+  if (ownIndex >= 0) await checkHistory(context, ownIndex, own);
+  if (own.lineage.at !== own.seen)
+    report(`the lineage of this server ends at ${own.lineage.at}, its row at ${own.seen}`);
+  if (newestOwnMicros > own.seen)
+    report(`the vector claims this server up to ${own.seen}, one of its changes is at ${newestOwnMicros}`);
+};
 
-  async #checkEntries(): Promise<void> {
-    const { liveEntries, tombstones } = this.database.state.totals;
-    for await (const rows of pagesOf(this.snapshot, ALL_ENTRIES)) {
-      this.options.signal?.throwIfAborted();
-      const whole = rows.filter((row) => this.#isWhole(row));
-      const stored: StoredState[] = [];
-      for (const { key, value } of whole) {
-        const uuid = uuidFromBytes<Uuid>(key, 1);
-        const { sequence, record } = storedEntryOf(value);
-        const state = this.#checkRecord(uuid, record);
-        if (state?.uuid === uuid) stored.push({ state, sequence });
-        else this.#isContentWhole = false;
-      }
-      await this.#derivedRows.checkEntries(stored);
-      for (const { state } of stored) this.#content.update(neutralRecord(state));
-      const entries = this.#live + this.#tombstones;
-      this.options.onProgress?.({ entries, entriesTotal: liveEntries + tombstones });
-    }
-  }
+const checkHistory = async ({ report, snapshot }: Verification, index: number, { lineage }: RuvRow): Promise<void> => {
+  const newest = await firstRowOf(snapshot, { ...historyBefore(index, Number.MAX_SAFE_INTEGER), reverse: true });
+  if (newest === undefined) return;
+  if (!isOwnCommitBytes(newest.value)) return report(`a history row has ${newest.value.length} bytes`);
+  const { at, hash } = ownCommitOf(newest.key, newest.value).lineage;
+  if (at > lineage.at) report(`the history has a commit of this server at ${at}, after the end of its lineage`);
+  if (at === lineage.at && hash !== lineage.hash)
+    report(`the history has another lineage of this server's commit at ${at} than the version vector`);
+  const [since] = await snapshot.getMany([historySinceKey(index)]);
+  if (since && since.length !== NUMBER_BYTES) report("malformed history row: the start of the recorded commits");
+};
 
-  #isWhole({ key, value }: Row): boolean {
-    if (key.length === 1 + UUID_BYTES && value.length > NUMBER_BYTES) return true;
-    this.#report(`malformed entry row: a key of ${key.length} bytes, a value of ${value.length}`);
-    return false;
-  }
-
-  #checkRecord(uuid: Uuid, record: Uint8Array): EntryState | undefined {
-    this.#bytes += record.length;
-    try {
-      const state = decodeEntry(record, this.#table.servers, this.database.limits);
-      this.#checkState(uuid, state);
-      if (!sameBytes(encodeEntry(state, this.#table.indexOf), record))
-        this.#report(`entry ${uuid} is not in its canonical encoding`);
-      return state;
-    } catch (error) {
-      this.#report(`entry ${uuid} cannot be decoded: ${messageOf(error)}`);
-      return undefined;
-    }
-  }
-
-  #stateOf(value: Uint8Array): EntryState | undefined {
-    try {
-      return decodeEntry(storedEntryOf(value).record, this.#table.servers, this.database.limits);
-    } catch {
-      return undefined;
-    }
-  }
-
-  #checkState(uuid: Uuid, state: EntryState): void {
-    const { conflictOf, createdAt } = state;
-    if (state.uuid !== uuid) this.#report(`entry ${uuid} is stored under another uuid than its record's ${state.uuid}`);
-    if (conflictOf !== undefined && conflictUuid(conflictOf, createdAt) !== uuid)
-      this.#report(`entry ${uuid} is marked as a conflict of ${conflictOf}, but has not its derived uuid`);
-    if (state.kind === "live") this.#live += 1;
-    else this.#tombstones += 1;
-    const { ts, server } = newestChangeOfEntry(state);
-    this.#newestMicros = Math.max(this.#newestMicros, ts);
-    if (server === this.database.serverUuid) this.#newestOwnMicros = Math.max(this.#newestOwnMicros, ts);
-  }
-
-  async #checkSchema(): Promise<void> {
-    const { constraints, rows } = this.index;
-    if (rows !== "whole") return this.#report(NO_SCHEMA_ROWS);
-    const description = await ROWS_DESCRIPTION.read(this.snapshot);
-    const isMade = description !== undefined && sameBytes(description, (constraints.former ?? constraints).description);
-    if (!isMade && this.#live + this.#tombstones > 0)
-      this.#report("the rows of constraints are incomplete, or belong to another schema than the current one");
-  }
-
-  async #checkFeed(): Promise<void> {
-    const { sequence } = await readHead(this.snapshot);
-    const row = await this.#firstOf({ ...SPACES.feed, reverse: true });
-    if (row && numberOfKey(row.key) > sequence)
-      this.#report(`feed row ${numberOfKey(row.key)} is beyond the newest commit, ${sequence}`);
-  }
-
-  async #checkUnknown(): Promise<void> {
-    for (let space = 0; space <= 0xff; space += 1) {
-      const row = await this.#firstOf({ from: Uint8Array.of(space) });
-      if (row === undefined) return;
-      space = row.key[0] as number;
-      if (!Object.values(SPACES).some(({ byte }) => byte === space))
-        this.#report(`a row has an unknown kind of key, which begins with the byte ${space}`);
-    }
-  }
-
-  async #checkHistory(serverIndex: number, { lineage }: RuvRow): Promise<void> {
-    const newest = await this.#firstOf({ ...historyBefore(serverIndex, Number.MAX_SAFE_INTEGER), reverse: true });
-    if (newest === undefined) return;
-    if (!isOwnCommitBytes(newest.value)) return this.#report(`a history row has ${newest.value.length} bytes`);
-    const { at, hash } = ownCommitOf(newest.key, newest.value).lineage;
-    if (at > lineage.at) this.#report(`the history has a commit of this server at ${at}, after the end of its lineage`);
-    if (at === lineage.at && hash !== lineage.hash)
-      this.#report(`the history has another lineage of this server's commit at ${at} than the version vector`);
-    const [since] = await this.snapshot.getMany([historySinceKey(serverIndex)]);
-    if (since && since.length !== NUMBER_BYTES)
-      this.#report("malformed history row: the start of the recorded commits");
-  }
-
-  async #firstOf(range: KeyRange): Promise<Row | undefined> {
-    return (await this.snapshot.scan(range, { rowsMax: 1, bytesMax: 1_024 })).rows[0];
-  }
-
-  async #checkMeta(): Promise<void> {
-    const meta = await this.#reading(async () => {
-      const found = await readMeta(this.snapshot);
-      if (found) return found;
-      throw new Error("the database lacks its own description");
-    });
-    if (meta === undefined) return;
-    const { liveEntries, tombstones, recordBytes } = meta.totals;
-    if (liveEntries !== this.#live || tombstones !== this.#tombstones || recordBytes !== this.#bytes) {
-      this.#report(
-        `the totals are ${liveEntries} + ${tombstones} entries, ${recordBytes} bytes; found ${this.#live} + ${this.#tombstones}, ${this.#bytes}`,
-      );
-    }
-    if (meta.clockMicros < this.#newestMicros)
-      this.#report(`the clock is at ${meta.clockMicros}, a change at ${this.#newestMicros}`);
-    const ownIndex = this.#rows.findIndex(({ server }) => server === meta.serverUuid);
-    const own = this.#rows[ownIndex]?.row;
-    if (own && own.seen > meta.clockMicros)
-      this.#report(`the vector claims this server up to ${own.seen}, the clock is at ${meta.clockMicros}`);
-    for (const { server, row } of this.#rows)
-      if (row.purged > row.seen)
-        this.#report(`the vector has purged ${server} up to ${row.purged}, and seen ${row.seen}`);
-    if (own) await this.#checkHistory(ownIndex, own);
-    if (own && own.lineage.at !== own.seen)
-      this.#report(`the lineage of this server ends at ${own.lineage.at}, its row at ${own.seen}`);
-    const seen = own?.seen ?? 0;
-    if (this.#newestOwnMicros > seen)
-      this.#report(`the vector claims this server up to ${seen}, one of its changes is at ${this.#newestOwnMicros}`);
-  }
-
-  /** Reports why something cannot be decoded. A disk that cannot be read says nothing of the database. */
-  async #reading<T>(read: () => Promise<T>): Promise<T | undefined> {
-    try {
-      return await read();
-    } catch (error) {
-      if (error instanceof StorageError && error.code !== "store_corrupt") throw error;
-      this.#report(messageOf(error));
-      return undefined;
-    }
-  }
-
-  #report(problem: string): void {
-    if (this.#problems.length < REPLICA_LIMITS.problemsMax) this.#problems.push(problem);
-  }
-}
+/** Reports why something cannot be decoded. A disk that cannot be read says nothing of the database. */
+const decoded = <T>(reading: Promise<T>, report: Verification["report"]): Promise<T | undefined> =>
+  reading.catch((error: unknown) => {
+    if (error instanceof StorageError && error.code !== "store_corrupt") throw error;
+    return void report(messageOf(error));
+  });
 
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

@@ -1,10 +1,17 @@
 import { type Uuid, uuidFromBytes } from "@concordat/crdt";
-import type { Snapshot } from "@concordat/storage";
+import { compareKeys, type Snapshot } from "@concordat/storage";
 import type { ConstraintIndex } from "../../database/constraint-index.js";
 import type { Database } from "../../database/database.js";
 import { canGoOnFrom, type FeedPosition } from "../../database/feed-position.js";
-import { behind, SPACES, uuidsOfReferenceKey } from "../../database/key-space.js";
-import { feedPagesBetween, pagesOf, readHead } from "../../database/snapshot-reads.js";
+import {
+  behind,
+  referenceKey,
+  referencesTo,
+  SPACES,
+  uuidAtEnd,
+  uuidsOfReferenceKey,
+} from "../../database/key-space.js";
+import { feedPagesBetween, firstRowOf, pagesOf, readHead, withSnapshot } from "../../database/snapshot-reads.js";
 import { stateOf } from "../../database/stored-state.js";
 import { readTargets, referencesOf, targetsOf } from "./ruled-values.js";
 
@@ -13,23 +20,18 @@ const REMEMBERED_MAX = 10_000;
 /** After more changes, a full scan is faster. */
 const CHANGES_MAX = 10_000;
 
-interface ReferencePair {
-  readonly target: Uuid;
-  readonly referrer: Uuid;
-}
-
-/** References without a target at `position` in the feed. */
+/** The keys of references without a target at `position` in the feed. */
 interface DanglingReferences {
   readonly position: FeedPosition;
-  readonly pairs: readonly ReferencePair[];
+  readonly keys: readonly Uint8Array[];
 }
 
 /** Of each database and schema, after the first scan of all references. */
 const KNOWN = new WeakMap<ConstraintIndex, DanglingReferences>();
 
 /**
- * References after `place` that may have no target, ordered by row. The first call scans all references; later ones
- * examine only the known ones and changed entries.
+ * The keys of references after `place` that may have no target, in order. The first call scans all references; later
+ * ones examine only the known ones and changed entries.
  *
  * @param index of `database`, from before the snapshot, which then includes its rows.
  */
@@ -38,44 +40,40 @@ export async function* doubtfulReferences(
   snapshot: Snapshot,
   index: ConstraintIndex,
   place: Uint8Array | undefined,
-): AsyncGenerator<readonly ReferencePair[]> {
+): AsyncGenerator<readonly Uint8Array[]> {
   const isRemembered = index.rows === "whole";
   const head = await readHead(snapshot);
   const position = { server: database.serverUuid, sequence: head.sequence, newest: head };
   const before = isRemembered ? KNOWN.get(index) : undefined;
-  const known = before && (await pairsSince(database, snapshot, before, head.sequence));
+  const known = before && (await keysSince(database, snapshot, before, head.sequence));
   if (known) {
-    KNOWN.set(index, { position, pairs: known });
-    const last = place && uuidsOfReferenceKey(place);
-    yield last ? known.filter((pair) => byRow(pair, last) > 0) : known;
+    KNOWN.set(index, { position, keys: known });
+    yield place ? known.filter((key) => compareKeys(key, place) > 0) : known;
     return;
   }
-  const found: ReferencePair[] = [];
+  const found: Uint8Array[] = [];
   for await (const rows of pagesOf(snapshot, behind(SPACES.reference, place))) {
-    const pairs = await doubtfulOf(
-      database,
-      snapshot,
-      rows.map(({ key }) => uuidsOfReferenceKey(key)),
-    );
-    if (found.length <= REMEMBERED_MAX) found.push(...pairs);
-    yield pairs;
+    const all = rows.map(({ key }) => key);
+    const keys = await doubtfulOf(database, snapshot, all);
+    // Copies: a key may be a view of its whole page.
+    if (found.length <= REMEMBERED_MAX) found.push(...keys.map((key) => Uint8Array.from(key)));
+    yield keys;
   }
-  if (isRemembered && place === undefined && found.length <= REMEMBERED_MAX)
-    KNOWN.set(index, { position, pairs: found });
+  if (isRemembered && !place && found.length <= REMEMBERED_MAX) KNOWN.set(index, { position, keys: found });
 }
 
 /** `undefined` if the feed lacks changes, or has too many. */
-const pairsSince = async (
+const keysSince = async (
   database: Database,
   snapshot: Snapshot,
-  { position, pairs }: DanglingReferences,
+  { position, keys }: DanglingReferences,
   sequence: number,
-): Promise<readonly ReferencePair[] | undefined> => {
+): Promise<readonly Uint8Array[] | undefined> => {
   const changes = sequence - position.sequence;
   if (changes < 0 || changes > CHANGES_MAX || !(await canGoOnFrom(database, snapshot, position))) return undefined;
-  if (changes === 0) return pairs;
+  if (changes === 0) return keys;
   const changed = new Set<Uuid>();
-  const found: ReferencePair[] = [];
+  const found: Uint8Array[] = [];
   // The feed also has the entries whose target was created or deleted.
   for await (const rows of feedPagesBetween(snapshot, position.sequence, sequence)) {
     const referring = rows.flatMap(({ uuid, entry }) => {
@@ -85,25 +83,36 @@ const pairsSince = async (
       if (changed.has(referrer)) return [];
       changed.add(referrer);
       const references = referencesOf(state, database.index.constraints);
-      return [...targetsOf(references)].map((target) => ({ target, referrer }));
+      return [...targetsOf(references)].map((target) => referenceKey(target, referrer));
     });
     found.push(...(await doubtfulOf(database, snapshot, referring)));
   }
-  const all = [...pairs.filter(({ referrer }) => !changed.has(referrer)), ...found];
-  return all.length > REMEMBERED_MAX ? undefined : all.sort(byRow);
+  const all = [...keys.filter((key) => !changed.has(uuidAtEnd(key))), ...found];
+  return all.length > REMEMBERED_MAX ? undefined : all.sort(compareKeys);
 };
 
-const doubtfulOf = async (
-  database: Database,
-  snapshot: Snapshot,
-  pairs: readonly ReferencePair[],
-): Promise<ReferencePair[]> => {
-  const targets = await readTargets(database, snapshot, new Set(pairs.map(({ target }) => target)));
-  return pairs.filter(({ target }) => !targets.has(target));
+const doubtfulOf = async (database: Database, snapshot: Snapshot, keys: Uint8Array[]): Promise<Uint8Array[]> => {
+  const targets = keys.map((key) => uuidFromBytes<Uuid>(key, 1));
+  const live = await readTargets(database, snapshot, new Set(targets));
+  return keys.filter((_, at) => !live.has(targets[at] as Uuid));
 };
 
-/** Uuids compare like their bytes. */
-const byRow = (left: ReferencePair, right: ReferencePair): number => {
-  const [one, other] = [left.target + left.referrer, right.target + right.referrer];
-  return one < other ? -1 : Number(one > other);
+/** The entries that now show or hide a reference, because its target was created or deleted. */
+export const referrersOf = async ({ index, store }: Database, targets: readonly Uuid[]): Promise<Set<Uuid>> => {
+  const found = new Set<Uuid>();
+  if (index.constraints.referring.length === 0 || targets.length === 0) return found;
+  await withSnapshot(store, async (snapshot) => {
+    let next = "";
+    for (const target of targets.toSorted()) {
+      // No references exist between the last target and `next`. Most targets are new entries without referrers.
+      if (target < next) continue;
+      const range = referencesTo(target);
+      const first = await firstRowOf(snapshot, { ...SPACES.reference, from: range.from });
+      if (first === undefined) return;
+      next = uuidsOfReferenceKey(first.key).target;
+      if (next !== target) continue;
+      for await (const rows of pagesOf(snapshot, range)) for (const { key } of rows) found.add(uuidAtEnd(key));
+    }
+  });
+  return found;
 };

@@ -1,17 +1,9 @@
-import {
-  type AttributeState,
-  type ElementKey,
-  type EntryState,
-  elementKey,
-  type Uuid,
-  visibleKind,
-} from "@concordat/crdt";
+import { type AttributeState, type ElementKey, type EntryState, elementKey, visibleKind } from "@concordat/crdt";
 import type { DeclaredMerges, RowRules } from "../../database/constraint-index.js";
 import type { Database } from "../../database/database.js";
 import type { RowSource } from "../../database/united-rows.js";
 import { shownState } from "../kind/shown-state.js";
 import { masksAnything } from "./constraints.js";
-import type { ShownValue, ValueKey } from "./ruled-values.js";
 import { readTargets, referencesOf, targetsOf, uniqueValuesOf } from "./ruled-values.js";
 import { maskedHolders, readUniqueRows } from "./unique-index.js";
 
@@ -40,21 +32,15 @@ export const masksOf = async (
   const maskedByKey = new Map(
     [...claimants].map(([key, claims]) => [key, maskedHolders(claims, constraints.uniquePolicy)]),
   );
-  const isMasked = (key: ValueKey, uuid: Uuid): boolean => maskedByKey.get(key)?.has(uuid) ?? false;
   return states.map((_, at) => {
-    const lost = [...(claims[at] ?? [])].filter(([key, { uuid }]) => isMasked(key, uuid)).map(([, claim]) => claim);
+    const lost = [...(claims[at] ?? [])].filter(([key, { uuid }]) => maskedByKey.get(key)?.has(uuid));
     const dangling = (references[at] ?? []).filter(({ target }) => target === undefined || !targets.has(target));
-    return maskOf([...lost, ...dangling]);
+    if (lost.length + dangling.length === 0) return NO_MASK;
+    const mask = new Map<string, Set<ElementKey>>();
+    for (const { attribute, bytes } of [...lost.map(([, claim]) => claim), ...dangling])
+      mask.set(attribute, (mask.get(attribute) ?? new Set()).add(elementKey(bytes)));
+    return mask;
   });
-};
-
-const maskOf = (hidden: readonly ShownValue[]): Mask => {
-  if (hidden.length === 0) return NO_MASK;
-  const mask = new Map<string, Set<ElementKey>>();
-  for (const { attribute, bytes } of hidden) {
-    mask.set(attribute, (mask.get(attribute) ?? new Set()).add(elementKey(bytes)));
-  }
-  return mask;
 };
 
 /** Removes hidden values. An older state of another kind must not show instead. */

@@ -1,10 +1,13 @@
-import { UUID_BYTES, type Value } from "@concordat/crdt";
-import { encodeValue, joinedBytes } from "@concordat/protocol";
+import type { Value } from "@concordat/crdt";
+import { encodeValue } from "@concordat/protocol";
+import { compareKeys, prefixRange } from "@concordat/storage";
+import type { ValueComparison } from "../../api/query.js";
+import { NOTHING } from "../../database/key-space.js";
 
 const UTF8 = new TextEncoder();
 
 /** Longer values with the same beginning sort by uuid. */
-export const ORDERED_BYTES_MAX = 256;
+const ORDERED_BYTES_MAX = 256;
 
 /** The first byte. Kinds of values sort in this order. */
 const KIND = { boolean: 0x10, number: 0x20, text: 0x30, bytes: 0x40, other: 0x50 } as const;
@@ -20,22 +23,44 @@ export const orderedValue = (value: Value): Uint8Array => {
   return value instanceof Uint8Array ? ofAnyLength(KIND.bytes, value) : ofAnyLength(KIND.other, encodeValue(value));
 };
 
-/** The common prefix of all texts that begin with `text`. */
-export const orderedPrefix = (text: string): Uint8Array => orderedValue(text).subarray(0, -END.length);
+type Comparison = ValueComparison<Value>;
 
-/** The end of the range of rows with this prefix: greater than any uuid after it. */
-export const afterPrefix = (prefix: Uint8Array): Uint8Array => joinedBytes([prefix, AFTER_UUIDS]);
+/** Ordered bytes from `from` up to, but excluding, `to`. */
+export interface ValueRange {
+  readonly from: Uint8Array;
+  readonly to: Uint8Array;
+}
 
-const AFTER_UUIDS = new Uint8Array(UUID_BYTES + 1).fill(0xff);
-
-export const isWholeInOrder = (value: Value): boolean => {
-  if (typeof value === "string") return UTF8.encode(value).length < ORDERED_BYTES_MAX;
-  return typeof value !== "object" || (value instanceof Uint8Array && value.length < ORDERED_BYTES_MAX);
+/** Contains all matching values, and possibly a few long texts with the same beginning. */
+export const rangeOf = ({ eq, gt, gte, lt, lte, startsWith }: Comparison): ValueRange => {
+  const bounds: ValueRange[] = [];
+  if (eq !== undefined) bounds.push(equalTo(eq));
+  if (gte !== undefined) bounds.push({ ...sameKind(gte), from: equalTo(gte).from });
+  if (gt !== undefined) bounds.push({ ...sameKind(gt), from: equalTo(gt)[isWholeInOrder(gt) ? "to" : "from"] });
+  if (lte !== undefined) bounds.push({ ...sameKind(lte), to: equalTo(lte).to });
+  if (lt !== undefined) bounds.push({ ...sameKind(lt), to: equalTo(lt)[isWholeInOrder(lt) ? "from" : "to"] });
+  if (startsWith !== undefined) bounds.push(beginningWith(orderedValue(startsWith).subarray(0, -END.length)));
+  return bounds.reduce(narrowed, { from: NOTHING, to: Uint8Array.of(0xff) });
 };
 
-export const sameKind = (value: Value): { readonly from: Uint8Array; readonly to: Uint8Array } => {
-  const [kind = 0] = orderedValue(value);
-  return { from: Uint8Array.of(kind), to: Uint8Array.of(kind + 1) };
+export const isRangeExact = ({ eq, in: some, gt, gte, lt, lte, startsWith, contains }: Comparison): boolean =>
+  some === undefined &&
+  contains === undefined &&
+  [eq, gt, gte, lt, lte, startsWith].every((operand) => operand === undefined || isWholeInOrder(operand));
+
+/** No encoding begins with 0xff, so the range has an end. */
+const beginningWith = (prefix: Uint8Array): ValueRange => prefixRange(prefix) as ValueRange;
+const equalTo = (value: Value): ValueRange => beginningWith(orderedValue(value));
+const sameKind = (value: Value): ValueRange => beginningWith(orderedValue(value).subarray(0, 1));
+
+const narrowed = (left: ValueRange, right: ValueRange): ValueRange => ({
+  from: compareKeys(left.from, right.from) < 0 ? right.from : left.from,
+  to: compareKeys(left.to, right.to) < 0 ? left.to : right.to,
+});
+
+const isWholeInOrder = (value: Value): boolean => {
+  if (typeof value === "string") return UTF8.encode(value).length < ORDERED_BYTES_MAX;
+  return typeof value !== "object" || (value instanceof Uint8Array && value.length < ORDERED_BYTES_MAX);
 };
 
 const END = Uint8Array.of(0, 0);
@@ -48,11 +73,8 @@ const ofAnyLength = (kind: number, whole: Uint8Array): Uint8Array => {
   ordered[0] = kind;
   let at = 1;
   for (const byte of bytes) {
-    ordered[at] = byte;
-    at += 1;
-    if (byte !== 0) continue;
-    ordered[at] = 1;
-    at += 1;
+    ordered[at++] = byte;
+    if (byte === 0) ordered[at++] = 1;
   }
   return ordered;
 };

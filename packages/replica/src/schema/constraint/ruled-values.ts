@@ -15,8 +15,7 @@ import type { Constraints, DeclaredMerges, RowRules } from "../../database/const
 import type { Database } from "../../database/database.js";
 import { entryKey } from "../../database/key-space.js";
 import { storedEntryOf } from "../../database/rows.js";
-import type { RowSource } from "../../database/united-rows.js";
-import { shownRows } from "../../database/united-rows.js";
+import { type RowSource, shownRows } from "../../database/united-rows.js";
 import { hexadecimal, hexadecimalBytes } from "../../runtime/hexadecimal.js";
 import { remembered } from "../../runtime/remembered.js";
 import { sha256Of } from "../../runtime/sha256-of.js";
@@ -127,10 +126,6 @@ export const readTargets = async (
   const all = [...uuids];
   if (all.length === 0 || database.site) return uuids;
   const rows = await shownRows(database, source).getMany(all.map(entryKey));
-  return new Set(
-    all.filter((_, at) => {
-      const row = rows[at];
-      return row !== undefined && readEntryKind(storedEntryOf(row).record) === "live";
-    }),
-  );
+  const kinds = rows.map((row) => row && readEntryKind(storedEntryOf(row).record));
+  return new Set(all.filter((_, at) => kinds[at] === "live"));
 };

@@ -24,9 +24,8 @@ import {
 } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
 import { isRecord } from "../../api/is-record.js";
-import type { DeclaredMerges } from "../../database/constraint-index.js";
+import type { DeclaredMerge, DeclaredMerges } from "../../database/constraint-index.js";
 import { COUNTED, countedIn } from "./client-counts.js";
-import { type DeclaredMerge, isAlone, PARTED_KINDS, type PartedKind, partedKind } from "./declared-merge.js";
 
 /**
  * A hidden state that notes whole values written beside other merge kinds. Replicates like a program's own merge kind.
@@ -46,6 +45,27 @@ export type Standing = readonly [value: Value, writtenAt: number, since: number,
 
 export const standingsOf = ({ named }: AttributeState): readonly Standing[] =>
   valuesIn(named?.get(STANDING)).flatMap((value) => readValue(value) as unknown as Standing[]);
+
+/** A built-in kind whose values have parts of their own. */
+type PartedKind = Exclude<MergeKind, "register">;
+
+export const PARTED_KINDS: readonly PartedKind[] = ["set", "map", "counter"];
+
+export const partedKind = (declared: DeclaredMerge): PartedKind | undefined =>
+  typeof declared === "string" && declared !== "register" ? declared : undefined;
+
+export const hasOtherKinds = (state: AttributeState, kind: MergeKind): boolean =>
+  (kind !== "register" && state.register !== undefined) ||
+  PARTED_KINDS.some((other) => other !== kind && state[other] !== undefined);
+
+/** Whether readers see `state` as it is stored: it has one kind, which is the declared one, or none is declared. */
+export const isAlone = (state: AttributeState, declared: DeclaredMerge): boolean => {
+  const { register, set, map, counter, named } = state;
+  const kinds = (register ? 1 : 0) + (set ? 1 : 0) + (map ? 1 : 0) + (counter ? 1 : 0);
+  if (kinds + (named?.size ?? 0) > 1) return false;
+  const parted = partedKind(declared);
+  return kinds === 0 || parted === undefined || state[parted] !== undefined;
+};
 
 /**
  * The attribute as a state of the one kind that it shows. Values of other kinds count as written in this one, at their

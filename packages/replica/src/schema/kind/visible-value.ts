@@ -1,21 +1,23 @@
-import type { ValueBytes } from "@concordat/crdt";
 import {
   type AttributeState,
   counterValue,
   elementBytes,
+  registerOf,
   type ShownNamed,
   shownNamed,
   type Value,
+  type ValueBytes,
+  type Version,
+  versionsOf,
   visibleKind,
 } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
 import type { UnreadAttribute } from "../../api/entry.js";
-import type { EntryKind } from "../../api/entry-kinds.js";
-import { KIND, kindNamed } from "../../api/entry-kinds.js";
-import type { DefinedKind } from "../../api/merge-kind.js";
-import type { Constraints } from "../../database/constraint-index.js";
-import type { DeclaredMerge } from "./declared-merge.js";
-import { shownState } from "./shown-state.js";
+import { type EntryKind, fitsType, KIND, kindNamed } from "../../api/entry-kinds.js";
+import { type DefinedKind, isDefinedKind } from "../../api/merge-kind.js";
+import type { AttributeSchema } from "../../api/schema.js";
+import type { Constraints, DeclaredMerge } from "../../database/constraint-index.js";
+import { PARTED_KINDS, shownState } from "./shown-state.js";
 
 /** The value that readers see; `undefined` if it is removed, empty or unread. */
 export const visibleValue = (attribute: AttributeState, kind: DeclaredMerge): Value | undefined => {
@@ -36,6 +38,45 @@ export const visibleValue = (attribute: AttributeState, kind: DeclaredMerge): Va
       return reading && "value" in reading ? reading.value : undefined;
     }
   }
+};
+
+/**
+ * Parts an attribute into what a version of a program can show, and what others have written that it cannot. That stays
+ * beside a write, as if another node had written it at the same time. `undefined` if all can be shown. Pure.
+ */
+export const partedFor = (
+  state: AttributeState,
+  rules: AttributeSchema,
+): { readonly seen: AttributeState; readonly left: AttributeState } | undefined => {
+  if (isDefinedKind(rules.merge)) return undefined;
+  const fits = (value: Value | undefined): boolean => value === undefined || fitsType(value, rules);
+  const isSeen = ({ value }: Version): boolean => fits(value && readValue(value));
+  const versions = state.register ? versionsOf(state.register) : [];
+  const unfit = PARTED_KINDS.filter((kind) => state[kind] && !fits(visibleValue({ [kind]: state[kind] }, undefined)));
+  if (unfit.length === 0 && versions.every(isSeen)) return undefined;
+  const part = (isShown: boolean): AttributeState => {
+    const [newest, ...others] = versions.filter((version) => isSeen(version) === isShown);
+    const kinds = PARTED_KINDS.filter((kind) => state[kind] && unfit.includes(kind) !== isShown);
+    return {
+      ...Object.fromEntries(kinds.map((kind) => [kind, state[kind]])),
+      ...(newest && { register: registerOf([newest, ...others]) }),
+      ...(state.named && { named: state.named }),
+    };
+  };
+  return { seen: part(true), left: part(false) };
+};
+
+/**
+ * The attribute as a kind with these rules shows it: all that its merge kind can hold, or else the newest value that
+ * suits its type. `undefined` if there is none. Pure.
+ */
+export const stateFor = (state: AttributeState, rules: AttributeSchema): AttributeState | undefined => {
+  const merge = isDefinedKind(rules.merge) ? undefined : rules.merge;
+  for (const one of [state, partedFor(state, rules)?.seen]) {
+    const value = one && visibleValue(one, merge);
+    if (one && value !== undefined && fitsType(value, rules)) return shownState(one, merge);
+  }
+  return undefined;
 };
 
 /** The declared kind of an entry with `attributes`; `undefined` if there is none. */

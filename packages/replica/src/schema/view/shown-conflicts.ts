@@ -6,6 +6,7 @@ import {
   type EntryConflict,
   type EntryState,
   isPlainEntry,
+  type MergeKind,
   NO_CONTEXT,
   newestChangeOf,
   type OverwriteConflict,
@@ -16,12 +17,13 @@ import {
   versionsOf,
 } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
-import type { DeclaredMerges } from "../../database/constraint-index.js";
-import { type DeclaredMerge, isAlone, PARTED_KINDS } from "../kind/declared-merge.js";
+import type { DeclaredMerge, DeclaredMerges } from "../../database/constraint-index.js";
 import {
   type AttributeParts,
+  isAlone,
   isLeft,
   kindShown,
+  PARTED_KINDS,
   shownState,
   stateAs,
   statesOf,
@@ -80,18 +82,15 @@ const versionAt = (changeId: ChangeId, value: Value | undefined): Version => ({
 });
 
 /** Plain values that `kind` cannot hold; of a register or a counter, all but the newest. */
-const plainLosers = ({ plain }: AttributeParts, kind: ReturnType<typeof kindShown>): readonly Version[] => {
+const plainLosers = ({ plain }: AttributeParts, kind: MergeKind): readonly Version[] => {
   if (kind === "register") return plain.slice(1);
-  const valued = plain.filter(({ value }) => value !== undefined);
   const fits = ({ value }: Version): boolean => value !== undefined && takesValue(kind, readValue(value));
-  const start = kind === "counter" ? valued.find(fits) : undefined;
-  return valued.filter((version) =>
-    fits(version) ? start !== undefined && !sameValue(version.value, start.value) : true,
-  );
+  const start = kind === "counter" ? plain.find(fits) : undefined;
+  return plain.filter((version) => !fits(version) || (start !== undefined && !sameValue(version.value, start.value)));
 };
 
 /** What the attribute holds of other kinds. A counter at 0 lost nothing. */
-const otherLosers = (parts: AttributeParts, kind: ReturnType<typeof kindShown>): readonly Version[] =>
+const otherLosers = (parts: AttributeParts, kind: MergeKind): readonly Version[] =>
   PARTED_KINDS.filter((other) => other !== kind && isLeft(parts, other)).flatMap((other) => {
     const { named } = parts.state;
     const own = { [other]: parts.state[other] };
