@@ -132,7 +132,7 @@ export const mutants = [
     suite: `${SCENARIO}/views.property.test.ts`,
     test: "replicas with the same schema show the same entries, and their indexes match them",
     file: `${REPLICA}/schema/constraint/ruled-values.ts`,
-    find: `row !== undefined && readEntryKind(storedEntryOf(row).record) === "live"`,
-    replace: "row !== undefined",
+    find: `kinds[at] === "live"`,
+    replace: "kinds[at] !== undefined",
   },
 ];
