@@ -17,15 +17,15 @@ export const settle = (world: World, node: SimulatedNode, { seed }: ActionOf<"se
   process.writes += 1;
   const settling = async (): Promise<void> => {
     const { conflicts } = await replica.conflicts({ limit: 1_000 });
-    const offering = conflicts.filter(({ resolutions }) => resolutions.length > 0);
+    const offering = conflicts.filter(({ resolutions, target }) => resolutions.length > 0 || target);
     if (offering.length === 0) return;
-    const { id, cause = id, losers, resolutions } = random.pick(offering);
+    const { id, cause = id, losers, resolutions, target } = random.pick(offering);
     const asked = random.chance(0.3) ? cause : id;
     for (const one of conflicts.filter((other) => other.id === asked || other.cause === asked))
-      for (const side of [one.winner, ...one.losers]) if (side) history.settled.add(side.uuid);
+      for (const side of [one.winner, one.target, ...one.losers]) if (side) history.settled.add(side.uuid);
     history.untoldCopies += 1;
-    const resolution = { action: random.pick(resolutions), loser: random.below(losers.length) };
-    const resolving = replica.resolveConflict(asked, resolution);
+    const action = random.pick(target ? [...resolutions, "bring-back" as const] : resolutions);
+    const resolving = replica.resolveConflict(asked, { action, loser: random.below(losers.length) });
     const { changeId } = await resolving.finally(() => {
       if (node.process === process) history.untoldCopies -= 1;
     });
