@@ -18,7 +18,7 @@ const schema: Schema = {
 
 type Step =
   | { readonly kind: "write"; readonly at: number; readonly entry: number; readonly changes: AttributeChanges }
-  | { readonly kind: "delete"; readonly at: number; readonly entry: number }
+  | { readonly kind: "delete" | "return"; readonly at: number; readonly entry: number }
   | { readonly kind: "pull"; readonly at: number; readonly from: number }
   /** On one node, or on two that have the same conflict and have not heard of each other's decision. */
   | { readonly kind: "settle"; readonly at: number; readonly other: number; readonly picks: readonly number[] };
@@ -29,6 +29,7 @@ const text = fc.constantFrom("x", "y", "z");
 const change: fc.Arbitrary<AttributeChanges> = fc.oneof(
   { weight: 4, arbitrary: text.map((name) => ({ name })) },
   { weight: 2, arbitrary: text.map((one) => ({ aliases: { add: [one] } })) },
+  { weight: 1, arbitrary: text.map((one) => ({ aliases: { remove: [one] } })) },
   { weight: 2, arbitrary: entry.map((one) => ({ parent: UUIDS[one] as Uuid })) },
   { weight: 2, arbitrary: text.map((title) => ({ title })) },
   { weight: 2, arbitrary: text.map((one) => ({ options: { set: { k: one } } })) },
@@ -38,6 +39,7 @@ const change: fc.Arbitrary<AttributeChanges> = fc.oneof(
 const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 12, arbitrary: fc.record({ kind: fc.constant("write" as const), at, entry, changes: change }) },
   { weight: 1, arbitrary: fc.record({ kind: fc.constant("delete" as const), at, entry }) },
+  { weight: 1, arbitrary: fc.record({ kind: fc.constant("return" as const), at, entry }) },
   { weight: 5, arbitrary: fc.record({ kind: fc.constant("pull" as const), at, from: at }) },
   {
     weight: 5,
@@ -50,7 +52,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
 );
 
-const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 25);
+const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 60);
 
 test("settling a conflict changes its own sides alone, and loses nothing else, whoever settles what at once", async () => {
   await fc.assert(
@@ -91,6 +93,8 @@ const play = async (nodes: readonly TestNode[], item: Step): Promise<void> => {
     const { kind } = await replica.lookup(uuid);
     const writing = async (): Promise<unknown> => {
       if (item.kind === "delete") return kind === "live" && replica.delete(uuid);
+      if (item.kind !== "write")
+        return kind === "tombstone" && replica.create({ title: "back" }, { uuid, again: true });
       if (kind === "absent") await replica.create({}, { uuid });
       return kind !== "tombstone" && replica.modify(uuid, item.changes);
     };
@@ -103,12 +107,14 @@ const play = async (nodes: readonly TestNode[], item: Step): Promise<void> => {
 const settle = async (node: TestNode, [which = 0, how = 0, whom = 0]: readonly number[]): Promise<unknown> => {
   const conflicts = await conflictsOf(node);
   const conflict = conflicts[which % conflicts.length];
-  const action = conflict?.resolutions[how % conflict.resolutions.length];
+  const actions = [...(conflict?.resolutions ?? []), ...(conflict?.target ? ["bring-back" as const] : [])];
+  const action = actions[how % actions.length];
   if (conflict === undefined || action === undefined) return undefined;
   const before = await viewsOf(node);
   await node.replica.resolveConflict(conflict.id, { action, loser: whom % conflict.losers.length });
   const [after, left] = [await viewsOf(node), await conflictsOf(node)];
   expect(left.map(({ id }) => id)).not.toContain(conflict.id);
+  if (action === "bring-back") expect(after.map(({ uuid }) => uuid)).toContain(conflict.target?.uuid);
   if (action === "keep-winner") expectSameShown(before, after, conflict, conflicts);
   expectOthersKept(conflict, conflicts, after, left, action);
   return conflict;

@@ -74,6 +74,35 @@ describe("a value that stays", () => {
   });
 });
 
+describe("an entry that several nodes have created", () => {
+  const ONE = "00000000-0000-4000-8000-000000000001" as Uuid;
+  const creating = (name: string) => (node: TestNode) => node.replica.create({ name }, { uuid: ONE });
+
+  test("keeps its claim when its value is confirmed", async () => {
+    await begin({ attributes: { name: { unique: true } } });
+    await apart([b, creating("anna")], [a, creating("ann")], [b, ({ replica }) => replica.create({ name: "ann" })]);
+    await heal(nodes);
+    await c.replica.resolveConflict((await conflictOf(c, "overwrite")).id, { action: "keep-winner" });
+    await heal(nodes);
+    expect(await shown(b, ONE)).toEqual({ name: "ann" });
+  });
+
+  test("keeps the values that had lost to one that goes", async () => {
+    await begin({ attributes: { name: { unique: true } } });
+    await apart(
+      [a, ({ replica }) => replica.create({ name: "printer" })],
+      [a, creating("scanner")],
+      [c, creating("copier")],
+      [b, creating("printer")],
+    );
+    await heal(nodes);
+    await b.replica.resolveConflict((await conflictOf(b, "unique")).id, { action: "keep-winner" });
+    await heal(nodes);
+    const { winner, losers } = only(await conflictsOf(a));
+    expect([winner, ...losers].map((side) => side?.value).sort()).toEqual(["copier", "scanner"]);
+  });
+});
+
 describe("a value that goes", () => {
   test.each(["a", "b", "c"])("leaves the others that had lost to it, when %s decides", async (name) => {
     await begin({ attributes: { name: { unique: true } } });

@@ -2,11 +2,13 @@ import {
   type AttributeState,
   type ChangeId,
   compareChangeIds,
+  contextOver,
   deletedEntry,
   type EntryState,
   type LiveEntry,
   liveCreations,
   type RegisterState,
+  registerOf,
   type Version,
   valuesIn,
   versionsOf,
@@ -63,6 +65,8 @@ const writtenBy = (changeId: ChangeId, before: AttributeState, after: AttributeS
     changeId,
     /** Replaces all that the attribute held, of any kind. */
     whole: after.register && ownIn(after.register)[0],
+    /** But for these, which a settled conflict leaves to conflicts of their own. */
+    waiting: after.register?.siblings ?? [],
     added: elements.filter(([, { present }]) => present).map(([key]) => key),
     removed: elements.filter(([, { present }]) => !present).map(([key]) => key),
     keys: valuesOf(after.map?.keys),
@@ -82,7 +86,7 @@ const addedTo = (state: AttributeState | undefined, written: Written): Attribute
     if (added.length > 0) after = withElements(after ?? {}, added, { changeId, present: true });
     for (const [key, value] of keys) after = writeKey(after, key, value, changeId);
     if (counted !== undefined) after = withCounted(after, counted, changeId);
-  } else if (state || whole.value) after = withWhole(state ?? {}, whole.value, changeId);
+  } else if (state || whole.value) after = overwritten(state ?? {}, whole.value, written);
   for (const [kind, value] of named) after = writeNamed(after, kind, value, changeId);
   return after;
 };
@@ -91,13 +95,29 @@ const addedTo = (state: AttributeState | undefined, written: Written): Attribute
 const replacedIn = (state: AttributeState, written: Written, declared: DeclaredMerge): AttributeState | undefined => {
   const { changeId, whole, removed, keys, named } = written;
   // Also what had lost there: the writer has settled it.
-  if (whole && hasValue(state.register)) return withWhole(state, undefined, changeId);
+  if (whole && hasValue(state.register)) return overwritten(state, undefined, written);
   if (whole) return replacedAttribute(state, undefined, { changeId, merge: declared ?? "register" });
   let after = removed.length > 0 ? changeElements(state, removed, [], changeId) : state;
   for (const [key] of keys) if (hasValue(shownKeys(after).get(key))) after = writeKey(after, key, undefined, changeId);
   for (const [kind] of named)
     if (hasValue(after?.named?.get(kind))) after = writeNamed(after, kind, undefined, changeId);
   return after;
+};
+
+const overwritten = (
+  state: AttributeState,
+  value: Version["value"],
+  { changeId, waiting }: Written,
+): AttributeState => {
+  const versions = state.register ? versionsOf(state.register) : [];
+  const left = versions.filter((one) => waiting.some((other) => compareChangeIds(one.changeId, other.changeId) === 0));
+  if (left.length === 0) return withWhole(state, value, changeId);
+  const seen = versions.filter((one) => !left.includes(one));
+  if (value === undefined && seen.length === 0) return state;
+  return {
+    ...state,
+    register: registerOf([{ changeId, value, context: contextOver(seen, changeId.server) }, ...left]),
+  };
 };
 
 const hasValue = (register: RegisterState | undefined): boolean => valuesIn(register).length > 0;

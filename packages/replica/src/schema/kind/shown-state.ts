@@ -7,6 +7,8 @@ import {
   type EntryState,
   elementKey,
   isKnownTo,
+  type LiveEntry,
+  liveCreations,
   type MergeKind,
   mergeRegisters,
   type NamedKind,
@@ -21,6 +23,7 @@ import {
   type Version,
   valuesIn,
   versionsOf,
+  writtenRegister,
 } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
 import { isRecord } from "../../api/is-record.js";
@@ -105,7 +108,7 @@ export const shownEntry = (creations: readonly EntryState[], merges: DeclaredMer
     const isOnly = shown === state || creations.filter((one) => hasValue(one, name)).length < 2;
     return isOnly || shown.counter === undefined ? shown : (withStart(statesOf(state)) ?? shown);
   };
-  return unitedEntry(creations, (name, state) => {
+  const united = unitedEntry(creations, (name, state) => {
     const counts = state.named?.get(COUNTED);
     if (counts === undefined) return shownOf(name, state);
     // A client may have counted in several creations: what it sent twice shows in all of them together.
@@ -115,6 +118,21 @@ export const shownEntry = (creations: readonly EntryState[], merges: DeclaredMer
     });
     return shown.counter ? { ...shown, named: new Map([[COUNTED, counts]]) } : shown;
   });
+  const live = liveCreations(creations);
+  return united?.kind === "live" && live.length > 1 ? withStandings(united, live) : united;
+};
+
+/** What was settled in one creation holds for the entry. The note takes the change id of what shows, and so hides. */
+const withStandings = (united: LiveEntry, creations: readonly LiveEntry[]): LiveEntry => {
+  const attributes = new Map(united.attributes);
+  for (const [name, state] of united.attributes) {
+    const standings = creations.flatMap((one) => standingsOf(one.attributes.get(name) ?? {}));
+    const changeId = standings.length > 0 && newestChangeOf(state);
+    if (!changeId || state.named) continue;
+    const note = writtenRegister(undefined, changeId, encodeValue(standings as unknown as Value));
+    attributes.set(name, { ...state, named: new Map([[STANDING, note]]) });
+  }
+  return { ...united, attributes };
 };
 
 /** A counter with the plain number apart that it starts from: of several creations, the newest counts. */
