@@ -128,3 +128,15 @@ test("what a schema makes of a value is stored and found, and so is what was sto
   }
   await replica.close();
 });
+
+describe.each([Number.NaN, "\ud800"])("%o, which no attribute can hold,", (value) => {
+  const refusal = { name: "ReplicaError", code: "invalid_change", message: expect.stringMatching(/^attribute "a": /) };
+
+  test("is refused as an invalid change wherever a write names it", async () => {
+    const uuid = await shop.create({ a: 1 });
+    await expect(shop.modify(uuid, { a: value })).rejects.toMatchObject(refusal);
+    await expect(shop.modify(uuid, { a: value }, { seen: { a: 1 } })).rejects.toMatchObject(refusal);
+    await expect(shop.modify(uuid, { a: 2 }, { seen: { a: value } })).rejects.toMatchObject(refusal);
+    await expect(shop.create({}, { hiddenValues: { a: value } })).rejects.toMatchObject(refusal);
+  });
+});

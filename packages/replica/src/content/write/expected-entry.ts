@@ -1,6 +1,7 @@
 import type { EntryState, LiveEntry, Uuid } from "@concordat/crdt";
 import { elementKey, type MergeKind, type NamedKind, type Value, visibleKind } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
+import { ofAttribute } from "../../api/arguments.js";
 import type { AttributeChange, AttributeChanges, Attributes, GivenAttributes } from "../../api/entry.js";
 import { type EntryKind, KIND } from "../../api/entry-kinds.js";
 import { storedValue } from "../../api/given-value.js";
@@ -69,20 +70,20 @@ export const meantChanges = (
   seen: GivenAttributes,
   merges: DeclaredMerges,
 ): AttributeChanges => {
-  const changes = Object.entries(given).flatMap(([name, whole]) => {
+  const meant = (name: string, whole: AttributeChange): (readonly [string, AttributeChange])[] => {
     const [state, declared, had] = [attributes.get(name), merges.get(name), seen[name]];
     const now = state && visibleValue(state, declared);
     const kind =
       (state && visibleKind(shownState(state, declared))) ?? (typeof declared === "string" ? declared : undefined);
     if (isSame(had, whole)) return [];
     const part = partsBetween(had, whole, kind);
-    if (part) return [[name, part] as const];
+    if (part) return [[name, part]];
     if (isSame(now, whole)) return [];
-    if (isSame(now, had)) return [[name, whole] as const];
+    if (isSame(now, had)) return [[name, whole]];
     const message = `attribute ${JSON.stringify(name)} of entry ${uuid} has changed since it was read: read it again`;
     throw new ReplicaError("version_mismatch", message);
-  });
-  return Object.fromEntries(changes);
+  };
+  return Object.fromEntries(Object.entries(given).flatMap(([name, one]) => ofAttribute(name, () => meant(name, one))));
 };
 
 const isSame = (one: unknown, other: unknown): boolean => nameOf(one) === nameOf(other);
