@@ -31,11 +31,7 @@ export const connect = (left: Replica, right: Replica): Connection => {
 };
 
 /** Merges the domains of two replicas that were empty. Keeps what was written since, and tokens from before. */
-const join = async (
-  left: Replica,
-  right: Replica,
-  names: Readonly<Record<"left" | "right", string>>,
-): Promise<void> => {
+const join = async (left: Replica, right: Replica, names: Record<"left" | "right", string>): Promise<void> => {
   while (left.domainUuid !== right.domainUuid) {
     const [yielding, from] = yieldsTo(left, right) ? [left, names.right] : [right, names.left];
     if (!isBusy(await yielding.refresh({ from, keepLocalChanges: true, localDeletions: "keep" }))) return;

@@ -2,8 +2,7 @@ import { type DomainUuid, randomUuid, type ServerUuid } from "@concordat/crdt";
 import type { EntryLimits } from "@concordat/protocol";
 import type { Storage } from "@concordat/storage";
 import { expectStorage } from "./api/arguments.js";
-import type { StoredSchema } from "./api/entry-kinds.js";
-import { checkKinds, type Kinds } from "./api/entry-kinds.js";
+import { checkKinds, type Kinds, type StoredSchema } from "./api/entry-kinds.js";
 import { ReplicaError } from "./api/replica-error.js";
 import { checkSchema, type Schema } from "./api/schema.js";
 import type { ReplicaOf } from "./api/typed-attributes.js";
@@ -79,7 +78,7 @@ const openDatabase = async (settings: ReplicaSettings): Promise<Database> => {
   const named = await storage.open();
   try {
     const current = await findCurrent(storage, named, limits);
-    const database = await openCurrent(settings, current, limits);
+    const database = await (current === undefined ? createFirst(settings, limits) : reopen(settings, current, limits));
     if (named === undefined && current !== undefined) {
       await storage.makeCurrent(current);
       log.warn("current_found", `the storage did not say which database is current: ${current} is the only one`);
@@ -92,14 +91,8 @@ const openDatabase = async (settings: ReplicaSettings): Promise<Database> => {
   }
 };
 
-const openCurrent = async (
-  settings: ReplicaSettings,
-  current: string | undefined,
-  limits: EntryLimits,
-): Promise<Database> => {
-  const { random, storage } = settings;
-  if (current === undefined) return createFirst(settings, limits);
-  const existing = await Database.open(current, await storage.openStore(current), limits, random);
+const reopen = async ({ random, storage }: ReplicaSettings, name: string, limits: EntryLimits): Promise<Database> => {
+  const existing = await Database.open(name, await storage.openStore(name), limits, random);
   if (existing && existing.identity.refreshFrom === undefined) {
     const leapMicros = Math.floor(random.fraction() * REPLICA_LIMITS.startLeapMicrosMax);
     existing.writesAfterMicros = existing.state.clockMicros + leapMicros;
@@ -107,7 +100,7 @@ const openCurrent = async (
   }
   throw new ReplicaError(
     "database_corrupt",
-    `the current database, ${current}, is not one of a replica: restore a backup, or start with an empty storage and refresh`,
+    `the current database, ${name}, is not one of a replica: restore a backup, or start with an empty storage and refresh`,
   );
 };
 

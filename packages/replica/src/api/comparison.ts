@@ -1,4 +1,5 @@
 import type { DomainUuid, Uuid } from "@concordat/crdt";
+import type { TaskOptions } from "./maintenance.js";
 
 export type ComparisonOutcome =
   | ({ readonly kind: "compared" } & Comparison)
@@ -35,11 +36,9 @@ export type Explanation =
   /** One side has purged what the other has yet to purge. */
   | "purged";
 
-export interface CompareOptions {
+export interface CompareOptions extends TaskOptions<CompareProgress> {
   /** Stops after this many differences; defaults to 1,000. */
   readonly differencesMax?: number | undefined;
-  readonly onProgress?: ((progress: CompareProgress) => void) | undefined;
-  readonly signal?: AbortSignal | undefined;
 }
 
 export interface CompareProgress {

@@ -1,7 +1,10 @@
-export interface VerifyOptions {
-  readonly onProgress?: ((progress: VerifyProgress) => void) | undefined;
+/** Of a call that may take long. */
+export interface TaskOptions<Progress> {
+  readonly onProgress?: ((progress: Progress) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
+
+export interface VerifyOptions extends TaskOptions<VerifyProgress> {}
 
 export interface VerifyProgress {
   readonly entries: number;
@@ -30,10 +33,7 @@ export interface BackupProgress {
   readonly bytes: number;
 }
 
-export interface CompactOptions {
-  readonly onProgress?: ((progress: BackupProgress) => void) | undefined;
-  readonly signal?: AbortSignal | undefined;
-}
+export interface CompactOptions extends TaskOptions<BackupProgress> {}
 
 export type CompactOutcome =
   | {

@@ -1,6 +1,6 @@
 import type { Attributes, Entry } from "./entry.js";
 import type { GivenValue } from "./given-value.js";
-import type { EntryFilter } from "./reading.js";
+import type { ListOptions } from "./reading.js";
 
 /** One value of the attribute must satisfy all comparisons; of a set or array, one element. */
 export interface ValueComparison<V = GivenValue> {
@@ -22,7 +22,7 @@ export type Condition<V = GivenValue> = V | ValueComparison<V>;
 /** By attribute; all conditions must hold. */
 export type Where = Readonly<Record<string, Condition<GivenValue | null> | undefined>>;
 
-export interface QueryOptions<A = Attributes, W = Where, O = string> {
+export interface QueryOptions<A = Attributes, W = Where, O = string> extends Omit<ListOptions<A>, "after"> {
   readonly where?: W | undefined;
   /**
    * An `ordered` attribute; entries without it are left out. Defaults to the first attribute in `where` with a range,
@@ -31,8 +31,6 @@ export interface QueryOptions<A = Attributes, W = Where, O = string> {
   readonly orderBy?: O | undefined;
   /** Descending. */
   readonly reverse?: boolean | undefined;
-  /** The entries of a page, from 1 on. Defaults to all. */
-  readonly limit?: number | undefined;
   /** `next` of the previous page. Stays valid when entries change. */
   readonly after?: string | undefined;
   /**
@@ -40,8 +38,6 @@ export interface QueryOptions<A = Attributes, W = Where, O = string> {
    * a page may end as with `filter`: what is behind its `next` was not searched yet.
    */
   readonly search?: string | undefined;
-  /** Keeps only entries that it accepts. With a `limit`, a page may then end before it is full, with `next` set. */
-  readonly filter?: EntryFilter<A> | undefined;
 }
 
 export interface QueryPage<A = Attributes> {

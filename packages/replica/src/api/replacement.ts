@@ -1,8 +1,8 @@
 import type { DomainUuid, ServerUuid, Uuid } from "@concordat/crdt";
-import type { BackupProgress } from "./maintenance.js";
+import type { BackupProgress, TaskOptions } from "./maintenance.js";
 import type { RefreshProgress } from "./replica-status.js";
 
-export interface RefreshOptions {
+export interface RefreshOptions extends TaskOptions<RefreshProgress> {
   /** The partner's origin; optional if this node pulls from only one. */
   readonly from?: string | undefined;
   /** Takes only the partner's content, and passes what only this node has to `onDiscard`. */
@@ -16,8 +16,6 @@ export interface RefreshOptions {
   readonly localDeletions?: "keep" | "undo" | undefined;
   /** Allows a refresh to discard changes without `onDiscard`. */
   readonly mayDiscard?: boolean | undefined;
-  readonly onProgress?: ((progress: RefreshProgress) => void) | undefined;
-  readonly signal?: AbortSignal | undefined;
 }
 
 export type RefreshOutcome =
@@ -43,12 +41,10 @@ export type RefreshOutcome =
 
 export type RefusedRefresh = Extract<RefreshOutcome, { kind: "refused" }>;
 
-export interface RestoreOptions {
+export interface RestoreOptions extends TaskOptions<BackupProgress> {
   readonly backup: AsyncIterable<Uint8Array>;
   /** Discards changes that the backup does not have, unless a partner has them. */
   readonly discardLocalChanges?: boolean | undefined;
-  readonly onProgress?: ((progress: BackupProgress) => void) | undefined;
-  readonly signal?: AbortSignal | undefined;
 }
 
 export type RestoreOutcome =

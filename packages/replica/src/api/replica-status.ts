@@ -159,11 +159,7 @@ export interface BehindBy {
   readonly changes: number;
 }
 
-export interface CatchingUp {
-  readonly entries: number;
-  readonly entriesEstimate: number;
-  readonly bytes: number;
-  readonly bytesEstimate: number;
+export interface CatchingUp extends Omit<RefreshProgress, "origin"> {
   /** `undefined` before the first entry. */
   readonly secondsLeft: number | undefined;
 }

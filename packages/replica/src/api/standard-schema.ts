@@ -17,16 +17,11 @@ export interface StandardResult {
 }
 
 /** Empty if `value` is accepted. A validator that throws or is asynchronous refuses every value. */
-export const issuesOf = (schema: StandardSchema, value: unknown): readonly string[] => {
-  const verdict = verdictOn(schema, value);
-  return "issues" in verdict ? verdict.issues : [];
-};
+export const issuesOf = (schema: StandardSchema, value: unknown): readonly string[] =>
+  verdictOn(schema, value).issues ?? [];
 
 /** What `schema` makes of `value`; `undefined` if it refuses it. */
-export const outputOf = (schema: StandardSchema, value: unknown): unknown => {
-  const verdict = verdictOn(schema, value);
-  return "issues" in verdict ? undefined : verdict.output;
-};
+export const outputOf = (schema: StandardSchema, value: unknown): unknown => verdictOn(schema, value).output;
 
 /** What `schema` makes of `given`, if it accepts that as well: entries are checked again when they merge. */
 export const answered = <T>(schema: StandardSchema, given: T): T => {
@@ -50,9 +45,7 @@ export const misreadProblem = (schema: StandardSchema, given: unknown): string |
   return issuesOf(schema, meant).length === 0 ? issuesOf(schema, given)[0] : undefined;
 };
 
-type Verdict = { readonly output: unknown } | { readonly issues: readonly string[] };
-
-const verdictOn = (schema: StandardSchema, value: unknown): Verdict => {
+const verdictOn = (schema: StandardSchema, value: unknown): { output?: unknown; issues?: readonly string[] } => {
   try {
     const result = schema["~standard"].validate(value);
     if ("then" in result) {

@@ -154,9 +154,10 @@ export type ChangesOf<S> =
 type Free<V> = Readonly<Record<string, Exclude<V, null>>>;
 
 /** Attributes whose merge kind determines their values, even without types. */
-type MergedNames<S> = {
-  [K in keyof S]: S[K] extends { readonly merge: "set" | "map" | "counter" } ? K : never;
-}[keyof S];
+type MergedNames<S> = NamesWith<S, { readonly merge: "set" | "map" | "counter" }>;
+
+/** The attributes whose rules are like `Rule`. */
+export type NamesWith<S, Rule> = { [K in keyof S]: S[K] extends Rule ? K : never }[keyof S];
 
 /** The options of `find`, limited to indexed attributes. One value of a map finds nothing, and was accepted before. */
 type FindOptionsOf<S> =
@@ -167,18 +168,14 @@ type FindOptionsOf<S> =
         }[IndexedNames<S>]
     : FindOptions;
 
-type IndexedNames<S> = {
-  [K in keyof S]: S[K] extends { readonly index: true } | { readonly ordered: true } | { readonly unique: true }
-    ? K
-    : never;
-}[keyof S];
+type IndexedNames<S> = NamesWith<S, { readonly index: true } | { readonly ordered: true } | { readonly unique: true }>;
 
 export type QueryOptionsOf<S> =
   IsTyped<S> extends true
     ? QueryOptions<
         AttributesOf<S>,
         { readonly [K in keyof S]?: ConditionOf<S[K]> | Condition<GivenElementOf<S[K]>> | undefined },
-        { [K in keyof S]: S[K] extends { readonly ordered: true } ? K : never }[keyof S]
+        NamesWith<S, { readonly ordered: true }>
       >
     : QueryOptions;
 

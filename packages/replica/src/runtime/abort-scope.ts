@@ -6,16 +6,11 @@ const ENDED = new DOMException("it is over, or was given up", "AbortError");
 /** A signal that aborts with any of its sources, until it is released. */
 export class AbortScope {
   readonly #controller = new AbortController();
+  readonly signal: AbortSignal = this.#controller.signal;
   readonly #releases: readonly (() => void)[];
 
   constructor(sources: readonly (AbortSignal | undefined)[]) {
-    this.#releases = sources
-      .filter((source) => source !== undefined)
-      .map((source) => onAbort(source, () => this.abort()));
-  }
-
-  get signal(): AbortSignal {
-    return this.#controller.signal;
+    this.#releases = sources.flatMap((source) => (source ? [onAbort(source, () => this.abort())] : []));
   }
 
   abort(): void {

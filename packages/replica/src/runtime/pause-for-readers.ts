@@ -14,28 +14,22 @@ export interface PauseContext {
 
 /** Lets a long task pause between its steps while there are readers. */
 export class PauseForReaders {
-  readonly #context: PauseContext;
+  /** Whether there were recent reads at the last pause. */
+  isRead = false;
   #reads: number;
   /** Until when, on the monotonic clock, another read is expected. */
   #untilMs = 0;
-  #isRead = false;
 
-  constructor(context: PauseContext) {
-    this.#context = context;
+  constructor(private readonly context: PauseContext) {
     this.#reads = context.readers.reads;
   }
 
-  /** Whether there were recent reads at the last pause. */
-  get isRead(): boolean {
-    return this.#isRead;
-  }
-
   async take(): Promise<void> {
-    const { clock, readers, signal } = this.#context;
+    const { clock, readers, signal } = this.context;
     const nowMs = clock.monotonicMs();
     if (readers.reads > this.#reads) this.#untilMs = nowMs + REPLICA_LIMITS.readerActiveMs;
     this.#reads = readers.reads;
-    this.#isRead = nowMs < this.#untilMs;
-    if (this.#isRead) await clock.sleep(REPLICA_LIMITS.restForReadersMs, signal);
+    this.isRead = nowMs < this.#untilMs;
+    if (this.isRead) await clock.sleep(REPLICA_LIMITS.restForReadersMs, signal);
   }
 }
