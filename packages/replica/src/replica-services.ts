@@ -56,7 +56,6 @@ export class ReplicaServices {
   readonly restamping: Restamping;
   readonly purging: Purging;
   readonly turn = new Turn();
-  readonly readers = { reads: 0 };
   network: ReplicaNetwork | undefined;
   live: LiveSettings;
   readonly #closing = new AbortController();
@@ -84,7 +83,7 @@ export class ReplicaServices {
       entryKinds: kinds && entryKindsOf(kinds, unnamed),
       live: () => this.live,
       turn: this.turn,
-      readers: this.readers,
+      readers: { reads: 0 },
       served: this.served,
       database: () => this.served.current,
       closing: this.closing,

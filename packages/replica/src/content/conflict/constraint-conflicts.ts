@@ -8,7 +8,7 @@ import {
   type Uuid,
 } from "@concordat/crdt";
 import { readValue } from "@concordat/protocol";
-import type { ConflictSide } from "../../api/conflict.js";
+import type { Conflict, ConflictSide } from "../../api/conflict.js";
 import { uuidAtEnd, uuidsOfReferenceKey } from "../../database/key-space.js";
 import { readStates } from "../../database/stored-state.js";
 import { ruledAttribute } from "../../schema/constraint/constraints.js";
@@ -17,7 +17,7 @@ import { readUniqueRows } from "../../schema/constraint/unique-index.js";
 import { violationsOf } from "../../schema/constraint/violations.js";
 import { standingsOf } from "../../schema/kind/shown-state.js";
 import { contentView } from "../../schema/view/entry-view.js";
-import { type ConflictsAt, deletedEntryOf, encodeName } from "./entry-conflicts.js";
+import { type ConflictsAt, conflictNames, deletedEntryOf } from "./entry-conflicts.js";
 
 /** @param rows the keys of contested values. */
 export const uniqueConflicts: ConflictsAt = async ({ database, shown }, rows) => {
@@ -38,9 +38,7 @@ export const uniqueConflicts: ConflictsAt = async ({ database, shown }, rows) =>
     const all = `all show it, and ${holder?.uuid ?? first.uuid} had it first: write another one to the others`;
     const count = masked.length + (holder ? 1 : 0);
     return {
-      id: `unique.${key}`,
-      cause: `unique.${key}`,
-      kind: "unique" as const,
+      ...conflictNames("unique", [key], [key]),
       uuid: first.uuid,
       attribute: name,
       key: undefined,
@@ -68,16 +66,12 @@ export const referenceConflicts: ConflictsAt = async ({ database, stored, shown 
   }
   return dangling.flatMap(({ target, referrer }, at) =>
     referencesOf(states[at], constraints)
-      .map((reference) => ({ ...reference, ...ruledAttribute(reference.attribute, constraints) }))
-      .filter(
-        (reference) => reference.target === target && !isAccepted(states[at]?.attributes.get(reference.name), target),
-      )
-      .map(({ name, isHidden, changeId, bytes }) => {
+      .flatMap(({ attribute, bytes, changeId, target: named }): Conflict | [] => {
+        const { name, isHidden } = ruledAttribute(attribute, constraints);
+        if (named !== target || isAccepted(states[at]?.attributes.get(name), target)) return [];
         const remedy = isHidden ? "the reference is hidden until it is there" : "write another one, or wait for it";
         return {
-          id: `reference.${target}.${referrer}.${encodeName(name)}`,
-          cause: `reference.${target}`,
-          kind: "reference" as const,
+          ...conflictNames("reference", [target, referrer, name], [target]),
           uuid: referrer,
           attribute: name,
           key: undefined,
@@ -85,7 +79,7 @@ export const referenceConflicts: ConflictsAt = async ({ database, stored, shown 
           winner: undefined,
           losers: [{ uuid: referrer, changeId, value: readValue(bytes) }],
           ...deleted.get(target),
-          resolutions: ["keep-winner"] as const,
+          resolutions: ["keep-winner"],
         };
       })
       .sort((left, right) => (left.id < right.id ? -1 : 1)),
@@ -105,12 +99,11 @@ export const invalidEntries: ConflictsAt = async ({ database, shown }, keys) => 
     const state = states[at];
     const violations = violationsOf(state, constraints);
     if (state === undefined || violations.length === 0) return [];
+    const attributes = violations.map(({ attribute }) => attribute);
     const what = violations.map(({ attribute, message }) => `${JSON.stringify(attribute)} ${message}`).join("; ");
     const loser = { uuid, changeId: newestChangeOfEntry(state), ...contentView(state.attributes, constraints.merges) };
     return {
-      id: `invalid.${uuid}`,
-      cause: ["invalid", ...violations.map(({ attribute }) => encodeName(attribute))].join("."),
-      kind: "invalid" as const,
+      ...conflictNames("invalid", [uuid], attributes),
       uuid,
       attribute: undefined,
       key: undefined,

@@ -22,14 +22,12 @@ export const expectLive = (
   kind: EntryKind | undefined,
   merges: DeclaredMerges,
 ): LiveEntry => {
-  if (kind) {
-    const named = state?.kind === "live" ? state.attributes.get(KIND) : undefined;
-    const name = named && visibleValue(named, merges.get(KIND));
-    if (state?.kind === "live" && isNamed(kind, name)) return state;
-    throw otherKind(uuid, kind, state?.kind === "live" ? String(name) : undefined);
+  if (state?.kind !== "live") {
+    if (kind) throw otherKind(uuid, kind, undefined);
+    throw state ? entryDeleted(uuid) : new ReplicaError("entry_not_found", `there is no entry ${uuid}`);
   }
-  if (state === undefined) throw new ReplicaError("entry_not_found", `there is no entry ${uuid}`);
-  if (state.kind === "tombstone") throw entryDeleted(uuid);
+  const name = kind && visibleValue(state.attributes.get(KIND) ?? {}, merges.get(KIND));
+  if (kind && !isNamed(kind, name)) throw otherKind(uuid, kind, String(name));
   return state;
 };
 

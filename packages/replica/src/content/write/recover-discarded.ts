@@ -4,7 +4,7 @@ import type { Transaction } from "../../api/transaction.js";
 import { storedEntryLimits } from "../../database/rows.js";
 import { stateOfText } from "../read/neutral-record.js";
 import { ownTransaction } from "./entry-transaction.js";
-import { visibleCopy } from "./visible-copy.js";
+import { visibleCopy } from "./write-attribute.js";
 
 /**
  * Restores what a refresh or a restore has discarded, within `transaction`, from the `state` that `onDiscard` received.
