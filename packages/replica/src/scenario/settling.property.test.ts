@@ -82,12 +82,15 @@ const play = async (nodes: readonly TestNode[], item: Step): Promise<void> => {
     if (node === other) return void (await settle(node, item.picks));
     await heal([node, other]);
     const conflict = await settle(node, item.picks);
+    const alone = await shownOn(node);
+    const isAlike = (item.picks[2] ?? 0) % 2 === 0;
     await settle(
       other,
-      item.picks.map((pick, index) => pick + (index === 0 ? 0 : (item.picks[2] ?? 0) % 2)),
+      item.picks.map((pick, index) => (index === 0 || isAlike ? pick : pick + 1)),
     );
     await heal([node, other]);
     if (conflict) await expectConverged([node, other]);
+    if (isAlike) expect(await shownOn(node), "two decisions alike are one").toEqual(alone);
   } else {
     const uuid = UUIDS[item.entry] as Uuid;
     const { kind } = await replica.lookup(uuid);
@@ -103,6 +106,11 @@ const play = async (nodes: readonly TestNode[], item: Step): Promise<void> => {
   }
 };
 
+const shownOn = async (node: TestNode) => ({
+  entries: (await viewsOf(node)).map(({ uuid, attributes }) => [uuid, attributes]),
+  conflicts: (await conflictsOf(node)).map(({ id }) => id),
+});
+
 /** Settles one of the conflicts in one of the offered ways, each of which has to work. */
 const settle = async (node: TestNode, [which = 0, how = 0, whom = 0]: readonly number[]): Promise<unknown> => {
   const conflicts = await conflictsOf(node);
@@ -115,6 +123,10 @@ const settle = async (node: TestNode, [which = 0, how = 0, whom = 0]: readonly n
   const [after, left] = [await viewsOf(node), await conflictsOf(node)];
   expect(left.map(({ id }) => id)).not.toContain(conflict.id);
   if (action === "bring-back") expect(after.map(({ uuid }) => uuid)).toContain(conflict.target?.uuid);
+  if (action === "keep-loser" && conflict.kind === "deletion") {
+    const { name, aliases, parent, ...listed } = (conflict.losers[0]?.value ?? {}) as Record<string, Value>;
+    expect(after.find(({ uuid }) => uuid === conflict.uuid)?.attributes).toMatchObject(listed);
+  }
   if (action === "keep-winner") expectSameShown(before, after, conflict, conflicts);
   expectOthersKept(conflict, conflicts, after, left, action);
   return conflict;
