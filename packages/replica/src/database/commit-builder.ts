@@ -11,10 +11,17 @@ import { type Cursor, ENTRY_UUID_OFFSET } from "@concordat/protocol";
 import { BatchBuffer, type Operation } from "@concordat/storage";
 import type { Totals } from "../api/replica-status.js";
 import { type Database, type DatabaseState, EMPTY_ROW } from "./database.js";
-import { historyOperation } from "./history-rows.js";
 import { commitKey, cursorKey, entryKey, entryKeyOfBytes, feedKey, numberBytes, ruvKey } from "./key-space.js";
 import { NO_TOTALS, PURGED_SEQUENCE, progressOperations } from "./meta.js";
-import { COMMIT_NAME_BYTES, cursorBytes, NOT_IN_FEED, ruvRowBytes, type StoredEntry, storedEntryOf } from "./rows.js";
+import {
+  COMMIT_NAME_BYTES,
+  cursorBytes,
+  historyOperation,
+  NOT_IN_FEED,
+  ruvRowBytes,
+  type StoredEntry,
+  storedEntryOf,
+} from "./rows.js";
 import { UNCLAIMED, UNCOVERED, type UnclaimedStreams, uncoveredBy } from "./uncovered-changes.js";
 
 export interface EntryWrite {
@@ -190,20 +197,17 @@ export class CommitBuilder {
 
   /** Writes changed rows, and new ones for servers that this commit's records are the first to name. */
   #writeRows(): DatabaseState["ruv"] {
-    const { database } = this;
-    for (const server of this.#rows.keys()) database.table.indexOf(server);
-    const touched = new Set([...this.#rows.keys(), ...database.table.servers.slice(database.state.ruv.size)]);
-    const moved: [ServerUuid, RuvRow][] = [];
-    for (const server of touched) {
-      const row = this.row(server);
-      if (server === database.serverUuid && this.#ownSinceMicros !== undefined) {
-        const own = { lineage: row.lineage, sinceMicros: this.#ownSinceMicros, sequence: this.#sequence };
-        this.#batch.add([historyOperation(database.table.indexOf(server), own)]);
-      }
-      moved.push([server, row]);
-      this.#batch.put(ruvKey(database.table.indexOf(server)), ruvRowBytes(server, row));
+    const { serverUuid, state, table } = this.database;
+    for (const server of this.#rows.keys()) table.indexOf(server);
+    const touched = new Set([...this.#rows.keys(), ...table.servers.slice(state.ruv.size)]);
+    const moved = [...touched].map((server) => [server, this.row(server)] as const);
+    for (const [server, row] of moved) this.#batch.put(ruvKey(table.indexOf(server)), ruvRowBytes(server, row));
+    const sinceMicros = this.#ownSinceMicros;
+    if (sinceMicros !== undefined) {
+      const own = { lineage: this.row(serverUuid).lineage, sinceMicros, sequence: this.#sequence };
+      this.#batch.add([historyOperation(table.indexOf(serverUuid), own)]);
     }
-    return database.state.ruv.with(moved);
+    return state.ruv.with(moved);
   }
 
   #append(uuid: Uuid, record: Uint8Array, stored: StoredEntry | undefined): void {

@@ -15,10 +15,9 @@ export const contentOf = async (storage: Storage, name: string, limits: EntryLim
     try {
       const database = await Database.open(name, store, limits);
       if (database === undefined) return (await lastEntryOf(store)) && UNREADABLE;
-      const { totals, ruv } = database.state;
-      const entries = totals.liveEntries + totals.tombstones;
-      const isFilled = database.identity.refreshFrom === undefined && (entries > 0 || ruv.size > 1);
-      return isFilled ? `entries: ${entries}` : undefined;
+      const { identity, state, storedEntries } = database;
+      const isFilled = identity.refreshFrom === undefined && (storedEntries > 0 || state.ruv.size > 1);
+      return isFilled ? `entries: ${storedEntries}` : undefined;
     } finally {
       await store.close();
     }

@@ -1,7 +1,26 @@
-import { type RuvRow, type ServerUuid, UUID_BYTES, type Uuid, uuidFromBytes, uuidToBytes } from "@concordat/crdt";
+import {
+  type Lineage,
+  type RuvRow,
+  type ServerUuid,
+  UUID_BYTES,
+  type Uuid,
+  uuidFromBytes,
+  uuidToBytes,
+} from "@concordat/crdt";
 import { type Cursor, DEFAULT_LIMITS, type EntryLimits, joinedBytes, type ProtocolLimits } from "@concordat/protocol";
-import { NUMBER_BYTES, numberBytes, numbersOf, readNumber, uuidAtEnd } from "./key-space.js";
+import type { Operation } from "@concordat/storage";
+import {
+  historyKey,
+  NUMBER_BYTES,
+  numberBytes,
+  numbersOf,
+  readNumber,
+  tsOfHistoryKey,
+  uuidAtEnd,
+  withdrawnKey,
+} from "./key-space.js";
 
+const HASH_BYTES = 8;
 export const COMMIT_NAME_BYTES = 8;
 export const RUV_ROW_BYTES = UUID_BYTES + 4 * NUMBER_BYTES;
 export const CURSOR_BYTES = NUMBER_BYTES + COMMIT_NAME_BYTES;
@@ -49,8 +68,8 @@ export const uuidsIn = <U extends Uuid = Uuid>(value: Uint8Array): U[] =>
   Array.from({ length: value.length / UUID_BYTES }, (_, at) => uuidFromBytes<U>(value, at * UUID_BYTES));
 
 /** Of a lineage. */
-export const hashBytes = (hash: bigint): Uint8Array => {
-  const bytes = new Uint8Array(8);
+const hashBytes = (hash: bigint): Uint8Array => {
+  const bytes = new Uint8Array(HASH_BYTES);
   new DataView(bytes.buffer).setBigUint64(0, hash);
   return bytes;
 };
@@ -77,4 +96,35 @@ export const cursorOf = (server: ServerUuid, bytes: Uint8Array): Cursor => ({
     bytes.length === SCAN_CURSOR_BYTES
       ? { sequence: readNumber(bytes, CURSOR_BYTES), uuid: uuidAtEnd(bytes) }
       : undefined,
+});
+
+/** An earlier format, without `sinceMicros`. */
+const SHORT_COMMIT_BYTES = HASH_BYTES + NUMBER_BYTES;
+const COMMIT_BYTES = SHORT_COMMIT_BYTES + NUMBER_BYTES;
+
+export interface OwnCommit {
+  readonly lineage: Lineage;
+  /** The time of its first change, in microseconds; the lineage has that of the last. 0 if unknown. */
+  readonly sinceMicros: number;
+  /** Later changes have higher feed numbers. */
+  readonly sequence: number;
+}
+
+export const historyOperation = (serverIndex: number, { lineage, sinceMicros, sequence }: OwnCommit): Operation => ({
+  key: historyKey(serverIndex, lineage.at),
+  value: joinedBytes([hashBytes(lineage.hash), numberBytes(sequence, sinceMicros)]),
+});
+
+export const ownCommitOf = (key: Uint8Array, value: Uint8Array): OwnCommit => ({
+  lineage: { at: tsOfHistoryKey(key), hash: lineageHashOf(value) },
+  sequence: readNumber(value, HASH_BYTES),
+  sinceMicros: value.length === COMMIT_BYTES ? readNumber(value, SHORT_COMMIT_BYTES) : 0,
+});
+
+export const isOwnCommitBytes = ({ length }: Uint8Array): boolean =>
+  length === COMMIT_BYTES || length === SHORT_COMMIT_BYTES;
+
+export const withdrawnOperation = (server: ServerUuid, after: number): Operation => ({
+  key: withdrawnKey(server),
+  value: numberBytes(after),
 });

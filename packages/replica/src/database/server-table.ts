@@ -3,15 +3,13 @@ import { PartedRuv, type Ruv, rowsBeside, type ServerUuid } from "@concordat/crd
 /** Maps the server indexes in stored records. Only appended to, so that old records stay readable. */
 export class ServerTable {
   readonly #servers: ServerUuid[];
-  readonly #indexes = new Map<ServerUuid, number>();
+  readonly #indexes: Map<ServerUuid, number>;
   #ruv: Ruv = PartedRuv.EMPTY;
   #seenMicros: number[] = [];
 
   constructor(servers: readonly ServerUuid[]) {
     this.#servers = [...servers];
-    this.#servers.forEach((server, index) => {
-      this.#indexes.set(server, index);
-    });
+    this.#indexes = new Map(servers.map((server, index) => [server, index]));
   }
 
   get servers(): readonly ServerUuid[] {

@@ -1,4 +1,4 @@
-import { PartedRuv, type Uuid } from "@concordat/crdt";
+import { PartedRuv, type ServerUuid, type Uuid } from "@concordat/crdt";
 import type { KeyRange, Operation, Page, Row, Snapshot, Store } from "@concordat/storage";
 import { ReplicaError } from "../api/replica-error.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
@@ -9,6 +9,7 @@ import {
   entryKeyOfBytes,
   feedBetween,
   numberOfKey,
+  readNumber,
   SPACES,
   uuidAtEnd,
 } from "./key-space.js";
@@ -33,7 +34,7 @@ export async function* pagesOf(snapshot: Pick<Snapshot, "scan">, range: KeyRange
 }
 
 /** For ranges that fit into memory. */
-export const allRowsIn = async (snapshot: Snapshot, range: KeyRange): Promise<Row[]> => {
+const allRowsIn = async (snapshot: Snapshot, range: KeyRange): Promise<Row[]> => {
   const all: Row[] = [];
   for await (const rows of pagesOf(snapshot, range)) all.push(...rows);
   return all;
@@ -142,6 +143,10 @@ export const readRuvRows = async (snapshot: Snapshot): Promise<ServerRow[]> =>
       `row ${index} of the update vector is missing or damaged: restore a backup, or refresh from a partner`,
     );
   });
+
+/** By server: the agreed times, or the withdrawn ones. */
+export const readTimes = async (snapshot: Snapshot, range: KeyRange): Promise<Map<ServerUuid, number>> =>
+  new Map((await allRowsIn(snapshot, range)).map(({ key, value }) => [uuidAtEnd(key), readNumber(value, 0)]));
 
 export const ruvOfRows = (rows: readonly ServerRow[], before = PartedRuv.EMPTY): PartedRuv =>
   before.with(rows.map(({ server, row }) => [server, row] as const));

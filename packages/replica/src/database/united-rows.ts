@@ -97,30 +97,21 @@ const shownPage = async (snapshot: Snapshot, range: KeyRange, limits: PageLimits
 
 /** Also finds an entry by the uuid that it had as a later creation, which programs may know. */
 const shownMany = async (source: RowSource, keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> => {
-  const entries = keys.filter(([space]) => space === SPACES.entry.byte);
-  if (entries.length === 0) return source.getMany(keys);
-  const values = await source.getMany([
-    ...keys,
-    ...entries.map(togetherKeyOf),
-    ...entries.map((key) => derivedKey(uuidAtEnd(key))),
-  ]);
-  const united = values.splice(keys.length);
-  const derived = united.splice(entries.length);
+  const entries = [...keys.entries()].filter(([, key]) => key[0] === SPACES.entry.byte);
+  const beside = entries.flatMap(([, key]) => [togetherKeyOf(key), derivedKey(uuidAtEnd(key))]);
+  const shown = await source.getMany([...keys, ...beside]);
+  const others = shown.splice(keys.length);
   const asked: { readonly at: number; readonly uuid: Uuid }[] = [];
-  let entry = -1;
-  const shown = values.map((value, at) => {
-    if (keys[at]?.[0] !== SPACES.entry.byte) return value;
-    entry += 1;
-    const [row, name] = [united[entry], derived[entry]];
-    if (row) return unitedRowOf(row).shown;
-    const uuid = value ? lostUuidOf(value) : name && uuidFromBytes<Uuid>(name);
+  for (const [index, [at]] of entries.entries()) {
+    const [value, row, name] = [shown[at], others[2 * index], others[2 * index + 1]];
+    const uuid = !row && (value ? lostUuidOf(value) : name && uuidFromBytes<Uuid>(name));
+    if (row) shown[at] = unitedRowOf(row).shown;
     if (uuid) asked.push({ at, uuid });
-    return value;
-  });
+  }
   if (asked.length === 0) return shown;
   const rows = await source.getMany(asked.flatMap(({ uuid }) => [togetherKey(uuid), entryKey(uuid)]));
   for (const [index, { at }] of asked.entries()) {
-    const [row, holder] = rows.slice(2 * index);
+    const [row, holder] = [rows[2 * index], rows[2 * index + 1]];
     shown[at] = row ? unitedRowOf(row).shown : (holder ?? shown[at]);
   }
   return shown;

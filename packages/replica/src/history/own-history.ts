@@ -1,7 +1,6 @@
 import type { ChangeId, Ruv, RuvRow, ServerLag, ServerUuid } from "@concordat/crdt";
 import type { KeyRange, Operation } from "@concordat/storage";
 import type { Database } from "../database/database.js";
-import { type OwnCommit, ownCommitOf } from "../database/history-rows.js";
 import {
   historyAfter,
   historyBefore,
@@ -11,7 +10,7 @@ import {
   readNumber,
   tsOfHistoryKey,
 } from "../database/key-space.js";
-import { lineageHashOf } from "../database/rows.js";
+import { lineageHashOf, type OwnCommit, ownCommitOf } from "../database/rows.js";
 import { firstPageOf, pagesIn, removalsOfRows } from "../database/snapshot-reads.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 

@@ -1,7 +1,7 @@
 import { type Lineage, NO_LINEAGE, type Ruv, type RuvRow, type Seen, type ServerUuid } from "@concordat/crdt";
 import type { Operation } from "@concordat/storage";
 import type { Database } from "../database/database.js";
-import { historyOperation, withdrawnOperation } from "../database/history-rows.js";
+import { historyOperation, withdrawnOperation } from "../database/rows.js";
 import { commitsAfter, withdrawnClaims } from "../history/own-history.js";
 
 /** For each withdrawn history. */

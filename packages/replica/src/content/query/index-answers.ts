@@ -1,6 +1,6 @@
 import { UUID_BYTES } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
-import type { Snapshot, UseValue } from "@concordat/storage";
+import type { UseValue } from "@concordat/storage";
 import type { EntryKind } from "../../api/entry-kinds.js";
 import type { Database } from "../../database/database.js";
 import { entryKeyOfBytes, SPACES, uniqueKey } from "../../database/key-space.js";
@@ -65,11 +65,7 @@ const onlyClaiming = onlyIn(CLAIM_BYTES);
 
 /** Reads no entries if an index has the answer. @throws ReplicaError `not_indexed`, `invalid_argument`. */
 export const countEntries = async (context: QueryContext, query: ParsedQuery): Promise<number> => {
-  const { database, snapshot } = context;
-  const { conditions, of } = query;
-  const [condition, ...others] = conditions;
-  if (condition === undefined && of === undefined) return database.shownEntries;
-  const counted = others.length === 0 ? await countIndexed(database, snapshot, query) : undefined;
+  const counted = query.conditions.length < 2 ? await countIndexed(context, query) : undefined;
   if (counted !== undefined) return counted;
   let count = 0;
   for await (const { length } of matchPages(context, query)) count += length;
@@ -77,14 +73,13 @@ export const countEntries = async (context: QueryContext, query: ParsedQuery): P
 };
 
 /** The rows of an index that has exactly one for each matching entry; `undefined` without such an index. */
-const countIndexed = async (
-  { index }: Database,
-  snapshot: Snapshot,
-  { conditions: [condition], of }: ParsedQuery,
-): Promise<number | undefined> => {
-  const { constraints, createHash } = index;
+const countIndexed = async ({ database, snapshot }: QueryContext, query: ParsedQuery): Promise<number | undefined> => {
+  const { constraints, createHash } = database.index;
+  const { conditions, of } = query;
+  const [condition] = conditions;
   if (condition === undefined) {
-    const key = of && membersKey(index, of);
+    if (of === undefined) return database.shownEntries;
+    const key = membersKey(database.index, of);
     return key && countIn(snapshot, [key]);
   }
   const { attribute, eq } = condition;

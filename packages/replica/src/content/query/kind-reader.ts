@@ -10,7 +10,7 @@ import { valueKeyOf } from "../../schema/constraint/ruled-values.js";
 import { readUniqueRows } from "../../schema/constraint/unique-index.js";
 import { kindView } from "../../schema/view/kind-view.js";
 import { GroupTotals, type Total } from "./group-totals.js";
-import { expectAttributes, type KindQueryOptions, type ParsedQuery } from "./parsed-query.js";
+import { expectAttributes, type KindQueryOptions, type ParsedCondition, type ParsedQuery } from "./parsed-query.js";
 import type { QuerySource } from "./query-source.js";
 import type { IncludingEntry } from "./run-query.js";
 
@@ -35,23 +35,21 @@ export class KindReader<S extends QuerySource = QuerySource> {
     return entry && kindView(entry, this.kind);
   }
 
-  async query(options?: KindQueryOptions): Promise<QueryPage> {
-    return this.source.page(this.source.parsed(options, this.kind));
+  query(options?: KindQueryOptions): Promise<QueryPage> {
+    return this.source.query(options, this.kind);
   }
 
   async first(options?: KindQueryOptions): Promise<IncludingEntry | undefined> {
     const query = this.source.parsed(options, this.kind);
-    const unique = query.conditions.find(
-      ({ attribute, eq }) => eq !== undefined && this.kind.schema[attribute]?.unique,
-    );
+    const unique = query.conditions.find((one) => one.eq !== undefined && this.kind.schema[one.attribute]?.unique);
     // Others may have the value, too, until somebody settles it.
     const { entries } = await this.source.page({ ...query, limit: unique ? undefined : 1 });
     const holder = unique && entries.length > 1 ? await this.#holderOf(unique) : undefined;
     return (entries.find(({ uuid }) => uuid === holder) ?? entries[0]) as IncludingEntry | undefined;
   }
 
-  async count(where?: Where): Promise<number> {
-    return this.source.countOf(this.source.parsed({ where }, this.kind));
+  count(where?: Where): Promise<number> {
+    return this.source.count(where, this.kind);
   }
 
   countBy(by: string, where?: Where): Promise<Totals<number>> {
@@ -106,7 +104,7 @@ export class KindReader<S extends QuerySource = QuerySource> {
   }
 
   /** The entry that had a unique value first. */
-  async #holderOf({ attribute, eq }: ParsedQuery["conditions"][number]): Promise<Uuid | undefined> {
+  async #holderOf({ attribute, eq }: ParsedCondition): Promise<Uuid | undefined> {
     const { store, index } = this.source.database;
     const column = columnName("unique", this.kind.name, attribute);
     const key = valueKeyOf({ attribute: column, bytes: encodeIndexed(eq ?? "") }, index.createHash);

@@ -1,16 +1,13 @@
 import type { Uuid } from "@concordat/crdt";
 import type { Entry } from "../../api/entry.js";
-import type { EntryKind } from "../../api/entry-kinds.js";
-import { kindNamed } from "../../api/entry-kinds.js";
-import type { QueryOptions, QueryPage, Where } from "../../api/query.js";
+import { type EntryKind, kindNamed } from "../../api/entry-kinds.js";
+import type { QueryPage, Where } from "../../api/query.js";
 import type { Constraints } from "../../database/constraint-index.js";
 import type { Database } from "../../database/database.js";
 import { kindView } from "../../schema/view/kind-view.js";
 import { nextOf } from "./order-place.js";
-import type { KindQueryOptions } from "./parsed-query.js";
-import { type ParsedQuery, parseQuery, secondReading } from "./parsed-query.js";
-import type { IncludingEntry, MatchPage, MatchPages } from "./run-query.js";
-import { includedOf } from "./run-query.js";
+import { type KindQueryOptions, type ParsedQuery, parseQuery, secondReading } from "./parsed-query.js";
+import { type IncludingEntry, includedOf, type MatchPage, type MatchPages } from "./run-query.js";
 
 /** Answers queries: those of a replica, or those of a transaction, which also finds its own writes. */
 export abstract class QuerySource {
@@ -32,8 +29,8 @@ export abstract class QuerySource {
     return parseQuery(options, (of ?? this.constraints).schema, of);
   }
 
-  async query(options?: QueryOptions): Promise<QueryPage> {
-    return this.page(this.parsed(options));
+  async query(options?: KindQueryOptions, of?: EntryKind): Promise<QueryPage> {
+    return this.page(this.parsed(options, of));
   }
 
   async page(query: ParsedQuery): Promise<QueryPage> {
@@ -44,13 +41,9 @@ export abstract class QuerySource {
     return { entries, next: reached && nextOf(reached, query.orderBy, query.reverse) };
   }
 
-  async count(where?: Where): Promise<number> {
-    return this.countOf(this.parsed({ where }));
-  }
-
-  countOf(query: ParsedQuery): Promise<number> {
+  async count(where?: Where, of?: EntryKind): Promise<number> {
     const isNone = (count: number): boolean => count === 0;
-    return this.askTwice(query, (asked) => this.numberOf(asked), isNone);
+    return this.askTwice(this.parsed({ where }, of), (asked) => this.numberOf(asked), isNone);
   }
 
   /**
@@ -72,8 +65,7 @@ export abstract class QuerySource {
       const referrer = of?.referrers.get(name);
       const kind = kindNamed(this.constraints.declared, referrer?.kind ?? of?.targets.get(name));
       if (kind === undefined) return undefined;
-      if (referrer)
-        return (await this.page(this.parsed({ where: { [referrer.attribute]: entry.uuid } }, kind))).entries;
+      if (referrer) return (await this.query({ where: { [referrer.attribute]: entry.uuid } }, kind)).entries;
       const shown = includedOf(entry, [name]).flatMap((uuid) => targets.get(uuid) ?? []);
       const entriesOf = shown.flatMap((target) => kindView(target, kind) ?? []);
       return of?.schema[name]?.merge === "set" ? entriesOf : entriesOf[0];

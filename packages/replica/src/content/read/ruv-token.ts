@@ -34,7 +34,8 @@ interface TokenRow {
 /**
  * A replica that covers the token has every write that it was returned for.
  *
- * Its last write implies what it had seen then, which is left out (model, 5): a token must fit into an HTTP header.
+ * The last write of `database` implies what it had seen then, which is left out (model, 5): a token must fit into an
+ * HTTP header.
  */
 export const tokenOf = ({ serverUuid, state: { ruv, writtenRuv } }: Database): string => {
   const known = writtenRuv ?? PartedRuv.EMPTY;

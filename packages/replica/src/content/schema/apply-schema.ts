@@ -27,7 +27,7 @@ import { appliedOperations, attributesSeenAnew, VIEWS, viewSchemaOf } from "./vi
 export const applySchema = async (database: Database, signal?: AbortSignal): Promise<void> => {
   const { store, index, state } = database;
   const { constraints } = index;
-  if (state.totals.liveEntries + state.totals.tombstones === 0) {
+  if (database.storedEntries === 0) {
     for (const operation of appliedOperations(constraints)) database.writeWithNext(operation);
     return;
   }
@@ -147,10 +147,7 @@ const joinCreations = async (database: Database, signal: AbortSignal | undefined
     const batch = new WriteBatch(database);
     const uuids = later.slice(start, start + REPLICA_LIMITS.entriesReadMax);
     await batch.load(uuids);
-    for (const uuid of uuids) {
-      const state = batch.current(uuid);
-      if (state) batch.stage(state);
-    }
+    for (const state of uuids.flatMap((uuid) => batch.current(uuid) ?? [])) batch.stage(state);
     await batch.commit();
   }
 };

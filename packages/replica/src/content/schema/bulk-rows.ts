@@ -3,11 +3,9 @@ import type { PackedRecords, ValidatedEntry } from "@concordat/protocol";
 import type { Operation, Store } from "@concordat/storage";
 import type { RowRules } from "../../database/constraint-index.js";
 import type { Database } from "../../database/database.js";
-import { conflictKey, NOTHING } from "../../database/key-space.js";
 import { stateOfRecord } from "../../database/stored-state.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
-import { allRowsOf } from "../../schema/view/derived-rows.js";
-import { hasConflicts } from "../../schema/view/shown-conflicts.js";
+import { allRowsOf, conflictRowsOf } from "../../schema/view/derived-rows.js";
 import { PlainRows } from "./plain-rows.js";
 import { RowRun, RunWriter } from "./row-run.js";
 import { appliedOperations } from "./view-schema.js";
@@ -38,11 +36,10 @@ export class BulkRows {
 
   /** The state may lack attributes without rules. */
   add(state: EntryState): void {
-    const { uuid, conflictOf } = state;
-    this.#hasLater ||= conflictOf !== undefined;
-    if (conflictOf !== undefined) return;
-    for (const { key, value } of allRowsOf(state, this.index)) this.#run.add(key, value);
-    if (hasConflicts(state, this.index.constraints.merges)) this.#run.add(conflictKey(uuid), NOTHING);
+    this.#hasLater ||= state.conflictOf !== undefined;
+    if (state.conflictOf !== undefined) return;
+    const rows = [...allRowsOf(state, this.index), ...conflictRowsOf(state, this.index.constraints.merges)];
+    for (const { key, value } of rows) this.#run.add(key, value);
   }
 
   /** Call it after additions. Resolves during a commit, unless the one before still runs. */

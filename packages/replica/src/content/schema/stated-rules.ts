@@ -1,7 +1,6 @@
 import { sameBytes, type Value } from "@concordat/crdt";
 import type { Operation } from "@concordat/storage";
 import { checkKinds, entryKindsOf, KIND, type KindAttribute, type StoredSchema } from "../../api/entry-kinds.js";
-import type { CreateHash } from "../../api/ports.js";
 import { ReplicaError } from "../../api/replica-error.js";
 import { type AttributeSchema, checkSchema, type RuleChange, STATED_RULES, type StatedRule } from "../../api/schema.js";
 import type { Database } from "../../database/database.js";
@@ -122,10 +121,8 @@ export const statedRules = (list: RuleList): readonly StatedRule[] =>
   });
 
 /** The name in the list, and the rules there, after `change`. @throws ReplicaError `invalid_schema`. */
-export const changedRule = (
-  list: RuleList,
-  { kind = "", attribute, rules }: RuleChange,
-): readonly [place: string, rules: Declared[string]] => {
+export const changedRule = (list: RuleList, change: RuleChange): readonly [place: string, rules: Declared[string]] => {
+  const { kind = "", attribute, rules } = change;
   const own = Object.entries(list).find(
     ([place, [, , { name }]]) => name === attribute && place.startsWith(nameOfRule(kind, "")),
   );
@@ -145,12 +142,9 @@ export const changedRule = (
   return [place, name === undefined ? after : { ...after, name }];
 };
 
-/** How many entries break `rules`, which the attribute called `place` in the list would have. O(entries). */
-export const countBreaks = async (
-  database: Database,
-  [place, rules]: readonly [place: string, rules: Declared[string]],
-  createHash: CreateHash,
-): Promise<number> => {
+/** How many entries would break the rules of an attribute after `change`. O(entries). */
+export const countBreaks = async (database: Database, change: RuleChange): Promise<number> => {
+  const [place, rules] = changedRule(database.rules, change);
   const kind = nameOfRule(place.split("\0")[0] ?? "", KIND);
   const present = database.rules[kind];
   const { attributes, kinds, unnamed } = schemaOfRules({
@@ -164,7 +158,7 @@ export const countBreaks = async (
     const references = states.map((state) => referencesOf(state, constraints));
     const targets = await readTargets(database, database.store, targetsOf(references.flat()));
     for (const [at, state] of states.entries()) {
-      const claims = [...uniqueValuesOf(state, { constraints, createHash }).keys()];
+      const claims = [...uniqueValuesOf(state, { ...database.index, constraints }).keys()];
       const isLate = claims.some((claim) => claimed.has(claim));
       const isDangling = references[at]?.some(({ target }) => target && !targets.has(target));
       if (isLate || isDangling || violationsOf(state, constraints).length > 0) count += 1;

@@ -13,7 +13,6 @@ import type { VerifyOptions, VerifyReport } from "../../api/maintenance.js";
 import type { Hash } from "../../api/ports.js";
 import { neutralRecord } from "../../content/read/neutral-record.js";
 import { EMPTY_ROW } from "../../database/database.js";
-import { isOwnCommitBytes, ownCommitOf } from "../../database/history-rows.js";
 import {
   ALL_ENTRIES,
   historyBefore,
@@ -25,7 +24,7 @@ import {
 } from "../../database/key-space.js";
 import { ROWS_DESCRIPTION, readMeta } from "../../database/meta.js";
 import type { ReplicaContext } from "../../database/replica-context.js";
-import { type ServerRow, storedEntryOf } from "../../database/rows.js";
+import { isOwnCommitBytes, ownCommitOf, type ServerRow, storedEntryOf } from "../../database/rows.js";
 import { ServerTable } from "../../database/server-table.js";
 import { firstRowOf, pagesOf, readHead, readRuvRows } from "../../database/snapshot-reads.js";
 import { hexadecimal } from "../../runtime/hexadecimal.js";
@@ -77,7 +76,7 @@ interface Found extends Record<EntryState["kind"] | "bytes" | "newestMicros" | "
 
 /** With the rows that follow from them. */
 const checkEntries = async (context: Verification, options: VerifyOptions, content: Hash): Promise<Found> => {
-  const { liveEntries, tombstones } = context.database.state.totals;
+  const entriesTotal = context.database.storedEntries;
   const found: Found = { live: 0, tombstone: 0, bytes: 0, newestMicros: 0, newestOwnMicros: 0, content };
   const derivedRows = new DerivedRows(context);
   for await (const rows of pagesOf(context.snapshot, ALL_ENTRIES)) {
@@ -95,7 +94,7 @@ const checkEntries = async (context: Verification, options: VerifyOptions, conte
     }
     await derivedRows.checkEntries(stored);
     for (const { state } of stored) found.content?.update(neutralRecord(state));
-    options.onProgress?.({ entries: found.live + found.tombstone, entriesTotal: liveEntries + tombstones });
+    options.onProgress?.({ entries: found.live + found.tombstone, entriesTotal });
   }
   await derivedRows.checkRows();
   return found;

@@ -1,5 +1,5 @@
 import { type AttributeState, type ElementKey, type EntryState, elementKey, visibleKind } from "@concordat/crdt";
-import type { DeclaredMerges, RowRules } from "../../database/constraint-index.js";
+import type { DeclaredMerges } from "../../database/constraint-index.js";
 import type { Database } from "../../database/database.js";
 import type { RowSource } from "../../database/united-rows.js";
 import { shownState } from "../kind/shown-state.js";
@@ -20,11 +20,10 @@ export const masksOf = async (
   database: Database,
   source: RowSource,
   states: readonly (EntryState | undefined)[],
-  index: RowRules = database.index,
 ): Promise<readonly Mask[]> => {
-  const { constraints } = index;
+  const { constraints } = database.index;
   if (!masksAnything(constraints)) return states.map(() => NO_MASK);
-  const claims = states.map((state) => uniqueValuesOf(state, index, constraints.unique));
+  const claims = states.map((state) => uniqueValuesOf(state, database.index, constraints.unique));
   const references = states.map((state) => referencesOf(state, constraints, constraints.reference));
   const claimants = await readUniqueRows(source, [...new Set(claims.flatMap((ours) => [...ours.keys()]))]);
   const targets = await readTargets(database, source, targetsOf(references.flat()));

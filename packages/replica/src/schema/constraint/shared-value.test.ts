@@ -74,7 +74,7 @@ test("the entries of a shared value are computed once, however many there are", 
     },
   };
   const source = { getMany: async (keys: readonly Uint8Array[]) => keys.map(() => row) };
-  const masks = await masksOf({} as Database, source, states, { constraints, createHash: systemHash });
+  const masks = await masksOf({ index: { constraints, createHash: systemHash } } as Database, source, states);
   expect(masks.map(({ size }) => size)).toEqual([0, ...Array(49).fill(1)]);
   expect(settled).toBe(1);
 });

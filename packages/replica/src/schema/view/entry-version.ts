@@ -6,39 +6,37 @@ import {
   versionsOf,
   withoutMarks,
 } from "@concordat/crdt";
+import type { EntryContent } from "../../api/entry.js";
+import type { Mask } from "../constraint/mask.js";
 import { VersionHash } from "./version-hash.js";
-
-export interface Withheld {
-  /** By attribute: the values that the schema hides. */
-  readonly hidden: ReadonlyMap<string, ReadonlySet<string>>;
-  /** Attributes with unknown merge kinds. */
-  readonly unread: readonly string[];
-}
 
 /**
  * An entity tag `STATE[.STATE.WITHHELD]`: what a purge leaves of the merged state, and what readers do not see. So a
  * purge does not change it.
  */
-export const entryVersion = (entry: LiveEntry, withheld: Withheld): string => {
+export const entryVersion = (entry: LiveEntry, withheld: string): string => {
   const state = lastingVersion(entry);
-  const less = withheldVersion(withheld);
-  return less === "" ? state : `${state}.${state}.${less}`;
+  return withheld === "" ? state : `${state}.${state}.${withheld}`;
 };
 
 /**
  * Whether a reader of `version` has seen all that a write would replace. Versions of earlier releases begin with the
  * state and its marks, and the first release wrote nothing else.
  */
-export const isAtVersion = (entry: LiveEntry, withheld: Withheld, version: string): boolean => {
+export const isAtVersion = (entry: LiveEntry, withheld: string, version: string): boolean => {
   const [state, bare = state, less = ""] = version.split(".");
   const isSame = bare === lastingVersion(entry) || state === stateVersion(entry);
-  return isSame && (less === "" || less === withheldVersion(withheld));
+  return isSame && (less === "" || less === withheld);
 };
 
 const lastingVersion = (entry: LiveEntry): string => stateVersion((withoutMarks(entry) ?? entry) as LiveEntry);
 
-/** Empty if nothing is withheld. */
-const withheldVersion = ({ hidden, unread }: Withheld): string => {
+/**
+ * The last part of a version, of the values that the schema hides and the attributes with unknown merge kinds. Empty if
+ * nothing is withheld.
+ */
+export const withheldVersion = (hidden: Mask, { unread: attributes }: EntryContent): string => {
+  const unread = Object.keys(attributes);
   if (hidden.size === 0 && unread.length === 0) return "";
   const hash = new VersionHash();
   for (const name of [...hidden.keys()].sort()) {
@@ -46,7 +44,7 @@ const withheldVersion = ({ hidden, unread }: Withheld): string => {
     for (const key of [...(hidden.get(name) ?? [])].sort()) hash.text(key);
   }
   hash.number(unread.length);
-  for (const name of [...unread].sort()) hash.text(name);
+  for (const name of unread.sort()) hash.text(name);
   return hash.hexadecimal();
 };
 
