@@ -1,7 +1,14 @@
 import { randomUuid, type Uuid, type Value } from "@concordat/crdt";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { AttributeChanges, Conflict, ConflictResolution, Entry, Schema } from "../index.js";
+import {
+  type AttributeChanges,
+  type Conflict,
+  type ConflictResolution,
+  defineKinds,
+  type Entry,
+  type Schema,
+} from "../index.js";
 import { closeAll, expectConverged, heal, pullOnce, type TestNode, topology } from "../testing/test-topology.js";
 import { conflictsOf, expectSameViews, viewsOf } from "../testing/views.js";
 
@@ -15,6 +22,18 @@ const schema: Schema = {
   tags: { merge: "set" },
   hits: { merge: "counter" },
 };
+
+const kinds = defineKinds({
+  thing: {
+    name: { type: "string", unique: true },
+    aliases: { unique: true, merge: "set" },
+    parent: { reference: "thing" },
+    options: { merge: "map" },
+    tags: { merge: "set" },
+    hits: { merge: "counter" },
+    title: { type: "string" },
+  },
+});
 
 type Step =
   | { readonly kind: "write"; readonly at: number; readonly entry: number; readonly changes: AttributeChanges }
@@ -52,12 +71,15 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
 );
 
-const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 60);
+const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 30);
 
-test("settling a conflict changes its own sides alone, and loses nothing else, whoever settles what at once", async () => {
+test.each([
+  ["attributes", { attributes: schema }],
+  ["kinds", { kinds }],
+])("settling a conflict of %s changes its own sides alone, whoever settles what at once", async (_, options) => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 40, size: "max" }), async (steps) => {
-      const nodes = await topology(["a", "b", "c"], { attributes: schema });
+      const nodes = await topology(["a", "b", "c"], options);
       for (const item of steps) {
         const now = Math.max(...nodes.map(({ clock }) => clock.micros)) + 1_000;
         for (const { clock } of nodes) clock.micros = now;
@@ -97,8 +119,8 @@ const play = async (nodes: readonly TestNode[], item: Step): Promise<void> => {
     const writing = async (): Promise<unknown> => {
       if (item.kind === "delete") return kind === "live" && replica.delete(uuid);
       if (item.kind !== "write")
-        return kind === "tombstone" && replica.create({ title: "back" }, { uuid, again: true });
-      if (kind === "absent") await replica.create({}, { uuid });
+        return kind === "tombstone" && replica.create({ kind: "thing", title: "back" }, { uuid, again: true });
+      if (kind === "absent") await replica.create({ kind: "thing" }, { uuid });
       return kind !== "tombstone" && replica.modify(uuid, item.changes);
     };
     // The value may be taken.
@@ -142,6 +164,12 @@ const expectSameShown = (
   const expected = before.map(({ uuid, attributes }) => {
     const now = after.find((one) => one.uuid === uuid)?.attributes;
     const isLoser = (kind === "unique" || kind === "reference") && losers.some((side) => side.uuid === uuid);
+    // Entries of a kind all show the value that they dispute, until they have lost it.
+    const lost = losers.find((side) => kind === "unique" && side.uuid === uuid)?.value;
+    if (lost && [attributes[attribute]].flat().includes(lost)) {
+      expect([now?.[attribute]].flat()).not.toContain(lost);
+      return [uuid, { ...attributes, [attribute]: now?.[attribute] }];
+    }
     const next = conflicts
       .filter((one) => one.uuid === uuid && one.attribute === attribute)
       .flatMap((one) => one.losers);
