@@ -43,11 +43,16 @@ export const JOINT: NamedKind = "x.concordat/joint";
  */
 export const STANDING: NamedKind = "x.concordat/standing";
 
+/** The standings of several creations, in the entry that readers see of them. No creation has it, and no version. */
+export const UNITED_STANDING: NamedKind = "x.concordat/united-standing";
+
 /** `isAccepted`: a reference that stays although its target is gone. */
 export type Standing = readonly [value: Value, writtenAt: number, since: number, by: string, isAccepted: boolean];
 
 export const standingsOf = ({ named }: AttributeState): readonly Standing[] =>
-  valuesIn(named?.get(STANDING)).flatMap((value) => readValue(value) as unknown as Standing[]);
+  valuesIn(named?.get(STANDING) ?? named?.get(UNITED_STANDING)).flatMap(
+    (value) => readValue(value) as unknown as Standing[],
+  );
 
 /** A built-in kind whose values have parts of their own. */
 type PartedKind = Exclude<MergeKind, "register">;
@@ -122,7 +127,7 @@ export const shownEntry = (creations: readonly EntryState[], merges: DeclaredMer
   return united?.kind === "live" && live.length > 1 ? withStandings(united, live) : united;
 };
 
-/** What was settled in one creation holds for the entry. The note takes the change id of what shows, and so hides. */
+/** What was settled in one creation holds for the entry. With the change id of what shows, the note never does. */
 const withStandings = (united: LiveEntry, creations: readonly LiveEntry[]): LiveEntry => {
   const attributes = new Map(united.attributes);
   for (const [name, state] of united.attributes) {
@@ -130,7 +135,7 @@ const withStandings = (united: LiveEntry, creations: readonly LiveEntry[]): Live
     const changeId = standings.length > 0 && newestChangeOf(state);
     if (!changeId || state.named) continue;
     const note = writtenRegister(undefined, changeId, encodeValue(standings as unknown as Value));
-    attributes.set(name, { ...state, named: new Map([[STANDING, note]]) });
+    attributes.set(name, { ...state, named: new Map([[UNITED_STANDING, note]]) });
   }
   return { ...united, attributes };
 };

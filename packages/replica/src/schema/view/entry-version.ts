@@ -8,6 +8,7 @@ import {
 } from "@concordat/crdt";
 import type { EntryContent } from "../../api/entry.js";
 import type { Mask } from "../constraint/mask.js";
+import { UNITED_STANDING } from "../kind/shown-state.js";
 import { VersionHash } from "./version-hash.js";
 
 /**
@@ -87,6 +88,8 @@ const addAttribute = (hash: VersionHash, { register, set, map, counter, named }:
     for (const [server, { ts }] of inOrder(counter.totals)) hash.change({ ts, server });
   }
   for (const [kind, one] of named ? inOrder(named) : []) {
+    // Released versions come to the same entry without it.
+    if (kind === UNITED_STANDING) continue;
     hash.number(MERGE_KINDS.length + 1);
     hash.text(kind);
     addRegister(hash, one);
