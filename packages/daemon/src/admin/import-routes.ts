@@ -25,6 +25,9 @@ export interface ImportAnswer {
   readonly renewed: readonly (readonly [Uuid, Uuid])[];
 }
 
+/** After this time without rows, an import has to find its keys anew. */
+const KEYS_IDLE_MS = 60_000;
+
 /**
  * What `concordat import` asks for: to write rows, and to take back what an import wrote.
  *
@@ -33,9 +36,15 @@ export interface ImportAnswer {
 export const importRoutes = (replica: Replica, ready?: Promise<void>): Hono => {
   const app = new Hono();
   let keys: KeyFinder | undefined;
+  const forgetKeys = (): void => {
+    keys = undefined;
+  };
+  // An import that writes nothing, or is cut, never says that it has ended.
+  const idle = setTimeout(forgetKeys, KEYS_IDLE_MS).unref();
   const write = async ({ req }: Context): Promise<ImportedRows> => {
     const request = readImportRequest(parseJson(strictText(new Uint8Array(await req.arrayBuffer()))));
     if (keys?.run !== request.id || keys.key !== request.key) keys = await KeyFinder.open(replica, request);
+    idle.refresh();
     return importRows(replica, request, keys);
   };
   const knownId = async ({ req }: Context): Promise<Uuid> => {
@@ -54,7 +63,7 @@ export const importRoutes = (replica: Replica, ready?: Promise<void>): Hono => {
   app.post("/imports/key", async (c) => c.json(await proposeKey(replica, await c.req.json())));
   app.post("/imports/:id/end", async (c) => {
     const id = await knownId(c);
-    keys = undefined;
+    forgetKeys();
     await withNotes(replica, (notes) => notes.noteRun({ id, isComplete: true }));
     return c.json({});
   });

@@ -1,9 +1,10 @@
-import { mergeKindOf, type Schema } from "@concordat/replica";
+import { type Attributes, mergeKindOf, type Schema } from "@concordat/replica";
+import { attributesToJson } from "../entry/entry-json.js";
 import { isJsonObject, type Json, type JsonObject } from "../json/json.js";
 import { isTagged, mapMembers, valueFromJson, valueToJson } from "../json/value-json.js";
 import type { ImportRow } from "./import-request.js";
-import { placesOf, WITHIN } from "./places.js";
-import { printOf, textOf } from "./print.js";
+import { isCounter, placesOf, WITHIN } from "./places.js";
+import { isEqual, printOf, textOf } from "./print.js";
 
 /** A value of a file beside the one that is there. */
 export interface Cell {
@@ -43,10 +44,33 @@ export const cellsOf = (schema: Schema, { attributes, isPart }: ImportRow, curre
   return cells;
 };
 
+/** Whether a row speaks of the attributes that it lacks, too. */
+export const isWhole = ({ isDerived, isAddition, isPart }: ImportRow): boolean => !isDerived && !isAddition && !isPart;
+
+/** Whether an entry is as a row says. Most rows have only plain values, and need no cells. */
+export const isAsRow = (schema: Schema, row: ImportRow, attributes: Attributes): boolean => {
+  if ((row.state ?? row.hiddenValues) !== undefined) return false;
+  if (isWhole(row) && Object.keys(attributes).some((name) => !Object.hasOwn(row.attributes, name))) return false;
+  if (Object.keys(row.attributes).every((name) => row.attributes[name] === (attributes[name] ?? null))) return true;
+  return cellsOf(schema, row, attributesToJson(attributes)).every(({ file, here }) => isEqual(file, here));
+};
+
 export const nameOfCell = ({ place, path }: Cell): string => (path.length > 0 ? [place, ...path].join(WITHIN) : place);
 
 export const printOfCell = (uuid: string, cell: string, json: Json): string =>
   printOf(`${uuid}\n${cell}\n${textOf(json)}`);
+
+/** What a row of a list says: each attribute that it names, and a print of each cell; of a counter, its number. */
+export const printsOf = (schema: Schema, uuid: string, row: ImportRow): Record<string, string> => {
+  const prints: Record<string, string> = {};
+  for (const name of Object.keys(row.attributes)) prints[name] = "";
+  for (const cell of cellsOf(schema, row, {})) {
+    const name = nameOfCell(cell);
+    if (cell.file !== undefined)
+      prints[name] = isCounter(schema, name) ? String(cell.file) : printOfCell(uuid, name, cell.file);
+  }
+  return prints;
+};
 
 /** What `export --csv` writes beside a row for one column. An array may be a set, and an object a map. */
 export const printsOfColumn = (uuid: string, path: readonly string[], json: Json): readonly string[] => {

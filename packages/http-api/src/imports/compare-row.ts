@@ -1,10 +1,9 @@
 import type { Uuid } from "@concordat/replica";
 import type { Json } from "../json/json.js";
-import { type Cell, cellsOf, nameOfCell, printOfCell, withMember } from "./cells.js";
+import { type Cell, cellsOf, isWhole, nameOfCell, printOfCell, printsOf, withMember } from "./cells.js";
 import type { EntryLife, EntryNote } from "./entry-life.js";
 import type { ImportNotes } from "./import-notes.js";
 import type { ImportRequest, ImportRow } from "./import-request.js";
-import { lastPrintsOf, printsOf } from "./list-prints.js";
 import { isCounter } from "./places.js";
 import { isEqual } from "./print.js";
 
@@ -39,8 +38,7 @@ export const compareRow = (
 ): ComparedRow => {
   const { schema } = notes;
   const { isDerived = false, isAddition = false, since = Number.POSITIVE_INFINITY } = row;
-  const isWhole = !isDerived && !isAddition && !row.isPart;
-  const lacking = isWhole ? Object.keys(life.attributes).map((name) => [name, null]) : [];
+  const lacking = isWhole(row) ? Object.keys(life.attributes).map((name) => [name, null]) : [];
   const attributes = { ...Object.fromEntries(lacking), ...row.attributes };
   const cells = cellsOf(schema, { ...row, attributes }, life.attributes);
   const differing = cells.filter(({ file, here }) => !isEqual(file, here));
@@ -53,7 +51,7 @@ export const compareRow = (
   for (const cell of differing) {
     const { place, path, file, here } = cell;
     const name = nameOfCell(cell);
-    const listed = isDerived && !replaces ? (lastPrintsOf(notes, note, cell.name) ?? own) : undefined;
+    const listed = isDerived && !replaces ? (notes.lastPrints(note, cell.name) ?? own) : undefined;
     const base = listed ? new Set([listed[name]]) : exported;
     const isBase = base && ((json: Json) => base.has(printOfCell(uuid, name, json)));
     let verdict = verdictOf(cell, isBase, isDerived || isAddition);

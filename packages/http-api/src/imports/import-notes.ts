@@ -1,7 +1,7 @@
 import { lastChangesIn, notesIn, type Replica, readAhead, type Transaction, type Uuid } from "@concordat/replica";
 import { blankNote, EntryLife, type EntryNote } from "./entry-life.js";
 import { WITHIN } from "./places.js";
-import { printOf } from "./print.js";
+import { isEqual, printOf } from "./print.js";
 
 export interface ImportSummary {
   readonly id: Uuid;
@@ -106,6 +106,20 @@ export class ImportNotes {
   async listedAs(uuid: Uuid): Promise<string | undefined> {
     if (!this.#entries.has(uuid)) await this.load([uuid]);
     return this.#entries.get(uuid)?.text.split("\n", 1)[0] || undefined;
+  }
+
+  /** The row of a list that named an attribute last. */
+  lastPrints({ listed }: EntryNote, name: string): Record<string, string> | undefined {
+    return listed.findLast(({ run, prints }) => !this.isUndone(run) && Object.hasOwn(prints, name))?.prints;
+  }
+
+  /** Notes a row of a list. An earlier one goes once an import that nobody can take back has said all of it anew. */
+  notePrints(note: EntryNote, run: string, prints: Record<string, string>): void {
+    if (isEqual(note.listed.findLast((one) => !this.isUndone(one.run))?.prints, prints)) return;
+    const final = note.listed.findLastIndex((one) => !this.runs.has(one.run));
+    const isSaidAnew = (cell: string): boolean => cell.includes(WITHIN) || cell in (note.listed[final]?.prints ?? {});
+    const kept = note.listed.filter((one, at) => at >= final || !Object.keys(one.prints).every(isSaidAnew));
+    note.listed = [...kept, { run, prints }];
   }
 
   save(): void {

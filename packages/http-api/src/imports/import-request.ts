@@ -71,17 +71,8 @@ export interface DifferentValue {
 /** @throws Problem `invalid_body` */
 export const readImportRequest = (body: Json): ImportRequest => {
   const { id, file, line, rows } = Object(body) as Partial<ImportRequest>;
-  const isRow = (row: unknown): boolean =>
-    isJsonObject(row as Json) &&
-    parseUuid(String((row as ImportRow).uuid)) !== undefined &&
-    isJsonObject((row as ImportRow).attributes);
-  if (
-    parseUuid(String(id)) &&
-    typeof file === "string" &&
-    Number.isSafeInteger(line) &&
-    Array.isArray(rows) &&
-    rows.every(isRow)
-  )
-    return body as unknown as ImportRequest;
+  const isRow = (row: Partial<ImportRow> | null) => parseUuid(String(row?.uuid)) && isJsonObject(row?.attributes);
+  const hasHead = parseUuid(String(id)) && typeof file === "string" && Number.isSafeInteger(line);
+  if (hasHead && Array.isArray(rows) && rows.every(isRow)) return body as unknown as ImportRequest;
   throw new Problem("invalid_body", "write {id, file, line, rows: [{uuid, attributes}]}");
 };

@@ -1,15 +1,13 @@
-import { type Attributes, type Replica, recoverDiscarded, type Uuid } from "@concordat/replica";
-import { attributesFromJson, attributesToJson } from "../entry/entry-json.js";
+import { type Replica, recoverDiscarded, type Uuid } from "@concordat/replica";
+import { attributesFromJson } from "../entry/entry-json.js";
 import { problemOfError } from "../problem/problem-of-error.js";
-import { type Cell, cellsOf, filledColumns } from "./cells.js";
+import { type Cell, filledColumns, isAsRow, printsOf } from "./cells.js";
 import { compareRow } from "./compare-row.js";
 import { type EntryLife, nameOfChange, noteDifference } from "./entry-life.js";
 import { type ImportNotes, withNotes } from "./import-notes.js";
 import type { DifferentValue, ImportedRows, ImportRequest, ImportRow, RowOutcome } from "./import-request.js";
 import { type KeyFinder, wasThere } from "./key-finder.js";
-import { notePrints, printsOf } from "./list-prints.js";
 import { changesOf, isCounter } from "./places.js";
-import { isEqual } from "./print.js";
 
 const EXAMPLES_MAX = 10;
 
@@ -22,7 +20,7 @@ export const importRows = async (replica: Replica, request: ImportRequest, keys:
   const step = new ImportStep(request, keys);
   const { answer, recovered } = step;
   try {
-    const unchanged = await unchangedAmong(replica, request);
+    const unchanged = await unchangedAmong(replica, request, keys);
     await withNotes(replica, (notes) => step.write(notes, unchanged));
   } catch (error) {
     const at = answer.uuids.lastIndexOf(Object(error).entry);
@@ -44,11 +42,15 @@ class ImportStep {
     private readonly keys: KeyFinder,
   ) {}
 
-  async write(notes: ImportNotes, unchanged: ReadonlySet<ImportRow>): Promise<void> {
-    const { rows } = this.request;
-    await notes.load(rows.flatMap((row) => (unchanged.has(row) ? [] : [row.uuid, ...(row.former ?? [])])));
+  async write(notes: ImportNotes, unchanged: ReadonlyMap<ImportRow, Uuid>): Promise<void> {
+    const { rows, key } = this.request;
+    const open = rows.filter((row) => !unchanged.has(row));
+    // A row with a uuid may change which entry has a key.
+    const hasKeys = key !== undefined && open.every(({ isDerived }) => isDerived);
+    const known = await this.keys.entriesOfAll(notes.transaction, hasKeys ? open : []);
+    await notes.load(open.flatMap((row) => known.get(row)?.[0]?.uuid ?? this.keys.guessesOf(row)));
     for (const row of rows) {
-      const uuid = unchanged.has(row) ? row.uuid : await this.keys.uuidOf(notes, row);
+      const uuid = unchanged.get(row) ?? (await this.keys.uuidOf(notes, row, known.get(row)));
       this.answer.uuids.push(uuid);
       this.answer.outcomes.push(unchanged.has(row) ? "same" : await this.#writeRow(notes, uuid, row));
     }
@@ -72,7 +74,7 @@ class ImportStep {
     if (compared.isUnlike) this.answer.unlike += 1;
     this.#show(this.answer.edits, compared.taken);
     this.#show(this.answer.contested, compared.contested);
-    if (row.isDerived && !isPlan) notePrints(notes, note, id, compared.prints);
+    if (row.isDerived && !isPlan) notes.notePrints(note, id, compared.prints);
     const isReplaced = !hasBase && !row.isPart && !row.isAddition;
     const hasMore = isReplaced && (row.state ?? row.hiddenValues) !== undefined;
     if (compared.writes.size === 0 && !hasMore)
@@ -100,7 +102,7 @@ class ImportStep {
     note.makers[life] = run;
     for (const name of Object.keys(attributes))
       if (isCounter(schema, name)) note.counted.push({ run, name, by: Number(attributes[name]), life });
-    if (row.isDerived) notePrints(notes, note, run, printsOf(schema, uuid, row));
+    if (row.isDerived) notes.notePrints(note, run, printsOf(schema, uuid, row));
     note.isTakenBack = undefined;
     this.#written.push(uuid);
     return "created";
@@ -125,13 +127,13 @@ class ImportStep {
   }
 }
 
-/** The rows of a list that are as the entries with their own uuids. Most are, and need neither notes nor the writer. */
-const unchangedAmong = async (replica: Replica, { rows, key }: ImportRequest): Promise<ReadonlySet<ImportRow>> => {
-  const listed = key === undefined ? rows.filter(({ isDerived }) => isDerived) : [];
-  const entries = await replica.getMany(listed.map(({ uuid }) => uuid));
-  const isAs = (row: ImportRow, here: Attributes | undefined): boolean =>
-    here !== undefined &&
-    (Object.keys(row.attributes).every((name) => row.attributes[name] === (here[name] ?? null)) ||
-      cellsOf(replica.schema, row, attributesToJson(here)).every(({ file, here }) => isEqual(file, here)));
-  return new Set(listed.filter((row, at) => isAs(row, entries[at]?.attributes)));
+/** The rows that are as their entries, with the uuids of those. Most are, and need neither notes nor the writer. */
+const unchangedAmong = async (replica: Replica, { rows, key, isPlan }: ImportRequest, keys: KeyFinder) => {
+  // In writing, an earlier row may change an entry that a row names, and what a row with a key says is noted.
+  const settled = rows.filter(({ isDerived }) => (key === undefined ? isDerived || isPlan : isDerived && isPlan));
+  const found = await keys.entriesOfAll(replica, settled);
+  const unchanged = new Map<ImportRow, Uuid>();
+  for (const [row, [entry, other]] of found)
+    if (entry && !other && isAsRow(replica.schema, row, entry.attributes)) unchanged.set(row, entry.uuid);
+  return unchanged;
 };
