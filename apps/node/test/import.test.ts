@@ -165,6 +165,14 @@ describe("import shows how it reads a file", () => {
     expect(other).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("this is another list") });
   });
 
+  it("and writes nothing of a list whose key finds several entries, however late", async () => {
+    for (const name of ["Ann", "Ben"]) await node.put({ number: 600, name });
+    const rows = Array.from({ length: 700 }, (_, number) => `${number},Cy\n`);
+    const { exitCode, stderr } = await node.runWith(`number,name\n${rows.join("")}`, "import", "--key", "number", "-");
+    expect([exitCode, stderr]).toEqual([1, expect.stringContaining("line 602 was refused: number 600 is in several")]);
+    expect(await entries()).toBe(2);
+  });
+
   it("and takes of an edited export only the edits, and of an unedited one all, once", async () => {
     const file = join(node.directory, "entries.ndjson");
     const entry = (attributes: object) => `${JSON.stringify({ attributes })}\n`;

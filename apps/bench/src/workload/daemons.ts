@@ -107,9 +107,17 @@ export const importExport = (entries = 20_000): Promise<readonly Measurement[]> 
     const [importMs, allMiB] = await imported(entries);
     const limit = { subject: "its refresh", value: perSecond(entries, await partner.timeOf(REFRESH)) };
     const exportMs = await node.timeOf(["export"]);
+    const againMs = await node.timeOf(["import", join(directory, `${entries}.ndjson`)]);
     const what = `of ${text(entries)} entries`;
     return [
       { what: `import ${what}`, value: perSecond(entries, importMs), unit: "/s", limit, goal: 0.5 },
+      {
+        what: `import ${what} again`,
+        value: againMs,
+        unit: "ms",
+        limit: { subject: "the first", value: importMs },
+        goal: 1 / 3,
+      },
       {
         what: `import ${what}: the daemon's own memory at its peak`,
         value: allMiB,

@@ -61,6 +61,9 @@ describe("a node whose disk is full", () => {
     expect(answer.headers["retry-after"]).toBeDefined();
     for (const uuid of stored) expect((await get(node, uuid)).status).toBe(200);
     expect((await put(node, randomUUID())).status).toBe(507);
+    const imported = await node.runWith(`{"attributes":{"text":"${"x".repeat(400_000)}"}}\n`, "import", "-");
+    expect(imported.exitCode).not.toBe(0);
+    expect(imported.stderr).toContain("space");
     expect(await node.daemon.logged("http_request_failed")).toMatchObject({ level: "error" });
     // A file size limit shows only when LMDB reaches it, with a message of its own.
     if (node.launcher.length === 0) expect(node.daemon.otherLines()).toEqual([]);

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { Uuid } from "@concordat/crdt";
 import { forgetImports } from "@concordat/http-api/imports";
-import { notesIn, type Replica } from "@concordat/replica";
+import { connect, notesIn, type Replica } from "@concordat/replica";
 import { describe, expect, it } from "vitest";
 import { ID, nodeUnderTest } from "./testing/node-under-test.js";
 
@@ -38,6 +38,41 @@ describe("each row is one entry, however often its file is imported", () => {
     expect((await node.import(Buffer.from(TABLE))).counts).toMatchObject({ created: 0, same: 2, kept: 1 });
     expect((await node.replica.get(uuid))?.attributes.version).toBe(3);
   });
+});
+
+it("a list leaves away what was deleted or taken out of a set here", async () => {
+  const node = await nodeUnderTest({ groups: { merge: "set" } });
+  const file = Buffer.from(["Ann", "Ben"].map((name) => `{"name":"${name}","groups":["staff","admins"]}\n`).join(""));
+  await node.import(file, { bare: true });
+  const [one, other] = (await node.replica.list()).entries.map(({ uuid }) => uuid) as [Uuid, Uuid];
+  await node.replica.delete(one);
+  await node.replica.modify(other, { groups: { remove: ["admins"] } });
+  expect((await node.import(file, { bare: true, id: OTHER })).counts).toMatchObject({ deleted: 1, kept: 1 });
+  expect((await node.replica.list()).entries).toMatchObject([{ attributes: { groups: ["staff"] } }]);
+});
+
+it("of two lines with one uuid the later counts, whatever their sizes, and also if the entry had its values", async () => {
+  const node = await nodeUnderTest();
+  const lines = (...texts: string[]): Buffer =>
+    Buffer.from(texts.map((text) => `${JSON.stringify({ uuid: ID, attributes: { text } })}\n`).join(""));
+  for (const draft of ["long ".repeat(150_000), "short"]) {
+    expect((await node.import(lines(draft, draft, "final"))).failure).toBeUndefined();
+    expect((await node.replica.get(ID))?.attributes.text).toBe("final");
+  }
+});
+
+it("rows get the uuids that 0.3.0 gave to them", async () => {
+  const node = await nodeUnderTest();
+  await node.import(Buffer.from(TABLE));
+  await node.import(Buffer.from('{"attributes":{"name":"Cy","born":null}}\n'));
+  await node.import(Buffer.from("number,name\n7,Dora\n"), { key: "number" });
+  expect((await node.replica.list()).entries.map(({ uuid }) => uuid)).toEqual([
+    "0ad631fe-7c0a-8cf1-a94f-69c590851364",
+    "0ad631fe-7c0a-8cf1-af99-bdf46b1ead7a",
+    "0dc3c11c-d097-85be-afd5-eb2b4a191a70",
+    "3132aed1-96d2-8313-a2ae-d196d2737b70",
+    "b0552392-5c7f-8540-a1e5-fe6471340ba1",
+  ]);
 });
 
 it("a second creation of a uuid, which released versions exported on its own, brings the newer values, and removes none", async () => {
@@ -139,6 +174,32 @@ describe("an import is taken back", () => {
     await node.import(file, { id: OTHER });
     const names = (await node.replica.list()).entries.map(({ attributes }) => attributes.name);
     expect(names.sort()).toEqual(["a", "b", "replaced"]);
+  });
+
+  it("with the references to nothing that it wrote, and their conflicts", async () => {
+    const node = await nodeUnderTest({ maker: { reference: true } });
+    const uuid = await node.replica.create({ name: "tea" });
+    await node.import(Buffer.from(`uuid,maker\n${uuid},${OTHER}\n`));
+    expect((await node.replica.get(uuid))?.hiddenValues).toEqual({ maker: OTHER });
+    await node.undo(ID);
+    expect((await node.replica.get(uuid))?.hiddenValues).toBeUndefined();
+  });
+
+  it("without the change that a node made before it, and brought after it", async () => {
+    const [node, away] = [await nodeUnderTest(), await nodeUnderTest()];
+    const meet = async (): Promise<void> => {
+      const connection = connect(node.replica, away.replica);
+      await away.replica.waitFor(node.replica.token());
+      await node.replica.waitFor(away.replica.token());
+      connection.disconnect();
+    };
+    const uuid = await node.replica.create({ phone: 1, town: "Lund" });
+    await meet();
+    await away.replica.modify(uuid, { town: "Oslo" });
+    await node.import(Buffer.from(`uuid,phone\n${uuid},2\n`));
+    await meet();
+    await node.undo(ID);
+    expect((await node.replica.get(uuid))?.attributes).toEqual({ phone: 1, town: "Oslo" });
   });
 
   it("through several runs of one file, back to the beginning", async () => {

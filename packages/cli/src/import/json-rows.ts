@@ -66,7 +66,8 @@ const rowOf = (json: JsonObject, text: string, line: number): Row => {
   if (!isJsonObject(attributes)) throw new UnclearFile('has no "attributes" object');
   if (hiddenValues !== undefined && !isJsonObject(hiddenValues))
     throw new UnclearFile('has "hiddenValues" that are no object');
-  const uuid = typeof typed === "string" ? typedUuid(typed) : undefined;
+  if (typed !== null && typeof typed !== "string") throw new UnclearFile('has a "uuid" that is no string');
+  const uuid = typed === null ? undefined : typedUuid(typed);
   if (typed !== null && !uuid) throw new UnclearFile(`has the "uuid" ${JSON.stringify(typed)}, ${NO_UUID}`);
   if (state !== undefined && (uuid === undefined || typeof state !== "string"))
     throw new UnclearFile('has a "state" that is no string, or no "uuid"');

@@ -150,6 +150,7 @@ it.each<[string, string, unknown, Partial<ImportOptions>?]>([
   ["a list in a cell", 'a,groups\nx,"[""staff"",""choir""]"\n', { a: "x", groups: ["staff", "choir"] }],
   ["a member of a map", "a,address.town\nx,Oslo\n", { a: "x", address: { town: "Oslo" } }],
   ["a title that a spreadsheet fills up", "Stock,,\n,,\na,b,c\nx,1,2\n", { a: "x", b: 1, c: 2 }],
+  ["a number with the mark of a footnote", "a,b\n133883¹,x\n", { a: "133883¹", b: "x" }],
   ["a number with all its digits", "a,b\n3.2005E+03,x\n", { a: 3200.5, b: "x" }],
   ["names with years", "country,2023,2024\nSE,1,2\n", { country: "SE", "2023": 1, "2024": 2 }],
 ])("reads %s as its author sees it", async (_, text, expected, options) => {

@@ -23,10 +23,12 @@ const remedyOf = ({ remedy, readings }: TextError): string => {
   return ways.length === 0 ? remedy : `say how it is meant: ${ways.join(", ")}`;
 };
 
-/** @throws CommandError for a file that says two things of one entry, or that is about other entries */
+/** @throws CommandError for a file that says two things of one entry, is about other entries, or has no such key */
 export const expectOneList = (file: string, isTable: boolean, sent: SentRows, key: string | undefined): void => {
-  const { doubled, unlike, counts } = sent;
+  const { doubled, unlike, counts, failure } = sent;
   const by = key ?? "uuid";
+  const refused = key !== undefined && failure && refusedLine(failure);
+  if (refused) throw refusal(file, refused, `${CORRECT}, or name another column: --key COLUMN`);
   if (isTable && doubled.count > 0) {
     const remedy = key === undefined ? "to add an entry, empty its uuid" : `leave one line for each ${by}`;
     throw refusal(file, `line ${formatCount(doubled.firstLine)} has the ${by} of an earlier line`, remedy);
@@ -45,6 +47,14 @@ export const doubtRefusal = (file: string, doubt: string, key = ""): CommandErro
 
 const refusal = (file: string, message: string, remedy: string, code?: "other_import"): CommandError =>
   new CommandError(`${file}: ${message}: nothing was imported`, { code: code ?? "import_stopped", remedy });
+
+/** What the daemon says of one row, if it names one. */
+const refusedLine = ({ batch, error }: NonNullable<SentRows["failure"]>): string | undefined => {
+  const row = error instanceof DaemonProblem ? batch[error.operation ?? -1] : undefined;
+  // The user never sees the request.
+  const reason = String(Object(error).message).replace(/^The body has the wrong shape: |\/attributes\//g, "");
+  return row && `line ${formatCount(row.line)} was refused: ${reason}`;
+};
 
 /** Why an import stopped, with the first line at fault; `undefined` if it did not. */
 export const importFailure = (file: string, sent: SentRows, isCancelled: boolean): CommandError | undefined => {
@@ -65,12 +75,9 @@ export const importFailure = (file: string, sent: SentRows, isCancelled: boolean
     });
   if (failure) {
     const { error } = failure;
-    const message = error instanceof Error ? error.message : String(error);
+    const what = refusedLine(failure) ?? (error instanceof Error ? error.message : String(error));
     const isRefused = error instanceof DaemonProblem;
-    const line = isRefused ? lines[error.operation ?? -1] : undefined;
     const verdict = isRefused ? "were not, because each transaction succeeds or fails as a whole" : "may have been";
-    // The rest of the place refers to the request, which the user never sees.
-    const what = line ? `line ${line} was refused: ${message.replace("/attributes/", "")}` : message;
     return stopped(what, `lines ${lines[0]} to ${lines.at(-1)} ${verdict}; ${after}`, undefined, error);
   }
   if (badRow) return stopped(`line ${formatCount(badRow.line)} ${badRow.message}`, after, remedyOf(badRow));

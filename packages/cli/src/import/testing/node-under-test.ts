@@ -8,7 +8,7 @@ import type { Schema } from "../import-options.js";
 import { unpacked } from "../open-bytes.js";
 import { type OpenOptions, planBytes } from "../open-import.js";
 import { rowsOf } from "../plan.js";
-import { type SentRows, sendRows } from "../send.js";
+import { type SendOptions, type SentRows, sendRows } from "../send.js";
 
 /** A node that takes imports, without a process. */
 export interface NodeUnderTest extends Pick<ApiUnderTest, "send"> {
@@ -17,6 +17,7 @@ export interface NodeUnderTest extends Pick<ApiUnderTest, "send"> {
     bytes: Uint8Array,
     options?: OpenOptions & Partial<Pick<ImportRequest, "file" | "id" | "key" | "replaces">>,
   ): Promise<SentRows>;
+  readonly post: SendOptions["post"];
   imports(): Promise<readonly ImportSummary[]>;
   undo(id: Uuid): Promise<UndoAnswer>;
   exported(): Promise<string>;
@@ -24,22 +25,22 @@ export interface NodeUnderTest extends Pick<ApiUnderTest, "send"> {
 
 export const nodeUnderTest = async (schema: ReplicaSchema = {}): Promise<NodeUnderTest> => {
   const { replica, send } = await openApi({ attributes: schema });
-  const app = importRoutes(replica);
+  const app = importRoutes(replica).onError((error) => new Response(error.message, { status: 400 }));
   const request = async <T>(method: string, path: string, body?: string): Promise<T> => {
     const answer = await app.request(path, { method, ...(body !== undefined && { body }) });
     if (!answer.ok) throw new Error(await answer.text());
     return (await answer.json()) as T;
   };
+  const post: SendOptions["post"] = (route, body) =>
+    request("POST", `/imports/${route}`, typeof body === "string" ? body : JSON.stringify(body));
   return {
+    post,
     replica,
     send,
     import: async (bytes, { file = "list", id = ID, key, replaces, ...options } = {}) => {
       const source = unpacked(ReadableStream.from([bytes]));
       const { plan, text } = await planBytes(source, options, schema as unknown as Schema);
-      return sendRows(rowsOf(text, plan), {
-        request: { id, file, key, replaces },
-        post: (route, body) => request("POST", `/imports/${route}`, String(body)),
-      });
+      return sendRows(rowsOf(text, plan), { request: { id, file, key, replaces }, post });
     },
     imports: () => request("GET", "/imports"),
     undo: (id) => request("POST", `/imports/${id}/undo`),

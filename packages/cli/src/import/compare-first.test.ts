@@ -1,0 +1,96 @@
+import { randomUUID } from "node:crypto";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Uuid } from "@concordat/crdt";
+import { forgetImports } from "@concordat/http-api/imports";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { compareFirst } from "./compare-first.js";
+import { openImport } from "./open-import.js";
+import type { SendOptions } from "./send.js";
+import { ID, type NodeUnderTest, nodeUnderTest } from "./testing/node-under-test.js";
+
+const compare = async (post: SendOptions["post"], text: string, unique: readonly string[] = [], key?: string) => {
+  const directory = await mkdtemp(join(tmpdir(), "concordat-import-"));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const file = join(directory, "list");
+  await writeFile(file, text);
+  return compareFirst(await openImport(file, {}, {}), { request: { id: ID, file, key }, post }, unique);
+};
+
+const listOf = (count: number): string =>
+  `number,name,town\n${Array.from({ length: count }, (_, at) => `${at},Person ${at},Lund\n`).join("")}`;
+
+const contentOf = async ({ replica }: NodeUnderTest): Promise<unknown[]> =>
+  (await replica.list()).entries.map(({ attributes }) => attributes);
+
+it("asks who a changed row is, also once the last import is forgotten", async () => {
+  const node = await nodeUnderTest();
+  await node.import(Buffer.from("name,town,phone\nAnn,Bern,554\nBen,Basel,555\n"));
+  await forgetImports(node.replica, Date.now() + 1_000);
+  const { doubt } = await compare(node.post, "name,town,phone\nAnn,Bern,554\nBen,Zug,555\n");
+  expect(doubt).toMatchObject({ line: 3, key: "name", differs: "town" });
+});
+
+it("takes a unique attribute for the key without reading the whole list twice", async () => {
+  const node = await nodeUnderTest({ number: { unique: true } });
+  let requests = 0;
+  const post: SendOptions["post"] = (route, body) => {
+    requests += 1;
+    return node.post(route, body);
+  };
+  expect(await compare(post, listOf(1_500), ["number"])).toMatchObject({ key: "number", sent: { imported: 1_500 } });
+  expect(requests).toBe(1 + 3);
+});
+
+it.each([
+  ["lacks a value", {}, "changed"],
+  ["has hidden values", { attributes: { a: 1, b: 2 }, hiddenValues: { c: 3 } }, "changed"],
+  ["has the same values", { attributes: { b: 2, a: 1 } }, "same"],
+])("a line with a uuid that %s", async (_, line, outcome) => {
+  const node = await nodeUnderTest();
+  const uuid = await node.replica.create({ a: 1, b: 2 });
+  const { sent } = await compare(node.post, `${JSON.stringify({ uuid, attributes: { a: 1 }, ...line })}\n`);
+  expect(sent.counts).toMatchObject({ [outcome]: 1 });
+});
+
+describe.each([
+  ["without an index", {}],
+  ["with an index", { number: { index: true } }],
+])("a key %s", (_, schema) => {
+  const importing = (node: NodeUnderTest, text: string) =>
+    node.import(Buffer.from(text), { key: "number", id: randomUUID() as Uuid });
+
+  it("finds the entry of each row", async () => {
+    const node = await nodeUnderTest(schema);
+    for (let number = 0; number < 40; number += 1)
+      await node.replica.create({ number, name: `Person ${number}`, town: number % 2 ? "Lund" : "Oslo" });
+    const counts = { created: 10, changed: 20, same: 20 };
+    expect((await compare(node.post, listOf(50), [], "number")).sent.counts).toMatchObject(counts);
+    expect((await importing(node, listOf(50))).counts).toMatchObject(counts);
+  });
+
+  it.each([2, 50])("is refused in the row whose value %i entries have", async (count) => {
+    const node = await nodeUnderTest(schema);
+    for (let times = 0; times < count; times += 1)
+      await node.replica.create({ number: 2, name: "Person 2", town: "Lund" });
+    for (const { failure } of [
+      (await compare(node.post, listOf(4), [], "number")).sent,
+      await importing(node, listOf(4)),
+    ])
+      expect(String(failure?.error)).toContain("number 2 is in several entries");
+    expect(await contentOf(node)).toHaveLength(count);
+  });
+
+  it("is free for a new row once an earlier row has given its entry another", async () => {
+    const node = await nodeUnderTest(schema);
+    const uuid = await node.replica.create({ number: 5, name: "Ann" });
+    await importing(node, `uuid,number,name\n${uuid},6,Ann\n,5,Ben\n`);
+    expect(await contentOf(node)).toEqual(
+      expect.arrayContaining([
+        { number: 6, name: "Ann" },
+        { number: 5, name: "Ben" },
+      ]),
+    );
+  });
+});
