@@ -25,16 +25,16 @@ import type { RestoreInPlaceContext } from "./replacement/restore.js";
 import { StagingDatabases } from "./replacement/staging-databases.js";
 import type { ReplicaSettings } from "./replica-options.js";
 import { announceUnclaimed } from "./replication/consumer/applied-stream.js";
-import { Joining } from "./replication/consumer/joining.js";
 import type { PullingContext } from "./replication/consumer/pull.js";
 import { Rejoins } from "./replication/consumer/rejoin.js";
 import { PartnerLinks } from "./replication/link/partner-links.js";
 import { CALLS, COMMANDS, type Remedies } from "./replication/link/remedies.js";
 import { Supplying } from "./replication/link/supplying.js";
 import { receivingLimits } from "./replication/session/chunk-limits.js";
+import { Joining } from "./replication/session/joining.js";
 import { Following } from "./replication/site/following.js";
 import { expectSiteFeature, expectSiteOptions } from "./replication/site/site-rights.js";
-import { AbortScope } from "./runtime/abort-scope.js";
+import { within } from "./runtime/abort-scope.js";
 import { REPLICA_LIMITS } from "./runtime/replica-limits.js";
 import { systemCrc32 } from "./runtime/system-ports.js";
 import { Turn } from "./runtime/turn.js";
@@ -110,8 +110,8 @@ export class ReplicaServices {
       joining: new Joining(),
       keepRemoved:
         onDiscard &&
-        ((states: AsyncIterable<EntryState>) =>
-          onDiscard(discardedEntries(states, this.served.current.index.constraints.merges), "removed")),
+        ((states: readonly EntryState[]) =>
+          onDiscard(discardedEntries([states], this.served.current.index.constraints.merges), "removed")),
     };
     this.following = new Following({
       ...shared,
@@ -180,13 +180,11 @@ export class ReplicaServices {
     this.setPartners(partners);
     this.purging.start();
     if (partners.length === 0) return;
-    const waiting = new AbortScope([this.closing]);
-    const timeout = clock.sleep(REPLICA_LIMITS.partnerReplyTimeoutMs, waiting.signal);
-    this.#startupGate = Promise.race([this.links.tried(), timeout]).then(() => {
-      waiting.abort();
-      waiting.release();
-      this.#startupGate = undefined;
-    });
+    this.#startupGate = within(clock, REPLICA_LIMITS.partnerReplyTimeoutMs, this.closing, this.links.tried()).then(
+      () => {
+        this.#startupGate = undefined;
+      },
+    );
   }
 
   setPartners(partners: readonly PartnerOptions[]): void {

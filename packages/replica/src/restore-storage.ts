@@ -2,6 +2,7 @@ import type { EntryLimits } from "@concordat/protocol";
 import type { Storage, Store } from "@concordat/storage";
 import { expectStorage } from "./api/arguments.js";
 import type { RestoreOptions, RestoreOutcome } from "./api/replacement.js";
+import { messageOf } from "./api/replica-error.js";
 import { contentOf, withCurrent } from "./database/current-database.js";
 import { Database } from "./database/database.js";
 import { storedEntryLimits } from "./database/rows.js";
@@ -80,7 +81,7 @@ const openedOrReason = async (storage: Storage, name: string, limits: EntryLimit
     const database = await Database.open(name, store, limits);
     if (database) return database;
   } catch (error) {
-    reason = error instanceof Error ? error.message : String(error);
+    reason = messageOf(error);
   }
   await store?.close();
   return reason;

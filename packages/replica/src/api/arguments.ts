@@ -2,7 +2,7 @@ import { parseUuid, type Uuid } from "@concordat/crdt";
 import type { Storage } from "@concordat/storage";
 import { isRecord } from "./is-record.js";
 import { misspelt } from "./misspelt.js";
-import { ReplicaError } from "./replica-error.js";
+import { messageOf, ReplicaError } from "./replica-error.js";
 
 /** Names all options of a call: the compiler refuses a list that lacks one. */
 export type KnownOptions<T> = Readonly<Record<keyof T, unknown>>;
@@ -63,8 +63,7 @@ export const ofAttribute = <T>(name: string, write: () => T): T => {
     return write();
   } catch (cause) {
     if (cause instanceof ReplicaError && cause.code !== "invalid_change") throw cause;
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new ReplicaError("invalid_change", `attribute ${JSON.stringify(name)}: ${reason}`, { cause });
+    throw new ReplicaError("invalid_change", `attribute ${JSON.stringify(name)}: ${messageOf(cause)}`, { cause });
   }
 };
 

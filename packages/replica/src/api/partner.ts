@@ -1,5 +1,4 @@
 import type { Channel } from "@concordat/protocol";
-import { ReplicaError } from "./replica-error.js";
 import type { SiteOptions } from "./site.js";
 
 /** `mutual-pull`: each side pulls from the other; `pull`: this node only pulls; `allow-pull`: it only supplies. */
@@ -23,12 +22,3 @@ export interface PartnerOptions {
   /** Earlier origins of a partner that has moved: it stays paused. */
   readonly formerOrigins?: readonly string[] | undefined;
 }
-
-/** Also for a missing `origin` when there is not exactly one partner. */
-export const unknownPartner = (origin: string | undefined, origins: readonly string[]): ReplicaError => {
-  const pulled =
-    origins.length === 0 ? "this node pulls from no partner" : `this node pulls from ${origins.join(", ")}`;
-  const message =
-    origin === undefined ? `say which partner: ${pulled}` : `${origin} is no supplier of this node: ${pulled}`;
-  return new ReplicaError("unknown_partner", message);
-};

@@ -74,3 +74,6 @@ export class ReplicaError extends Error {
     this.isNewer = options.isNewer;
   }
 }
+
+/** Of whatever was thrown. */
+export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

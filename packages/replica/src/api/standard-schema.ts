@@ -1,3 +1,4 @@
+import { messageOf } from "./replica-error.js";
 /**
  * A validator by Standard Schema, version 1 (https://standardschema.dev), such as those of zod, valibot and arktype.
  */
@@ -56,6 +57,6 @@ const verdictOn = (schema: StandardSchema, value: unknown): { output?: unknown; 
     if (result.issues === undefined) return { output: "value" in result ? result.value : value };
     return { issues: result.issues.length === 0 ? ["is not accepted"] : result.issues.map(({ message }) => message) };
   } catch (error) {
-    return { issues: [error instanceof Error ? error.message : String(error)] };
+    return { issues: [messageOf(error)] };
   }
 };

@@ -47,13 +47,19 @@ export const foundingOf = async (database: Database): Promise<OwnCommit | undefi
 
 const isFounding = ({ sequence }: OwnCommit): boolean => sequence === 0;
 
+export interface ForgetScope {
+  /** Nothing later than this, in microseconds. */
+  readonly throughMicros: number;
+  /** Commits with later feed numbers stay, whatever their age by the clock. */
+  readonly sequenceMax: number;
+}
+
 /**
- * Forgets some of the own commits before `throughMicros`, up to the feed number `sequenceMax`. A partner that is still
- * at one of them cannot be told from one with another history.
+ * Forgets some of the own commits. A partner that is still at one of them cannot be told from one with another history.
  */
 export const forgetHistoryOperations = async (
   database: Database,
-  { throughMicros, sequenceMax }: { readonly throughMicros: number; readonly sequenceMax: number },
+  { throughMicros, sequenceMax }: ForgetScope,
 ): Promise<Operation[]> => {
   if (!database.state.ruv.has(database.serverUuid)) return [];
   const range = historyBefore(ownIndex(database), throughMicros);

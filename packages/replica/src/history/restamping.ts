@@ -1,4 +1,5 @@
 import type { Ruv, ServerUuid } from "@concordat/crdt";
+import { messageOf } from "../api/replica-error.js";
 import type { Database } from "../database/database.js";
 import { entriesText } from "../runtime/entries-text.js";
 import { localTimeText } from "../runtime/local-time.js";
@@ -107,9 +108,8 @@ export class Restamping {
       if (isDone) meetAgain();
       return isDone;
     } catch (error) {
-      const message = error instanceof Error ? error.message : String(error);
       if (!closing.aborted)
-        log.warn("restamp_failed", `changes that are stamped ahead could not be stamped anew: ${message}`);
+        log.warn("restamp_failed", `changes that are stamped ahead could not be stamped anew: ${messageOf(error)}`);
       return false;
     }
   }

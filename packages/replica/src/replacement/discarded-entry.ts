@@ -14,13 +14,14 @@ export interface DiscardedEntry extends Entry {
 }
 
 export async function* discardedEntries(
-  states: AsyncIterable<EntryState>,
+  pages: AsyncIterable<readonly EntryState[]> | Iterable<readonly EntryState[]>,
   merges: DeclaredMerges,
 ): AsyncGenerator<DiscardedEntry> {
-  for await (const state of states) {
-    const { uuid, createdAt, conflictOf, attributes } = state;
-    const held: LiveEntry = { kind: "live", uuid, createdAt, conflictOf, attributes };
-    const deletedAt = state.kind === "tombstone" ? deletedAtOf(state) : undefined;
-    yield { ...entryView(held, merges), deletedAt, state: portableState(state) };
-  }
+  for await (const states of pages)
+    for (const state of states) {
+      const { uuid, createdAt, conflictOf, attributes } = state;
+      const held: LiveEntry = { kind: "live", uuid, createdAt, conflictOf, attributes };
+      const deletedAt = state.kind === "tombstone" ? deletedAtOf(state) : undefined;
+      yield { ...entryView(held, merges), deletedAt, state: portableState(state) };
+    }
 }

@@ -27,19 +27,18 @@ export const keptWithdrawals = async (current: Database, copy: Database, claimed
   return operations;
 };
 
-/** Whether a partner has withdrawn changes of a server uuid of which this node has withdrawn others. */
-export const isWithdrawnTwice = ({ withdrawn, withdrawnServers }: Database): boolean =>
-  [...withdrawnServers].some((server) => withdrawn.has(server));
-
 /**
  * The rows of a copy to lower. A disk and its copy may each withdraw a history, and each take over the other's. One of
  * them is refreshed then, and must go on refusing its own: no other node knows who covers that.
  */
-export const rowsWithoutWithdrawn = async (current: Database, rows: Ruv): Promise<[ServerUuid, RuvRow][]> =>
-  [...(await withdrawnClaims(current, rows))].flatMap(([server, { purged }]) => {
-    const seen = current.withdrawn.get(server) ?? 0;
+export const rowsWithoutWithdrawn = async (current: Database, rows: Ruv): Promise<[ServerUuid, RuvRow][]> => {
+  const { withdrawn, withdrawnServers } = current;
+  if (![...withdrawnServers].some((server) => withdrawn.has(server))) return [];
+  return [...(await withdrawnClaims(current, rows))].flatMap(([server, { purged }]) => {
+    const seen = withdrawn.get(server) ?? 0;
     return purged <= seen ? [[server, { seen, purged, lineage: NO_LINEAGE }]] : [];
   });
+};
 
 /** Those that this node has withdrawn itself, and the one that a partner has refused. */
 const withdrawnBeyond = async (database: Database, server: ServerUuid, after: number): Promise<Lineage[]> => {

@@ -1,6 +1,7 @@
 import { type ChangeId, type EntryState, purgedRemovals, type Seen, seenIn, type Uuid } from "@concordat/crdt";
 import { beforeScan, placeAfter, readEntryUuid } from "@concordat/protocol";
 import type { Log } from "../api/ports.js";
+import { messageOf } from "../api/replica-error.js";
 import { WriteBatch } from "../content/write/write-batch.js";
 import type { Database } from "../database/database.js";
 import { ALL_ENTRIES } from "../database/key-space.js";
@@ -101,15 +102,13 @@ export const handOver = async (
   const { entries } = await countLost(lost());
   if (entries === 0) return 0;
   try {
-    await onDiscard?.(discardedEntries(singly(lost()), current.index.constraints.merges));
+    await onDiscard?.(discardedEntries(lost(), current.index.constraints.merges));
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
-    log.warn("discarded_not_exported", `what would be lost could not be kept, and nothing was replaced: ${message}`);
+    log.warn(
+      "discarded_not_exported",
+      `what would be lost could not be kept, and nothing was replaced: ${messageOf(error)}`,
+    );
     throw error;
   }
   return entries;
 };
-
-async function* singly(pages: AsyncIterable<readonly EntryState[]>): AsyncGenerator<EntryState> {
-  for await (const states of pages) yield* states;
-}

@@ -1,5 +1,5 @@
 import { ProtocolError } from "@concordat/protocol";
-import { type PartnerOptions, unknownPartner } from "../api/partner.js";
+import type { PartnerOptions } from "../api/partner.js";
 import type { RefreshOptions, RefreshOutcome, RefusedRefresh } from "../api/replacement.js";
 import type { RefreshProgress } from "../api/replica-status.js";
 import { AbortScope } from "../runtime/abort-scope.js";
@@ -75,8 +75,7 @@ export class RefreshService {
 
   async #begin(options: RefreshHow): Promise<RefreshOutcome> {
     const { links, replacing } = this.context;
-    const partner = links.pullPartner(options.from);
-    if (partner === undefined) throw unknownPartner(options.from, links.pulledOrigins);
+    const partner = links.supplierAt(options.from);
     const running = replacing.run(options.signal, (signal) => this.#refresh(partner, options, signal));
     if (running === undefined) return { ...BUSY, origin: partner.origin };
     if (!options.isAutomatic)

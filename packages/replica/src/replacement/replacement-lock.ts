@@ -1,3 +1,4 @@
+import { messageOf } from "../api/replica-error.js";
 import type { ReplicaContext } from "../database/replica-context.js";
 import { AbortScope } from "../runtime/abort-scope.js";
 import type { StagingDatabases } from "./staging-databases.js";
@@ -59,8 +60,7 @@ export class ReplacementLock {
     try {
       await this.staging.dropAllBut(served.names);
     } catch (error) {
-      const message = error instanceof Error ? error.message : String(error);
-      log.warn("old_database_kept", `a database that is not needed any more could not be dropped: ${message}`);
+      log.warn("old_database_kept", `a database that is not needed any more could not be dropped: ${messageOf(error)}`);
     }
   }
 }

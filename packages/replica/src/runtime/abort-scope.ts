@@ -1,3 +1,4 @@
+import type { Clock } from "../api/ports.js";
 import { onAbort } from "./on-abort.js";
 
 /** Shared, since an abort without a reason creates an error each time. */
@@ -7,21 +8,35 @@ const ENDED = new DOMException("it is over, or was given up", "AbortError");
 export class AbortScope {
   readonly #controller = new AbortController();
   readonly signal: AbortSignal = this.#controller.signal;
-  readonly #releases: readonly (() => void)[];
+  readonly #releases: (() => void)[] = [];
 
   constructor(sources: readonly (AbortSignal | undefined)[]) {
-    this.#releases = sources.flatMap((source) => (source ? [onAbort(source, () => this.abort())] : []));
+    for (const source of sources) if (source) this.#releases.push(onAbort(source, () => this.abort()));
   }
 
+  /** Releases it, too. */
   abort(): void {
     this.#controller.abort(ENDED);
+    this.release();
   }
 
   /** Removes the listeners on its sources. */
   release(): void {
-    for (const release of this.#releases) release();
+    for (const release of this.#releases.splice(0)) release();
   }
 }
+
+/** Resolves when `waiting` does, after `ms` milliseconds, or when `signal` aborts. */
+export const within = async (
+  clock: Clock,
+  ms: number,
+  signal: AbortSignal,
+  waiting: Promise<unknown>,
+): Promise<void> => {
+  const scope = new AbortScope([signal]);
+  await Promise.race([waiting, clock.sleep(ms, scope.signal)]);
+  scope.abort();
+};
 
 /**
  * A generator that `return` ends also while a reader waits for its next value. By itself, a generator finishes that

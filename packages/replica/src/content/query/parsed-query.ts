@@ -6,7 +6,7 @@ import { type GivenValue, storedValue } from "../../api/given-value.js";
 import { isRecord } from "../../api/is-record.js";
 import { remedyFor } from "../../api/misspelt.js";
 import type { QueryOptions, ValueComparison, Where } from "../../api/query.js";
-import { ReplicaError } from "../../api/replica-error.js";
+import { messageOf, ReplicaError } from "../../api/replica-error.js";
 import { type AttributeSchema, rulesOf, type Schema } from "../../api/schema.js";
 import { coerced, misreadProblem } from "../../api/standard-schema.js";
 import { storedChange } from "../../api/stored-change.js";
@@ -145,7 +145,7 @@ const parseCondition = (attribute: string, condition: Where[string], rules: Attr
       operands[name] = isPart ? (operand as Value) : name === "in" ? (operand as Value[]).map(stored) : stored(operand);
       encodeIndexed(operands[name]);
     } catch (cause) {
-      throw invalid(attribute, cause instanceof Error ? cause.message : String(cause));
+      throw invalid(attribute, messageOf(cause));
     }
   }
   const { eq, in: some, ...ranges } = operands;

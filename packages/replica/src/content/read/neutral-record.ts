@@ -2,7 +2,7 @@ import { type EntryState, type ServerUuid, UUID_BYTES, uuidToBytes } from "@conc
 import { type EntryLimits, encodeEntry, joinedBytes, readEntry, validateEntry } from "@concordat/protocol";
 import type { CreateHash } from "../../api/ports.js";
 import type { ContentDigest } from "../../api/reading.js";
-import { ReplicaError } from "../../api/replica-error.js";
+import { messageOf, ReplicaError } from "../../api/replica-error.js";
 import type { Database } from "../../database/database.js";
 import { ALL_ENTRIES } from "../../database/key-space.js";
 import { uuidsIn } from "../../database/rows.js";
@@ -65,7 +65,8 @@ export const stateOfText = (text: string, limits: EntryLimits): EntryState => {
     validateEntry(record, servers, limits);
     return readEntry(record, servers);
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new ReplicaError("invalid_change", `the state of a discarded entry does not read: ${reason}`, { cause });
+    throw new ReplicaError("invalid_change", `the state of a discarded entry does not read: ${messageOf(cause)}`, {
+      cause,
+    });
   }
 };

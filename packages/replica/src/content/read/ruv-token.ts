@@ -82,7 +82,6 @@ export const waitForToken = async (
     while (missing().length > 0 && !waiting.signal.aborted) await database().news.next(waiting.signal);
   } finally {
     waiting.abort();
-    waiting.release();
   }
   const left = missing();
   if (left.length === 0) return { kind: "seen" };

@@ -4,16 +4,9 @@ import { CommitBuilder } from "../../database/commit-builder.js";
 import type { Database } from "../../database/database.js";
 import { commitsBefore, historiesFrom, historyBefore, numberOfKey, wholeHistoryOf } from "../../database/key-space.js";
 import { firstPageOf, removalsOfRows } from "../../database/snapshot-reads.js";
-import { forgetHistoryOperations, ownCommitBefore } from "../../history/own-history.js";
+import { type ForgetScope, forgetHistoryOperations, ownCommitBefore } from "../../history/own-history.js";
 import type { PurgeContext } from "../../history/purge.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
-
-export interface ForgetScope {
-  /** Nothing later than this, in microseconds. */
-  readonly throughMicros: number;
-  /** Commits with later feed numbers stay, whatever their age by the clock. */
-  readonly sequenceMax: number;
-}
 
 /**
  * Forgets rows that only serve returning partners, once they are older than the changelog age. A partner that returns

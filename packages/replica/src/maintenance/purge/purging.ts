@@ -1,5 +1,6 @@
 import { ELSEWHERE, HANDING_OVER_MICROS, type IsDue, seenIn } from "@concordat/crdt";
 import type { PurgeOutcome } from "../../api/maintenance.js";
+import { messageOf } from "../../api/replica-error.js";
 import type { DatabaseState } from "../../database/database.js";
 import { purge } from "../../history/purge.js";
 import type { LinkedContext } from "../../replication/link/partner-links.js";
@@ -52,7 +53,7 @@ export class Purging {
     const { clock, links, live, partnerClocks } = this.context;
     // Without partners that may write here, the clocks of the others can delay a purge, but not cause one.
     const clocks = links.hasWriters ? partnerClocks.believedMicros() : partnerClocks.allMicros();
-    if (links.size > 0 && clocks.length === 0) return undefined;
+    if (links.partners.length > 0 && clocks.length === 0) return undefined;
     const latest = clocks.length === 0 ? Number.POSITIVE_INFINITY : Math.max(...clocks);
     return Math.max(0, Math.min(clock.wallMicros(), latest) - live().changelogMaxAgeMs * 1_000);
   }
@@ -84,7 +85,7 @@ export class Purging {
     const { clock, database, links, live } = this.context;
     const { feedMarks, state } = database();
     const isOverdue = feedMarks.isDue(clock.wallMicros(), live().changelogMaxAgeMs);
-    if (isOverdue && !feedMarks.isEmpty) return links.size > 0 ? REPLICA_LIMITS.purgeAfterStartMs : 0;
+    if (isOverdue && !feedMarks.isEmpty) return links.partners.length > 0 ? REPLICA_LIMITS.purgeAfterStartMs : 0;
     feedMarks.note([clock.wallMicros(), state.head.sequence], live().changelogMaxAgeMs);
     return this.#intervalMs();
   }
@@ -117,8 +118,10 @@ export class Purging {
       try {
         await this.run();
       } catch (error) {
-        const message = error instanceof Error ? error.message : String(error);
-        log.warn("purge_failed", `old deletions could not be purged, which is tried again by itself: ${message}`);
+        log.warn(
+          "purge_failed",
+          `old deletions could not be purged, which is tried again by itself: ${messageOf(error)}`,
+        );
       }
     }
   }

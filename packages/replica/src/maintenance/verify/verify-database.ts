@@ -11,6 +11,7 @@ import { decodeEntry, encodeEntry } from "@concordat/protocol";
 import { StorageError } from "@concordat/storage";
 import type { VerifyOptions, VerifyReport } from "../../api/maintenance.js";
 import type { Hash } from "../../api/ports.js";
+import { messageOf } from "../../api/replica-error.js";
 import { neutralRecord } from "../../content/read/neutral-record.js";
 import { EMPTY_ROW } from "../../database/database.js";
 import {
@@ -192,5 +193,3 @@ const decoded = <T>(reading: Promise<T>, report: Verification["report"]): Promis
     if (error instanceof StorageError && error.code !== "store_corrupt") throw error;
     return void report(messageOf(error));
   });
-
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

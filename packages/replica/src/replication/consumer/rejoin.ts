@@ -20,15 +20,15 @@ import { newServerUuid } from "../../database/site-state.js";
 import { pagesIn } from "../../database/snapshot-reads.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { Turn } from "../../runtime/turn.js";
+import type { Joining, Removals } from "../session/joining.js";
 import { joinedParts } from "./apply-entries.js";
-import type { Joining, Removals } from "./joining.js";
 import type { BegunStream } from "./pull-request.js";
 import type { AppliedGroup, ReceivedEntry } from "./step-group.js";
 
 export interface RejoinContext {
   readonly joining: Joining;
   /** Receives the entries that were deleted elsewhere, before they are removed here. */
-  readonly keepRemoved: ((states: AsyncIterable<EntryState>) => Promise<void>) | undefined;
+  readonly keepRemoved: ((states: readonly EntryState[]) => Promise<void>) | undefined;
 }
 
 /**
@@ -117,7 +117,7 @@ export class Rejoin {
   /** Removes what the supplier has deleted, in the commit that claims its vector. */
   async #removeAbsent(batch: WriteBatch, theirs: Seen): Promise<void> {
     const absent = [...this.#absent.values()];
-    const removed: Uuid[] = [];
+    const removed: EntryState[] = [];
     for (let start = 0; start < absent.length; start += REPLICA_LIMITS.entriesReadMax) {
       const some = absent.slice(start, start + REPLICA_LIMITS.entriesReadMax);
       await batch.loadFor(some);
@@ -125,13 +125,13 @@ export class Rejoin {
         const held = batch.held(creation);
         if (held === undefined) continue;
         const left = this.context.joining.deletedElsewhere(batch, held, theirs, this.removed);
-        if (left === undefined) removed.push(held.uuid);
+        if (left === undefined) removed.push(held);
         else if (left !== held) batch.stage(left);
       }
     }
     if (removed.length === 0) return;
-    await this.context.keepRemoved?.(currentStates(batch, removed));
-    for (const uuid of removed) batch.remove(uuid);
+    await this.context.keepRemoved?.(removed.filter(({ kind }) => kind === "live"));
+    for (const { uuid } of removed) batch.remove(uuid);
     // Nobody who follows the feed was told of these deletions.
     batch.builder.endFeed();
   }
@@ -191,13 +191,6 @@ const sameEntries = (
       .filter((uuid) => batch.nameOf(uuid) === uuid),
   );
 };
-
-async function* currentStates(batch: WriteBatch, uuids: readonly Uuid[]): AsyncGenerator<EntryState> {
-  for (const uuid of uuids) {
-    const state = batch.current(uuid);
-    if (state?.kind === "live") yield state;
-  }
-}
 
 const nameOf = ({ createdAt, conflictOf, uuid }: Creation): string =>
   `${conflictOf ?? uuid} ${createdAt.ts} ${createdAt.server}`;

@@ -26,7 +26,7 @@ export class PartnerPosition {
   #has: Ruv | undefined;
   #missingThere: Backlog = NO_BACKLOG;
 
-  received(theirs: Ruv, ours: Ruv): void {
+  #received(theirs: Ruv, ours: Ruv): void {
     this.#theirs = theirs;
     this.#lastReceived = theirs;
     this.#missingHere = nextBacklog(this.#missingHere, ours, theirs);
@@ -49,10 +49,9 @@ export class PartnerPosition {
   }
 
   shown(server: ServerUuid, theirs: Ruv, { ruv }: DatabaseState): void {
-    this.received(theirs, ruv);
+    this.#received(theirs, ruv);
     this.#shown = { server, ruv: theirs, isConnected: true };
-    this.#learn();
-    this.#recount(ruv);
+    this.#learn(ruv);
   }
 
   /** The version vector that the partner supplied from on the present connection; empty if it has not. */
@@ -81,15 +80,14 @@ export class PartnerPosition {
     const sequence =
       before?.server === confirmed.server ? Math.max(before.sequence, confirmed.sequence) : confirmed.sequence;
     this.#acknowledged = { ...confirmed, sequence };
-    this.#learn();
-    this.#recount(ruv);
-    this.received(confirmed.ruv, ruv);
+    this.#learn(ruv);
+    this.#received(confirmed.ruv, ruv);
     // It has everything up to here, possibly from other nodes.
     if (this.#missingThere.size === 0) this.#acknowledged = { ...confirmed, sequence: head.sequence };
   }
 
-  committed({ ruv }: DatabaseState): void {
-    this.#recount(ruv);
+  committed({ ruv }: Pick<DatabaseState, "ruv">): void {
+    if (this.#has) this.#missingThere = nextBacklog(this.#missingThere, this.#has, ruv);
   }
 
   /** `undefined` before the partner's first request. */
@@ -97,19 +95,15 @@ export class PartnerPosition {
     return this.#has;
   }
 
-  #learn(): void {
+  #learn(ours: PartedRuv): void {
     if (this.#acknowledged === undefined) return;
     const { server, ruv } = this.#acknowledged;
-    const risen = claimedRows(ruv, this.#shownAs(server));
-    this.#has = PartedRuv.of(ruv).with(risen);
+    this.#has = PartedRuv.of(ruv).with(claimedRows(ruv, this.#shownAs(server)));
+    this.committed({ ruv: ours });
   }
 
   #shownAs(server: ServerUuid): Ruv {
     return this.#shown?.server === server ? this.#shown.ruv : NOTHING;
-  }
-
-  #recount(ours: Ruv): void {
-    if (this.#has) this.#missingThere = nextBacklog(this.#missingThere, this.#has, ours);
   }
 
   /** `undefined` before the partner's first request. */

@@ -2,7 +2,7 @@ import { DuplicateChangeError, type ServerUuid } from "@concordat/crdt";
 import { type ErrorMessage, ProtocolError, type ProtocolErrorCode } from "@concordat/protocol";
 import { StorageError } from "@concordat/storage";
 import type { ForkEvidence, PullOutcome } from "../../api/pull-outcome.js";
-import { ReplicaError } from "../../api/replica-error.js";
+import { messageOf, ReplicaError } from "../../api/replica-error.js";
 import type { LinkReason, LinkState } from "../../api/replica-status.js";
 import { durationText } from "../../runtime/duration-text.js";
 import { localTimeText } from "../../runtime/local-time.js";
@@ -149,17 +149,10 @@ export const reportOfError = (
     };
   }
   if (error instanceof ProtocolError) {
-    if (error.code === "left_out")
-      return {
-        state: "protocol-error",
-        reason: "left-out",
-        message: error.message,
-        remedy: PROTOCOL_REPORTS.left_out[1].replaceAll("ORIGIN", origin),
-      };
-    const [state, remedy] = PROTOCOL_REPORTS[error.code];
+    const [state, remedy, reason] = PROTOCOL_REPORTS[error.code];
     const isOwn = error.code === "certificate_expired" && error.blame === "us";
     if (isOwn) return { state, reason: "own-certificate", message: error.message, remedy: RENEW_OWN };
-    return { state, message: error.message, remedy: remedy.replaceAll("ORIGIN", origin) };
+    return { state, ...(reason && { reason }), message: error.message, remedy: remedy.replaceAll("ORIGIN", origin) };
   }
   if (error instanceof DuplicateChangeError) {
     return {
@@ -168,7 +161,7 @@ export const reportOfError = (
       remedy: `find the two replicas that run as server ${error.changeId.server} (a copied disk?) and refresh one of them`,
     };
   }
-  const message = error instanceof Error ? error.message : String(error);
+  const message = messageOf(error);
   if (error instanceof StorageError && error.code === "store_full") {
     return {
       state: "storage-full",
@@ -202,7 +195,7 @@ const VERSIONS = "run the same version on both nodes; if it stays, report it wit
 
 const RENEW_OWN = "renew this program's certificate, and put the new one into the pins of its partners";
 
-const PROTOCOL_REPORTS: Readonly<Record<ProtocolErrorCode, readonly [LinkState, string]>> = {
+const PROTOCOL_REPORTS: Readonly<Record<ProtocolErrorCode, readonly [LinkState, string, LinkReason?]>> = {
   frame: ["protocol-error", VERSIONS],
   frame_too_large: ["protocol-error", VERSIONS],
   shape: ["protocol-error", VERSIONS],
@@ -233,6 +226,7 @@ const PROTOCOL_REPORTS: Readonly<Record<ProtocolErrorCode, readonly [LinkState, 
   left_out: [
     "protocol-error",
     "it ends by itself once this node hears of the move of those entries; if it stays for more than a day, ORIGIN runs a changed program: remove it",
+    "left-out",
   ],
   too_many_connections: ["unreachable", AGAIN],
   paused: ["paused", AGAIN],

@@ -33,8 +33,8 @@ export class PartnerLinks {
 
   constructor(private readonly context: LinkContext) {}
 
-  get size(): number {
-    return this.#links.size;
+  get #all(): PartnerLink[] {
+    return [...this.#links.values()];
   }
 
   /** Keeps the links of unchanged option objects, ends all others, and starts new ones. */
@@ -46,17 +46,15 @@ export class PartnerLinks {
         return [options.origin, link?.options === options ? link : new PartnerLink(options, this.context)];
       }),
     );
-    const kept = new Set(this.#links.values());
-    const ended = [...before.values()].filter((link) => !kept.has(link));
+    const ended = [...before.values()].filter((link) => this.get(link.options.origin) !== link);
     this.#ending = Promise.all([this.#ending, ...ended.map((link) => link.stop())]);
     // A connection is supplied by the rights with which it began.
     for (const origin of new Set([...before.keys(), ...this.#links.keys()]))
       if (!isSameRights(before.get(origin)?.site, this.get(origin)?.site)) void this.context.endSupply(origin);
-    this.area = [...kept].find(({ site }) => site)?.site?.attribute;
-    const running = new Set(before.values());
-    for (const link of kept) {
-      if (running.has(link)) continue;
-      if (this.#isPaused(link)) void this.context.endSupply(link.options.origin);
+    this.area = this.#all.find(({ site }) => site)?.site?.attribute;
+    for (const [origin, link] of this.#links) {
+      if (before.get(origin) === link) continue;
+      if (this.isPaused(origin)) void this.context.endSupply(origin);
       else link.start();
     }
   }
@@ -71,7 +69,11 @@ export class PartnerLinks {
     return [PAUSED.write([...paused])];
   }
 
-  pausedSinceMicros(origin: string): number | undefined {
+  isPaused(origin: string): boolean {
+    return this.#pausedSinceMicros(origin) !== undefined;
+  }
+
+  #pausedSinceMicros(origin: string): number | undefined {
     return this.#namesOf(origin)
       .map((name) => this.#paused.get(name))
       .find((since) => since !== undefined);
@@ -86,7 +88,7 @@ export class PartnerLinks {
     const { clock, endSupply, log } = this.context;
     return this.#pausing.run(async () => {
       this.#expectPartner(origin);
-      if (this.pausedSinceMicros(origin) !== undefined) return;
+      if (this.isPaused(origin)) return;
       await this.#setPaused(new Map([...this.#paused, [origin, clock.wallMicros()]]));
       await Promise.all([this.get(origin)?.stop(), endSupply(origin)]);
       log.info("partner_paused", `replication with ${origin} is paused`, { origin });
@@ -96,7 +98,7 @@ export class PartnerLinks {
   /** Accepts a paused partner that is no longer configured. @throws ReplicaError `unknown_partner`. */
   resume(origin: string): Promise<void> {
     return this.#pausing.run(async () => {
-      const sinceMicros = this.pausedSinceMicros(origin);
+      const sinceMicros = this.#pausedSinceMicros(origin);
       if (sinceMicros === undefined) return this.#expectPartner(origin);
       const names = this.#namesOf(origin);
       await this.#setPaused(new Map([...this.#paused].filter(([one]) => !names.includes(one))));
@@ -121,17 +123,17 @@ export class PartnerLinks {
   }
 
   get partners(): PartnerOptions[] {
-    return [...this.#links.values()].map(({ options }) => options);
+    return this.#all.map(({ options }) => options);
   }
 
   /** Whether this node pulls from any whole node. */
   get hasWriters(): boolean {
-    return [...this.#links.values()].some(isWriter);
+    return this.#all.some(isWriter);
   }
 
   /** Whether a whole node has shown to have a change, or no partner is one. */
   isShared({ server, ts }: ChangeId): boolean {
-    const whole = [...this.#links.values()].filter(({ site }) => site === undefined);
+    const whole = this.#all.filter(({ site }) => site === undefined);
     return whole.length === 0 || whole.some(({ record }) => record.position.hasChangesOf(server, ts));
   }
 
@@ -149,19 +151,24 @@ export class PartnerLinks {
 
   /** The partner for a refresh: the named one, or the only one that is there to be called. */
   pullPartner(origin: string | undefined): PartnerOptions | undefined {
-    const pulling = [...this.#links.values()].filter(isWriter);
+    const pulling = this.#all.filter(isWriter);
     const followed = pulling.find((link) => link.options.origin === this.context.database().site?.follows);
     const [first, ...others] = pulling.filter(({ options }) => !options.calls);
     if (origin === undefined) return (followed ?? (others.length === 0 ? first : undefined))?.options;
     return pulling.find((link) => link.options.origin === origin)?.options;
   }
 
-  get pulledOrigins(): string[] {
-    return [...this.#links.values()].filter(isWriter).map(({ options }) => options.origin);
+  /** As `pullPartner`. @throws ReplicaError `unknown_partner`. */
+  supplierAt(origin: string | undefined): PartnerOptions {
+    const partner = this.pullPartner(origin);
+    if (partner) return partner;
+    const origins = this.#all.filter(isWriter).map(({ options }) => options.origin);
+    const which = origin === undefined ? "say which partner" : `${origin} is no supplier of this node`;
+    throw new ReplicaError("unknown_partner", `${which}: this node pulls from ${origins.join(", ") || "no partner"}`);
   }
 
   async tried(): Promise<void> {
-    const trying = [...this.#links.values()].filter((link) => link.pulls && !this.#isPaused(link));
+    const trying = this.#all.filter(({ options, pulls }) => pulls && !this.isPaused(options.origin));
     await Promise.all(trying.map((link) => link.tried));
   }
 
@@ -179,21 +186,17 @@ export class PartnerLinks {
 
   /** While this node, which was away, pulls everything that a partner has. */
   get refresh(): RefreshProgress | undefined {
-    return [...this.#links.values()].map(({ record }) => record.refresh).find(Boolean);
+    return this.#all.map(({ record }) => record.refresh).find(Boolean);
   }
 
   /** @param refreshingFrom the origin that this node is being refreshed from. */
   status(refreshingFrom: string | undefined): PartnerStatus[] {
-    return [...this.#links.values()].map((link) => {
+    return this.#all.map((link) => {
       const { origin } = link.options;
       const status = link.record.status(origin === refreshingFrom);
-      const pausedSinceMicros = this.pausedSinceMicros(origin);
+      const pausedSinceMicros = this.#pausedSinceMicros(origin);
       return pausedSinceMicros === undefined ? status : { ...status, ...pausedReport(origin, pausedSinceMicros) };
     });
-  }
-
-  #isPaused({ options }: PartnerLink): boolean {
-    return this.pausedSinceMicros(options.origin) !== undefined;
   }
 
   async close(): Promise<void> {

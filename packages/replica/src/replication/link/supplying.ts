@@ -8,7 +8,7 @@ import {
 } from "@concordat/protocol";
 import { rulesToSend } from "../../database/rule-list.js";
 import type { Restamping } from "../../history/restamping.js";
-import { AbortScope } from "../../runtime/abort-scope.js";
+import { within } from "../../runtime/abort-scope.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { Turn } from "../../runtime/turn.js";
 import { type SupplierContext, SupplierSession } from "../supplier/supplier.js";
@@ -59,20 +59,15 @@ export class Supplying {
     await Promise.all(
       connections.map(([{ partner }, { stop, conversation }]) => {
         stop.abort();
-        return conversation.close(this.#isPaused(partner) ? paused() : undefined);
+        return conversation.close(this.context.links.isPaused(partner) ? paused() : undefined);
       }),
     );
-  }
-
-  #isPaused(partner: string): boolean {
-    return this.context.links.pausedSinceMicros(partner) !== undefined;
   }
 
   /** Waits briefly: both sides may say hello first. */
   async #receiveClock(channel: Channel, receiving: Promise<Hello | undefined>, signal: AbortSignal): Promise<void> {
     const { clock, partnerClocks, restamping } = this.context;
     this.#silent.add(channel);
-    const waiting = new AbortScope([signal]);
     const received = receiving.then(
       (hello) => {
         if (hello) partnerClocks.note(channel.partner, hello.clockMicros);
@@ -80,9 +75,7 @@ export class Supplying {
       },
       () => undefined,
     );
-    await Promise.race([received, clock.sleep(REPLICA_LIMITS.silenceMs, waiting.signal)]);
-    waiting.abort();
-    waiting.release();
+    await within(clock, REPLICA_LIMITS.silenceMs, signal, received);
     this.#silent.delete(channel);
   }
 
@@ -109,7 +102,7 @@ export class Supplying {
       const hello = { ...this.context.hello(partner), domainRules: rulesToSend(rules) };
       const consumer = await exchangeHello(conversation, hello, receiving);
       onHello(channel, consumer, false);
-      if (this.#isPaused(partner)) throw paused();
+      if (links.isPaused(partner)) throw paused();
       await new SupplierSession({
         ...this.context,
         digestTurn: this.#digestTurn,

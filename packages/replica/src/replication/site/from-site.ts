@@ -17,7 +17,8 @@ import type { WriteBatch } from "../../content/write/write-batch.js";
 import { isIn, placementOf } from "../../database/area.js";
 import { isServerOf } from "../../database/site-state.js";
 import { entriesText } from "../../runtime/entries-text.js";
-import type { Joins, SiteMerging } from "./site-merging.js";
+import type { Joining } from "../session/joining.js";
+import type { SiteMerging } from "./site-merging.js";
 import type { KnownSite } from "./site-rights.js";
 
 /** What a whole node believes of a site's version vector: how far its own changes go. Pure. */
@@ -32,7 +33,7 @@ export class FromSite implements SiteMerging {
 
   constructor(
     private readonly site: KnownSite,
-    private readonly joining: Joins,
+    private readonly joining: Joining,
   ) {}
 
   get shortfall(): Error | undefined {

@@ -1,4 +1,4 @@
-import type { BothSeen, EntryState } from "@concordat/crdt";
+import type { EntryState } from "@concordat/crdt";
 import type { WriteBatch } from "../../content/write/write-batch.js";
 
 /** Merges one stream between a site and a whole node, on either end. Call it in the writer's turn. */
@@ -8,9 +8,4 @@ export interface SiteMerging {
   end?(batch: WriteBatch): Promise<void>;
   /** Set once something was left out. Nothing of the stream is covered then, so that it comes again. */
   readonly shortfall?: Error | undefined;
-}
-
-/** Merges entries of a partner that has missed deletions which are purged here. */
-export interface Joins {
-  merge(batch: WriteBatch, states: readonly EntryState[], seen: BothSeen): Promise<void>;
 }

@@ -1,6 +1,7 @@
 import { type ServerUuid, sameBytes, type Value, type ValueBytes } from "@concordat/crdt";
 import { DEFAULT_LIMITS, decodeValue, encodeValue } from "@concordat/protocol";
 import type { DefinedKind } from "../../api/merge-kind.js";
+import { messageOf } from "../../api/replica-error.js";
 
 /** What a merge kind must satisfy, or equal replicas show different values. */
 export type MergeKindLaw =
@@ -140,8 +141,7 @@ class LawTrial<T> {
     try {
       return run();
     } catch (cause) {
-      const reason = cause instanceof Error ? cause.message : String(cause);
-      throw this.#error(law, `${what} throws: ${reason}`, shown, { cause });
+      throw this.#error(law, `${what} throws: ${messageOf(cause)}`, shown, { cause });
     }
   }
 

@@ -15,6 +15,7 @@ import { encodeValue, readValue } from "@concordat/protocol";
 import type { UnreadAttribute } from "../../api/entry.js";
 import { type EntryKind, fitsType, KIND, kindNamed } from "../../api/entry-kinds.js";
 import { type DefinedKind, isDefinedKind } from "../../api/merge-kind.js";
+import { messageOf } from "../../api/replica-error.js";
 import type { AttributeSchema } from "../../api/schema.js";
 import type { Constraints, DeclaredMerge } from "../../database/constraint-index.js";
 import { PARTED_KINDS, shownState } from "./shown-state.js";
@@ -107,7 +108,7 @@ const readingOf = (
   try {
     return { value: kind.show(joinedValue(kind, shown.values)) };
   } catch (error) {
-    return { problem: error instanceof Error ? error.message : String(error) };
+    return { problem: messageOf(error) };
   }
 };
 
