@@ -35,10 +35,10 @@ export interface ValueRange {
 export const rangeOf = ({ eq, gt, gte, lt, lte, startsWith }: Comparison): ValueRange => {
   const bounds: ValueRange[] = [];
   if (eq !== undefined) bounds.push(equalTo(eq));
-  if (gte !== undefined) bounds.push({ ...sameKind(gte), from: equalTo(gte).from });
-  if (gt !== undefined) bounds.push({ ...sameKind(gt), from: equalTo(gt)[isWholeInOrder(gt) ? "to" : "from"] });
+  if (gte !== undefined) bounds.push({ ...sameKind(gte), from: orderedValue(gte) });
+  if (gt !== undefined) bounds.push({ ...sameKind(gt), from: isWholeInOrder(gt) ? equalTo(gt).to : orderedValue(gt) });
   if (lte !== undefined) bounds.push({ ...sameKind(lte), to: equalTo(lte).to });
-  if (lt !== undefined) bounds.push({ ...sameKind(lt), to: equalTo(lt)[isWholeInOrder(lt) ? "from" : "to"] });
+  if (lt !== undefined) bounds.push({ ...sameKind(lt), to: isWholeInOrder(lt) ? orderedValue(lt) : equalTo(lt).to });
   if (startsWith !== undefined) bounds.push(beginningWith(orderedValue(startsWith).subarray(0, -END.length)));
   return bounds.reduce(narrowed, { from: NOTHING, to: Uint8Array.of(0xff) });
 };
@@ -51,7 +51,7 @@ export const isRangeExact = ({ eq, in: some, gt, gte, lt, lte, startsWith, conta
 /** No encoding begins with 0xff, so the range has an end. */
 const beginningWith = (prefix: Uint8Array): ValueRange => prefixRange(prefix) as ValueRange;
 const equalTo = (value: Value): ValueRange => beginningWith(orderedValue(value));
-const sameKind = (value: Value): ValueRange => beginningWith(orderedValue(value).subarray(0, 1));
+const sameKind = (value: Value): ValueRange => beginningWith(orderedValue(value).slice(0, 1));
 
 const narrowed = (left: ValueRange, right: ValueRange): ValueRange => ({
   from: compareKeys(left.from, right.from) < 0 ? right.from : left.from,
