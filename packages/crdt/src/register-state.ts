@@ -43,9 +43,23 @@ export const settledRegister = (
   if (gone === undefined && left.some(({ value }) => !sameValue(value, left[0]?.value))) return state;
   // A server's next version replaces its last one.
   const next = left.find((version) => version.changeId.server === changeId.server) ?? left[0];
-  const others = left.filter((version) => version !== next);
-  const seen = versions.filter((version) => !others.includes(version));
-  return registerOf([{ changeId, value: next?.value, context: contextOver(seen, changeId.server) }, ...others]);
+  return writtenBeside(
+    state,
+    left.filter((version) => version !== next),
+    changeId,
+    next?.value,
+  );
+};
+
+/** The state after a write that replaces all versions of `state` but `others`. */
+export const writtenBeside = (
+  state: RegisterState,
+  others: readonly Version[],
+  changeId: ChangeId,
+  value: ValueBytes | undefined,
+): RegisterState => {
+  const seen = versionsOf(state).filter((version) => !others.includes(version));
+  return registerOf([{ changeId, value, context: contextOver(seen, changeId.server) }, ...others]);
 };
 
 /** Newest first. */

@@ -1,10 +1,9 @@
 import type { EntryLimits } from "@concordat/protocol";
-import type { Storage, Store } from "@concordat/storage";
+import type { Storage } from "@concordat/storage";
 import { expectStorage } from "./api/arguments.js";
 import type { RestoreOptions, RestoreOutcome } from "./api/replacement.js";
-import { messageOf } from "./api/replica-error.js";
-import { contentOf, withCurrent } from "./database/current-database.js";
-import { Database } from "./database/database.js";
+import { contentOf, openedOrReason, withCurrent } from "./database/current-database.js";
+import type { Database } from "./database/database.js";
 import { storedEntryLimits } from "./database/rows.js";
 import { restore } from "./replacement/restore.js";
 import { StagingDatabases } from "./replacement/staging-databases.js";
@@ -32,7 +31,8 @@ export const restoreStorage = async (options: RestoreStorageOptions): Promise<Re
   expectStorage(storage);
   const entryLimits = storedEntryLimits(settings.limits);
   const restoreOver = async (name: string | undefined): Promise<RestoreOutcome> => {
-    const current = name === undefined ? undefined : await openedOrReason(storage, name, entryLimits);
+    const current =
+      name === undefined ? undefined : ((await openedOrReason(storage, name, entryLimits)) ?? "it has no description");
     const isUnreadable = typeof current === "string";
     if (isUnreadable && !options.discardLocalChanges) return { kind: "unreadable", reason: current };
     const unreadable = isUnreadable && name ? await unreadableIn(storage, name, entryLimits) : [];
@@ -70,19 +70,4 @@ const unreadableIn = async (storage: Storage, current: string, limits: EntryLimi
   const found: string[] = [];
   for (const name of names) if (await contentOf(storage, name, limits)) found.push(name);
   return found;
-};
-
-/** The database, or why it cannot be read. */
-const openedOrReason = async (storage: Storage, name: string, limits: EntryLimits): Promise<Database | string> => {
-  let store: Store | undefined;
-  let reason = "it has no description";
-  try {
-    store = await storage.openStore(name);
-    const database = await Database.open(name, store, limits);
-    if (database) return database;
-  } catch (error) {
-    reason = messageOf(error);
-  }
-  await store?.close();
-  return reason;
 };

@@ -1,29 +1,43 @@
 import type { EntryLimits } from "@concordat/protocol";
-import type { Storage } from "@concordat/storage";
-import { ReplicaError } from "../api/replica-error.js";
+import type { Storage, Store } from "@concordat/storage";
+import type { Random } from "../api/ports.js";
+import { messageOf, ReplicaError } from "../api/replica-error.js";
 import { Database } from "./database.js";
 import { storedEntryLimits } from "./rows.js";
 import { lastEntryOf } from "./snapshot-reads.js";
+
+/** Opens the database `name`, or says why it cannot be read. `undefined` if nothing was ever written to it. */
+export const openedOrReason = async (
+  storage: Storage,
+  name: string,
+  limits: EntryLimits,
+  random?: Random,
+): Promise<Database | string | undefined> => {
+  let store: Store | undefined;
+  let reason: string | undefined;
+  try {
+    store = await storage.openStore(name);
+    const database = await Database.open(name, store, limits, random);
+    if (database) return database;
+    if (await lastEntryOf(store)) reason = "it has no description";
+  } catch (error) {
+    reason = messageOf(error);
+  }
+  await store?.close();
+  return reason;
+};
 
 /**
  * What the database `name` holds, for people: `undefined` for an unfinished copy, or a domain without any writes. Opens
  * and closes it; it must not be open.
  */
 export const contentOf = async (storage: Storage, name: string, limits: EntryLimits): Promise<string | undefined> => {
-  try {
-    const store = await storage.openStore(name);
-    try {
-      const database = await Database.open(name, store, limits);
-      if (database === undefined) return (await lastEntryOf(store)) && UNREADABLE;
-      const { identity, state, storedEntries } = database;
-      const isFilled = identity.refreshFrom === undefined && (storedEntries > 0 || state.ruv.size > 1);
-      return isFilled ? `entries: ${storedEntries}` : undefined;
-    } finally {
-      await store.close();
-    }
-  } catch {
-    return UNREADABLE;
-  }
+  const database = await openedOrReason(storage, name, limits);
+  if (typeof database !== "object") return database === undefined ? undefined : UNREADABLE;
+  const { identity, state, store, storedEntries } = database;
+  await store.close();
+  const isFilled = identity.refreshFrom === undefined && (storedEntries > 0 || state.ruv.size > 1);
+  return isFilled ? `entries: ${storedEntries}` : undefined;
 };
 
 export const UNREADABLE = "does not read";

@@ -5,7 +5,7 @@ import type { Random } from "../api/ports.js";
 import { ReplicaError } from "../api/replica-error.js";
 import type { SchemaInForce } from "../content/schema/schema-in-force.js";
 import { CommitBuilder } from "../database/commit-builder.js";
-import { contentOf, UNREADABLE } from "../database/current-database.js";
+import { contentOf, openedOrReason, UNREADABLE } from "../database/current-database.js";
 import { Database, EMPTY_ROW } from "../database/database.js";
 import { identityOperations } from "../database/meta.js";
 import type { ServedDatabase } from "../database/replica-context.js";
@@ -30,13 +30,12 @@ export class StagingDatabases {
   async unfinished(supplier: ServerUuid, currentName: string | undefined): Promise<Database | undefined> {
     for (const name of await this.storage.names()) {
       if (name === currentName) continue;
-      const database = await this.#open(name).catch(() => undefined);
-      const copyOf = database?.identity.refreshFrom;
-      if (this.#copy === undefined && copyOf === supplier) {
-        this.#copy = database;
-        continue;
-      }
-      await database?.store.close();
+      const database = await openedOrReason(this.storage, name, this.limits, this.random);
+      if (typeof database !== "object") continue;
+      const copyOf = database.identity.refreshFrom;
+      if (copyOf === supplier) this.#copy ??= database;
+      if (this.#copy === database) continue;
+      await database.store.close();
       if (copyOf) await this.storage.drop(name);
     }
     return this.#copy;
@@ -64,8 +63,8 @@ export class StagingDatabases {
   async reopen({ name, store, table }: Database): Promise<Database> {
     this.#copy = undefined;
     await store.close();
-    const copy = await this.#open(name);
-    if (copy === undefined)
+    const copy = await openedOrReason(this.storage, name, this.limits, this.random);
+    if (typeof copy !== "object")
       throw new ReplicaError("database_corrupt", `database ${name}, which was just written, does not read`);
     for (const server of table.servers) copy.table.indexOf(server);
     this.#copy = copy;
@@ -136,14 +135,6 @@ export class StagingDatabases {
     if (copy?.state.ruv.size === 0) return this.discard();
     this.#copy = undefined;
     await copy?.store.close();
-  }
-
-  /** `undefined` for an incomplete or unreadable database, which the next successful refresh removes. */
-  async #open(name: string): Promise<Database | undefined> {
-    const store = await this.storage.openStore(name);
-    const database = await Database.open(name, store, this.limits, this.random).catch(() => undefined);
-    if (database === undefined) await store.close();
-    return database;
   }
 }
 

@@ -2,16 +2,15 @@ import {
   type AttributeState,
   type ChangeId,
   compareChangeIds,
-  contextOver,
   deletedEntry,
   type EntryState,
   type LiveEntry,
   liveCreations,
   type RegisterState,
-  registerOf,
   type Version,
   valuesIn,
   versionsOf,
+  writtenBeside,
 } from "@concordat/crdt";
 import type { DeclaredMerge, DeclaredMerges } from "../../database/constraint-index.js";
 import { JOINT } from "../../schema/kind/shown-state.js";
@@ -104,20 +103,13 @@ const replacedIn = (state: AttributeState, written: Written, declared: DeclaredM
   return after;
 };
 
-const overwritten = (
-  state: AttributeState,
-  value: Version["value"],
-  { changeId, waiting }: Written,
-): AttributeState => {
+const overwritten = (state: AttributeState, value: Version["value"], written: Written): AttributeState => {
+  const { changeId, waiting } = written;
   const versions = state.register ? versionsOf(state.register) : [];
   const left = versions.filter((one) => waiting.some((other) => compareChangeIds(one.changeId, other.changeId) === 0));
-  if (left.length === 0) return withWhole(state, value, changeId);
-  const seen = versions.filter((one) => !left.includes(one));
-  if (value === undefined && seen.length === 0) return state;
-  return {
-    ...state,
-    register: registerOf([{ changeId, value, context: contextOver(seen, changeId.server) }, ...left]),
-  };
+  if (!state.register || left.length === 0) return withWhole(state, value, changeId);
+  if (value === undefined && left.length === versions.length) return state;
+  return { ...state, register: writtenBeside(state.register, left, changeId, value) };
 };
 
 const hasValue = (register: RegisterState | undefined): boolean => valuesIn(register).length > 0;

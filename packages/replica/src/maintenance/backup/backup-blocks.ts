@@ -29,22 +29,18 @@ export const BLOCK_KINDS = { header: 0x48, rows: 0x52, end: 0x45 } as const;
 
 /** Each checksum covers all blocks before it. */
 export class ChecksumChain {
-  #last = new Uint8Array(0);
+  /** After the last block, the digest of the backup. */
+  last = new Uint8Array(0);
 
   constructor(private readonly createHash: CreateHash) {}
 
   /** @param parts the encoded length and the payload. @returns 32 bytes. */
   next(...parts: readonly Uint8Array[]): Uint8Array {
     const hash = this.createHash();
-    hash.update(this.#last);
+    hash.update(this.last);
     for (const part of parts) hash.update(part);
-    this.#last = new Uint8Array(hash.digest());
-    return this.#last;
-  }
-
-  /** The digest of the backup, after its last block. */
-  get last(): Uint8Array {
-    return this.#last;
+    this.last = new Uint8Array(hash.digest());
+    return this.last;
   }
 }
 
@@ -55,46 +51,45 @@ export async function* writeBackup(
   createHash: CreateHash,
 ): AsyncGenerator<Uint8Array> {
   const checksums = new ChecksumChain(createHash);
-  const sealed = (block: Uint8Array): Uint8Array => {
-    block.set(checksums.next(block.subarray(0, -CHECKSUM_BYTES)), block.length - CHECKSUM_BYTES);
+  const blockOf = (kind: number, contentBytes: number, write: (content: Uint8Array) => void): Uint8Array => {
+    const length = 1 + contentBytes;
+    if (length > BLOCK_BYTES_MAX)
+      throw new RangeError(`a block of ${length} bytes, and a backup may have ${BLOCK_BYTES_MAX}`);
+    const block = new Uint8Array(LENGTH_BYTES + length + CHECKSUM_BYTES);
+    new DataView(block.buffer).setUint32(0, length);
+    block[LENGTH_BYTES] = kind;
+    write(block.subarray(LENGTH_BYTES + 1));
+    block.set(checksums.next(block.subarray(0, -CHECKSUM_BYTES)), LENGTH_BYTES + length);
     return block;
   };
   yield BACKUP_MAGIC;
-  yield sealed(contentBlock(BLOCK_KINDS.header, header));
+  yield blockOf(BLOCK_KINDS.header, header.length, (content) => content.set(header));
   let [rowCount, bytes] = [0, 0];
   for await (const rows of pages) {
     rowCount += rows.length;
     bytes += bytesOfRows(rows);
-    yield sealed(rowsBlock(rows));
+    yield blockOf(BLOCK_KINDS.rows, rows.length * ROW_HEADER_BYTES + bytesOfRows(rows), (into) =>
+      writeRows(into, rows),
+    );
   }
-  yield sealed(contentBlock(BLOCK_KINDS.end, numberBytes(rowCount, bytes)));
+  const totals = numberBytes(rowCount, bytes);
+  yield blockOf(BLOCK_KINDS.end, totals.length, (content) => content.set(totals));
 }
 
 /** Of keys and values. */
 export const bytesOfRows = (rows: readonly Row[]): number =>
   rows.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
 
-/** Leaves room for the checksum at the end. */
-const contentBlock = (kind: number, content: Uint8Array): Uint8Array => {
-  const block = openBlock(kind, content.length);
-  block.set(content, LENGTH_BYTES + 1);
-  return block;
-};
-
-const rowsBlock = (rows: readonly Row[]): Uint8Array => {
-  const block = openBlock(BLOCK_KINDS.rows, rows.length * ROW_HEADER_BYTES + bytesOfRows(rows));
-  const view = new DataView(block.buffer);
-  let at = LENGTH_BYTES + 1;
+const writeRows = (content: Uint8Array, rows: readonly Row[]): void => {
+  const view = new DataView(content.buffer, content.byteOffset);
+  let at = 0;
   for (const { key, value } of rows) {
     view.setUint16(at, key.length);
     view.setUint32(at + 2, value.length);
-    at += ROW_HEADER_BYTES;
-    block.set(key, at);
-    at += key.length;
-    block.set(value, at);
-    at += value.length;
+    content.set(key, at + ROW_HEADER_BYTES);
+    content.set(value, at + ROW_HEADER_BYTES + key.length);
+    at += ROW_HEADER_BYTES + key.length + value.length;
   }
-  return block;
 };
 
 /** Views of `content`. @throws ReplicaError `backup_damaged`. */
@@ -111,16 +106,6 @@ export const rowsOfContent = (content: Uint8Array): Row[] => {
     at = end;
   }
   return rows;
-};
-
-const openBlock = (kind: number, contentBytes: number): Uint8Array => {
-  const length = 1 + contentBytes;
-  if (length > BLOCK_BYTES_MAX)
-    throw new RangeError(`a block of ${length} bytes, and a backup may have ${BLOCK_BYTES_MAX}`);
-  const block = new Uint8Array(LENGTH_BYTES + length + CHECKSUM_BYTES);
-  new DataView(block.buffer).setUint32(0, length);
-  block[LENGTH_BYTES] = kind;
-  return block;
 };
 
 export const backupDamaged = (what: string): ReplicaError =>

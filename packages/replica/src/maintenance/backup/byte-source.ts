@@ -15,26 +15,19 @@ export class ByteSource {
 
   /** The next `length` bytes, or fewer at the end. The caller must not change them. */
   async take(length: number): Promise<Uint8Array> {
-    if (this.#held.length >= length) return this.#split(length);
-    const parts: Uint8Array[] = [this.#held];
-    let bytes = this.#held.length;
-    while (bytes < length) {
+    const parts = [this.#held];
+    for (let bytes = this.#held.length; bytes < length; ) {
       const next = await this.#pieces.next();
       if (next.done) break;
       parts.push(next.value);
       bytes += next.value.length;
     }
-    this.#held = joinedBytes(parts);
-    return this.#split(length);
+    const all = parts.length === 1 ? this.#held : joinedBytes(parts);
+    this.#held = all.subarray(length);
+    return all.subarray(0, length);
   }
 
   async end(): Promise<void> {
     await this.#pieces.return?.();
-  }
-
-  #split(length: number): Uint8Array {
-    const taken = this.#held.subarray(0, length);
-    this.#held = this.#held.subarray(taken.length);
-    return taken;
   }
 }
