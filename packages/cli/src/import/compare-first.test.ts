@@ -54,6 +54,12 @@ it.each([
   expect(sent.counts).toMatchObject({ [outcome]: 1 });
 });
 
+it("an emptied cell changes a value that the rules hide", async () => {
+  const node = await nodeUnderTest({ maker: { reference: true } });
+  await node.import(Buffer.from(`uuid,name,maker\n${ID},tea,${randomUUID()}\n`));
+  expect((await compare(node.post, `uuid,name,maker\n${ID},tea,\n`)).sent.counts).toMatchObject({ changed: 1 });
+});
+
 describe.each([
   ["without an index", {}],
   ["with an index", { number: { index: true } }],

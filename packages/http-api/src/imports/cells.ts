@@ -1,4 +1,4 @@
-import { type Attributes, mergeKindOf, type Schema } from "@concordat/replica";
+import { type Entry, mergeKindOf, type Schema } from "@concordat/replica";
 import { attributesToJson } from "../entry/entry-json.js";
 import { isJsonObject, type Json, type JsonObject } from "../json/json.js";
 import { isTagged, mapMembers, valueFromJson, valueToJson } from "../json/value-json.js";
@@ -47,9 +47,9 @@ export const cellsOf = (schema: Schema, { attributes, isPart }: ImportRow, curre
 /** Whether a row speaks of the attributes that it lacks, too. */
 export const isWhole = ({ isDerived, isAddition, isPart }: ImportRow): boolean => !isDerived && !isAddition && !isPart;
 
-/** Whether an entry is as a row says. Most rows have only plain values, and need no cells. */
-export const isAsRow = (schema: Schema, row: ImportRow, attributes: Attributes): boolean => {
-  if ((row.state ?? row.hiddenValues) !== undefined) return false;
+/** Whether an entry is surely as a row says. Most rows have only plain values, and need no cells. */
+export const isAsRow = (schema: Schema, row: ImportRow, { attributes, hiddenValues }: Entry): boolean => {
+  if ((row.state ?? row.hiddenValues ?? hiddenValues) !== undefined) return false;
   if (isWhole(row) && Object.keys(attributes).some((name) => !Object.hasOwn(row.attributes, name))) return false;
   if (Object.keys(row.attributes).every((name) => row.attributes[name] === (attributes[name] ?? null))) return true;
   return cellsOf(schema, row, attributesToJson(attributes)).every(({ file, here }) => isEqual(file, here));

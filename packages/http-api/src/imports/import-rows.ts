@@ -134,6 +134,6 @@ const unchangedAmong = async (replica: Replica, { rows, key, isPlan }: ImportReq
   const found = await keys.entriesOfAll(replica, settled);
   const unchanged = new Map<ImportRow, Uuid>();
   for (const [row, [entry, other]] of found)
-    if (entry && !other && isAsRow(replica.schema, row, entry.attributes)) unchanged.set(row, entry.uuid);
+    if (entry && !other && isAsRow(replica.schema, row, entry)) unchanged.set(row, entry.uuid);
   return unchanged;
 };
