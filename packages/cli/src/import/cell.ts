@@ -96,7 +96,8 @@ export const hasTruths = (cells: readonly string[]): boolean =>
 /** The same for every way in which a spreadsheet may save a cell. @param read the cell, not kept as text */
 export const canonicalCell = (cell: string, { type, json }: Cell): string => {
   if (typeof json !== "string") return type === "empty" ? "" : JSON.stringify(json);
-  return type === "text" || type === "json" ? json.normalize() : cell;
+  if (type !== "text" && type !== "json") return cell;
+  return /[^ -~]/.test(json) ? json.normalize() : json;
 };
 
 export const shortened = (text: string): string => (text.length > 40 ? `${text.slice(0, 39)}…` : text);

@@ -2,6 +2,7 @@ import { hash } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { parseUuid, type Uuid } from "@concordat/crdt";
 import { derivedUuid, readableContent } from "@concordat/daemon/files";
+import type { ImportRequest } from "@concordat/http-api/imports";
 import type { Row } from "./row.js";
 import { SeenUuids } from "./seen-uuids.js";
 
@@ -14,11 +15,11 @@ export class RowIdentity {
   readonly #repeated = new Map<Uuid, number>();
 
   /**
-   * @param file from whose path the uuids of 0.2.0 follow, too
+   * @param request with the file, from whose path the uuids of 0.2.0 follow, too
    * @param released the import from which those of 0.1.0 follow
    */
   constructor(
-    private readonly file: string,
+    private readonly request: Pick<ImportRequest, "file" | "key">,
     private readonly released: Uuid | undefined,
   ) {}
 
@@ -27,10 +28,13 @@ export class RowIdentity {
     const digits = hash("sha1", identity);
     const beginning = name === undefined ? digits : hash("sha1", name);
     const single = rowUuid(beginning, digits);
-    const times = this.#seen.add(single) ? (this.#repeated.get(single) ?? 0) + 1 : 0;
+    const { file, key } = this.request;
+    // Equal rows with a key are one entry.
+    const isCounted = key === undefined || (attributes[key] ?? null) === null;
+    const times = isCounted && this.#seen.add(digits) ? (this.#repeated.get(single) ?? 0) + 1 : 0;
     if (times > 0) this.#repeated.set(single, times);
     const counted = times > 0 ? `${times}\n${identity}` : identity;
-    const former = [rowUuid(beginning, hash("sha1", `${this.file}\n${counted}`))];
+    const former = [rowUuid(beginning, hash("sha1", `${file}\n${counted}`))];
     if (this.released) former.unshift(derivedUuid(this.released, releasedKey ?? String(line)));
     return [times > 0 ? rowUuid(beginning, hash("sha1", counted)) : single, former];
   }

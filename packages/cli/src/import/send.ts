@@ -103,7 +103,7 @@ async function* batchesOf(
   { request, only, released }: SendOptions,
   sent: SentRows,
 ): AsyncGenerator<ImportBatch> {
-  const identity = new RowIdentity(request.file, released);
+  const identity = new RowIdentity(request, released);
   const [ready, held] = [new Batches(), new Batches()];
   try {
     for await (const row of rows) {
