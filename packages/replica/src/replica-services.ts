@@ -26,7 +26,6 @@ import { StagingDatabases } from "./replacement/staging-databases.js";
 import type { ReplicaSettings } from "./replica-options.js";
 import { announceUnclaimed } from "./replication/consumer/applied-stream.js";
 import type { PullingContext } from "./replication/consumer/pull.js";
-import { Rejoins } from "./replication/consumer/rejoin.js";
 import { PartnerLinks } from "./replication/link/partner-links.js";
 import { CALLS, COMMANDS, type Remedies } from "./replication/link/remedies.js";
 import { Supplying } from "./replication/link/supplying.js";
@@ -106,7 +105,7 @@ export class ReplicaServices {
       entryLimits: () => ({ ...receivingLimits(limits), changeMicrosMax: this.restamping.allowedMicros }),
       restamp: () => this.restamping.restamp(),
       heal: (origin: string, evidence: ForkEvidence) => this.healing.heal({ origin, evidence }),
-      rejoins: new Rejoins(),
+      rejoins: { turn: new Turn() },
       joining: new Joining(),
       keepRemoved:
         onDiscard &&
@@ -167,7 +166,6 @@ export class ReplicaServices {
       restamping: this.restamping,
       isRefreshing: () => this.#replacing.isRunning && !this.refreshing.isIdle,
       onCopied: (copied) => this.#noteCopied(copied),
-      onFork: (origin, evidence) => void this.#healShown(origin, evidence),
     });
     this.purging = new Purging(linked);
   }
@@ -242,12 +240,6 @@ export class ReplicaServices {
     const builder = new CommitBuilder(this.served.current);
     builder.addOperations(this.served.current.takeUnwritten({ last: true }));
     await builder.commit().catch(() => undefined);
-  }
-
-  /** Ignores evidence from a partner that only pulls. Never rejects. */
-  async #healShown(origin: string, evidence: ForkEvidence): Promise<void> {
-    if (this.links.mayOnlyRead(origin) || !(await this.healing.heal({ origin, evidence })))
-      this.links.get(origin)?.noteShownFork(evidence);
   }
 
   #hello(origin: string): Hello {

@@ -1,11 +1,16 @@
-import type { Ruv, ServerUuid } from "@concordat/crdt";
+import { causalChangesOf, type Ruv, type ServerUuid } from "@concordat/crdt";
 import { messageOf } from "../api/replica-error.js";
 import type { Database } from "../database/database.js";
+import { ALL_ENTRIES } from "../database/key-space.js";
+import { pagesIn } from "../database/snapshot-reads.js";
+import { stateOf } from "../database/stored-state.js";
 import { entriesText } from "../runtime/entries-text.js";
+import { firstIndex } from "../runtime/first-index.js";
 import { localTimeText } from "../runtime/local-time.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import { ownCommitBefore } from "./own-history.js";
 import type { ClocksContext } from "./partner-clocks.js";
-import { newestIn, restampChanges } from "./restamp-changes.js";
+import { renewServer } from "./renew-server.js";
 import { describeStampsAhead, type StampsAhead, stampsAhead } from "./stamps-ahead.js";
 
 export interface RestampingContext extends ClocksContext {
@@ -114,6 +119,10 @@ export class Restamping {
     }
   }
 
+  /**
+   * Restamps this server's changes that are ahead, under a new server uuid and in one commit. They keep their order,
+   * and follow all other changes. Changes nothing if other nodes share them, or this clock may be wrong.
+   */
   async #restampNow(): Promise<boolean> {
     const { clock, closing, live, log, served } = this.context;
     const { ahead } = this;
@@ -122,13 +131,19 @@ export class Restamping {
     const { serverUuid: from } = current;
     const nowMicros = clock.wallMicros();
     const limitMicros = nowMicros + live().clockSkewMaxMs * 1_000;
-    const { isConfirmed } = ahead;
-    const restamped = await restampChanges(current, { nowMicros, limitMicros, isConfirmed });
-    if (typeof restamped === "string") {
-      this.#refusal = { database: current, kind: restamped };
+    const last = await ownCommitBefore(current, limitMicros + 1);
+    const [lastMicros, othersMicros] = [last?.lineage.at ?? 0, this.#othersMicros(current)];
+    // A clock that is earlier than every change here, as after an empty battery, is wrong itself.
+    const isDoubted = !ahead.isConfirmed && last === undefined && othersMicros === 0;
+    const changes = isDoubted ? undefined : await changesAhead(current, limitMicros);
+    if (changes === undefined) {
+      this.#refusal = { database: current, kind: isDoubted ? "unconfirmed" : "shared" };
       return false;
     }
-    const { renamed, entries } = restamped;
+    const { newestOtherMicros, times } = changes;
+    const first = Math.max(Math.max(newestOtherMicros, lastMicros, othersMicros) + 2, nowMicros - times.length + 1);
+    const timeOf = (ts: number): number => first + firstIndex(times, (one) => one < ts);
+    const { renamed, entries } = await renewServer(current, { after: lastMicros + 1, isGuess: false, timeOf });
     const to = renamed.serverUuid;
     served.rename(renamed);
     log.warn(
@@ -139,3 +154,34 @@ export class Restamping {
     return true;
   }
 }
+
+interface ChangesAhead {
+  /** Ascending and unique. */
+  readonly times: Float64Array;
+  /** Among the other changes. */
+  readonly newestOtherMicros: number;
+}
+
+/** `undefined` if another server made or had seen one of the changes after `limitMicros`. */
+const changesAhead = async (database: Database, limitMicros: number): Promise<ChangesAhead | undefined> => {
+  const times: number[] = [];
+  let newestOtherMicros = 0;
+  // All entries, since the feed lacks those that came with a refresh.
+  for await (const rows of pagesIn(database.store, ALL_ENTRIES)) {
+    for (const { changeId, context } of rows.flatMap(({ value }) => [...causalChangesOf(stateOf(database, value))])) {
+      for (const known of context.values()) if (known > limitMicros) return undefined;
+      if (changeId.ts <= limitMicros) newestOtherMicros = Math.max(newestOtherMicros, changeId.ts);
+      else if (changeId.server === database.serverUuid) times.push(changeId.ts);
+      else return undefined;
+    }
+  }
+  const sorted = Float64Array.from(times).sort();
+  return { times: sorted.filter((ts, index) => ts !== sorted[index - 1]), newestOtherMicros };
+};
+
+/** The time of the newest change that `ruv` covers, in microseconds; 0 if there is none. */
+const newestIn = (ruv: Ruv, except?: ServerUuid): number => {
+  let micros = 0;
+  for (const [server, { seen }] of ruv) if (server !== except) micros = Math.max(micros, seen);
+  return micros;
+};

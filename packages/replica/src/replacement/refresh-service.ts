@@ -20,17 +20,13 @@ export const isBusy = (outcome: RefreshOutcome): boolean =>
   outcome.kind === "refused" && [BUSY.reason, refusedByPartner(outcome.origin, "").reason].includes(outcome.reason);
 
 export class RefreshService {
-  #progress: RefreshProgress | undefined;
+  /** Undefined, too, while an automatic refresh is likely to be refused. */
+  progress: RefreshProgress | undefined;
   #attempt: Attempt | undefined;
   /** How far the last refresh came that failed or was refused while the network worked. */
   #failed: { readonly origin: string; readonly entries: number } | undefined;
 
   constructor(private readonly context: RefreshServiceContext) {}
-
-  /** Undefined, too, while an automatic refresh is likely to be refused. */
-  get progress(): RefreshProgress | undefined {
-    return this.#progress;
-  }
 
   /** Whether an automatic refresh has not asked for a copy yet: this node may be copied meanwhile. */
   get isIdle(): boolean {
@@ -39,7 +35,7 @@ export class RefreshService {
 
   /** Ends an automatic refresh that has not begun to copy. @throws ReplicaError `unknown_partner`. */
   async run(options: RefreshOptions): Promise<RefreshOutcome> {
-    if (this.#attempt && this.#progress === undefined) {
+    if (this.#attempt && this.progress === undefined) {
       this.#attempt.cancel.abort();
       await this.context.replacing.settled();
     }
@@ -79,7 +75,7 @@ export class RefreshService {
     const running = replacing.run(options.signal, (signal) => this.#refresh(partner, options, signal));
     if (running === undefined) return { ...BUSY, origin: partner.origin };
     if (!options.isAutomatic)
-      this.#progress = { origin: partner.origin, entries: 0, entriesEstimate: 0, bytes: 0, bytesEstimate: 0 };
+      this.progress = { origin: partner.origin, entries: 0, entriesEstimate: 0, bytes: 0, bytesEstimate: 0 };
     return running;
   }
 
@@ -89,7 +85,7 @@ export class RefreshService {
     let entries = 0;
     const onProgress = (progress: RefreshProgress, isFirst: boolean): void => {
       entries = progress.entries;
-      if (entries > before) this.#progress = progress;
+      if (entries > before) this.progress = progress;
       if (!isFirst) options.onProgress?.(progress);
     };
     const onAsk = (): void => {
@@ -111,7 +107,7 @@ export class RefreshService {
       if (!signal.aborted) this.#failed = isAway ? undefined : { origin, entries };
       throw error;
     } finally {
-      this.#progress = undefined;
+      this.progress = undefined;
     }
   }
 }

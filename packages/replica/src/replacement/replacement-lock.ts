@@ -18,8 +18,7 @@ export const BUSY = {
 
 /** Allows one replacement of the content at a time, and removes old databases. */
 export class ReplacementLock {
-  #isRunning = false;
-  #running: Promise<unknown> = Promise.resolve();
+  #running: Promise<unknown> | undefined;
 
   constructor(
     private readonly context: ReplicaContext,
@@ -27,12 +26,12 @@ export class ReplacementLock {
   ) {}
 
   get isRunning(): boolean {
-    return this.#isRunning;
+    return this.#running !== undefined;
   }
 
   /** Never rejects. */
   async settled(): Promise<void> {
-    await this.#running.catch(() => undefined);
+    await this.#running?.catch(() => undefined);
   }
 
   /**
@@ -40,16 +39,13 @@ export class ReplacementLock {
    * replacement is running.
    */
   run<T>(given: AbortSignal | undefined, replace: (signal: AbortSignal) => Promise<T>): Promise<T> | undefined {
-    if (this.#isRunning) return undefined;
-    this.#isRunning = true;
+    if (this.#running) return undefined;
     const scope = new AbortScope([given, this.context.closing]);
-    const closed = this.context.served.closeReplaced();
-    const running = closed
-      .then(() => replace(scope.signal))
-      .finally(() => {
-        scope.release();
-        this.#isRunning = false;
-      });
+    const replacing = this.context.served.closeReplaced().then(() => replace(scope.signal));
+    const running = replacing.finally(() => {
+      scope.release();
+      this.#running = undefined;
+    });
     this.#running = running;
     return running;
   }

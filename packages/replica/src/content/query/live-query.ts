@@ -5,6 +5,7 @@ import type { Change } from "../../api/reading.js";
 import { type FeedPosition, newestPosition } from "../../database/feed-position.js";
 import { AbortScope } from "../../runtime/abort-scope.js";
 import { CommitSignal } from "../../runtime/commit-signal.js";
+import { firstIndex } from "../../runtime/first-index.js";
 import { listedView, NONE_INCLUDED } from "../../schema/view/kind-view.js";
 import { changePagesFrom } from "../read/change-feed.js";
 import { compareInOrder, type OrderPlace } from "./order-place.js";
@@ -214,12 +215,6 @@ class LiveWindow {
 
   /** The index at which `place` is, or belongs. */
   #indexOf(place: OrderPlace): number {
-    let [from, to] = [0, this.#matches.length];
-    while (from < to) {
-      const middle = (from + to) >>> 1;
-      if (compareInOrder((this.#matches[middle] as Match).place, place, this.query.reverse) < 0) from = middle + 1;
-      else to = middle;
-    }
-    return from;
+    return firstIndex(this.#matches, (one) => compareInOrder(one.place, place, this.query.reverse) < 0);
   }
 }

@@ -18,7 +18,8 @@ import { withdrawnChanges, withdrawnClaims } from "../../history/own-history.js"
 import { purgeAsSupplier } from "../../history/purge.js";
 import type { Joining } from "../session/joining.js";
 import type { Session, SessionContext } from "../session/session.js";
-import type { SiteMerging } from "../site/site-merging.js";
+import { AtSite } from "../site/at-site.js";
+import { FromSite } from "../site/from-site.js";
 import { applyEntries, joinedParts, mergeStates } from "./apply-entries.js";
 import type { BegunStream } from "./pull-request.js";
 import type { Rejoin } from "./rejoin.js";
@@ -38,7 +39,7 @@ interface AskedWith {
   /** Whether the supplier lacks deletions that are purged here. */
   readonly isBehind?: boolean;
   /** Set if one of the two is a site. */
-  readonly site?: SiteMerging | undefined;
+  readonly site?: AtSite | FromSite | undefined;
   /** Set if the stream belongs to a whole copy. */
   readonly copy?: Rejoin;
 }
@@ -69,7 +70,7 @@ export class AppliedStream {
     private readonly asked: AskedWith,
   ) {
     this.#cursor = asked.cursor;
-    this.#isBelieved = asked.site === undefined || database.site !== undefined;
+    this.#isBelieved = !(asked.site instanceof FromSite);
     this.#entryBytesMax = mergedEntryBytesMax(context.limits);
   }
 
@@ -151,8 +152,8 @@ export class AppliedStream {
     const batch = new WriteBatch(database, this.#entryBytesMax);
     const { builder } = batch;
     await this.#merge(batch, group);
-    this.#shortfall =
-      site?.shortfall ?? this.#shortfall ?? (batch.tooLarge && tooLarge(batch.tooLarge, this.#entryBytesMax));
+    if (site instanceof FromSite) this.#shortfall = site.shortfall ?? this.#shortfall;
+    this.#shortfall ??= batch.tooLarge && tooLarge(batch.tooLarge, this.#entryBytesMax);
     const isWhole = this.#shortfall === undefined;
     const isEnd = isWhole && group.isEnd;
     if (cursor && isWhole && (copy === undefined || isEnd)) builder.setCursor(cursor);
@@ -198,7 +199,7 @@ export class AppliedStream {
     const { copy, site } = this.asked;
     const theirs = this.begin.ruv;
     const hasApplied = this.#entries > 0 || batch.writes;
-    await site?.end?.(batch);
+    if (site instanceof AtSite) await site.end(batch);
     const withdrawn = await withdrawnClaims(database, theirs);
     for (const [server, row] of claimedRows(database.state.ruv, theirs))
       if (!withdrawn.has(server)) builder.setRow(server, row);

@@ -17,6 +17,7 @@ import { NO_HEAD } from "../../database/rows.js";
 import { isServerOf } from "../../database/site-state.js";
 import { forkEvidence } from "../../history/fork-evidence.js";
 import { isWithdrawnClaim } from "../../history/own-history.js";
+import type { Turn } from "../../runtime/turn.js";
 import { refuseFutureRows } from "../session/clock-skew.js";
 import { converseOver, type SessionContext } from "../session/session.js";
 import { AtSite } from "../site/at-site.js";
@@ -25,10 +26,11 @@ import { FromSite, ownRowsOf } from "../site/from-site.js";
 import type { KnownSite } from "../site/site-rights.js";
 import { AppliedStream, type ApplyingContext } from "./applied-stream.js";
 import { askCopy, askIncremental, type BegunStream } from "./pull-request.js";
-import { Rejoin, type RejoinContext, type Rejoins } from "./rejoin.js";
+import { Rejoin, type RejoinContext } from "./rejoin.js";
 
 export interface PullingContext extends SessionContext, RejoinContext {
-  readonly rejoins: Rejoins;
+  /** The whole copies of a replica come one at a time. One that was cut may go on. */
+  readonly rejoins: { readonly turn: Turn; unfinished?: Rejoin | undefined };
   /** Takes over the rules of the domain. Never rejects. */
   readonly hearRules: (sent: Pick<Hello, "domainRules" | "domainUuid">) => Promise<void>;
   /** `undefined` for a whole node. */
@@ -182,7 +184,9 @@ const rejoin = (context: PullContext, database: Database): Promise<PullOutcome> 
   return rejoins.turn.run(async () => {
     if (context.database() !== database || diffRuv(ruv, database.state.ruv).kind !== "supply")
       return { kind: "superseded" };
-    const earlier = rejoins.takeUnfinished(supplier.serverUuid, database);
+    const cut = rejoins.unfinished;
+    const earlier = cut?.supplier === supplier.serverUuid && cut.cursor && cut.goesOnIn(database) ? cut : undefined;
+    rejoins.unfinished = undefined;
     const begin = await askCopy(context, earlier?.cursor);
     if (begin.type === "unwilling") return { kind: "unwilling", reason: begin.reason, lags: [] };
     const refusal = await checkBegin(context, database, begin, "refresh");

@@ -19,7 +19,6 @@ import { entriesBetween, uuidAtEnd } from "../../database/key-space.js";
 import { newServerUuid } from "../../database/site-state.js";
 import { pagesIn } from "../../database/snapshot-reads.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
-import { Turn } from "../../runtime/turn.js";
 import type { Joining, Removals } from "../session/joining.js";
 import { joinedParts } from "./apply-entries.js";
 import type { BegunStream } from "./pull-request.js";
@@ -154,19 +153,6 @@ export class Rejoin {
         this.#absent.set(nameOf(held), { uuid, createdAt, conflictOf });
       }
     }
-  }
-}
-
-/** The whole copies of a replica, one at a time. */
-export class Rejoins {
-  readonly turn = new Turn();
-  unfinished: Rejoin | undefined;
-
-  /** The copy that was cut, if it may go on. */
-  takeUnfinished(supplier: ServerUuid, database: Database): Rejoin | undefined {
-    const copy = this.unfinished;
-    this.unfinished = undefined;
-    return copy?.supplier === supplier && copy.cursor && copy.goesOnIn(database) ? copy : undefined;
   }
 }
 

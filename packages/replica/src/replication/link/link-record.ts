@@ -2,6 +2,7 @@ import type { ServerUuid } from "@concordat/crdt";
 import { type Begin, type Channel, DEFAULT_LIMITS, type Hello, serversMaxFor } from "@concordat/protocol";
 import type { PartnerOptions } from "../../api/partner.js";
 import { plainRuv } from "../../api/plain-ruv.js";
+import type { PullOutcome } from "../../api/pull-outcome.js";
 import type { CatchingUp, Lag, PartnerStatus, Peer, RefreshProgress } from "../../api/replica-status.js";
 import type { PartnerPullTimes, PullTimes } from "../../database/pull-times.js";
 import type { ClocksContext } from "../../history/partner-clocks.js";
@@ -99,12 +100,10 @@ export class LinkRecord {
     if (this.#stream) this.#stream.entries += received;
   }
 
-  noteStreamEnded(): void {
-    this.#stream = undefined;
-  }
-
   /** @param pullTimes those of the database that was pulled into, which may be replaced by now. */
-  noteWhole(pullTimes: PartnerPullTimes, wholeAtMicros: number): void {
+  noteEnd({ kind }: PullOutcome, pullTimes: PartnerPullTimes, wholeAtMicros: number): void {
+    this.#stream = undefined;
+    if (kind !== "up-to-date" && kind !== "applied") return;
     pullTimes.notePulled(this.options.origin, { wholeAtMicros, lastPullAtMicros: this.context.clock.wallMicros() });
     this.position.caughtUp();
   }

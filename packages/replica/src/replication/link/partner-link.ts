@@ -228,10 +228,9 @@ export class PartnerLink {
       if (isWaiting) emptyNotifications = outcome === "pong" ? 0 : emptyNotifications + 1;
       isWaiting = typeof outcome === "object";
       if (typeof outcome === "string") continue;
-      this.record.noteStreamEnded();
+      this.record.noteEnd(outcome, pullTimes, askedAtMicros);
       if (!hasBegun && lastRuv === undefined && outcome.kind === "up-to-date")
         this.record.position.metWithoutNews(serverUuid, ruv.get(serverUuid)?.seen ?? 0);
-      if (outcome.kind === "up-to-date" || outcome.kind === "applied") this.record.noteWhole(pullTimes, askedAtMicros);
       const next = this.#afterPull(outcome, session);
       // A partner that cannot supply yet may wait for changes that have the right time.
       if ((next === undefined || next === "wait") && (await this.context.restamp())) return "reconnect";

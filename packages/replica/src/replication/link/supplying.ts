@@ -88,7 +88,7 @@ export class Supplying {
   }
 
   async #serve(channel: Channel): Promise<void> {
-    const { limits, links, log, onHello, restamping } = this.context;
+    const { heal, limits, links, log, onHello, restamping } = this.context;
     const { partner } = channel;
     const site = links.get(partner)?.site;
     const stop = new AbortController();
@@ -113,6 +113,11 @@ export class Supplying {
         site,
         signal: stop.signal,
         link: () => links.get(partner),
+        // Nothing is believed of a partner that only pulls.
+        onFork: async (evidence) => {
+          if (links.mayOnlyRead(partner) || !(await heal(partner, evidence)))
+            links.get(partner)?.noteShownFork(evidence);
+        },
         onSupplied: (ownMicros, ruv) => {
           if (!links.mayOnlyRead(partner)) restamping.noteSupplied(partner, database, ownMicros, ruv);
         },

@@ -19,7 +19,6 @@ import { isIn, placementOf } from "../../database/area.js";
 import { purgeRowsThrough, uuidAtEnd } from "../../database/key-space.js";
 import { isServerOf, newestOwnMicros, SITE, type SiteState } from "../../database/site-state.js";
 import { pagesIn } from "../../database/snapshot-reads.js";
-import type { SiteMerging } from "./site-merging.js";
 
 /** Hides `entry` unless it is in an area that the site reads. Pure. */
 export const placedAt = ({ attribute, reads }: SiteRights, entry: EntryState): EntryState =>
@@ -29,7 +28,7 @@ export const placedAt = ({ attribute, reads }: SiteRights, entry: EntryState): E
  * Merges a stream of the whole node at a site. What leaves is hidden at once, and emptied as soon as the whole node has
  * all that it holds. Model, section 10.
  */
-export class AtSite implements SiteMerging {
+export class AtSite {
   readonly #covered: Seen;
 
   /** @param theirs the version vector of the whole node at `origin`. */
@@ -63,7 +62,7 @@ export class AtSite implements SiteMerging {
     return placedAt(this.rights, joinedEntry(withoutElsewhere(stored), sent, { ours: () => 0, theirs: this.#covered }));
   }
 
-  /** Empties what the whole node has got by now. */
+  /** Empties what the whole node has got by now, in the commit that ends the stream. */
   async end(batch: WriteBatch): Promise<void> {
     const { site, state, store } = batch.database;
     for await (const rows of pagesIn(store, purgeRowsThrough(HANDING_OVER_MICROS))) {

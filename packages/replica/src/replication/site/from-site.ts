@@ -18,7 +18,6 @@ import { isIn, placementOf } from "../../database/area.js";
 import { isServerOf } from "../../database/site-state.js";
 import { entriesText } from "../../runtime/entries-text.js";
 import type { Joining } from "../session/joining.js";
-import type { SiteMerging } from "./site-merging.js";
 import type { KnownSite } from "./site-rights.js";
 
 /** What a whole node believes of a site's version vector: how far its own changes go. Pure. */
@@ -28,7 +27,7 @@ export const ownRowsOf = (site: KnownSite, ruv: Ruv): PartedRuv =>
   );
 
 /** Takes what a site gives by its area, whoever wrote it. Model, section 10. */
-export class FromSite implements SiteMerging {
+export class FromSite {
   readonly #leftOut = { entries: 0, first: "" };
 
   constructor(
@@ -36,6 +35,7 @@ export class FromSite implements SiteMerging {
     private readonly joining: Joining,
   ) {}
 
+  /** Set once something was left out. Nothing of the stream is covered then, so that it comes again. */
   get shortfall(): Error | undefined {
     const { entries, first } = this.#leftOut;
     if (entries === 0) return undefined;
