@@ -1,4 +1,3 @@
-import { type DomainUuid, randomUuid, type ServerUuid } from "@concordat/crdt";
 import type { EntryLimits } from "@concordat/protocol";
 import type { Storage } from "@concordat/storage";
 import { expectStorage } from "./api/arguments.js";
@@ -7,12 +6,11 @@ import { ReplicaError } from "./api/replica-error.js";
 import { checkSchema, type Schema } from "./api/schema.js";
 import type { ReplicaOf } from "./api/typed-attributes.js";
 import type { KindReplica } from "./api/typed-kinds.js";
-import { CommitBuilder } from "./database/commit-builder.js";
 import { findCurrent, withCurrent } from "./database/current-database.js";
 import { Database } from "./database/database.js";
 import { ROWS_DESCRIPTION } from "./database/meta.js";
 import { storedEntryLimits } from "./database/rows.js";
-import { newDatabaseName, StagingDatabases } from "./replacement/staging-databases.js";
+import { StagingDatabases } from "./replacement/staging-databases.js";
 import { replicaHandle } from "./replica-handle.js";
 import { type ReplicaOptions, type ReplicaSettings, settingsOf } from "./replica-options.js";
 import { ReplicaServices } from "./replica-services.js";
@@ -73,17 +71,18 @@ export const storedSchema = (storage: Storage): Promise<StoredSchema | undefined
 
 /** Closes the storage if it fails. */
 const openDatabase = async (settings: ReplicaSettings): Promise<Database> => {
-  const { keepReplacedDatabase, log, random, storage } = settings;
+  const { clock, keepReplacedDatabase, log, random, storage } = settings;
   const limits = storedEntryLimits(settings.limits);
+  const staging = new StagingDatabases(storage, random, limits);
   const named = await storage.open();
   try {
     const current = await findCurrent(storage, named, limits);
-    const database = await (current === undefined ? createFirst(settings, limits) : reopen(settings, current, limits));
+    const database = await (current === undefined ? staging.found(clock) : reopen(settings, current, limits));
     if (named === undefined && current !== undefined) {
       await storage.makeCurrent(current);
       log.warn("current_found", `the storage did not say which database is current: ${current} is the only one`);
     }
-    if (!keepReplacedDatabase) await new StagingDatabases(storage, random, limits).dropAllBut([database.name]);
+    if (!keepReplacedDatabase) await staging.dropAllBut([database.name]);
     return database;
   } catch (error) {
     await storage.close();
@@ -102,25 +101,4 @@ const reopen = async ({ random, storage }: ReplicaSettings, name: string, limits
     "database_corrupt",
     `the current database, ${name}, is not one of a replica: restore a backup, or start with an empty storage and refresh`,
   );
-};
-
-/**
- * Founds a domain with a change without an entry. Every copy has seen it, so that two replicas always have a server in
- * common, even if both write before their first pull.
- */
-const createFirst = async ({ clock, random, storage }: ReplicaSettings, limits: EntryLimits): Promise<Database> => {
-  const name = newDatabaseName(random);
-  const identity = {
-    domainUuid: randomUuid<DomainUuid>(random.bytes(16)),
-    serverUuid: randomUuid<ServerUuid>(random.bytes(16)),
-    refreshFrom: undefined,
-  };
-  const database = await Database.create(name, await storage.openStore(name), identity, limits, random);
-  const builder = new CommitBuilder(database);
-  // The change follows what the clock has seen: it gets the present time.
-  builder.raiseClock(clock.wallMicros() - 1);
-  builder.announce();
-  await builder.commit();
-  await storage.makeCurrent(name);
-  return database;
 };

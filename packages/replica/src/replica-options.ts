@@ -9,7 +9,7 @@ import type { PartnerOptions } from "./api/partner.js";
 import { type Clock, type CreateHash, type Log, type Random, SILENT_LOG } from "./api/ports.js";
 import type { Schema } from "./api/schema.js";
 import type { KnownRules } from "./api/typed-attributes.js";
-import type { DiscardedEntry } from "./replacement/discarded-entry.js";
+import type { DiscardedEntry } from "./replacement/lost-changes.js";
 import { type ChunkLimits, DEFAULT_CHUNK } from "./replication/session/chunk-limits.js";
 import { systemClock, systemHash, systemRandom } from "./runtime/system-ports.js";
 

@@ -17,8 +17,8 @@ import { PartnerClocks } from "./history/partner-clocks.js";
 import { Restamping } from "./history/restamping.js";
 import { Purging } from "./maintenance/purge/purging.js";
 import type { CompactContext } from "./replacement/compact.js";
-import { discardedEntries } from "./replacement/discarded-entry.js";
 import { Healing } from "./replacement/healing.js";
+import { discardedEntries } from "./replacement/lost-changes.js";
 import { RefreshService } from "./replacement/refresh-service.js";
 import { ReplacementLock } from "./replacement/replacement-lock.js";
 import type { RestoreInPlaceContext } from "./replacement/restore.js";
@@ -237,9 +237,8 @@ export class ReplicaServices {
 
   /** Writes agreements and pull times since the last commit. */
   async #keepUnwritten(): Promise<void> {
-    const builder = new CommitBuilder(this.served.current);
-    builder.addOperations(this.served.current.takeUnwritten({ last: true }));
-    await builder.commit().catch(() => undefined);
+    const { current } = this.served;
+    await new CommitBuilder(current).commit(current.takeUnwritten({ last: true })).catch(() => undefined);
   }
 
   #hello(origin: string): Hello {

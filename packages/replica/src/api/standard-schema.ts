@@ -1,4 +1,5 @@
 import { messageOf } from "./replica-error.js";
+
 /**
  * A validator by Standard Schema, version 1 (https://standardschema.dev), such as those of zod, valibot and arktype.
  */

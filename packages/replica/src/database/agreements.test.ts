@@ -3,8 +3,11 @@ import { DEFAULT_LIMITS } from "@concordat/protocol";
 import { memoryStorage } from "@concordat/storage";
 import { expect, test } from "vitest";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import { systemRandom } from "../runtime/system-ports.js";
 import { seededRandom } from "../testing/seeded-random.js";
+import { CommitBuilder } from "./commit-builder.js";
 import { Database } from "./database.js";
+import { identityOperations } from "./meta.js";
 
 test("a partner that changes its server uuid each time leaves no more rows than a domain may have servers", async () => {
   const random = seededRandom(1);
@@ -16,7 +19,8 @@ test("a partner that changes its server uuid each time leaves no more rows than 
     refreshFrom: undefined,
   };
   const store = await storage.openStore("one");
-  const database = await Database.create("one", store, identity, DEFAULT_LIMITS);
+  const database = new Database("one", store, identity, [], DEFAULT_LIMITS, systemRandom);
+  await new CommitBuilder(database).commit(identityOperations(identity));
   for (let micros = 1; micros <= REPLICA_LIMITS.agreementsMax + 10; micros += 1) {
     database.agreements.note(randomUuid<ServerUuid>(random.bytes(16)), micros);
     await store.commit({ operations: database.agreements.takeOperations() });

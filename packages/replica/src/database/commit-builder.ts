@@ -33,9 +33,8 @@ export interface EntryWrite {
 
 /**
  * Collects one atomic commit: entries with their feed positions, rows of the version vector, cursor, clock and totals.
- * The caller holds the writer's turn until the commit, with two exceptions. A refresh, whose database has no other
- * writers, fills the next one meanwhile. A pull merges a small stream before its turn, and drops the result if the
- * database has changed.
+ * The caller holds the writer's turn until the commit. Only a refresh, whose database has no other writers, fills the
+ * next one meanwhile.
  */
 export class CommitBuilder {
   readonly #batch = new BatchBuffer();
@@ -90,9 +89,10 @@ export class CommitBuilder {
   }
 
   /** Makes followers of the feed start over. */
-  endFeed(): void {
+  endFeed(): this {
     this.beginFeed();
     this.#purgedSequence = this.#sequence;
+    return this;
   }
 
   /** Replaces a record after a purge, without moving the entry in the feed. */

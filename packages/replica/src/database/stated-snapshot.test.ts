@@ -2,8 +2,10 @@ import { NO_LINEAGE, type ServerUuid } from "@concordat/crdt";
 import { DEFAULT_LIMITS } from "@concordat/protocol";
 import { memoryStorage, type Store } from "@concordat/storage";
 import { expect, it } from "vitest";
+import { systemRandom } from "../runtime/system-ports.js";
 import { CommitBuilder } from "./commit-builder.js";
 import { Database } from "./database.js";
+import { identityOperations } from "./meta.js";
 import { readHead, readRuvRows } from "./snapshot-reads.js";
 import { takeStatedSnapshot } from "./stated-snapshot.js";
 
@@ -40,7 +42,8 @@ const open = async () => {
     serverUuid: SERVER,
     refreshFrom: undefined,
   } as unknown as Database["identity"];
-  const database = await Database.create("one", store, identity, DEFAULT_LIMITS);
+  const database = new Database("one", store, identity, [], DEFAULT_LIMITS, systemRandom);
+  await new CommitBuilder(database).commit(identityOperations(identity));
   const commitAt = (seen: number): Promise<void> => {
     const builder = new CommitBuilder(database);
     builder.beginFeed();

@@ -117,4 +117,5 @@ const shownMany = async (source: RowSource, keys: readonly Uint8Array[]): Promis
   return shown;
 };
 
-const lostUuidOf = (value: Uint8Array): Uuid | undefined => readLostUuid(storedEntryOf(value).record);
+export const lostUuidOf = (value: Uint8Array | undefined): Uuid | undefined =>
+  value && readLostUuid(storedEntryOf(value).record);

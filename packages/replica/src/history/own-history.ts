@@ -141,8 +141,10 @@ export const ownTimeUntil = async (database: Database, micros: number): Promise<
   return Math.max(commit?.lineage.at ?? 0, Math.min(micros, (await historySince(database)) - 1));
 };
 
-export const ownCommitBefore = (database: Database, ts: number): Promise<OwnCommit | undefined> =>
-  firstCommitIn(database, { ...historyBefore(ownIndex(database), ts), reverse: true });
+export const ownCommitBefore = async (database: Database, ts: number): Promise<OwnCommit | undefined> => {
+  if (!database.state.ruv.has(database.serverUuid)) return undefined;
+  return firstCommitIn(database, { ...historyBefore(ownIndex(database), ts), reverse: true });
+};
 
 const firstCommitIn = async ({ store }: Database, range: KeyRange): Promise<OwnCommit | undefined> => {
   const [row] = (await firstPageOf(store, range, 1)).rows;

@@ -1,8 +1,20 @@
-import { type ChangeId, type EntryState, purgedRemovals, type Seen, seenIn, type Uuid } from "@concordat/crdt";
+import {
+  type ChangeId,
+  deletedAtOf,
+  type EntryState,
+  type LiveEntry,
+  purgedRemovals,
+  type Seen,
+  seenIn,
+  type Uuid,
+} from "@concordat/crdt";
 import { beforeScan, placeAfter, readEntryUuid } from "@concordat/protocol";
+import type { Entry } from "../api/entry.js";
 import type { Log } from "../api/ports.js";
 import { messageOf } from "../api/replica-error.js";
+import { portableState } from "../content/read/neutral-record.js";
 import { WriteBatch } from "../content/write/write-batch.js";
+import type { DeclaredMerges } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
 import { ALL_ENTRIES } from "../database/key-space.js";
 import { pagesIn } from "../database/snapshot-reads.js";
@@ -10,7 +22,7 @@ import { readStates, stateOf } from "../database/stored-state.js";
 import { feedChunks } from "../replication/supplier/feed-stream.js";
 import { hasSeenAll } from "../replication/supplier/supply-decision.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
-import { type DiscardedEntry, discardedEntries } from "./discarded-entry.js";
+import { entryView } from "../schema/view/entry-view.js";
 
 /**
  * Entries, tombstones included, with changes that a replica which has seen `theirs` lacks, in pages. Follows the feed
@@ -112,3 +124,25 @@ export const handOver = async (
   }
   return entries;
 };
+
+/**
+ * An entry that loses changes when its database is replaced. Includes hidden values, and the values of a deleted entry.
+ */
+export interface DiscardedEntry extends Entry {
+  readonly deletedAt: ChangeId | undefined;
+  /** The complete state of the entry as text, for `recoverDiscarded`. */
+  readonly state: string;
+}
+
+export async function* discardedEntries(
+  pages: AsyncIterable<readonly EntryState[]> | Iterable<readonly EntryState[]>,
+  merges: DeclaredMerges,
+): AsyncGenerator<DiscardedEntry> {
+  for await (const states of pages)
+    for (const state of states) {
+      const { uuid, createdAt, conflictOf, attributes } = state;
+      const held: LiveEntry = { kind: "live", uuid, createdAt, conflictOf, attributes };
+      const deletedAt = state.kind === "tombstone" ? deletedAtOf(state) : undefined;
+      yield { ...entryView(held, merges), deletedAt, state: portableState(state) };
+    }
+}

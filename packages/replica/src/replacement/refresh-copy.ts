@@ -107,7 +107,7 @@ export class RefreshCopy {
     this.#hasEarly = lastUuid !== undefined;
     this.#index = lastUuid === undefined ? context.schema.rowsOfCopy() : undefined;
     this.#last = lastUuid ? uuidToBytes(lastUuid) : new Uint8Array(0);
-    this.#pause = new PauseForReaders(context);
+    this.#pause = new PauseForReaders(context.readers);
   }
 
   /** Stores the stream with its index rows, durably. @returns where it ends. @throws ProtocolError, StorageError. */
@@ -128,7 +128,7 @@ export class RefreshCopy {
       }
       onProgress({ origin: partner.origin, entries, bytes, ...estimates }, false);
       cursor = end?.cursor;
-      if (end === undefined) await this.#pause.take();
+      if (end === undefined) await this.#pause.take(this.context.clock, this.context.signal);
     }
     // Before the writer's turn, to keep that short. The last index rows are committed together with the last entries.
     await Promise.all([this.#settled(), this.#index?.finishCopy(this.database.store, signal)])
@@ -145,7 +145,7 @@ export class RefreshCopy {
   async #write({ records, cursor }: Chunk, limits: EntryLimits): Promise<void> {
     const headers: ValidatedEntry[] = [];
     while (headers.length < records.length) {
-      if (headers.length > 0) await this.#pause.take();
+      if (headers.length > 0) await this.#pause.take(this.context.clock, this.context.signal);
       const some = records.slice(headers.length, headers.length + REPLICA_LIMITS.entriesCheckedTogether);
       const validated = validateEntries(some, this.begin.servers, limits);
       headers.push(...validated);

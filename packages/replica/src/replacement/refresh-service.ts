@@ -10,11 +10,6 @@ import { BUSY } from "./replacement-lock.js";
 
 type RefreshServiceContext = Omit<RefreshContext, "partner" | "signal" | "onAsk" | "onProgress">;
 
-interface Attempt {
-  readonly cancel: AbortController;
-  hasAsked: boolean;
-}
-
 /** Whether a refresh was refused only because either side is being replaced at the moment. */
 export const isBusy = (outcome: RefreshOutcome): boolean =>
   outcome.kind === "refused" && [BUSY.reason, refusedByPartner(outcome.origin, "").reason].includes(outcome.reason);
@@ -22,7 +17,7 @@ export const isBusy = (outcome: RefreshOutcome): boolean =>
 export class RefreshService {
   /** Undefined, too, while an automatic refresh is likely to be refused. */
   progress: RefreshProgress | undefined;
-  #attempt: Attempt | undefined;
+  #attempt: { readonly scope: AbortScope; hasAsked: boolean } | undefined;
   /** How far the last refresh came that failed or was refused while the network worked. */
   #failed: { readonly origin: string; readonly entries: number } | undefined;
 
@@ -36,7 +31,7 @@ export class RefreshService {
   /** Ends an automatic refresh that has not begun to copy. @throws ReplicaError `unknown_partner`. */
   async run(options: RefreshOptions): Promise<RefreshOutcome> {
     if (this.#attempt && this.progress === undefined) {
-      this.#attempt.cancel.abort();
+      this.#attempt.scope.abort();
       await this.context.replacing.settled();
     }
     return this.#begin(options);
@@ -52,12 +47,11 @@ export class RefreshService {
     const { log, replacing } = this.context;
     if (replacing.isRunning) return { ...BUSY, origin, isBusy: true };
     log.info("refresh_started", `replacing the content by that of ${origin}, as automatic_refresh says`, { origin });
-    const cancel = new AbortController();
-    const scope = new AbortScope([cancel.signal, signal]);
-    this.#attempt = { cancel, hasAsked: false };
+    const scope = new AbortScope([signal]);
+    this.#attempt = { scope, hasAsked: false };
     const outcome = await this.#begin({ from: origin, isAutomatic: true, signal: scope.signal })
       .catch((error: unknown) => {
-        if (cancel.signal.aborted) return undefined;
+        if (scope.signal.aborted && !signal.aborted) return undefined;
         throw error;
       })
       .finally(() => {
@@ -91,7 +85,7 @@ export class RefreshService {
     const onAsk = (): void => {
       if (this.#attempt) this.#attempt.hasAsked = true;
     };
-    const { log, meetAgain, replacing, mayDiscard } = this.context;
+    const { log, replacing, mayDiscard } = this.context;
     try {
       const context = { ...this.context, mayDiscard: options.mayDiscard ?? mayDiscard };
       const outcome = await refresh({ ...context, partner, signal, onAsk, onProgress }, options);
@@ -99,8 +93,7 @@ export class RefreshService {
       if (outcome.kind !== "refreshed") return outcome;
       const { kind: _, ...fields } = outcome;
       log.info("refresh_done", `took over ${entriesText(outcome.entries)} from ${origin}`, fields);
-      meetAgain();
-      await replacing.dropOthers();
+      await replacing.finish("stays");
       return outcome;
     } catch (error) {
       const isAway = error instanceof ProtocolError && error.blame === "network";

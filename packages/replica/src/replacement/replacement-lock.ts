@@ -50,9 +50,11 @@ export class ReplacementLock {
     return running;
   }
 
-  /** Keeps the current database and the one that it replaced. Never rejects. */
-  async dropOthers(): Promise<void> {
-    const { log, served } = this.context;
+  /** Lets partners meet the new database, and drops the others, but for the one that it replaced if that `stays`. */
+  async finish(replaced: "stays" | "goes"): Promise<void> {
+    const { log, meetAgain, served } = this.context;
+    meetAgain();
+    if (replaced === "goes") await served.closeReplaced();
     try {
       await this.staging.dropAllBut(served.names);
     } catch (error) {

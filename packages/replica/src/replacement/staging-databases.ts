@@ -1,16 +1,21 @@
-import type { DomainUuid, ServerUuid } from "@concordat/crdt";
+import { type DomainUuid, randomUuid, type ServerUuid, sameBytes } from "@concordat/crdt";
 import type { Begin, EntryLimits } from "@concordat/protocol";
-import type { Storage } from "@concordat/storage";
-import type { Random } from "../api/ports.js";
+import type { Row, Storage } from "@concordat/storage";
+import type { CompactOptions } from "../api/maintenance.js";
+import type { Clock, Random } from "../api/ports.js";
 import { ReplicaError } from "../api/replica-error.js";
 import type { SchemaInForce } from "../content/schema/schema-in-force.js";
 import { CommitBuilder } from "../database/commit-builder.js";
 import { contentOf, openedOrReason, UNREADABLE } from "../database/current-database.js";
 import { Database, EMPTY_ROW } from "../database/database.js";
-import { identityOperations } from "../database/meta.js";
+import { type Identity, identityOperations, NO_TOTALS, progressOperations, REFRESH_FROM } from "../database/meta.js";
 import type { ServedDatabase } from "../database/replica-context.js";
 import { newServerUuid } from "../database/site-state.js";
+import { bytesOfRows } from "../maintenance/backup/backup-blocks.js";
+import type { BackupHeader } from "../maintenance/backup/backup-header.js";
+import { takePages } from "../maintenance/backup/check-backup.js";
 import { hexadecimal } from "../runtime/hexadecimal.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 
 /**
  * The databases beside the current one: the copy of a refresh or restore, and the database that it replaced. An
@@ -46,11 +51,8 @@ export class StagingDatabases {
    * the copy can continue later only if that has not changed.
    */
   async begin({ domainUuid, servers, rows }: Begin, supplier: ServerUuid): Promise<CommitBuilder> {
-    const name = newDatabaseName(this.random);
-    const store = await this.storage.openStore(name);
     const identity = { domainUuid, serverUuid: supplier, refreshFrom: supplier };
-    this.#copy = new Database(name, store, identity, servers, this.limits, this.random);
-    const first = new CommitBuilder(this.#copy);
+    const first = new CommitBuilder(await this.#create(identity, servers));
     first.addOperations(identityOperations(identity));
     for (const { server, purged } of rows) if (purged > 0) first.setRow(server, { ...EMPTY_ROW, purged });
     return first;
@@ -71,19 +73,52 @@ export class StagingDatabases {
     return copy;
   }
 
-  /** Marked as unfinished, for the raw rows of a backup. */
-  async createBlank(domainUuid: DomainUuid): Promise<Database> {
-    const name = newDatabaseName(this.random);
-    const store = await this.storage.openStore(name);
+  /** Writes the rows of a backup or a database into a copy that is marked as unfinished, in commits of bounded size. */
+  async fill(
+    { domainUuid, totals }: Pick<BackupHeader, "domainUuid" | "totals">,
+    pages: AsyncIterable<readonly Row[]>,
+    control: CompactOptions,
+  ): Promise<{ readonly copy: Database; readonly bytes: number }> {
     const placeholder = newServerUuid(this.random);
-    try {
-      const identity = { domainUuid, serverUuid: placeholder, refreshFrom: placeholder };
-      this.#copy = await Database.create(name, store, identity, this.limits, this.random);
-      return this.#copy;
-    } catch (error) {
-      await store.close();
-      throw error;
-    }
+    const copy = await this.#create({ domainUuid, serverUuid: placeholder, refreshFrom: placeholder });
+    await copy.store.commit({
+      operations: [...identityOperations(copy.identity), ...progressOperations(0, NO_TOTALS)],
+    });
+    let operations: Row[] = [];
+    let waitingBytes = 0;
+    const bytes = await takePages(pages, totals, control, async (rows) => {
+      for (const row of rows) if (!sameBytes(row.key, REFRESH_FROM.key)) operations.push(row);
+      waitingBytes += bytesOfRows(rows);
+      if (operations.length < REPLICA_LIMITS.restoredRowsMax && waitingBytes < REPLICA_LIMITS.restoredBytesMax) return;
+      await copy.store.commit({ operations });
+      [operations, waitingBytes] = [[], 0];
+    });
+    await copy.store.commit({ operations });
+    return { copy, bytes };
+  }
+
+  /**
+   * Founds a domain with a change without an entry. Every copy has seen it, so that two replicas always have a server in
+   * common, even if both write before their first pull.
+   */
+  async found(clock: Clock): Promise<Database> {
+    const database = await this.#create();
+    const builder = new CommitBuilder(database);
+    // The change follows what the clock has seen: it gets the present time.
+    builder.raiseClock(clock.wallMicros() - 1);
+    builder.announce();
+    await builder.commit(identityOperations(database.identity));
+    await this.storage.makeCurrent(database.name);
+    return database;
+  }
+
+  /** By default the first database of a new domain. Its first commit must include `identityOperations`. */
+  async #create(given?: Identity, servers: readonly ServerUuid[] = []): Promise<Database> {
+    const name = `db-${hexadecimal(this.random.bytes(6))}`;
+    const domainUuid = given?.domainUuid ?? randomUuid<DomainUuid>(this.random.bytes(16));
+    const identity = given ?? { domainUuid, serverUuid: newServerUuid(this.random), refreshFrom: undefined };
+    this.#copy = new Database(name, await this.storage.openStore(name), identity, servers, this.limits, this.random);
+    return this.#copy;
   }
 
   async dropUnfinished(currentName: string | undefined): Promise<void> {
@@ -137,5 +172,3 @@ export class StagingDatabases {
     await copy?.store.close();
   }
 }
-
-export const newDatabaseName = (random: Random): string => `db-${hexadecimal(random.bytes(6))}`;

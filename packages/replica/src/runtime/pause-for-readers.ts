@@ -6,12 +6,6 @@ export interface Readers {
   reads: number;
 }
 
-export interface PauseContext {
-  readonly clock: Clock;
-  readonly readers: Readers;
-  readonly signal: AbortSignal;
-}
-
 /** Lets a long task pause between its steps while there are readers. */
 export class PauseForReaders {
   /** Whether there were recent reads at the last pause. */
@@ -20,15 +14,14 @@ export class PauseForReaders {
   /** Until when, on the monotonic clock, another read is expected. */
   #untilMs = 0;
 
-  constructor(private readonly context: PauseContext) {
-    this.#reads = context.readers.reads;
+  constructor(private readonly readers: Readers) {
+    this.#reads = readers.reads;
   }
 
-  async take(): Promise<void> {
-    const { clock, readers, signal } = this.context;
+  async take(clock: Clock, signal: AbortSignal): Promise<void> {
     const nowMs = clock.monotonicMs();
-    if (readers.reads > this.#reads) this.#untilMs = nowMs + REPLICA_LIMITS.readerActiveMs;
-    this.#reads = readers.reads;
+    if (this.readers.reads > this.#reads) this.#untilMs = nowMs + REPLICA_LIMITS.readerActiveMs;
+    this.#reads = this.readers.reads;
     this.isRead = nowMs < this.#untilMs;
     if (this.isRead) await clock.sleep(REPLICA_LIMITS.restForReadersMs, signal);
   }

@@ -44,7 +44,7 @@ export const applySchema = async (database: Database, signal?: AbortSignal): Pro
   // A database without a feed has no followers.
   if (state.head.sequence > 0 && attributes.size > 0) {
     if (before) await moveEntriesWith(database, attributes);
-    else await endFeed(database);
+    else await new CommitBuilder(database).endFeed().commit();
   }
   await store.commit({ operations: appliedOperations(constraints) });
 };
@@ -141,7 +141,8 @@ const joinCreations = async (database: Database, signal: AbortSignal | undefined
   }
   if (later.length === 0) return;
   // Followers know them as entries of their own.
-  if (hasLive && !database.hasUnited && database.state.head.sequence > 0) await endFeed(database);
+  if (hasLive && !database.hasUnited && database.state.head.sequence > 0)
+    await new CommitBuilder(database).endFeed().commit();
   for (let start = 0; start < later.length; start += REPLICA_LIMITS.entriesReadMax) {
     signal?.throwIfAborted();
     const batch = new WriteBatch(database);
@@ -150,13 +151,6 @@ const joinCreations = async (database: Database, signal: AbortSignal | undefined
     for (const state of uuids.flatMap((uuid) => batch.current(uuid) ?? [])) batch.stage(state);
     await batch.commit();
   }
-};
-
-/** Makes followers of the feed start over. Call it in the writer's turn. */
-const endFeed = async (database: Database): Promise<void> => {
-  const builder = new CommitBuilder(database);
-  builder.endFeed();
-  await builder.commit();
 };
 
 /** The one entry that readers see of each uuid, in pages; of most, only the attributes `named`. */

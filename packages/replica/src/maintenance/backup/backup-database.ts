@@ -15,15 +15,13 @@ export async function* backupDatabase(
   software: string,
   { origin, signal }: BackupOptions,
 ): AsyncGenerator<Uint8Array> {
-  const [header, snapshot] = await turn.run(async () => {
+  const { header, snapshot } = await turn.run(async () => {
     const { snapshot, ruv } = await takeStatedSnapshot(database());
     const { domainUuid, serverUuid, state } = database();
     const seen = new Map([...ruv].map(([server, row]) => [server, row.seen]));
     const whose = { software, domainUuid, serverUuid, ...(origin !== undefined && { origin }) };
-    return [
-      encodeHeader({ createdAtMicros: clock.wallMicros(), ...whose, totals: state.totals, seen }),
-      snapshot,
-    ] as const;
+    const header = encodeHeader({ createdAtMicros: clock.wallMicros(), ...whose, totals: state.totals, seen });
+    return { header, snapshot };
   });
   const lent = new LentSnapshot(snapshot, clock);
   try {

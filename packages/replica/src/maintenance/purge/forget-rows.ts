@@ -31,10 +31,8 @@ const inPages = async (
   let hasMore = true;
   while (hasMore && !signal.aborted) {
     hasMore = await turn.run(async () => {
-      const builder = new CommitBuilder(database());
       const operations = await page(database());
-      builder.addOperations(operations);
-      await builder.commit();
+      await new CommitBuilder(database()).commit(operations);
       return operations.length > 0;
     });
   }
@@ -45,9 +43,7 @@ const forgetCommits = async (
   database: Database,
   { throughMicros, sequenceMax }: ForgetScope,
 ): Promise<readonly Operation[]> => {
-  const own = database.state.ruv.has(database.serverUuid)
-    ? await ownCommitBefore(database, throughMicros + 1)
-    : undefined;
+  const own = await ownCommitBefore(database, throughMicros + 1);
   const sequence = Math.max(database.feedMarks.sequenceBefore(throughMicros), own?.sequence ?? 0);
   return removalsOfRows(await firstRows(database, commitsBefore(Math.min(sequence, sequenceMax))));
 };

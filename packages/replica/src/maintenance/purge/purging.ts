@@ -118,10 +118,8 @@ export class Purging {
       try {
         await this.run();
       } catch (error) {
-        log.warn(
-          "purge_failed",
-          `old deletions could not be purged, which is tried again by itself: ${messageOf(error)}`,
-        );
+        const reason = messageOf(error);
+        log.warn("purge_failed", `old deletions could not be purged, which is tried again by itself: ${reason}`);
       }
     }
   }

@@ -8,7 +8,6 @@ import {
   type PackedRecords,
   PlacesOfStream,
   readEntryUuid,
-  readLostUuid,
   unseenRecord,
 } from "@concordat/protocol";
 import type { Row, Snapshot } from "@concordat/storage";
@@ -18,7 +17,7 @@ import { entriesAfter, entryKey, togetherKey, uuidAtEnd } from "../../database/k
 import { storedEntryOf } from "../../database/rows.js";
 import { feedPagesBetween, pagesOf } from "../../database/snapshot-reads.js";
 import { stateOfRecord } from "../../database/stored-state.js";
-import { unitedRowOf } from "../../database/united-rows.js";
+import { lostUuidOf, unitedRowOf } from "../../database/united-rows.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { type StreamLimits, WHOLE_ENTRIES } from "../session/chunk-limits.js";
 import type { Selection } from "../site/part-for-site.js";
@@ -206,6 +205,3 @@ interface StoredRow {
   readonly uuid: Uint8Array;
   readonly entry: Uint8Array | undefined;
 }
-
-const lostUuidOf = (entry: Uint8Array | undefined): Uuid | undefined =>
-  entry && readLostUuid(storedEntryOf(entry).record);
