@@ -116,7 +116,7 @@ export const importExport = (entries = 20_000): Promise<readonly Measurement[]> 
         value: againMs,
         unit: "ms",
         limit: { subject: "the first", value: importMs },
-        goal: 1 / 3,
+        goal: 0.33,
       },
       {
         what: `import ${what}: the daemon's own memory at its peak`,
