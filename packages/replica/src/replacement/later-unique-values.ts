@@ -4,6 +4,7 @@ import {
   type EntryState,
   elementKey,
   mergeRegisters,
+  newestChangeOfEntry,
   type RegisterState,
   registerOf,
   type Uuid,
@@ -12,13 +13,12 @@ import {
   writtenRegister,
 } from "@concordat/crdt";
 import type { Database } from "../database/database.js";
-import type { ShownValue } from "../schema/constraint/ruled-values.js";
-import { uniqueValuesOf } from "../schema/constraint/ruled-values.js";
+import { type ShownValue, uniqueValuesOf } from "../schema/constraint/ruled-values.js";
 import { readUniqueRows } from "../schema/constraint/unique-index.js";
 
 /**
  * Lets the entries of `into` keep their unique values: the earlier claim wins, so the contested values of `states`,
- * which come from another domain, are written anew at `changeId`. Model, section 6.
+ * which come from another domain, are written anew at `changeId`, or after a later write. Model, section 6.
  */
 export const withLaterUniqueValues = async (
   states: readonly EntryState[],
@@ -34,7 +34,8 @@ export const withLaterUniqueValues = async (
     const isContested = (claimants: ReadonlyMap<Uuid, unknown> = new Map()): boolean =>
       claimants.size > 0 && !claimants.has(state.uuid);
     const contested = [...(claims[index] ?? [])].filter(([key]) => isContested(held.get(key)));
-    return contested.reduce((after, [, value]) => writtenAgain(after, value, changeId), state);
+    const ts = Math.max(changeId.ts, newestChangeOfEntry(state).ts + 1);
+    return contested.reduce((after, [, value]) => writtenAgain(after, value, { ...changeId, ts }), state);
   });
 };
 
