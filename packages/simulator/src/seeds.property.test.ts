@@ -55,10 +55,10 @@ const ofTwoKinds: Workload = async ({ writer, random }) => {
 // `npm test` also simulates the first 40 seeds with the same options.
 holds("every promise holds in any topology, with any faults", () => ({}), 1);
 
-// Each ended with different nodes once. `npm run simulate -- --seed N` shows what happens in it.
+// Each failed once. `npm run simulate -- --seed N` shows what happens in it.
 test.each([
-  478, 1_258, 1_396, 1_793, 2_833, 3_343, 3_614, 3_619, 4_223, 4_352, 6_128, 6_657, 7_092, 7_743, 7_761, 8_907, 9_879,
-  11_362, 11_740, 12_078, 13_859, 18_201,
+  478, 1_258, 1_396, 1_793, 2_833, 3_343, 3_614, 3_619, 4_223, 4_352, 4_796, 6_128, 6_657, 7_092, 7_743, 7_761, 8_907,
+  9_879, 11_362, 11_740, 12_078, 13_859, 18_201,
 ])(
   "every promise holds at seed %i",
   async (seed) => {

@@ -107,9 +107,17 @@ const newestCertain = <T>(writes: readonly Write<T>[], { isCertain }: Claimed): 
       undefined,
     );
 
-/** The writes that `removal` did not know. Purging the removal shows them again. */
-const unknownTo = <T>(removal: Write<T>, writes: readonly Write<T>[]): Write<T>[] =>
-  writes.filter(({ change }) => change !== removal.change && !isKnownTo(removal.change, change));
+/**
+ * For each purged removal that may have been the last write, the writes that it did not know: the purge shows them
+ * again. A crash may have left open whether it was made.
+ */
+const leftByPurges = <T>(removed: T, writes: readonly Write<T>[], claimed: Claimed): Write<T>[][] => {
+  const newest = newestCertain(writes, claimed);
+  return writes
+    .filter((write) => write === newest || (newest && isLater(write.change, newest.change)))
+    .filter(({ change, value }) => value === removed && claimed.isPurged(change))
+    .map(({ change: removal }) => writes.filter(({ change }) => change !== removal && !isKnownTo(removal, change)));
+};
 
 /** Whether a removal, certain or not, may have hidden the `newest` write in one of several creations. */
 const mayBeRemoved = <T>(
@@ -156,8 +164,7 @@ const whyNotNewest = (
   );
   if (couldWin) return undefined;
   if (mayBeRemoved(undefined, writes, newest, claimed)) return undefined;
-  if (newest && newest.value === undefined && claimed.isPurged(newest.change))
-    return whyNotNewest(shown, unknownTo(newest, writes), claimed);
+  if (leftByPurges(undefined, writes, claimed).some((left) => !whyNotNewest(shown, left, claimed))) return undefined;
   return `shows ${name}, and the newest write was ${newest ? `${valueName(newest.value)} at ${newest.change.ts}` : "none"}`;
 };
 
@@ -201,8 +208,7 @@ const whyNotPresence = (
   );
   if (couldWin) return undefined;
   if (mayBeRemoved(false, writes, newest, claimed)) return undefined;
-  if (newest?.value === false && claimed.isPurged(newest.change))
-    return whyNotPresence(isShown, unknownTo(newest, writes), claimed);
+  if (leftByPurges(false, writes, claimed).some((left) => !whyNotPresence(isShown, left, claimed))) return undefined;
   return `is ${isShown ? "shown" : "not shown"}, and was ${newest?.value ? "added" : "removed"} at ${newest?.change.ts} last`;
 };
 
