@@ -9,7 +9,7 @@ import { CommandError, codeOf, EXIT_CODE, systemReason } from "@concordat/daemon
 export const openBytes = (file: string): ReadStream | typeof process.stdin =>
   file === "-" ? process.stdin : createReadStream(file);
 
-/** The size of a file; `undefined` for a pipe, which can be read only once. @throws CommandError if it cannot be read */
+/** The size of a file; `undefined` for a pipe, which can be read only once. @throws CommandError. */
 export const sizeOf = async (file: string): Promise<number | undefined> => {
   if (file === "-") return undefined;
   const options = { exitCode: EXIT_CODE.usage, code: "unreadable" } as const;

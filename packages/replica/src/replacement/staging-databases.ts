@@ -98,8 +98,8 @@ export class StagingDatabases {
   }
 
   /**
-   * Founds a domain with a change without an entry. Every copy has seen it, so that two replicas always have a server in
-   * common, even if both write before their first pull.
+   * Founds a domain with a change without an entry. Every copy has seen it, so that two replicas always have a server
+   * in common, even if both write before their first pull.
    */
   async found(clock: Clock): Promise<Database> {
     const database = await this.#create();
