@@ -57,8 +57,8 @@ holds("every promise holds in any topology, with any faults", () => ({}), 1);
 
 // Each failed once. `npm run simulate -- --seed N` shows what happens in it.
 test.each([
-  478, 1_258, 1_396, 1_793, 2_833, 3_343, 3_614, 3_619, 4_223, 4_352, 4_796, 6_128, 6_657, 7_092, 7_743, 7_761, 8_907,
-  9_879, 11_362, 11_740, 12_078, 13_859, 18_201,
+  478, 1_258, 1_396, 1_793, 2_833, 3_343, 3_614, 3_619, 4_223, 4_352, 4_796, 6_128, 6_380, 6_657, 7_092, 7_743, 7_761,
+  8_907, 9_879, 11_362, 11_740, 12_078, 13_859, 18_201,
 ])(
   "every promise holds at seed %i",
   async (seed) => {
@@ -67,8 +67,8 @@ test.each([
   60_000,
 );
 
-// A whole node or a site went back in time, and the two then showed different things.
-test.each([979, 9_529, 14_019])("sites keep every promise at seed %i", async (seed) => {
+// A whole node or a site went back in time, and the two then showed different things, or lost a write.
+test.each([979, 9_529, 11_369, 14_019])("sites keep every promise at seed %i", async (seed) => {
   expect(await simulate({ seed })).toMatchObject({ kind: "converged", plan: { sites: expect.any(Array) } });
 });
 

@@ -8,7 +8,7 @@ import { entriesText } from "../runtime/entries-text.js";
 import { firstIndex } from "../runtime/first-index.js";
 import { localTimeText } from "../runtime/local-time.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
-import { ownCommitBefore } from "./own-history.js";
+import { ownCommitBefore, ownTimeUntil } from "./own-history.js";
 import type { ClocksContext } from "./partner-clocks.js";
 import { renewServer } from "./renew-server.js";
 import { describeStampsAhead, type StampsAhead, stampsAhead } from "./stamps-ahead.js";
@@ -132,7 +132,7 @@ export class Restamping {
     const nowMicros = clock.wallMicros();
     const limitMicros = nowMicros + live().clockSkewMaxMs * 1_000;
     const last = await ownCommitBefore(current, limitMicros + 1);
-    const [lastMicros, othersMicros] = [last?.lineage.at ?? 0, this.#othersMicros(current)];
+    const [lastMicros, othersMicros] = [await ownTimeUntil(current, limitMicros), this.#othersMicros(current)];
     // A clock that is earlier than every change here, as after an empty battery, is wrong itself.
     const isDoubted = !ahead.isConfirmed && last === undefined && othersMicros === 0;
     const changes = isDoubted ? undefined : await changesAhead(current, limitMicros);

@@ -138,6 +138,30 @@ describe("a clock that jumps ahead by a month and returns", () => {
       expect((await write(node, { note: node.name })).ts).toBeLessThan(a.clock.micros + 1_000);
   });
 
+  test("restamps nothing from before the jump, though the node has forgotten those commits", async () => {
+    const earlier = await write(a, { title: "before the jump" });
+    await heal([a, b, c]);
+    for (const { clock } of [a, b, c]) clock.advance(MONTH_MICROS / 1_000);
+    await pullOnce(a, b);
+    await a.replica.purge();
+    a.clock.micros += MONTH_MICROS;
+    await a.replica.create({ title: "of the future" });
+    a.clock.micros -= MONTH_MICROS;
+    await pullOnce(b, a);
+    for (const { replica } of [a, b]) expect((await replica.get(shared))?.modifiedAt).toEqual(earlier);
+  });
+
+  test("restamps what the node wrote if it returns during a refresh", async () => {
+    const { micros } = a.clock;
+    a.clock.micros += MONTH_MICROS;
+    await write(a, { title: "of the future" });
+    const onProgress = () => {
+      a.clock.micros = micros;
+    };
+    expect(await refreshFrom(a, b, { onProgress })).toMatchObject({ kind: "refreshed", discarded: 0 });
+    expect(await title(a)).toBe("of the future");
+  });
+
   test("restamps what the node wrote before a refresh, which keeps it", async () => {
     a.clock.micros += MONTH_MICROS;
     await write(a, { title: "of the future" });
