@@ -36,6 +36,21 @@ const titles = async (query: QueryOptions): Promise<unknown[]> =>
   (await node.replica.query(query)).entries.map(({ attributes }) => attributes.title);
 
 describe("a query", () => {
+  test("looks at the values of `in` a few times, and not once for each entry", async () => {
+    let looks = 0;
+    const sought = Array.from({ length: 200 }, (_, at) => ({
+      get at() {
+        looks += 1;
+        return at;
+      },
+    }));
+    await node.replica.transact(async (tx) => {
+      for (let at = 100; at < 300; at += 1) await tx.create({ state: { at } });
+    });
+    expect(await titles({ where: { state: { in: sought } } })).toHaveLength(100);
+    expect(looks).toBeLessThan(10 * sought.length);
+  });
+
   test("accepts dates, ranges and several conditions", async () => {
     const due = { gte: day(98), lt: day(201) };
     expect(await titles({ where: { due, state: "open" } })).toEqual(["100", "200"]);
