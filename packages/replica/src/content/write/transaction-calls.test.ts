@@ -53,3 +53,13 @@ describe("a transaction that waits for something outside", () => {
       expect(replica.status().totals.liveEntries).toBe(result);
     }));
 });
+
+test("a transaction whose work has thrown takes no more calls", async () => {
+  let outer: Transaction | undefined;
+  const failed = replica.transact((tx) => {
+    outer = tx;
+    throw new Error("out of stock");
+  });
+  await expect(failed).rejects.toThrow("out of stock");
+  await expect(outer?.create({})).rejects.toMatchObject({ message: expect.stringContaining("has ended") });
+});

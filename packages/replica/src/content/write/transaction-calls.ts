@@ -6,14 +6,14 @@ export const LOOKS = 4;
 
 /** The calls of a transaction, which are possible until it ends. */
 export class TransactionCalls {
+  hasEnded = false;
   #running = 0;
-  #hasEnded = false;
   /** Since the last call. */
   #idleLooks = 0;
 
   /** @throws ReplicaError `invalid_change` after the end. */
   async run<T>(work: () => T | Promise<T>): Promise<T> {
-    if (this.#hasEnded) throw new ReplicaError("invalid_change", "the transaction has ended: begin another");
+    if (this.hasEnded) throw new ReplicaError("invalid_change", "the transaction has ended: begin another");
     this.#running += 1;
     try {
       return await work();
@@ -25,7 +25,7 @@ export class TransactionCalls {
 
   /** @throws ReplicaError `invalid_change` if one is still running. */
   end(): void {
-    this.#hasEnded = true;
+    this.hasEnded = true;
     if (this.#running > 0)
       throw new ReplicaError("invalid_change", "the transaction ended before its operations had: await each of them");
   }
@@ -38,7 +38,7 @@ export class TransactionCalls {
     if (this.#running > 0) return;
     this.#idleLooks += 1;
     if (this.#idleLooks <= LOOKS) return;
-    this.#hasEnded = true;
+    this.hasEnded = true;
     const message = `a transaction has waited for ${REPLICA_LIMITS.idleTransactionMsMax / 1_000} s for something else than its own calls, while all other writes wait for it; nothing of it was written: ask other services before transact, and use their answers in it`;
     giveUp(new ReplicaError("invalid_change", message));
   }
