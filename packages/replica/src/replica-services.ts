@@ -32,7 +32,7 @@ import { Supplying } from "./replication/link/supplying.js";
 import { receivingLimits } from "./replication/session/chunk-limits.js";
 import { Joining } from "./replication/session/joining.js";
 import { Following } from "./replication/site/following.js";
-import { expectSiteFeature, expectSiteOptions } from "./replication/site/site-rights.js";
+import { expectPartnerOptions, expectSiteFeature } from "./replication/site/site-rights.js";
 import { within } from "./runtime/abort-scope.js";
 import { REPLICA_LIMITS } from "./runtime/replica-limits.js";
 import { systemCrc32 } from "./runtime/system-ports.js";
@@ -186,7 +186,7 @@ export class ReplicaServices {
   }
 
   setPartners(partners: readonly PartnerOptions[]): void {
-    partners.forEach(expectSiteOptions);
+    partners.forEach(expectPartnerOptions);
     this.links.set(partners);
     this.#partnerClocks.keepOnly(new Set(partners.map(({ origin }) => origin)));
   }

@@ -204,6 +204,13 @@ test("a partner that this node does not pull from is refused in a sentence that 
   await expect(node.replica.refresh({ from: "repl://x" })).rejects.toMatchObject({ code: "unknown_partner", message });
 });
 
+test("a misspelt option of a partner is refused at the start as it is later", async () => {
+  const partners = [{ origin: "repl://x", type: "allow-pull", automaticRefesh: true }] as never;
+  const refused = expect.objectContaining({ message: expect.stringContaining("did you mean automaticRefresh") });
+  expect(() => node.replica.setPartners(partners)).toThrow(refused);
+  await expect(openReplica({ storage: memoryStorage(), partners })).rejects.toEqual(refused);
+});
+
 test("attributes may be of a class that names itself", async () => {
   class Note {
     title = "a";

@@ -29,8 +29,12 @@ export const knownSite = ({ origin, site }: PartnerOptions, createHash: CreateHa
   return { tag, attribute, reads: [...reads], writes: [...writes], sinceMicros: sinceMs * 1_000 };
 };
 
-/** @throws ReplicaError `invalid_argument`. */
-export const expectSiteOptions = ({ origin, site }: PartnerOptions): void => {
+const LINK = { origin: true, type: true, connect: true, formerOrigins: true, calls: true };
+
+/** @throws ReplicaError `invalid_argument` for a misspelt option, and for rights that no site can have. */
+export const expectPartnerOptions = (partner: PartnerOptions): void => {
+  expectKnownOptions(partner, { ...LINK, automaticRefresh: true, site: true });
+  const { origin, site } = partner;
   if (site === undefined) return;
   expectKnownOptions(site, { reads: true, writes: true, attribute: true, sinceMs: true });
   const { reads, writes } = site;
