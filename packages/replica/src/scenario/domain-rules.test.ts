@@ -182,3 +182,14 @@ test("a program whose kinds make the list too long opens, and says that it is no
   expect(warn).toHaveBeenCalledWith("rules_too_long", expect.stringContaining("take back"));
   await replica.close();
 });
+
+test("a node that has only learned of a unique attribute or a reference finds entries by them, too", async () => {
+  const rules = { name: { unique: true }, boss: { reference: true } };
+  const [a, b] = [await daemon("a", rules), await daemon("b")];
+  await refreshFrom(b, a);
+  const ann = await b.replica.create({ name: "ann" });
+  const bo = await b.replica.create({ name: "bo", boss: ann });
+  expect((await b.replica.query({ where: { name: "ann" } })).entries).toMatchObject([{ uuid: ann }]);
+  expect((await b.replica.query({ where: { boss: ann } })).entries).toMatchObject([{ uuid: bo }]);
+  await closeAll([a, b]);
+});
