@@ -8,11 +8,12 @@ export {
   type ImportRow,
   type RowOutcome,
   readImportRequest,
+  type SimilarRow,
 } from "./imports/import-request.js";
 export { importRows } from "./imports/import-rows.js";
 export { forgetImports, listImports } from "./imports/import-runs.js";
-export { KeyFinder } from "./imports/key-finder.js";
 export { allPlaces, changesOf } from "./imports/places.js";
-export { isEqual, textOf } from "./imports/print.js";
-export { type KeyProposal, type ProposedRow, proposeKey, textsAmong } from "./imports/proposals.js";
+export { hashOf, isEqual, textOf } from "./imports/print.js";
+export { RowSearch } from "./imports/row-search.js";
+export { textsAmong } from "./imports/typed-row.js";
 export { type UndoAnswer, undoImport } from "./imports/undo-import.js";

@@ -13,6 +13,7 @@ import { isOfKind, kindView } from "./schema/view/kind-view.js";
 /** A kind of entries of any program, for tools. Attributes have the names that they have in entries. */
 export interface DeclaredKind {
   readonly name: string;
+  readonly isUnnamed: boolean;
   readonly schema: Schema;
   count(): Promise<number>;
   /** Its entries, as `Replica.query` pages them. Throws as that does. */
@@ -46,6 +47,7 @@ export const attributesByKind = (replica: Replica): ((entry: Entry) => Attribute
 
 const declaredKind = (calls: KindCalls): DeclaredKind => ({
   name: calls.kind.name,
+  isUnnamed: calls.kind.isUnnamed,
   schema: calls.kind.stored,
   count: () => calls.count(),
   page: async ({ where = {}, orderBy, ...options }) => {

@@ -5,7 +5,6 @@ export interface CsvRow {
   readonly record: readonly string[];
   /** On which it ends. */
   readonly line: number;
-  readonly raw?: string;
 }
 
 /** Reads a table piece by piece, and collects its rows. A stream or `on_record` would take twice the time. */
@@ -15,13 +14,9 @@ export class CsvReader extends Parser {
   #unsplit: string | undefined = "";
   #linesSplit = 0;
 
-  /** @param raw whether all rows have their text */
-  constructor(
-    private readonly delimiter: string,
-    raw = false,
-  ) {
+  constructor(private readonly delimiter: string) {
     const relaxed = { relax_column_count: true, relax_quotes: true, trim: true };
-    super({ ...relaxed, delimiter, raw, record_delimiter: ["\r\n", "\n", "\r"], max_record_size: ENTRY_BYTES_MAX });
+    super({ ...relaxed, delimiter, record_delimiter: ["\r\n", "\n", "\r"], max_record_size: ENTRY_BYTES_MAX });
   }
 
   /** @param piece `undefined` at the end of the text @returns the code of the mistake, if the text has one */
@@ -31,7 +26,7 @@ export class CsvReader extends Parser {
     const lines = isPlain ? text.split(/\r\n|\n|\r(?!$)/) : [];
     this.#unsplit = lines.pop();
     for (const raw of lines)
-      this.rows.push({ record: raw.split(this.delimiter).map((cell) => cell.trim()), line: ++this.#linesSplit, raw });
+      this.rows.push({ record: raw.split(this.delimiter).map((cell) => cell.trim()), line: ++this.#linesSplit });
     let failure: unknown;
     const done = (error: unknown): void => {
       failure ??= error;
@@ -41,9 +36,8 @@ export class CsvReader extends Parser {
     return (failure as CsvError | undefined)?.code;
   }
 
-  override push(row: string[] | Omit<CsvRow, "line">): true {
-    const line = this.#linesSplit + this.info.lines;
-    this.rows.push(Array.isArray(row) ? { record: row, line } : { ...row, line });
+  override push(record: string[]): true {
+    this.rows.push({ record, line: this.#linesSplit + this.info.lines });
     return true;
   }
 }

@@ -61,17 +61,26 @@ it("of two lines with one uuid the later counts, whatever their sizes, and also 
   }
 });
 
-it("rows get the uuids that 0.3.0 gave to them", async () => {
+it("a deleted entry that 0.3.0 had made by a key stays away", async () => {
+  const node = await nodeUnderTest();
+  const uuid = "b0552392-5c7f-8540-a1e5-fe6471340ba1" as Uuid;
+  await node.replica.transact(async (transaction) => {
+    await transaction.create({ number: 7, name: "Dora" }, { uuid });
+    notesIn(transaction).write(uuid, `\n${JSON.stringify({ makers: {} })}`);
+  });
+  await node.replica.delete(uuid);
+  expect((await node.import(Buffer.from("number,name\n7,Dora\n"), { key: "number" })).counts.deleted).toBe(1);
+});
+
+it("rows without a key get the uuids that 0.3.0 gave to them", async () => {
   const node = await nodeUnderTest();
   await node.import(Buffer.from(TABLE));
   await node.import(Buffer.from('{"attributes":{"name":"Cy","born":null}}\n'));
-  await node.import(Buffer.from("number,name\n7,Dora\n"), { key: "number" });
   expect((await node.replica.list()).entries.map(({ uuid }) => uuid)).toEqual([
     "0ad631fe-7c0a-8cf1-a94f-69c590851364",
     "0ad631fe-7c0a-8cf1-af99-bdf46b1ead7a",
     "0dc3c11c-d097-85be-afd5-eb2b4a191a70",
     "3132aed1-96d2-8313-a2ae-d196d2737b70",
-    "b0552392-5c7f-8540-a1e5-fe6471340ba1",
   ]);
 });
 

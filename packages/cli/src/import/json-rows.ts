@@ -1,4 +1,3 @@
-import { hash } from "node:crypto";
 import { TextError } from "@concordat/config";
 import {
   ENTRY_MEMBERS,
@@ -16,11 +15,7 @@ import { type JsonPlan, listInMember } from "./json-plan.js";
 import { ENTRY_BYTES_MAX, inLine, NO_UUID, type Row, typedUuid } from "./row.js";
 
 /** Reads `{"uuid": "…" (optional), "attributes": {…}}`, and lines of an export. @throws TextError */
-export async function* jsonRows(
-  pieces: AsyncIterable<string>,
-  plan: JsonPlan,
-  isReleased: boolean,
-): AsyncGenerator<Row> {
+export async function* jsonRows(pieces: AsyncIterable<string>, plan: JsonPlan): AsyncGenerator<Row> {
   if (plan.layout === "lines") {
     let line = 0;
     for await (const texts of textLines(pieces, ENTRY_BYTES_MAX))
@@ -32,10 +27,8 @@ export async function* jsonRows(
   }
   const decoder = new TextDecoder();
   const documents = jsonDocuments(listInMember(pieces, plan.rows[0]), ENTRY_BYTES_MAX);
-  for await (const { ordinal, line, columnsBefore, bytes } of documents) {
-    const row = jsonRow(decoder.decode(bytes), plan, line, columnsBefore);
-    yield isReleased ? { ...row, releasedKey: `${ordinal} ${hash("sha256", bytes)}` } : row;
-  }
+  for await (const { line, columnsBefore, bytes } of documents)
+    yield jsonRow(decoder.decode(bytes), plan, line, columnsBefore);
 }
 
 /** @param columnsBefore the position of the text in its line @throws TextError */
@@ -74,12 +67,16 @@ const rowOf = (json: JsonObject, text: string, line: number): Row => {
   const formerOf = state === undefined && typeof conflictOf === "string" ? typedUuid(conflictOf) : undefined;
   const isWhole = uuid !== undefined && state === undefined && hiddenValues === undefined && !formerOf;
   const [, seconds, micros] = (isWhole && /^(.*)\.(\d{6})Z$/.exec(String(modifiedAt))) || [];
+  // Most lines have no null, in any notation, and need no copy.
+  const present = /null|undefined/i.test(text) ? presentMembers(attributes) : attributes;
+  const isEmptied = uuid === undefined && present !== attributes;
   return {
     line,
     uuid: formerOf ?? uuid,
     isAddition: formerOf && true,
-    // Most lines have no null, in any notation, and need no copy.
-    attributes: /null|undefined/i.test(text) ? presentMembers(attributes) : attributes,
+    // In a list, null is an empty cell.
+    attributes: isEmptied ? { ...attributes, ...present } : present,
+    identity: isEmptied ? JSON.stringify(present) : undefined,
     hiddenValues,
     exported: createdAt !== undefined && text.length >= LARGE_CHARACTERS_MIN ? true : undefined,
     state,

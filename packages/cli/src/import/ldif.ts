@@ -75,7 +75,7 @@ const readRecord = ({ line, fields }: LdifRecord, { lists }: LdifPlan): Row => {
   const uuid = typedUuid(String(named).replaceAll("-", ""));
   if (uuid) values.delete(key);
   const attributes = [...values].map(([name, all]) => [name, all.length > 1 || lists.includes(name) ? all : all[0]]);
-  return { line, uuid, attributes: Object.fromEntries(attributes) };
+  return { line, uuid, isComplete: uuid ? undefined : true, attributes: Object.fromEntries(attributes) };
 };
 
 /** Text in base64, or else bytes. */

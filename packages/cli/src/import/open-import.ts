@@ -1,15 +1,19 @@
 import { Readable } from "node:stream";
 import { shownEncoding, strictTexts, TextError } from "@concordat/config";
+import type { ImportRequest } from "@concordat/http-api/imports";
 import { expectText } from "./foreign-format.js";
 import type { ImportOptions, Schema } from "./import-options.js";
 import { headOf, openBytes, sizeOf, unpacked } from "./open-bytes.js";
 import { type ImportPlan, planImport, rowsOf } from "./plan.js";
 import { fileRefusal } from "./refusals.js";
 import type { Row } from "./row.js";
+import { columnCalled } from "./table-plan.js";
 
 export interface PlannedBytes {
   readonly plan: ImportPlan;
   readonly encoding: string;
+  /** The columns that options name, as the daemon knows them. */
+  readonly request: Pick<ImportRequest, "key" | "texts">;
   readonly text: AsyncGenerator<string>;
 }
 
@@ -23,7 +27,8 @@ export interface OpenedImport extends PlannedBytes {
 
 export interface OpenOptions extends ImportOptions {
   readonly encoding?: string | undefined;
-  /** Which of these attributes have texts here: their columns keep that type. */
+  readonly key?: string | undefined;
+  /** Which of these columns have texts here: they keep that type. */
   readonly textsAmong?: (names: readonly string[]) => Promise<readonly string[]>;
 }
 
@@ -64,9 +69,21 @@ export const planBytes = async (
   const { encoding = shownEncoding(start), text = [], textsAmong } = options;
   const { value: head = "" } = await strictTexts(Readable.from([start]), encoding).next();
   let plan = planImport(head, isWhole, options, schema);
-  const typed =
-    plan.kind === "table" ? plan.columns.filter(({ type = "text", path }) => type !== "text" && path.length === 1) : [];
+  const typed = plan.kind === "table" ? plan.columns.filter(({ type = "text" }) => type !== "text") : [];
   const texts = (typed.length > 0 && (await textsAmong?.(typed.map(({ name }) => name)))) || [];
   if (texts.length > 0) plan = planImport(head, isWhole, { ...options, text: [...text, ...texts] }, schema);
-  return { plan, encoding, text: strictTexts(all, encoding) };
+  const columns = plan.kind === "table" ? plan.columns : undefined;
+  const attributeOf = (name: string, option?: string): readonly string[] => {
+    const called =
+      columns &&
+      columnCalled(
+        name,
+        columns.map((one) => one.name),
+        option,
+      );
+    return columns?.find((one) => one.name === called)?.path ?? [name];
+  };
+  const key = options.key === undefined ? undefined : attributeOf(options.key, "--key").join(".");
+  const request = { key, texts: text.map((name) => attributeOf(name)[0] ?? name) };
+  return { plan, encoding, request, text: strictTexts(all, encoding) };
 };

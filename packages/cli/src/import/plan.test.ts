@@ -146,7 +146,6 @@ it.each<[string, string, unknown, Partial<ImportOptions>?]>([
   ["the number of a card", "a,b\n89490200001234567890,x\n", { a: "89490200001234567890", b: "x" }],
   ["missing values of databases", "a,b,c\n\\N,NULL,x\n", { c: "x" }],
   ["a column that stays text", "a,b\n1.10,x\n", { a: "1.10", b: "x" }, { text: ["A"] }],
-  ["an element and a list", "a,groups\nx,staff\n", { a: "x", groups: ["staff"] }],
   ["a list in a cell", 'a,groups\nx,"[""staff"",""choir""]"\n', { a: "x", groups: ["staff", "choir"] }],
   ["a member of a map", "a,address.town\nx,Oslo\n", { a: "x", address: { town: "Oslo" } }],
   ["a title that a spreadsheet fills up", "Stock,,\n,,\na,b,c\nx,1,2\n", { a: "x", b: 1, c: 2 }],

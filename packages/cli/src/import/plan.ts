@@ -41,13 +41,8 @@ export const planImport = (head: string, isWhole: boolean, options: ImportOption
   );
 };
 
-/**
- * The rows of a text as `plan` reads them.
- *
- * @param isReleased whether rows need their `releasedKey`
- * @throws TextError at the first row that it cannot read
- */
-export const rowsOf = (text: AsyncIterable<string>, plan: ImportPlan, isReleased = false): AsyncIterable<Row> => {
-  if (plan.kind === "table") return tableRows(text, plan, isReleased);
-  return plan.kind === "ldif" ? ldifRows(text, plan) : jsonRows(text, plan, isReleased);
+/** The rows of a text as `plan` reads them. @throws TextError at the first row that it cannot read */
+export const rowsOf = (text: AsyncIterable<string>, plan: ImportPlan): AsyncIterable<Row> => {
+  if (plan.kind === "table") return tableRows(text, plan);
+  return plan.kind === "ldif" ? ldifRows(text, plan) : jsonRows(text, plan);
 };

@@ -2,7 +2,7 @@ import { TextError } from "@concordat/config";
 import { CommandError, EXIT_CODE, formatCount, formatEntries } from "@concordat/daemon/console";
 import { DaemonProblem } from "../client/problem-of.js";
 import { CORRECT, UnclearFile } from "./import-options.js";
-import type { SentRows } from "./send.js";
+import type { Doubt, SentRows } from "./sent-rows.js";
 
 /** What keeps a file from having a plan, as a `CommandError`. Other errors stay as they are. */
 export const fileRefusal = (file: string, cause: unknown): unknown => {
@@ -24,25 +24,32 @@ const remedyOf = ({ remedy, readings }: TextError): string => {
 };
 
 /** @throws CommandError for a file that says two things of one entry, is about other entries, or has no such key */
-export const expectOneList = (file: string, isTable: boolean, sent: SentRows, key: string | undefined): void => {
-  const { doubled, unlike, counts, failure } = sent;
+export const expectOneList = (file: string, isTable: boolean, sent: SentRows, replaces = false): void => {
+  const { doubled, unlike, counts, failure, key, rows } = sent;
   const by = key ?? "uuid";
-  const refused = key !== undefined && failure && refusedLine(failure);
-  if (refused) throw refusal(file, refused, `${CORRECT}, or name another column: --key COLUMN`);
+  const refused = failure && refusedLine(failure);
+  if (refused) throw refusal(file, refused, key ? `${CORRECT}, or name another column: --key COLUMN` : CORRECT);
+  if (failure) throw failure.error;
+  if (key !== undefined && rows.listed > 0 && rows.keyed === 0)
+    throw refusal(file, `no row has a value for ${JSON.stringify(key)}`, "name another column: --key COLUMN");
   if (isTable && doubled.count > 0) {
     const remedy = key === undefined ? "to add an entry, empty its uuid" : `leave one line for each ${by}`;
     throw refusal(file, `line ${formatCount(doubled.firstLine)} has the ${by} of an earlier line`, remedy);
   }
-  if (unlike > 0 && unlike === counts.changed + counts.same + counts.kept) {
-    const remedy = "this is another list: add --restart to add its rows beside them, or --key COLUMN";
+  if (!replaces && unlike > 0 && unlike === counts.changed + counts.same + counts.kept) {
+    const remedy = `this is another list: give its column ${by} another name; if it means these entries, add --replace`;
     throw refusal(file, `by ${by}, its rows find ${formatCount(unlike)} entries that are about something else`, remedy);
   }
 };
 
-/** Where nobody can be asked whether rows are the entries with their `key`. */
-export const doubtRefusal = (file: string, doubt: string, key = ""): CommandError => {
+export const doubtWords = ({ operation, key, differs }: Doubt): string =>
+  `line ${formatCount(operation)} has the ${key} of an entry, and another ${differs}`;
+
+/** Where nobody can be asked whether rows are the entries with their key. */
+export const doubtRefusal = (file: string, doubt: Doubt): CommandError => {
+  const { key } = doubt;
   const remedy = `to change the entries that the rows name, to which others may refer, add --key ${/^[\w-]+$/.test(key) ? key : JSON.stringify(key)}; to add such rows beside them, add --restart`;
-  return refusal(file, doubt, remedy, "other_import");
+  return refusal(file, doubtWords(doubt), remedy, "other_import");
 };
 
 const refusal = (file: string, message: string, remedy: string, code?: "other_import"): CommandError =>

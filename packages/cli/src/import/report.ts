@@ -3,7 +3,7 @@ import type { Json } from "@concordat/http-api/json";
 import { formatTable } from "../terminal/table.js";
 import { quoted, shortened } from "./cell.js";
 import type { PlannedBytes } from "./open-import.js";
-import type { SentRows } from "./send.js";
+import type { SentRows } from "./sent-rows.js";
 import type { ColumnPlan, TablePlan } from "./table-plan.js";
 
 /** A plan in words, at most a screen of them. */
@@ -41,8 +41,8 @@ const typeWords = ({ use, type, isSet, path }: ColumnPlan): string => {
 };
 
 /** What an import did beside what its plan says, or would do, in a line for each matter. */
-export const reportLines = (sent: SentRows, key = "uuid", isPlan = false): readonly string[] => {
-  const { counts, examples, imported, doubled, withUnread, badRow } = sent;
+export const reportLines = (sent: SentRows, isPlan = false): readonly string[] => {
+  const { counts, examples, imported, doubled, withUnread, badRow, key = "uuid" } = sent;
   const { created, changed, same, kept, deleted } = counts;
   const were = (count: number): string => `${formatEntries(count)} ${count === 1 ? "was" : "were"}`;
   const some = Object.entries({ new: created, changed, equal: same }).flatMap(([what, count]) =>
@@ -54,12 +54,13 @@ export const reportLines = (sent: SentRows, key = "uuid", isPlan = false): reado
     ...(isPlan ? examples.edits : []).map(
       ({ operation, name, here, file }) => `line ${formatCount(operation)}: ${name} ${shown(here)} → ${shown(file)}`,
     ),
-    kept > 0 && `${were(kept)} changed here since an earlier import, and not in the file: that stays`,
+    kept > 0 && `${were(kept)} changed here since: that stays`,
     deleted > 0 && `${were(deleted)} deleted here since: --replace brings back what the file has`,
     ...examples.contested.map(
-      ({ operation, name, here, file }) =>
-        `line ${formatCount(operation)}: ${name} stays ${JSON.stringify(here)}, as it was changed here, too; --replace takes ${JSON.stringify(file)}`,
+      ({ operation, name, here, file, isSpoilt }) =>
+        `line ${formatCount(operation)}: ${name} stays ${named(here)}, as ${isSpoilt ? "a program seems to have damaged the file's" : "it was changed here, too; the file has"} ${named(file)}`,
     ),
+    examples.contested.length > 0 && "--replace takes all that the file has, also where only others have changed it",
     isPlan && badRow?.line && `line ${formatCount(badRow.line)} ${badRow.message}: the import would stop there`,
     withUnread > 0 &&
       `${formatEntries(withUnread)} had attributes of merge kinds that are not known here ("unread"): these were not imported, and stay where an entry has them already`,
@@ -67,6 +68,8 @@ export const reportLines = (sent: SentRows, key = "uuid", isPlan = false): reado
       `${formatCount(doubled.count)} ${doubled.count === 1 ? "line has" : "lines have"} the ${key} of an earlier line, and replaced its entry; the first is line ${formatCount(doubled.firstLine)}: give each entry a ${key} of its own, or none`,
   ].filter((line): line is string => Boolean(line));
 };
+
+const named = (json: Json): string => (typeof json === "string" ? quoted(json) : shown(json));
 
 const shown = (json: Json): string =>
   shortened(typeof json === "string" ? json : json === null ? "empty" : JSON.stringify(json));

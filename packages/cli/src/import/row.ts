@@ -9,8 +9,6 @@ export type Row = { readonly [Name in keyof ImportRow]?: ImportRow[Name] | undef
   readonly attributes: ImportRow["attributes"];
   /** Whether it has attributes of custom merge kinds, which this node cannot write. */
   readonly hasUnread?: boolean | undefined;
-  /** By which 0.1.0 knew the row, if that version began to import the file; the line by default. */
-  readonly releasedKey?: string | undefined;
   /** What stays the same however a spreadsheet saves the row; the attributes by default. */
   readonly identity?: string | undefined;
   /** The first value of a table's row. */

@@ -1,20 +1,9 @@
 import { setImmediate } from "node:timers/promises";
 import { TextError } from "@concordat/config";
-import type { Uuid } from "@concordat/crdt";
-import type { ImportedRows, ImportRequest, RowOutcome } from "@concordat/http-api/imports";
+import type { ImportedRows, ImportRequest } from "@concordat/http-api/imports";
 import type { Row } from "./row.js";
 import { RowIdentity } from "./row-identity.js";
-import { SeenUuids } from "./seen-uuids.js";
-
-/** A row as JSON, as the daemon takes it. */
-interface RowText {
-  readonly line: number;
-  readonly json: string;
-  readonly isDerived: boolean;
-}
-
-/** Rows that are written together or not at all. */
-export type ImportBatch = readonly RowText[];
+import { type ImportBatch, type RowText, SentRows } from "./sent-rows.js";
 
 export interface SendOptions {
   readonly request: Omit<ImportRequest, "line" | "rows">;
@@ -22,43 +11,11 @@ export interface SendOptions {
   readonly post: <Answer>(route: string, body: unknown) => Promise<Answer>;
   /** The uuids of the entries to import; all by default. */
   readonly only?: ReadonlySet<string> | undefined;
-  /** The import of 0.1.0 that began with this file. */
-  readonly released?: Uuid | undefined;
-  readonly onAnswer?: (sent: SentRows, batch: ImportBatch, answer: ImportedRows) => void;
+  readonly onAnswer?: (sent: SentRows) => void;
   /** Sends no more batches after it aborts, but waits for the one in transit. */
   readonly signal?: AbortSignal;
 }
 
-/** What the rows of a file did. */
-export class SentRows {
-  readonly counts: Record<RowOutcome, number> = { created: 0, changed: 0, same: 0, kept: 0, deleted: 0 };
-  /** The first of each, with the line in `operation`. */
-  readonly examples: Pick<ImportedRows, "contested" | "edits"> = { contested: [], edits: [] };
-  /** The lines that have the entry of an earlier line. */
-  readonly doubled: { count: number; firstLine: number } = { count: 0, firstLine: 0 };
-  imported = 0;
-  unlike = 0;
-  withUnread = 0;
-  /** Every row up to this line is imported, or part of the failure. */
-  lastLineSent = 0;
-  failure?: { readonly batch: ImportBatch; readonly error: unknown };
-  badRow?: TextError;
-
-  /** @param isDoubled whether an earlier row had this entry */
-  add(batch: ImportBatch, answer: ImportedRows, isDoubled: (row: RowText, uuid: Uuid) => boolean): void {
-    this.imported += batch.length;
-    this.unlike += answer.unlike;
-    for (const outcome of answer.outcomes) this.counts[outcome] += 1;
-    for (const kind of ["contested", "edits"] as const)
-      for (const one of answer[kind].slice(0, EXAMPLES_MAX - this.examples[kind].length))
-        this.examples[kind].push({ ...one, operation: batch[one.operation]?.line ?? 0 });
-    const doubled = batch.filter((row, at) => isDoubled(row, answer.uuids[at] as Uuid));
-    this.doubled.count += doubled.length;
-    this.doubled.firstLine ||= doubled[0]?.line ?? 0;
-  }
-}
-
-const EXAMPLES_MAX = 10;
 /**
  * Many entries share the cost of a transaction. With more, the daemon holds up other requests for longer, needs more
  * memory, and is no faster.
@@ -72,16 +29,13 @@ const HELD_CHARACTERS_MAX = 64 * 1024 * 1024;
 /** Sends rows in their order, and reads a batch while the one before is written. Stops at a bad row or a failure. */
 export const sendRows = async (rows: AsyncIterable<Row>, options: SendOptions): Promise<SentRows> => {
   const { request, post, onAnswer, signal } = options;
-  const [sent, seen] = [new SentRows(), new SeenUuids()];
-  // Without a key, each row of a list has a uuid of its own.
-  const isDoubled = (row: RowText, uuid: Uuid): boolean => (!row.isDerived || !!request.key) && seen.add(uuid);
+  const sent = new SentRows(request.key);
   const send = async (batch: ImportBatch): Promise<void> => {
     const line = batch.at(-1)?.line ?? 0;
     sent.lastLineSent = Math.max(sent.lastLineSent, line);
     const body = `${JSON.stringify({ ...request, line }).slice(0, -1)},"rows":[${batch.map(({ json }) => json).join()}]}`;
-    const answer = await post<ImportedRows>("rows", body);
-    sent.add(batch, answer, isDoubled);
-    onAnswer?.(sent, batch, answer);
+    sent.add(batch, await post<ImportedRows>("rows", body));
+    onAnswer?.(sent);
   };
   let inFlight: Promise<unknown> | undefined;
   try {
@@ -100,10 +54,10 @@ export const sendRows = async (rows: AsyncIterable<Row>, options: SendOptions): 
 
 async function* batchesOf(
   rows: AsyncIterable<Row>,
-  { request, only, released }: SendOptions,
+  { request, only }: SendOptions,
   sent: SentRows,
 ): AsyncGenerator<ImportBatch> {
-  const identity = new RowIdentity(request, released);
+  const identity = new RowIdentity(request.file);
   const [ready, held] = [new Batches(), new Batches()];
   try {
     for await (const row of rows) {
@@ -139,9 +93,24 @@ class Batches {
 }
 
 const textOfRow = (row: Row, identity: RowIdentity): RowText => {
-  const { line, attributes, isPart, base, since, isAddition, hiddenValues, exported, state } = row;
-  const [uuid, former] = row.uuid === undefined ? identity.uuidsOf(row) : [row.uuid];
+  const { line, attributes, isPart, isComplete, base, since, isAddition, hiddenValues, exported, state } = row;
+  const { uuid, former, times } = row.uuid ? { uuid: row.uuid } : identity.of(row);
   const isDerived = former && true;
-  const all = { uuid, attributes, isDerived, former, isPart, base, since, isAddition, hiddenValues, exported, state };
-  return { line, json: JSON.stringify(all), isDerived: isDerived ?? false };
+  // An object of one shape is written several times as fast as one that is put together.
+  const json = JSON.stringify({
+    uuid,
+    attributes,
+    isDerived,
+    former,
+    times,
+    isPart,
+    isComplete,
+    base,
+    since,
+    isAddition,
+    hiddenValues,
+    exported,
+    state,
+  });
+  return { line, json, derived: former && uuid, isExported: (base ?? since) !== undefined };
 };

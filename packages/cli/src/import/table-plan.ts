@@ -44,6 +44,7 @@ const columnsOf = (layout: TableLayout, options: ImportOptions, schema: Schema):
     options.decimal ?? decimalOf(sample.flatMap((record) => record.filter((_, index) => !isText.has(names[index]))));
   const hasUuids = names.some(isUuidName);
   const isExport = hasUuids && names.every((name) => isUuidName(name) || OWN_MEMBER.test(name));
+  const hasMarks = hasUuids && names.includes(MARK_COLUMN);
   const columns: ColumnPlan[] = [];
   const notes = [...totalNotes(sample)];
   for (const [index, name] of names.entries()) {
@@ -57,7 +58,8 @@ const columnsOf = (layout: TableLayout, options: ImportOptions, schema: Schema):
       name,
       use,
       path,
-      isSet: path.length === 1 && schema[path[0] ?? ""]?.merge === "set",
+      // An export has sets as lists: a text there is of another kind of entries.
+      isSet: !hasMarks && path.length === 1 && schema[path[0] ?? ""]?.merge === "set",
       isText: isText.has(name),
       // An export has texts like these words in quotes.
       hasTruths: hasUuids || hasTruths(cells),
@@ -110,12 +112,13 @@ const expectNames = (
     );
 };
 
-const columnCalled = (wanted: string, names: readonly string[]): string => {
+/** The column that an option names, in any case. @throws UnclearFile */
+export const columnCalled = (wanted: string, names: readonly string[], option = "--text"): string => {
   if (names.includes(wanted)) return wanted;
   const [name, other] = names.filter((one) => one.toLowerCase() === wanted.trim().toLowerCase());
   if (name !== undefined && other === undefined) return name;
   const known = `its columns are ${names.slice(0, LISTED_MAX).join(", ")}${names.length > LISTED_MAX ? ", …" : ""}`;
-  throw new UnclearFile(`it has no column ${JSON.stringify(wanted)}, which --text names`, known);
+  throw new UnclearFile(`it has no column ${JSON.stringify(wanted)}, which ${option} names`, known);
 };
 
 const NOTES_MAX = 5;

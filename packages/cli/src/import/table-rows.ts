@@ -11,15 +11,11 @@ import type { TablePlan } from "./table-plan.js";
 import { isMarkCell } from "./write-table.js";
 
 /** The rows of a table as its plan reads them. @throws TextError */
-export async function* tableRows(
-  text: AsyncIterable<string>,
-  plan: TablePlan,
-  isReleased: boolean,
-): AsyncGenerator<Row> {
-  const csv = new CsvReader(plan.separator, isReleased);
+export async function* tableRows(text: AsyncIterable<string>, plan: TablePlan): AsyncGenerator<Row> {
+  const csv = new CsvReader(plan.separator);
   const names = plan.columns.map(({ name }) => name);
   const readRow = rowReader(plan);
-  let [lineBefore, ordinal] = [0, 0];
+  let lineBefore = 0;
   const recordAt = (index: number): readonly string[] => csv.rows[index]?.record ?? [];
   /** Where lists were joined, the table begins again: with the names, or a title like the one above them. */
   const isAgain = (index: number): boolean =>
@@ -33,14 +29,11 @@ export async function* tableRows(
     const mistake = csv.feed(piece);
     // A row that may be a title waits for those after it.
     const count = Math.max(csv.rows.length - (mistake || piece === undefined ? 0 : plan.titles.length), 0);
-    for (const [index, { record, line: end, raw }] of csv.rows.slice(0, count).entries()) {
+    for (const [index, { record, line: end }] of csv.rows.slice(0, count).entries()) {
       const line = lineBefore + 1;
       lineBefore = end;
       if (line <= plan.linesAbove || record.every((cell) => cell === "")) continue;
-      ordinal += 1;
-      if (isAgain(index) || isDrawn(record)) continue;
-      const row = inLine(line, () => readRow(record, line));
-      yield isReleased ? { ...row, releasedKey: `${ordinal} ${raw?.trim()}` } : row;
+      if (!isAgain(index) && !isDrawn(record)) yield inLine(line, () => readRow(record, line));
     }
     csv.rows.splice(0, count);
     if (mistake)
@@ -106,7 +99,6 @@ const rowReader = ({ columns, decimal, hasShortRows }: TablePlan) => {
 const valueIn = (column: Column, text: string, { type, json }: Cell): Json => {
   if (type === "empty") return null;
   const value = column.type === "text" && type !== "text" && type !== "json" ? text : json;
-  if (column.isSet && !Array.isArray(value)) return [value];
   // As a whole, not member by member.
   return type === "json" && isJsonObject(value) && !isTagged(value) ? { $object: value } : value;
 };

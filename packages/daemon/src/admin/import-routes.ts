@@ -3,9 +3,8 @@ import { Problem } from "@concordat/http-api";
 import {
   type ImportedRows,
   importRows,
-  KeyFinder,
   listImports,
-  proposeKey,
+  RowSearch,
   readImportRequest,
   textsAmong,
   undoImport,
@@ -25,8 +24,8 @@ export interface ImportAnswer {
   readonly renewed: readonly (readonly [Uuid, Uuid])[];
 }
 
-/** After this time without rows, an import has to find its keys anew. */
-const KEYS_IDLE_MS = 60_000;
+/** After this time without rows, an import has to read anew what it finds its entries by. */
+const SEARCH_IDLE_MS = 60_000;
 
 /**
  * What `concordat import` asks for: to write rows, and to take back what an import wrote.
@@ -35,17 +34,18 @@ const KEYS_IDLE_MS = 60_000;
  */
 export const importRoutes = (replica: Replica, ready?: Promise<void>): Hono => {
   const app = new Hono();
-  let keys: KeyFinder | undefined;
-  const forgetKeys = (): void => {
-    keys = undefined;
-  };
-  // An import that writes nothing, or is cut, never says that it has ended.
-  const idle = setTimeout(forgetKeys, KEYS_IDLE_MS).unref();
+  const searches = new Map<string, { readonly search: RowSearch; readonly idle: NodeJS.Timeout }>();
   const write = async ({ req }: Context): Promise<ImportedRows> => {
     const request = readImportRequest(parseJson(strictText(new Uint8Array(await req.arrayBuffer()))));
-    if (keys?.run !== request.id || keys.key !== request.key) keys = await KeyFinder.open(replica, request);
-    idle.refresh();
-    return importRows(replica, request, keys);
+    const name = `${request.attempt ?? request.id} ${request.key} ${request.restarts}`;
+    // An import that writes nothing, or is cut, never says that it has ended.
+    const known = searches.get(name) ?? {
+      search: await RowSearch.open(replica, request),
+      idle: setTimeout(() => searches.delete(name), SEARCH_IDLE_MS).unref(),
+    };
+    searches.set(name, known);
+    known.idle.refresh();
+    return importRows(replica, request, known.search);
   };
   const knownId = async ({ req }: Context): Promise<Uuid> => {
     const found = (await listImports(replica)).find(({ id }) => id === req.param("id"));
@@ -60,11 +60,9 @@ export const importRoutes = (replica: Replica, ready?: Promise<void>): Hono => {
   // A node of 0.2.0 lacks this route, and so writes no plan.
   app.post("/imports/rows", async (c) => c.json(await write(c)));
   app.post("/imports/texts", async (c) => c.json(await textsAmong(replica, await c.req.json())));
-  app.post("/imports/key", async (c) => c.json(await proposeKey(replica, await c.req.json())));
   app.post("/imports/:id/end", async (c) => {
     const id = await knownId(c);
-    forgetKeys();
-    await withNotes(replica, (notes) => notes.noteRun({ id, isComplete: true }));
+    await withNotes(replica, (notes) => notes.noteRun({ id, isComplete: true, print: c.req.query("print") }));
     return c.json({});
   });
   app.post("/imports/:id/undo", async (c) => c.json(await undoImport(replica, await knownId(c))));

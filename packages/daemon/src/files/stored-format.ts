@@ -14,7 +14,6 @@ const MIGRATIONS = {
   membership: [],
   sites: [],
   backups: [],
-  importJournal: [],
   importRecord: [],
 } as const satisfies Readonly<Record<string, readonly Migration[]>>;
 

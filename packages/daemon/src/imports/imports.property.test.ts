@@ -18,6 +18,8 @@ const SCHEMA: Schema = {
   number: { index: true },
   ref: { reference: true },
 };
+/** The same rules as those of a kind, for every other seed. */
+const KINDS = { kinds: { thing: { ...SCHEMA, ref: { reference: "thing" } } }, unnamed: "thing" } as object;
 const NUMBERS = ["1", "2", "3", "9"];
 
 type Values = Map<string, Json>;
@@ -91,7 +93,13 @@ class PlainModel {
         if ([...this.state()].some(refers)) this.whole.add(at);
       }
     }
-    for (const uuid of now.keys()) if (!this.state().has(uuid)) this.said.delete(uuid);
+    for (const uuid of now.keys()) if (!this.state().has(uuid) && !this.#isDeleted(uuid)) this.said.delete(uuid);
+  }
+
+  /** By a person, and not brought back since, or only by an import that was taken back. */
+  #isDeleted(uuid: Uuid): boolean {
+    const lives = this.events.filter((one) => one.uuid === uuid && one.op !== "put");
+    return lives.findLast(({ op, run }) => op === "kill" || !this.undone.has(run))?.op === "kill";
   }
 
   /** A comparison of three sides with the real former values. */
@@ -108,12 +116,7 @@ class PlainModel {
           this.said.set(uuid, [...(this.said.get(uuid) ?? []), { run, names: attributes, values: next }]);
       };
       if (here === undefined) {
-        if (
-          isListed &&
-          this.events.findLast((one) => one.uuid === uuid && one.op !== "put")?.op === "kill" &&
-          !replaces
-        )
-          continue;
+        if (isListed && this.#isDeleted(uuid) && !replaces) continue;
         this.events.push({ run, op: "make", uuid });
         for (const [place, value] of file)
           this.events.push({ run, op: "put", uuid, place, ...(place === "hits" ? { by: Number(value) } : { value }) });
@@ -130,9 +133,8 @@ class PlainModel {
         if (place === "hits") {
           const by = Number(file.get(place) ?? 0) - Number((base ?? here).get(place) ?? 0);
           if (by !== 0 && attributes.hits !== null) put({ by });
-        } else if (base === undefined ? f !== "" || !isListed : f !== b && (h === b || h === ""))
-          put({ value: file.get(place) });
-        else if (base !== undefined && f !== "" && f !== b)
+        } else if (base === undefined ? f !== "" || !isListed : h === b) put({ value: file.get(place) });
+        else if (base !== undefined && f !== b)
           if (b === "") next.delete(place);
           else next.set(place, base.get(place) as Json);
       }
@@ -171,8 +173,8 @@ const runHistory = async (seed: number): Promise<void> => {
       new Promise<void>((resolve) => signal?.addEventListener("abort", () => resolve())),
   };
   const model = new PlainModel();
-  const open = () =>
-    openReplica({ storage: memoryStorage(), clock, random: randomOf(random.below(1e9)), attributes: SCHEMA });
+  const rules = seed % 2 === 0 ? KINDS : { attributes: SCHEMA };
+  const open = () => openReplica({ storage: memoryStorage(), clock, random: randomOf(random.below(1e9)), ...rules });
   const nodes = [await open(), await open()] as [Replica, Replica];
   const pull = async (to: Replica, from: Replica, isFirst = false): Promise<void> => {
     const dial = () => {
@@ -296,7 +298,7 @@ const runHistory = async (seed: number): Promise<void> => {
 };
 
 const FIRST = Number(process.env.SEED ?? 1);
-const COUNT = Number(process.env.COUNT ?? 25);
+const COUNT = Number(process.env.COUNT ?? 60);
 
 it(`imports, changes by others and undo in any order are as a plain model has them`, { timeout: 600_000 }, async () => {
   for (let seed = FIRST; seed < FIRST + COUNT; seed += 1) {

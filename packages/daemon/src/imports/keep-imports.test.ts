@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { importRows, KeyFinder, listImports } from "@concordat/http-api/imports";
+import { importRows, listImports, RowSearch } from "@concordat/http-api/imports";
 import { notesIn, openReplica, type Uuid } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { expect, it, onTestFinished, vi } from "vitest";
@@ -19,7 +19,7 @@ it("forgets after a week what an import replaced, though the same file comes aga
   const uuid = await replica.create({ name: "Erika" });
   const importing = async (name: string): Promise<Uuid> => {
     const request = { id: randomUUID() as Uuid, file: "stock.csv", line: 2, rows: [{ uuid, attributes: { name } }] };
-    await importRows(replica, request, await KeyFinder.open(replica, request));
+    await importRows(replica, request, await RowSearch.open(replica, {}));
     return request.id;
   };
   const note = async () => (await replica.transact((transaction) => notesIn(transaction).read([uuid]))).result.join();

@@ -44,7 +44,7 @@ const takeOver = async (replica: Replica, path: string): Promise<void> => {
         there.push(uuid);
         if (before === undefined) makers[life.created] = run;
         if (before === undefined) continue;
-        const former = allPlaces(replica.schema, { ...before.hiddenValues, ...before.attributes });
+        const former = allPlaces(life.schema, { ...before.hiddenValues, ...before.attributes });
         for (const place of new Set([...former.keys(), ...life.here.keys()])) {
           const [change, value] = [life.changeAt(place), former.get(place)];
           if (!change.startsWith(`${atMicros} `) || isEqual(value, life.here.get(place))) continue;

@@ -50,15 +50,34 @@ export const isWhole = ({ isDerived, isAddition, isPart }: ImportRow): boolean =
 /** Whether an entry is surely as a row says. Most rows have only plain values, and need no cells. */
 export const isAsRow = (schema: Schema, row: ImportRow, { attributes, hiddenValues }: Entry): boolean => {
   if ((row.state ?? row.hiddenValues ?? hiddenValues) !== undefined) return false;
-  if (isWhole(row) && Object.keys(attributes).some((name) => !Object.hasOwn(row.attributes, name))) return false;
+  const isAll = isWhole(row) || row.isComplete;
+  if (isAll && Object.keys(attributes).some((name) => !Object.hasOwn(row.attributes, name))) return false;
   if (Object.keys(row.attributes).every((name) => row.attributes[name] === (attributes[name] ?? null))) return true;
-  return cellsOf(schema, row, attributesToJson(attributes)).every(({ file, here }) => isEqual(file, here));
+  try {
+    return cellsOf(schema, row, attributesToJson(attributes)).every(({ file, here }) => isEqual(file, here));
+  } catch {
+    // Comparing the row in full names it with its fault.
+    return false;
+  }
 };
+
+/** The value of a column: of the attribute with its name, or of a member, as in `address.town`. */
+export const valueAt = (attributes: JsonObject, column: string): Json | undefined =>
+  memberOf(attributes, column) ?? column.split(".").reduce(memberOf, attributes) ?? undefined;
 
 export const nameOfCell = ({ place, path }: Cell): string => (path.length > 0 ? [place, ...path].join(WITHIN) : place);
 
-export const printOfCell = (uuid: string, cell: string, json: Json): string =>
+export const printOfCell = (uuid: string, cell: string, json?: Json): string =>
   printOf(`${uuid}\n${cell}\n${textOf(json)}`);
+
+/** Whether a cell had this value where its row came from; without `json`, whether it had any. */
+export type Base = (cell: string, json?: Json) => boolean;
+
+/** What the prints beside a row of an exported table say. */
+export const exportedBase = ({ uuid, base }: ImportRow): Base | undefined => {
+  const prints = base === undefined ? undefined : new Set(base.split(" "));
+  return prints && ((cell, json) => prints.has(printOfCell(uuid, cell, json)));
+};
 
 /** What a row of a list says: each attribute that it names, and a print of each cell; of a counter, its number. */
 export const printsOf = (schema: Schema, uuid: string, row: ImportRow): Record<string, string> => {
@@ -72,11 +91,16 @@ export const printsOf = (schema: Schema, uuid: string, row: ImportRow): Record<s
   return prints;
 };
 
-/** What `export --csv` writes beside a row for one column. An array may be a set, and an object a map. */
+/**
+ * What `export --csv` writes beside a row for one column: that it has a value, and which. An array may be a set, and an
+ * object a map.
+ */
 export const printsOfColumn = (uuid: string, path: readonly string[], json: Json): readonly string[] => {
   const name = path.join(WITHIN);
   const parts = path.length === 1 ? placesOf(Array.isArray(json) ? "set" : "map", name, json) : [];
-  return [...new Map([[name, json], ...parts])].map(([cell, value]) => printOfCell(uuid, cell, value));
+  const cells = new Map([[name, json], ...parts]);
+  const filled = (Array.isArray(json) ? [name] : [...cells.keys()]).map((cell) => printOfCell(uuid, cell));
+  return [...filled, ...[...cells].map(([cell, value]) => printOfCell(uuid, cell, value))];
 };
 
 /** `tree` with `json` at `path`, or with nothing there. */
@@ -91,18 +115,18 @@ export const withMember = (
   return member === undefined ? others : { ...others, [name]: member };
 };
 
-/** What the columns of a row give a new entry: no empty cell, and no object that has only such. */
-export const filledColumns = (tree: JsonObject): JsonObject => {
-  const members = mapMembers(tree, (json) => (isTree(json) ? filledColumns(json) : json));
-  for (const [name, json] of Object.entries(members))
-    if (json === null || (isTree(json) && Object.keys(json).length === 0)) delete members[name];
-  return members;
+/** What a row gives a new entry: no empty cell, and of a table no object that has only such. */
+export const filledColumns = (tree: JsonObject, isTable = false): JsonObject => {
+  const isColumns = (json: Json): json is JsonObject => isTable && isTree(json);
+  if (!Object.values(tree).some((json) => json === null || isColumns(json))) return tree;
+  const members = Object.entries(mapMembers(tree, (json) => (isColumns(json) ? filledColumns(json, true) : json)));
+  return Object.fromEntries(members.filter(([, json]) => (isColumns(json) ? textOf(json) !== "{}" : json !== null)));
 };
 
-const isTree = (json: Json | undefined): json is JsonObject => isJsonObject(json) && !isTagged(json);
+export const isTree = (json: Json | undefined): json is JsonObject => isJsonObject(json) && !isTagged(json);
 
-const memberOf = (tree: Json | undefined, name: string): Json | undefined =>
-  isTree(tree) && Object.hasOwn(tree, name) ? tree[name] : undefined;
+export const memberOf = (tree: Json | undefined, name: string): Json | undefined =>
+  isJsonObject(tree) && Object.hasOwn(tree, name) ? tree[name] : undefined;
 
 /** As an entry would show it. */
 const canonical = (json: Json | undefined, name: string): Json | undefined =>

@@ -1,5 +1,4 @@
-import type { ChangeId, Entry, Place, Schema } from "@concordat/replica";
-import { attributesToJson } from "../entry/entry-json.js";
+import type { ChangeId, Entry, Place, Schema, Uuid } from "@concordat/replica";
 import type { Json, JsonObject } from "../json/json.js";
 import { allPlaces, isCounter, type Places, placeOf } from "./places.js";
 import { isEqual } from "./print.js";
@@ -25,6 +24,10 @@ export interface EntryNote {
   listed: { readonly run: string; readonly prints: Readonly<Record<string, string>> }[];
   /** It went because the import that had made it was taken back. */
   isTakenBack?: true | undefined;
+  /** Somebody had deleted it before an import brought it back. */
+  wasDeleted?: true | undefined;
+  /** Under the name of a row or a key: the entry that a list meant by it last. */
+  means?: Uuid;
 }
 
 export const blankNote = (): EntryNote => ({ makers: {}, places: {}, counted: [], listed: [] });
@@ -35,17 +38,16 @@ export const nameOfChange = (change: ChangeId | undefined): string => (change ? 
 export class EntryLife {
   readonly created: string;
   readonly hasUnread: boolean;
-  readonly attributes: JsonObject;
   #here: Places | undefined;
 
   constructor(
-    private readonly schema: Schema,
+    readonly schema: Schema,
+    readonly attributes: JsonObject,
     entry: Entry,
     private readonly lastChangeAt: (place: Place) => ChangeId | undefined,
   ) {
     this.created = nameOfChange(entry.createdAt);
     this.hasUnread = Object.keys(entry.unread).length > 0;
-    this.attributes = attributesToJson(entry.attributes);
   }
 
   get here(): Places {
@@ -60,13 +62,12 @@ export class EntryLife {
 
 /** Notes what an import made of an entry. @returns whether that is anything. */
 export const noteDifference = (
-  schema: Schema,
   run: string,
   note: EntryNote,
   before: EntryLife | undefined,
   after: EntryLife,
 ): boolean => {
-  const life = after.created;
+  const { created: life, schema } = after;
   if (before === undefined) note.makers[life] = run;
   let isChanged = before === undefined;
   for (const place of new Set([...(before?.here.keys() ?? []), ...after.here.keys()])) {

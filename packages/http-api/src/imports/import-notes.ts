@@ -1,5 +1,8 @@
 import { lastChangesIn, notesIn, type Replica, readAhead, type Transaction, type Uuid } from "@concordat/replica";
+import { attributesToJson } from "../entry/entry-json.js";
+import type { JsonObject } from "../json/json.js";
 import { blankNote, EntryLife, type EntryNote } from "./entry-life.js";
+import { EntryRules } from "./entry-rules.js";
 import { WITHIN } from "./places.js";
 import { isEqual, printOf } from "./print.js";
 
@@ -19,7 +22,7 @@ export interface ImportSummary {
 /** Runs `work` in a transaction, and commits the notes with what it writes. */
 export const withNotes = async <T>(replica: Replica, work: (notes: ImportNotes) => T | Promise<T>): Promise<T> => {
   const { result } = await replica.transact(async (transaction) => {
-    const notes = new ImportNotes(replica, transaction);
+    const notes = new ImportNotes(new EntryRules(replica), transaction);
     for await (const [name, text] of notesIn(transaction).list(RUN))
       notes.runs.set(name.slice(RUN.length), JSON.parse(text));
     const one = await work(notes);
@@ -30,23 +33,21 @@ export const withNotes = async <T>(replica: Replica, work: (notes: ImportNotes) 
 };
 
 const RUN = "import ";
+const KEYLESS = "keyless ";
 
 /**
  * What a node keeps of imports, in notes of its database: `import <id>` for each, `wrote <id> <time>` with the uuids of
- * a transaction, and an `EntryNote` under the uuid of each entry.
+ * a transaction, `keyless <print>` for the columns of a list without a key, and an `EntryNote` under each uuid.
  */
 export class ImportNotes {
   readonly runs = new Map<string, ImportSummary>();
   readonly #entries = new Map<Uuid, { readonly text: string; note?: EntryNote }>();
+  #hadKeyless: Promise<boolean> | undefined;
 
   constructor(
-    private readonly replica: Replica,
+    readonly rules: EntryRules,
     readonly transaction: Transaction,
   ) {}
-
-  get schema(): Replica["schema"] {
-    return this.replica.schema;
-  }
 
   get now(): string {
     return new Date(this.transaction.changeId.ts / 1_000).toISOString();
@@ -80,17 +81,51 @@ export class ImportNotes {
     notes.write(RUN + id, undefined);
   }
 
-  /** Reads entries and their notes at once, which saves time. */
-  async load(uuids: readonly Uuid[]): Promise<void> {
-    const missing = uuids.filter((uuid) => !this.#entries.has(uuid));
-    await readAhead(this.transaction, missing);
+  noteKeyless(columns: readonly string[]): void {
+    notesIn(this.transaction).write(KEYLESS + printOfNames(columns), "yes");
+  }
+
+  /** Whether a table with these columns came without a key. All rows of a transaction have the same. */
+  hadKeyless(columns: readonly string[]): Promise<boolean> {
+    this.#hadKeyless ??= notesIn(this.transaction)
+      .read([KEYLESS + printOfNames(columns)])
+      .then(([text]) => text !== undefined);
+    return this.#hadKeyless;
+  }
+
+  /** The uuids with notes that begin with `prefix`. */
+  async uuidsFrom(prefix: string): Promise<readonly Uuid[]> {
+    const uuids: Uuid[] = [];
+    for await (const [name] of notesIn(this.transaction).list(prefix)) uuids.push(name as Uuid);
+    return uuids;
+  }
+
+  /** Reads entries and their notes at once, which saves time. @param names of the notes, if they are others */
+  async load(uuids: readonly Uuid[], names = uuids): Promise<void> {
+    await readAhead(this.transaction, [...new Set(uuids)]);
+    const missing = [...new Set(names)].filter((uuid) => !this.#entries.has(uuid));
     const texts = await notesIn(this.transaction).read(missing);
     for (const [at, uuid] of missing.entries()) this.#entries.set(uuid, { text: texts[at] ?? "" });
   }
 
-  async lifeOf(uuid: Uuid): Promise<EntryLife | undefined> {
+  /** @param next attributes that it is to get, by whose kind it then goes */
+  async lifeOf(uuid: Uuid, next?: JsonObject): Promise<EntryLife | undefined> {
     const entry = await this.transaction.get(uuid);
-    return entry && new EntryLife(this.schema, entry, await lastChangesIn(this.transaction, uuid));
+    if (entry === undefined) return undefined;
+    const attributes = attributesToJson(entry.attributes);
+    const schema = this.rules.of(next?.kind ? next : attributes);
+    return new EntryLife(schema, attributes, entry, await lastChangesIn(this.transaction, uuid));
+  }
+
+  /** Whether the entry is there, or deleted, or purged after a list had named it. */
+  async wasThere(uuid: Uuid): Promise<boolean> {
+    return (await this.transaction.lookup(uuid)).kind !== "absent" || (await this.listedAs(uuid)) !== undefined;
+  }
+
+  /** The entry that lists meant by `name`. In 0.3.0, an entry had the name of its key as its uuid. */
+  async meantBy(name: Uuid): Promise<Uuid | undefined> {
+    const isNoted = this.#entries.get(name)?.note !== undefined || this.#entries.get(name)?.text !== "";
+    return isNoted ? ((await this.of(name)).means ?? name) : undefined;
   }
 
   /** What the caller changes in it is saved. */

@@ -19,6 +19,10 @@ export interface ImportRow {
   readonly since?: number;
   /** Whether the uuid follows from the row, which is then compared with what its list said last. */
   readonly isDerived?: boolean;
+  /** How many equal rows its list has before it. */
+  readonly times?: number;
+  /** Of a list that has whole entries: what it had, and lacks now, goes. */
+  readonly isComplete?: boolean;
   /** The uuids that earlier versions gave to such a row. */
   readonly former?: readonly Uuid[];
   /** The state of an entry that a refresh or a restore discarded, to recover it. */
@@ -31,14 +35,18 @@ export interface ImportRequest {
   /** The last line of the file that is in it. */
   readonly line: number;
   readonly rows: readonly ImportRow[];
-  /** The attribute by whose value rows without a uuid find their entries. */
+  /** The same in all requests of one command. By default the id, which a cut import keeps when it goes on. */
+  readonly attempt?: string | undefined;
+  /** The column by whose value rows without a uuid find their entries; by default a unique attribute. */
   readonly key?: string | undefined;
   /** Whether the file counts, also where somebody has changed or deleted something since. */
   readonly replaces?: boolean | undefined;
-  /** The same for the same rows. */
-  readonly print?: string | undefined;
+  /** Whether rows without a uuid or a `key` are added beside the entries that are there. */
+  readonly restarts?: boolean | undefined;
+  /** The attributes whose cells stay texts, whatever they replace. */
+  readonly texts?: readonly string[] | undefined;
   /** Says what it would do, and writes nothing. */
-  readonly isPlan?: boolean;
+  readonly isPlan?: boolean | undefined;
 }
 
 /**
@@ -55,8 +63,29 @@ export interface ImportedRows {
   readonly contested: DifferentValue[];
   /** The first values that the file changes. */
   readonly edits: DifferentValue[];
-  /** Entries that were found by the key, and differ from their rows in all else. */
+  /** Of a plan without a key. */
+  readonly similar: SimilarRow[];
+  /** The one that was named, or else chosen. */
+  key?: string | undefined;
+  /** Rows that have a value for the key. */
+  keyed: number;
+  /** Entries that were found by the key, and are about something else than their rows. */
   unlike: number;
+  /** Of a plan: whether a row shows that it is not as it was exported. */
+  isEdited: boolean;
+}
+
+/** A new row with the value of one entry, in a column that may be the key. */
+export interface SimilarRow {
+  /** The index of the row. */
+  readonly operation: number;
+  readonly key: string;
+  /** Whether no column to the left of it may be the key. */
+  readonly isFirst: boolean;
+  /** Whether the two agree in more than half of what both have. */
+  readonly isAlike: boolean;
+  /** An attribute in which they differ. */
+  readonly differs: string;
 }
 
 export interface DifferentValue {
@@ -66,6 +95,8 @@ export interface DifferentValue {
   /** Null for none. */
   readonly here: Json;
   readonly file: Json;
+  /** Whether a program, and no person, seems to have changed the value in the file. */
+  readonly isSpoilt?: boolean | undefined;
 }
 
 /** @throws Problem `invalid_body` */

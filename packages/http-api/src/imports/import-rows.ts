@@ -1,59 +1,114 @@
-import { type Replica, recoverDiscarded, type Uuid } from "@concordat/replica";
+import { type Entry, type Replica, recoverDiscarded, type Uuid } from "@concordat/replica";
 import { attributesFromJson } from "../entry/entry-json.js";
 import { problemOfError } from "../problem/problem-of-error.js";
-import { type Cell, filledColumns, isAsRow, printsOf } from "./cells.js";
-import { compareRow } from "./compare-row.js";
+import { type Cell, filledColumns, isAsRow, nameOfCell, printsOf } from "./cells.js";
+import { compareRow, isEditedRow, isSpoilt } from "./compare-row.js";
 import { type EntryLife, nameOfChange, noteDifference } from "./entry-life.js";
+import { EntryRules } from "./entry-rules.js";
 import { type ImportNotes, withNotes } from "./import-notes.js";
 import type { DifferentValue, ImportedRows, ImportRequest, ImportRow, RowOutcome } from "./import-request.js";
-import { type KeyFinder, wasThere } from "./key-finder.js";
-import { changesOf, isCounter } from "./places.js";
+import { changesOf, isCounter, WITHIN } from "./places.js";
+import type { RowSearch } from "./row-search.js";
+import { RowUuid, rowAtSite } from "./row-uuid.js";
+import { typedRow } from "./typed-row.js";
 
 const EXAMPLES_MAX = 10;
 
 /**
  * Compares the rows with what is there, and writes what the file has changed, in one transaction.
  *
+ * @param search the same for all steps of an import
  * @throws Problem with the index of the row in `operation`
  */
-export const importRows = async (replica: Replica, request: ImportRequest, keys: KeyFinder): Promise<ImportedRows> => {
-  const step = new ImportStep(request, keys);
+export const importRows = async (
+  replica: Replica,
+  request: ImportRequest,
+  search: RowSearch,
+): Promise<ImportedRows> => {
+  const step = new ImportStep(replica, request, search);
   const { answer, recovered } = step;
   try {
-    const unchanged = await unchangedAmong(replica, request, keys);
-    await withNotes(replica, (notes) => step.write(notes, unchanged));
+    await step.run();
   } catch (error) {
     const at = answer.uuids.lastIndexOf(Object(error).entry);
-    const operation = at < 0 ? answer.outcomes.length : at;
-    throw operation < request.rows.length ? problemOfError(error).with({ operation }) : problemOfError(error);
+    const operation = at < 0 ? step.at : at;
+    throw operation === undefined ? problemOfError(error) : problemOfError(error).with({ operation });
   }
   if (recovered.size > 0) await withNotes(replica, (notes) => step.noteRecovered(notes));
   return answer;
 };
 
 class ImportStep {
-  readonly answer: ImportedRows = { outcomes: [], uuids: [], contested: [], edits: [], unlike: 0 };
+  readonly answer: ImportedRows = {
+    ...{ outcomes: [], uuids: [], contested: [], edits: [], similar: [] },
+    ...{ keyed: 0, unlike: 0, isEdited: false },
+  };
   /** What was there before a recovery, whose result shows after the commit. */
   readonly recovered = new Map<Uuid, EntryLife | undefined>();
+  /** The index of the row that is being compared. */
+  at: number | undefined;
   readonly #written: Uuid[] = [];
 
   constructor(
+    private readonly replica: Replica,
     private readonly request: ImportRequest,
-    private readonly keys: KeyFinder,
+    private readonly search: RowSearch,
   ) {}
 
-  async write(notes: ImportNotes, unchanged: ReadonlyMap<ImportRow, Uuid>): Promise<void> {
-    const { rows, key } = this.request;
-    const open = rows.filter((row) => !unchanged.has(row));
-    // A row with a uuid may change which entry has a key.
-    const hasKeys = key !== undefined && open.every(({ isDerived }) => isDerived);
-    const known = await this.keys.entriesOfAll(notes.transaction, hasKeys ? open : []);
-    await notes.load(open.flatMap((row) => known.get(row)?.[0]?.uuid ?? this.keys.guessesOf(row)));
-    for (const row of rows) {
-      const uuid = unchanged.get(row) ?? (await this.keys.uuidOf(notes, row, known.get(row)));
-      this.answer.uuids.push(uuid);
-      this.answer.outcomes.push(unchanged.has(row) ? "same" : await this.#writeRow(notes, uuid, row));
+  async run(): Promise<void> {
+    const { answer, replica, search } = this;
+    const { isPlan, texts } = this.request;
+    const rules = new EntryRules(replica);
+    const rows = this.request.rows.map((row) =>
+      rowAtSite(search, typedRow(rules.of(row.attributes), row, undefined, texts)),
+    );
+    const found = await search.entriesOf(rows);
+    const open = new Map<number, RowUuid>();
+    for (const [at, row] of rows.entries()) {
+      this.at = at;
+      const entries = found && (found.get(row) ?? []);
+      if (isPlan) answer.isEdited ||= isEditedRow(this.request.rows[at] as ImportRow);
+      if (search.keyOf(row) !== undefined) answer.keyed += 1;
+      const same = entries?.length === 1 && this.#isSettled(rules, row, entries[0] as Entry) ? entries[0] : undefined;
+      const named = same ? undefined : new RowUuid(search, row, entries);
+      answer.uuids.push(same?.uuid ?? (named as RowUuid).first);
+      answer.outcomes.push(same ? "same" : "created");
+      if (named && (found || !isPlan)) open.set(at, named);
     }
+    this.at = undefined;
+    if (open.size > 0) await withNotes(replica, (notes) => this.#write(notes, open));
+    answer.key = search.key;
+    if (!isPlan || !found) return;
+    const isNew = ([at, { row, first }]: [number, RowUuid]): boolean =>
+      row.isDerived === true && answer.outcomes[at] === "created" && answer.uuids[at] === first;
+    const created = new Map([...open].filter(isNew).map(([at, { row }]) => [at, row]));
+    if (created.size === rows.length) search.noteNew(rows);
+    answer.similar.push(...(await search.similarTo(created)));
+  }
+
+  /** Most rows are as their entries, and need neither notes nor the writer. */
+  #isSettled(rules: EntryRules, row: ImportRow, entry: Entry): boolean {
+    const isKeyless = row.isDerived && this.search.keyOf(row) === undefined;
+    // In writing, an earlier row may change an entry that a row names, and what a list says by a key is noted.
+    const needsNotes = isKeyless ? row.uuid !== entry.uuid : !this.request.isPlan;
+    if (needsNotes || entry.modifiedAt.ts > (row.since ?? Number.POSITIVE_INFINITY)) return false;
+    return isAsRow(rules.of(row.attributes), row, entry);
+  }
+
+  async #write(notes: ImportNotes, rows: ReadonlyMap<number, RowUuid>): Promise<void> {
+    const { answer, request, search } = this;
+    const all = [...rows.values()];
+    await RowUuid.load(notes, all);
+    for (const [at, named] of rows) {
+      this.at = at;
+      const [{ row, name }, uuid] = [named, await named.uuid(notes)];
+      answer.uuids[at] = uuid;
+      answer.outcomes[at] = await this.#writeRow(notes, uuid, row);
+      if (row.isDerived && !request.isPlan && uuid !== name) (await notes.of(name)).means = uuid;
+    }
+    this.at = undefined;
+    const listed = all.find(({ row }) => row.isDerived && row.isPart)?.row;
+    if (listed && !request.isPlan && search.key === undefined) notes.noteKeyless(Object.keys(listed.attributes));
     this.#noteRun(notes);
   }
 
@@ -63,42 +118,52 @@ class ImportStep {
   }
 
   async #writeRow(notes: ImportNotes, uuid: Uuid, row: ImportRow): Promise<RowOutcome> {
-    const { id, replaces, isPlan } = this.request;
-    const [life, note] = [await notes.lifeOf(uuid), await notes.of(uuid)];
+    const { answer, request } = this;
+    const { id, replaces, isPlan } = request;
+    const [life, note] = [await notes.lifeOf(uuid, row.attributes), await notes.of(uuid)];
     const hasBase = row.isDerived || row.base !== undefined || row.since !== undefined;
     if (life === undefined) {
-      if (hasBase && !replaces && !note.isTakenBack && (await wasThere(notes, uuid))) return "deleted";
-      return isPlan ? "created" : this.#put(notes, uuid, row, undefined);
+      const isDeleted = !note.isTakenBack && (await notes.wasThere(uuid));
+      if (isDeleted && hasBase && !replaces) return "deleted";
+      if (isPlan) return "created";
+      note.wasDeleted = isDeleted || undefined;
+      return this.#put(notes, uuid, row, undefined);
     }
-    const compared = compareRow(notes, this.request, row, { uuid, life, note });
-    if (compared.isUnlike) this.answer.unlike += 1;
-    this.#show(this.answer.edits, compared.taken);
-    this.#show(this.answer.contested, compared.contested);
-    if (row.isDerived && !isPlan) notes.notePrints(note, id, compared.prints);
+    const compared = compareRow(notes, { ...request, key: this.search.key }, row, { uuid, life, note });
+    if (compared.isUnlike) answer.unlike += 1;
+    answer.isEdited ||= compared.isEdited;
+    this.#show(answer.edits, compared.taken);
+    this.#show(answer.contested, compared.contested);
+    if (compared.prints && !isPlan) notes.notePrints(note, id, compared.prints);
     const isReplaced = !hasBase && !row.isPart && !row.isAddition;
     const hasMore = isReplaced && (row.state ?? row.hiddenValues) !== undefined;
     if (compared.writes.size === 0 && !hasMore)
       return compared.kept.length + compared.contested.length > 0 ? "kept" : "same";
     if (isPlan) return "changed";
     if (isReplaced) return this.#put(notes, uuid, row, life);
-    await notes.transaction.modify(uuid, changesOf(notes.schema, compared.writes));
+    await notes.transaction.modify(uuid, changesOf(life.schema, compared.writes));
     return this.#noteChange(notes, uuid, life);
   }
 
   /** Writes the whole entry. */
   async #put(notes: ImportNotes, uuid: Uuid, row: ImportRow, before: EntryLife | undefined): Promise<RowOutcome> {
-    const { transaction, schema } = notes;
-    const { state, hiddenValues = {}, exported = false } = row;
+    const { transaction } = notes;
+    const { state, hiddenValues, exported = false } = row;
     if (state !== undefined) {
       this.recovered.set(uuid, before);
       return (await recoverDiscarded(transaction, state)) === "unchanged" ? "same" : before ? "changed" : "created";
     }
-    const attributes = row.isPart ? filledColumns(row.attributes) : row.attributes;
-    const options = { hiddenValues: attributesFromJson(hiddenValues, "/hiddenValues"), exported, again: true };
-    await transaction.put(uuid, attributesFromJson(attributes, "/attributes"), options);
+    const attributes = row.isPart || row.isDerived ? filledColumns(row.attributes, row.isPart) : row.attributes;
+    const hidden = hiddenValues && attributesFromJson(hiddenValues, "/hiddenValues");
+    await transaction.put(uuid, attributesFromJson(attributes, "/attributes"), {
+      hiddenValues: hidden,
+      exported,
+      again: true,
+    });
     if (before) return this.#noteChange(notes, uuid, before);
     // As `noteDifference` does, without the time to read the new entry.
     const [note, run, life] = [await notes.of(uuid), this.request.id, nameOfChange(transaction.changeId)];
+    const schema = notes.rules.of(attributes);
     note.makers[life] = run;
     for (const name of Object.keys(attributes))
       if (isCounter(schema, name)) note.counted.push({ run, name, by: Number(attributes[name]), life });
@@ -110,30 +175,25 @@ class ImportStep {
 
   async #noteChange(notes: ImportNotes, uuid: Uuid, before: EntryLife | undefined): Promise<RowOutcome> {
     const [after, note] = [await notes.lifeOf(uuid), await notes.of(uuid)];
-    if (after === undefined || !noteDifference(notes.schema, this.request.id, note, before, after)) return "same";
+    if (after === undefined || !noteDifference(this.request.id, note, before, after)) return "same";
     note.isTakenBack = undefined;
     this.#written.push(uuid);
     return "changed";
   }
 
   #noteRun(notes: ImportNotes): void {
-    const { id, file, line, print } = this.request;
-    if (this.#written.length > 0) notes.noteRun({ id, file, line, print }, this.#written.splice(0));
+    const { id, file, line } = this.request;
+    if (this.#written.length > 0) notes.noteRun({ id, file, line }, this.#written.splice(0));
   }
 
   #show(examples: DifferentValue[], cells: readonly Cell[]): void {
-    for (const { name, here = null, file = null } of cells.slice(0, EXAMPLES_MAX - examples.length))
-      examples.push({ operation: this.answer.outcomes.length, name, here, file });
+    for (const cell of cells.slice(0, EXAMPLES_MAX - examples.length)) {
+      const { here = null, file = null } = cell;
+      // The value of an element is in the plan already.
+      const name = nameOfCell(cell)
+        .replace(`${WITHIN}${JSON.stringify(here ?? file)}`, "")
+        .replaceAll(WITHIN, ".");
+      examples.push({ operation: this.at ?? 0, name, here, file, isSpoilt: isSpoilt(cell) || undefined });
+    }
   }
 }
-
-/** The rows that are as their entries, with the uuids of those. Most are, and need neither notes nor the writer. */
-const unchangedAmong = async (replica: Replica, { rows, key, isPlan }: ImportRequest, keys: KeyFinder) => {
-  // In writing, an earlier row may change an entry that a row names, and what a row with a key says is noted.
-  const settled = rows.filter(({ isDerived }) => (key === undefined ? isDerived || isPlan : isDerived && isPlan));
-  const found = await keys.entriesOfAll(replica, settled);
-  const unchanged = new Map<ImportRow, Uuid>();
-  for (const [row, [entry, other]] of found)
-    if (entry && !other && isAsRow(replica.schema, row, entry)) unchanged.set(row, entry.uuid);
-  return unchanged;
-};

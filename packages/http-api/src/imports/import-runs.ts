@@ -1,25 +1,39 @@
 import type { Replica, Uuid } from "@concordat/replica";
+import { problemOfError } from "../problem/problem-of-error.js";
 import type { EntryNote } from "./entry-life.js";
 import { type ImportNotes, type ImportSummary, withNotes } from "./import-notes.js";
 
-const STEP_ENTRIES = 500;
+export const STEP_ENTRIES = 500;
 
 /** The imports that can be taken back, and those that were; the latest first. */
 export const listImports = (replica: Replica): Promise<readonly ImportSummary[]> =>
   withNotes(replica, ({ runs }) => [...runs.values()].sort((one, other) => (one.startedAt < other.startedAt ? 1 : -1)));
 
-/** Runs `work` on each entry and its note, some of them in each transaction. */
+/**
+ * Runs `work` on each entry and its note, some of them in each transaction.
+ *
+ * @param onRefused gets each entry whose change the rules refuse; the others are then changed without it
+ */
 export const forEachNote = async (
   replica: Replica,
   uuids: Iterable<Uuid>,
   work: (notes: ImportNotes, uuid: Uuid, note: EntryNote) => void | Promise<void>,
+  onRefused?: (uuid: Uuid) => void,
 ): Promise<void> => {
-  for (const rest = [...uuids]; rest.length > 0; )
+  for (const rest = [...uuids]; rest.length > 0; ) {
+    const some = rest.splice(-STEP_ENTRIES);
+    let current: Uuid | undefined;
     await withNotes(replica, async (notes) => {
-      const some = rest.splice(0, STEP_ENTRIES);
       await notes.load(some);
-      for (const uuid of some) await work(notes, uuid, await notes.of(uuid));
+      for (current of some) await work(notes, current, await notes.of(current));
+      current = undefined;
+    }).catch((error: unknown) => {
+      const refused: Uuid = current ?? Object(error).entry;
+      if (!onRefused || !some.includes(refused) || problemOfError(error).status >= 500) throw error;
+      onRefused(refused);
+      rest.push(...some.filter((uuid) => uuid !== refused));
     });
+  }
 };
 
 /** Forgets what imports from before `ms` replaced. What lists have said stays, as long as its entry. */

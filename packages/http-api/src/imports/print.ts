@@ -1,7 +1,7 @@
 import { isJsonObject, type Json } from "../json/json.js";
 
 /** 30 bits: enough to see a change, too few to tell a value. */
-export const printOf = (text: string): string => {
+export const hashOf = (text: string): number => {
   let one = 0x811c9dc5;
   let other = 0x9e3779b9;
   for (let at = 0; at < text.length; at += 1) {
@@ -9,8 +9,10 @@ export const printOf = (text: string): string => {
     one = Math.imul(one ^ code, 0x01000193);
     other = Math.imul(other ^ code ^ (one >>> 15), 0x85ebca6b);
   }
-  return ((one ^ (other >>> 13) ^ other) >>> 2).toString(36);
+  return (one ^ (other >>> 13) ^ other) >>> 2;
 };
+
+export const printOf = (text: string): string => hashOf(text).toString(36);
 
 /** Equal for equal values, in whichever order their members are. */
 export const textOf = (json: Json | undefined): string =>
@@ -21,3 +23,9 @@ export const isEqual = (one: Json | undefined, other: Json | undefined): boolean
 
 const sorted = (json: Json): Json =>
   isJsonObject(json) ? Object.fromEntries(Object.entries(json).sort(([one], [other]) => (one < other ? -1 : 1))) : json;
+
+/** Equal for values that a table cannot tell apart: 7 and "7", and sets in any order. `undefined` for none. */
+export const looseText = (json: Json | undefined): string | undefined => {
+  if (Array.isArray(json)) return json.map(textOf).sort().join();
+  return json === null || json === undefined ? undefined : typeof json === "object" ? textOf(json) : String(json);
+};

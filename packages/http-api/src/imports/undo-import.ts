@@ -1,8 +1,9 @@
 import type { Replica, Uuid } from "@concordat/replica";
 import type { Json } from "../json/json.js";
 import { blankNote, type EntryLife, type EntryNote, nameOfChange, standingAt } from "./entry-life.js";
+import { EntryRules } from "./entry-rules.js";
 import { type ImportNotes, withNotes } from "./import-notes.js";
-import { forEachNote } from "./import-runs.js";
+import { forEachNote, STEP_ENTRIES } from "./import-runs.js";
 import { changesOf, isCounter, placeOf } from "./places.js";
 import { isEqual } from "./print.js";
 
@@ -11,7 +12,7 @@ export interface UndoAnswer {
   readonly removed: number;
   /** Entries that have former values again. */
   readonly restored: number;
-  /** Entries in which something stays, because somebody has changed or deleted it since. */
+  /** Entries in which something stays, because somebody has changed or deleted it since, or the rules demand it. */
   readonly left: number;
   /** The first of them. */
   readonly examples: readonly Uuid[];
@@ -28,46 +29,72 @@ type IsUndone = (run: string) => boolean;
 export const undoImport = async (replica: Replica, id: Uuid): Promise<UndoAnswer> => {
   const { written, undo } = await withNotes(replica, async (notes) => {
     const written = await notes.writtenBy(id);
-    return { written, undo: new Undo(replica, (run) => run === id || notes.isUndone(run), written) };
+    return { written, undo: new Undo((run) => run === id || notes.isUndone(run), written) };
   });
-  if (Object.values(replica.schema).some(({ reference }) => reference))
-    for (let known = -1; known < undo.meant.size; ) {
-      known = undo.meant.size;
-      await forEachNote(replica, written, (...entry) => undo.findMeant(...entry));
-    }
-  await forEachNote(replica, written, (...entry) => undo.takeBack(...entry));
-  await withNotes(replica, (notes) => notes.noteRun({ id, undoneAt: notes.now }));
+  const referrers = await referrersOf(replica, [...written]);
+  for (let known = -1; known < undo.meant.size; ) {
+    known = undo.meant.size;
+    await forEachNote(replica, referrers, (...entry) => undo.findMeant(...entry));
+  }
   const { removed, restored, left } = undo;
-  return { removed, restored, left: left.length, examples: left.slice(0, EXAMPLES_MAX) };
+  const leave = (uuid: Uuid): void => {
+    for (const done of [removed, restored]) done.delete(uuid);
+    left.add(uuid);
+  };
+  await forEachNote(replica, written, (...entry) => undo.takeBack(...entry), leave);
+  await withNotes(replica, (notes) => notes.noteRun({ id, undoneAt: notes.now }));
+  return {
+    removed: removed.size,
+    restored: restored.size,
+    left: left.size,
+    examples: [...left].slice(0, EXAMPLES_MAX),
+  };
+};
+
+/** The entries that refer to any of `uuids`, by the rules of any kind. */
+const referrersOf = async (replica: Replica, uuids: readonly Uuid[]): Promise<ReadonlySet<Uuid>> => {
+  const [rules, referrers] = [new EntryRules(replica), new Set<Uuid>()];
+  for (const [schema, kind] of rules.all())
+    for (const name of Object.keys(schema).filter((one) => schema[one]?.reference))
+      for (let at = 0; at < uuids.length; at += STEP_ENTRIES)
+        for (const { uuid } of await rules.entriesWith(name, uuids.slice(at, at + STEP_ENTRIES), kind))
+          referrers.add(uuid);
+  return referrers;
 };
 
 class Undo {
-  /** Entries that the import made, and that others refer to. */
+  /** Entries that the import wrote, and that others will still refer to. */
   readonly meant = new Set<Uuid>();
-  readonly left: Uuid[] = [];
-  removed = 0;
-  restored = 0;
+  readonly removed = new Set<Uuid>();
+  readonly restored = new Set<Uuid>();
+  readonly left = new Set<Uuid>();
 
   constructor(
-    private readonly replica: Replica,
     private readonly isUndone: IsUndone,
     private readonly written: ReadonlySet<Uuid>,
   ) {}
 
-  async findMeant(notes: ImportNotes, uuid: Uuid, note: EntryNote): Promise<void> {
-    const life = await notes.lifeOf(uuid);
-    if (life && !this.#stays(uuid, life, note) && (await this.#isMeant(notes, uuid))) this.meant.add(uuid);
+  async findMeant(notes: ImportNotes, from: Uuid, note: EntryNote): Promise<void> {
+    const life = await notes.lifeOf(from);
+    if (life === undefined) return;
+    const isUndone = this.#stays(from, life, note) ? this.#undoneIn(life, note) : this.isUndone;
+    for (const [place, json] of life.here) {
+      const refers = json !== from && life.schema[placeOf(life.schema, place).name]?.reference;
+      if (refers && this.written.has(json as Uuid) && standingAt(life, note, place, isUndone).value === json)
+        this.meant.add(json as Uuid);
+    }
   }
 
   async takeBack(notes: ImportNotes, uuid: Uuid, note: EntryNote): Promise<void> {
-    const { transaction, schema } = notes;
+    const { transaction } = notes;
     const life = await notes.lifeOf(uuid);
-    if (life === undefined && !note.isTakenBack) this.left.push(uuid);
+    if (life === undefined && !note.isTakenBack) this.left.add(uuid);
     if (life === undefined) return;
     if (!this.#stays(uuid, life, note)) {
       await transaction.delete(uuid);
-      Object.assign(note, blankNote(), { isTakenBack: true });
-      this.removed += 1;
+      // Whom somebody had deleted stays away from lists, as before.
+      Object.assign(note, blankNote(), note.wasDeleted ? { listed: note.listed } : { isTakenBack: true });
+      this.removed.add(uuid);
       return;
     }
     const maker = note.makers[life.created];
@@ -85,10 +112,10 @@ class Undo {
       writes.set(one.name, Number(writes.get(one.name) ?? 0) - one.by);
       one.isBack = true;
     }
-    if (isLeft) this.left.push(uuid);
+    if (isLeft) this.left.add(uuid);
     if (writes.size === 0) return;
-    await transaction.modify(uuid, changesOf(schema, writes));
-    this.restored += 1;
+    await transaction.modify(uuid, changesOf(life.schema, writes));
+    this.restored.add(uuid);
   }
 
   /** An entry that stays keeps what the import that made it wrote. */
@@ -107,26 +134,9 @@ class Undo {
       return true;
     const owed = this.#owed(life, note);
     const isOthers = (place: string): boolean =>
-      isCounter(this.replica.schema, place)
+      isCounter(life.schema, place)
         ? Number(here.get(place) ?? 0) !== owed.reduce((sum, { name, by }) => (name === place ? sum + by : sum), 0)
         : standingAt(life, note, place, this.isUndone).value !== undefined;
     return [...Object.keys(note.places), ...here.keys(), ...owed.map(({ name }) => name)].some(isOthers);
-  }
-
-  async #isMeant(notes: ImportNotes, uuid: Uuid): Promise<boolean> {
-    for (const [name, { reference }] of Object.entries(notes.schema)) {
-      if (!reference) continue;
-      for (const { uuid: from } of (await notes.transaction.query({ where: { [name]: uuid } })).entries) {
-        const life = from === uuid ? undefined : await notes.lifeOf(from);
-        if (life === undefined) continue;
-        const note = await notes.of(from);
-        const isUndone = this.#stays(from, life, note) ? this.#undoneIn(life, note) : this.isUndone;
-        for (const [place, json] of life.here) {
-          const refers = json === uuid && placeOf(notes.schema, place).name === name;
-          if (refers && standingAt(life, note, place, isUndone).value === uuid) return true;
-        }
-      }
-    }
-    return false;
   }
 }

@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import type { Uuid } from "@concordat/crdt";
 import { importRoutes } from "@concordat/daemon/testing";
 import type { ImportRequest, ImportSummary, UndoAnswer } from "@concordat/http-api/imports";
@@ -8,16 +9,16 @@ import type { Schema } from "../import-options.js";
 import { unpacked } from "../open-bytes.js";
 import { type OpenOptions, planBytes } from "../open-import.js";
 import { rowsOf } from "../plan.js";
-import { type SendOptions, type SentRows, sendRows } from "../send.js";
+import { type SendOptions, sendRows } from "../send.js";
+import type { SentRows } from "../sent-rows.js";
 
 /** A node that takes imports, without a process. */
 export interface NodeUnderTest extends Pick<ApiUnderTest, "send"> {
   readonly replica: Replica;
   import(
     bytes: Uint8Array,
-    options?: OpenOptions & Partial<Pick<ImportRequest, "file" | "id" | "key" | "replaces">>,
+    options?: OpenOptions & Partial<Pick<ImportRequest, "file" | "id" | "replaces" | "isPlan">>,
   ): Promise<SentRows>;
-  readonly post: SendOptions["post"];
   imports(): Promise<readonly ImportSummary[]>;
   undo(id: Uuid): Promise<UndoAnswer>;
   exported(): Promise<string>;
@@ -34,13 +35,15 @@ export const nodeUnderTest = async (schema: ReplicaSchema = {}): Promise<NodeUnd
   const post: SendOptions["post"] = (route, body) =>
     request("POST", `/imports/${route}`, typeof body === "string" ? body : JSON.stringify(body));
   return {
-    post,
     replica,
     send,
-    import: async (bytes, { file = "list", id = ID, key, replaces, ...options } = {}) => {
+    import: async (bytes, { file = "list", id = ID, replaces, isPlan, ...options } = {}) => {
       const source = unpacked(ReadableStream.from([bytes]));
-      const { plan, text } = await planBytes(source, options, schema as unknown as Schema);
-      return sendRows(rowsOf(text, plan), { request: { id, file, key, replaces }, post });
+      const { plan, text, request } = await planBytes(source, options, schema as unknown as Schema);
+      return sendRows(rowsOf(text, plan), {
+        request: { ...request, id, attempt: randomUUID(), file, replaces, isPlan },
+        post,
+      });
     },
     imports: () => request("GET", "/imports"),
     undo: (id) => request("POST", `/imports/${id}/undo`),

@@ -5,9 +5,9 @@ import {
   type ImportRequest,
   type ImportRow,
   importRows,
-  KeyFinder,
   listImports,
   printsOfColumn,
+  RowSearch,
   textOf,
   undoImport,
 } from "@concordat/http-api/imports";
@@ -121,7 +121,7 @@ const send = async (
   files.values.set(id, values);
   const writing = allowing(what, (change) => isAllowed(change, values));
   const whole = { id, file: "-", line: 1, ...request };
-  return importRows(writing, whole, await KeyFinder.open(replica, whole));
+  return importRows(writing, whole, await RowSearch.open(replica, whole));
 };
 
 const valueAt = (place: string, json: Json): string => `${place} ${textOf(json)}`;

@@ -1,22 +1,12 @@
 import { randomUUID } from "node:crypto";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import type { Uuid } from "@concordat/crdt";
 import { forgetImports } from "@concordat/http-api/imports";
-import { describe, expect, it, onTestFinished } from "vitest";
-import { compareFirst } from "./compare-first.js";
-import { openImport } from "./open-import.js";
-import type { SendOptions } from "./send.js";
+import { describe, expect, it } from "vitest";
+import { decisionOf } from "./decision.js";
 import { ID, type NodeUnderTest, nodeUnderTest } from "./testing/node-under-test.js";
 
-const compare = async (post: SendOptions["post"], text: string, unique: readonly string[] = [], key?: string) => {
-  const directory = await mkdtemp(join(tmpdir(), "concordat-import-"));
-  onTestFinished(() => rm(directory, { recursive: true }));
-  const file = join(directory, "list");
-  await writeFile(file, text);
-  return compareFirst(await openImport(file, {}, {}), { request: { id: ID, file, key }, post }, unique);
-};
+const compare = (node: NodeUnderTest, text: string, key?: string) =>
+  node.import(Buffer.from(text), { key, isPlan: true });
 
 const listOf = (count: number): string =>
   `number,name,town\n${Array.from({ length: count }, (_, at) => `${at},Person ${at},Lund\n`).join("")}`;
@@ -28,19 +18,19 @@ it("asks who a changed row is, also once the last import is forgotten", async ()
   const node = await nodeUnderTest();
   await node.import(Buffer.from("name,town,phone\nAnn,Bern,554\nBen,Basel,555\n"));
   await forgetImports(node.replica, Date.now() + 1_000);
-  const { doubt } = await compare(node.post, "name,town,phone\nAnn,Bern,554\nBen,Zug,555\n");
-  expect(doubt).toMatchObject({ line: 3, key: "name", differs: "town" });
+  const { doubt } = await compare(node, "name,town,phone\nAnn,Bern,554\nBen,Zug,555\n");
+  expect(doubt).toMatchObject({ operation: 3, key: "name", differs: "town" });
 });
 
-it("takes a unique attribute for the key without reading the whole list twice", async () => {
+it("sends a list that is all equal, unless the node has had those very rows", async () => {
   const node = await nodeUnderTest({ number: { unique: true } });
-  let requests = 0;
-  const post: SendOptions["post"] = (route, body) => {
-    requests += 1;
-    return node.post(route, body);
-  };
-  expect(await compare(post, listOf(1_500), ["number"])).toMatchObject({ key: "number", sent: { imported: 1_500 } });
-  expect(requests).toBe(1 + 3);
+  const { print } = await node.import(Buffer.from(listOf(3)));
+  const [known] = (await node.imports()).map((one) => ({ ...one, print }));
+  const plan = await compare(node, listOf(3));
+  expect(plan.key).toBe("number");
+  expect(decisionOf(plan, known ? [known] : []).kind).toBe("nothing");
+  expect(decisionOf(plan, known ? [{ ...known, undoneAt: "now" }] : []).kind).toBe("note");
+  expect(decisionOf(await compare(node, listOf(2)), known ? [known] : []).kind).toBe("note");
 });
 
 it.each([
@@ -50,14 +40,14 @@ it.each([
 ])("a line with a uuid that %s", async (_, line, outcome) => {
   const node = await nodeUnderTest();
   const uuid = await node.replica.create({ a: 1, b: 2 });
-  const { sent } = await compare(node.post, `${JSON.stringify({ uuid, attributes: { a: 1 }, ...line })}\n`);
+  const sent = await compare(node, `${JSON.stringify({ uuid, attributes: { a: 1 }, ...line })}\n`);
   expect(sent.counts).toMatchObject({ [outcome]: 1 });
 });
 
 it("an emptied cell changes a value that the rules hide", async () => {
   const node = await nodeUnderTest({ maker: { reference: true } });
   await node.import(Buffer.from(`uuid,name,maker\n${ID},tea,${randomUUID()}\n`));
-  expect((await compare(node.post, `uuid,name,maker\n${ID},tea,\n`)).sent.counts).toMatchObject({ changed: 1 });
+  expect((await compare(node, `uuid,name,maker\n${ID},tea,\n`)).counts).toMatchObject({ changed: 1 });
 });
 
 describe.each([
@@ -72,7 +62,7 @@ describe.each([
     for (let number = 0; number < 40; number += 1)
       await node.replica.create({ number, name: `Person ${number}`, town: number % 2 ? "Lund" : "Oslo" });
     const counts = { created: 10, changed: 20, same: 20 };
-    expect((await compare(node.post, listOf(50), [], "number")).sent.counts).toMatchObject(counts);
+    expect((await compare(node, listOf(50), "number")).counts).toMatchObject(counts);
     expect((await importing(node, listOf(50))).counts).toMatchObject(counts);
   });
 
@@ -80,10 +70,7 @@ describe.each([
     const node = await nodeUnderTest(schema);
     for (let times = 0; times < count; times += 1)
       await node.replica.create({ number: 2, name: "Person 2", town: "Lund" });
-    for (const { failure } of [
-      (await compare(node.post, listOf(4), [], "number")).sent,
-      await importing(node, listOf(4)),
-    ])
+    for (const { failure } of [await compare(node, listOf(4), "number"), await importing(node, listOf(4))])
       expect(String(failure?.error)).toContain("number 2 is in several entries");
     expect(await contentOf(node)).toHaveLength(count);
   });

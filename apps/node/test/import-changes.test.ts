@@ -1,0 +1,177 @@
+import { describe, expect, it } from "vitest";
+import { ImportingNode } from "./testing/importing-node.js";
+
+const BY_NAME = ["--key", "name"];
+
+/** An export of Ann and Bob, after which a colleague gives Bob another phone. */
+const exported = async (format: "table" | "lines" = "table") => {
+  const desk = await ImportingNode.start();
+  const ann = await desk.node.put({ name: "Ann Łąka-Müller", town: "Bern" });
+  const bob = await desk.node.put({ name: "Bob", phone: "old" });
+  const text = format === "table" ? await desk.table() : await desk.node.export();
+  await desk.node.patch(bob, { phone: "new" });
+  return { desk, ann, text, phone: async () => (await desk.node.entry(bob)).attributes.phone };
+};
+
+describe("an edited export puts nothing back", () => {
+  it.each(["table", "lines"] as const)("when it comes again, as %s", async (format) => {
+    const { desk, text, phone } = await exported(format);
+    for (const _ of ["first", "again"]) await desk.import(text.replace("Bern", "Zug"));
+    expect(await phone()).toBe("new");
+  });
+
+  it.each<[string, "table" | "lines", string, object | undefined]>([
+    ["empties what a colleague has changed", "table", "", { town: "Genf" }],
+    ["empties what a colleague has removed", "table", "", { town: null }],
+    ["changes what a colleague has removed", "table", "Zug", { town: null }],
+    ["is what a colleague has written, too", "table", "Zug", { town: "Zug" }],
+    ["is what a colleague has written, too", "lines", "Zug", { town: "Zug" }],
+    ["is in an entry that a colleague has deleted", "table", "Zug", undefined],
+  ])("if its only edit %s, as %s", async (_, format, town, change) => {
+    const { desk, ann, text } = await exported(format);
+    await (change ? desk.node.patch(ann, change) : desk.node.remove(ann));
+    const before = await desk.content();
+    await desk.import(text.replace("Bern", town));
+    expect(await desk.content()).toEqual(before);
+  });
+
+  it("if an encoding has made question marks of some letters, and says so", async () => {
+    const { desk, text } = await exported();
+    const before = await desk.content();
+    const saved = Buffer.from(text.replace("\ufeff", "").replace("Łą", "??"), "latin1");
+    expect(await desk.import(saved, "--encoding", "windows-1252")).toContain('name stays "Ann Łąka-Müller"');
+    expect(await desk.content()).toEqual(before);
+  });
+});
+
+describe("an unedited export", () => {
+  it("puts back once, in whichever order its rows are, and a dry run says what", async () => {
+    const { desk, text, phone } = await exported();
+    expect(await desk.import(text, "--dry-run")).toMatch(/puts back.*phone new → old/s);
+    await desk.import(text);
+    expect(await phone()).toBe("old");
+    await desk.node.patch(await desk.uuidOf("Bob"), { phone: "newer" });
+    const [names, one, other] = text.split("\r\n");
+    expect(await desk.import([names, other, one].join("\n"))).toContain("--replace");
+    expect(await phone()).toBe("newer");
+  });
+
+  it("changes no type, whatever other entries have", async () => {
+    const desk = await ImportingNode.start("user.mail merge=set");
+    for (const size of ["XL", "L", "7", 7]) await desk.node.put({ size, paid: size === 7 || "unknown" });
+    await desk.node.put({ kind: "shop", mail: "s@x, t@x" });
+    const [text, before] = [await desk.table(), await desk.content()];
+    expect(await desk.import(text)).toContain("5 entries were there already");
+    for (const line of text.split("\r\n").slice(1, -1)) await desk.node.remove(line.slice(0, 36));
+    await desk.import(text);
+    expect(await desk.content()).toEqual(before);
+  });
+});
+
+it("a corrected line counts after the wrong one was taken back", async () => {
+  const { desk, ann, text, phone } = await exported("lines");
+  await desk.import(text.replace("Bern", "Zugg"));
+  await desk.undo();
+  await desk.import(text.replace("Bern", "Zug"));
+  expect((await desk.node.entry(ann)).attributes.town).toBe("Zug");
+  expect(await phone()).toBe("new");
+});
+
+describe("a list", () => {
+  it("that was all equal is remembered", async () => {
+    const desk = await ImportingNode.start("name unique");
+    const ann = await desk.node.put({ name: "Ann", phone: "old" });
+    await desk.import("name,phone\nAnn,old\n");
+    await desk.node.patch(ann, { phone: "new" });
+    await desk.import("name,phone\nAnn,old\n");
+    expect(await desk.content()).toEqual([{ name: "Ann", phone: "new" }]);
+  });
+
+  it.each([
+    ["", "Genf", 'town stays "Genf"'],
+    ["Zug", null, "town stays empty"],
+  ])("with the cell %j, where a colleague has written %j, shows both each time", async (cell, town, words) => {
+    const desk = await ImportingNode.start("name unique");
+    await desk.import("name,town,phone\nAnn,Bern,a\n");
+    await desk.node.patch(await desk.uuidOf("Ann"), { town });
+    for (const _ of ["first", "again"]) expect(await desk.import(`name,town,phone\nAnn,${cell},a\n`)).toContain(words);
+  });
+
+  it("keeps the type of a member", async () => {
+    const desk = await ImportingNode.start();
+    await desk.node.put({ name: "Ann", address: { zip: "3000" } });
+    await desk.import("name,address.zip\nAnn,3001\nBob,8000\n", ...BY_NAME);
+    expect((await desk.content()).map(({ address }) => address)).toEqual([{ zip: "3001" }, { zip: "8000" }]);
+  });
+
+  it("makes texts of numbers with --text", async () => {
+    const desk = await ImportingNode.start();
+    await desk.import("name,version\nAnn,1.10\n");
+    await desk.import("name,version\nAnn,1.10\n", "--text", "version");
+    expect(await desk.content()).toEqual([{ name: "Ann", version: "1.10" }]);
+  });
+
+  it("changes a date, and finds it equal afterwards", async () => {
+    const desk = await ImportingNode.start("due type=date");
+    await desk.import("name,due\nAnn,2026-01-02\n", ...BY_NAME);
+    await desk.import("name,due\nAnn,2026-02-03\n", ...BY_NAME);
+    expect(await desk.content()).toEqual([{ name: "Ann", due: "2026-02-03T00:00:00.000Z" }]);
+    expect(await desk.import("name,due\nAnn,2026-02-03\n", ...BY_NAME)).toContain("nothing changed");
+  });
+
+  it.each([
+    ["LDIF", "dn: cn=Ann\nname: Ann\nrole: admin\n", "dn: cn=Ann\nname: Ann\n", []],
+    ["JSON", '{"name":"Ann","role":"admin"}\n', '{"name":"Ann","role":null}\n', ["--bare"]],
+  ])("in %s removes what it had, and nothing that others gave", async (_, first, next, options) => {
+    const desk = await ImportingNode.start("name unique");
+    await desk.import(first, ...options);
+    await desk.import("name,phone\nAnn,a\n");
+    await desk.import(next, ...options);
+    expect((await desk.content()).map(({ dn: _dn, ...rest }) => rest)).toEqual([{ name: "Ann", phone: "a" }]);
+  });
+
+  it("has in its plan what a counter and a key of a map become", async () => {
+    const desk = await ImportingNode.start("name unique", "stock merge=counter", "prices merge=map");
+    await desk.import("name,stock,prices.chf\ntea,10,1\n");
+    await desk.node.patch(await desk.uuidOf("tea"), { stock: 5 });
+    const next = "name,stock,prices.chf\ntea,20,2\n";
+    expect(await desk.import(next, "--dry-run")).toContain("line 2: stock 5 → 15\nline 2: prices.chf 1 → 2");
+    await desk.import(next);
+    expect(await desk.content()).toMatchObject([{ stock: 15 }]);
+  });
+});
+
+describe("by the rules of a kind", () => {
+  it("a list takes an element out of a set", async () => {
+    const desk = await ImportingNode.start("user.roles merge=set");
+    await desk.import('kind,name,roles\nuser,Ann,"[""write"",""read""]"\n', ...BY_NAME);
+    await desk.import("kind,name,roles\nuser,Ann,read\n", ...BY_NAME);
+    expect(await desk.content()).toMatchObject([{ roles: ["read"] }]);
+  });
+
+  it("undo takes back an element and a count, and leaves what is referred to", async () => {
+    const desk = await ImportingNode.start(
+      "product.tags merge=set",
+      "product.stock merge=counter",
+      "order.product reference=product",
+    );
+    const tea = await desk.node.put({ kind: "product", name: "tea", stock: 10, tags: ["a"] });
+    await desk.import(
+      'kind,name,stock,tags\nproduct,tea,15,"[""a"",""b""]"\nproduct,cup,1,\nproduct,pot,1,\n',
+      ...BY_NAME,
+    );
+    await desk.node.patch(tea, { stock: 13, tags: ["a", "b", "c"] });
+    await desk.node.put({ kind: "order", name: "a", product: await desk.uuidOf("cup") });
+    await desk.undo();
+    expect(await desk.content()).toMatchObject([{ name: "a" }, { name: "cup" }, { stock: 8, tags: ["a", "c"] }]);
+  });
+});
+
+it("undo names an entry whose unique value another has taken, and takes back the rest", async () => {
+  const desk = await ImportingNode.start("number unique");
+  const [ann, bob] = [await desk.node.put({ number: 1, name: "Ann" }), await desk.node.put({ number: 2, name: "Bob" })];
+  await desk.import(`uuid,number,name\n${ann},5,Ann\n${bob},2,Bobby\n`);
+  await desk.node.put({ number: 1, name: "Cy" });
+  expect(await desk.undo()).toContain(ann);
+  expect(await desk.content()).toMatchObject([{ number: 5 }, { name: "Bob" }, { number: 1 }]);
+});

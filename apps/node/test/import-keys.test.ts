@@ -1,0 +1,188 @@
+import { describe, expect, it } from "vitest";
+import { eventually } from "./testing/eventually.js";
+import { ImportingNode } from "./testing/importing-node.js";
+import { createSyncedPair } from "./testing/nodes.js";
+import { startShop } from "./testing/sites.js";
+
+const JANUARY = "number,name,town,phone\n1,Ann,Bern,a\n2,Bob,Chur,b\n3,Cy,Zug,c\n";
+const FEBRUARY = JANUARY.replace("Chur", "Davos");
+const BY_NUMBER = ["--key", "number"];
+
+const namesIn = async (desk: ImportingNode) => (await desk.content()).map(({ name }) => name);
+
+describe("a key finds its entry", () => {
+  it.each([
+    ["in another case", "number", "Number"],
+    ["that is a member", "id.no", "id.no"],
+  ])("by a column %s", async (_, column, key) => {
+    const desk = await ImportingNode.start();
+    await desk.import(JANUARY.replace("number", column));
+    expect(await desk.import(FEBRUARY.replace("number", column), "--key", key)).toContain("1 changed, 2 equal");
+  });
+
+  it.each([[[]], [["number index"]]])("whether that has it as a number or a text, with the rules %j", async (rules) => {
+    const desk = await ImportingNode.start(...rules);
+    for (const [number, name] of [
+      ["A7", "Zed"],
+      ["B8", "Yan"],
+      ["2", "Bob"],
+      [1, "Ann"],
+    ])
+      await desk.node.put({ number, name });
+    await desk.import("number,name,town\n1,Ann,Zug\n2,Bob,Chur\n", ...BY_NUMBER);
+    expect((await desk.content()).slice(0, 3)).toEqual([
+      { number: 1, name: "Ann", town: "Zug" },
+      { number: "2", name: "Bob", town: "Chur" },
+      { number: "B8", name: "Yan" },
+    ]);
+  });
+
+  it.each([0, 5])("among those of its kind, by what is unique there, beside %i others", async (others) => {
+    const desk = await ImportingNode.start("product.number unique", "customer.number unique");
+    for (let count = 0; count < others; count += 1) await desk.node.put({ name: "z" });
+    await desk.import("kind,number,name,price\nproduct,1,chair,5\n");
+    await desk.import("kind,number,name,town\ncustomer,1,Ann,Bern\n", ...BY_NUMBER);
+    await desk.import("kind,number,name,price\nproduct,1,chair,7\n");
+    expect((await desk.content()).slice(0, 2)).toEqual([
+      { kind: "customer", number: 1, name: "Ann", town: "Bern" },
+      { kind: "product", number: 1, name: "chair", price: 7 },
+    ]);
+  });
+
+  it("by the unique attribute that has not changed", async () => {
+    const desk = await ImportingNode.start("email unique", "number unique");
+    await desk.import("email,name,number\na@x,Ann,1\nb@x,Bob,2\n");
+    expect(await desk.import("email,name,number\nnew@x,Ann,1\nb@x,Bob,2\n")).toContain("1 changed, 1 equal");
+  });
+});
+
+describe("nothing is written", () => {
+  it("of two rows with one key, also into an empty database", async () => {
+    const desk = await ImportingNode.start();
+    expect(await desk.refusal(`${JANUARY}1,Dora,Sion,d\n`, ...BY_NUMBER)).toContain(
+      "line 5 has the number of an earlier",
+    );
+  });
+
+  it("by a key that the file lacks", async () => {
+    const desk = await ImportingNode.start();
+    expect(await desk.refusal(JANUARY, "--key", "id")).toContain("its columns are number, name");
+    expect(await desk.refusal('{"name":"Ann"}\n', "--bare", "--key", "id")).toContain('no row has a value for "id"');
+  });
+
+  it("of another list with the same numbers, unless with what is advised", async () => {
+    const desk = await ImportingNode.start("number unique");
+    await desk.import(JANUARY);
+    const things = "number,name,price\n1,chair,5\n2,table,7\n";
+    expect(await desk.refusal(things)).toMatch(/give its column number another name.*--replace/);
+    await desk.import(things.replace("number", "article"));
+    expect(await namesIn(desk)).toEqual(["Ann", "Bob", "Cy", "chair", "table"]);
+    expect(await desk.import(things, "--replace")).toContain("2 changed");
+  });
+
+  const many = Array.from({ length: 1_100 }, (_, at) => `${100 + at},N${at},Sion,p${at}\n`).join("");
+  it.each([
+    ["beside rows without a number", `${FEBRUARY},Dora,Genf,\n,Dora,Sion,\n`],
+    ["after many new ones", `number,name,town,phone\n${many}2,Bob,Davos,b\n`],
+    ["with more columns", "number,name,born,mail,since\n1,Ann,1970,a@x,2001\n"],
+  ])("of a row that may be a changed entry %s, and a dry run says so", async (_, list) => {
+    const desk = await ImportingNode.start();
+    await desk.import(JANUARY);
+    const advice = /has the number of an entry.*--key number/s;
+    expect(await desk.import(list, "--dry-run")).toMatch(advice);
+    expect(await desk.refusal(list)).toMatch(advice);
+  });
+});
+
+describe("without a key", () => {
+  it("a row is an entry that equals it, whoever made that, and stays it", async () => {
+    const desk = await ImportingNode.start();
+    await desk.import("name,town\nAnn,Bern\nAnn,Zug\nBob,Zug\n");
+    const bob = await desk.node.put({ name: "Bob", town: "Zug", note: "by hand" });
+    const list = "town,name\nBern,Ann\nZug,Ann\nZug,Bob\nZug,Bob\nZug,Bob\n";
+    expect(await desk.import(list)).toContain("1 new, 4 equal");
+    await desk.node.patch(bob, { town: "Sion" });
+    expect(await desk.import(list)).toContain("1 entry was changed here since");
+    expect(await namesIn(desk)).toEqual(["Ann", "Ann", "Bob", "Bob", "Bob"]);
+  });
+
+  it("--restart changes no entry", async () => {
+    const desk = await ImportingNode.start();
+    await desk.import(JANUARY);
+    await desk.import(FEBRUARY, ...BY_NUMBER);
+    await desk.import(JANUARY, "--restart");
+    expect((await desk.content())[1]).toMatchObject({ name: "Bob", town: "Davos" });
+  });
+});
+
+describe("whom somebody has deleted stays away", () => {
+  const deleteBob = async (desk: ImportingNode) => desk.node.remove(await desk.uuidOf("Bob"));
+  it.each<[string, (desk: ImportingNode) => Promise<unknown>]>([
+    ["a list without a key had made him", (desk) => desk.import(JANUARY)],
+    [
+      "he was made by hand",
+      async (desk) => {
+        await desk.node.put({ number: 2, name: "Bob", town: "Chur", phone: "b" });
+        await desk.import(JANUARY, ...BY_NUMBER);
+      },
+    ],
+    ["the list had fewer columns", (desk) => desk.import("number,name\n2,Bob\n", ...BY_NUMBER)],
+    [
+      "an import that brought him back was taken back",
+      async (desk) => {
+        await desk.import(JANUARY, ...BY_NUMBER);
+        await deleteBob(desk);
+        await desk.import(JANUARY, "--replace", ...BY_NUMBER);
+        return desk.undo();
+      },
+    ],
+  ])("though %s, and returns under his uuid with --replace", async (_, begin) => {
+    const desk = await ImportingNode.start();
+    await begin(desk);
+    const bob = await desk.uuidOf("Bob");
+    if (bob) await deleteBob(desk);
+    expect(await desk.import(FEBRUARY, ...BY_NUMBER)).toContain("1 entry was deleted here since");
+    expect(await namesIn(desk)).toEqual(["Ann", "Cy"]);
+    await desk.import(FEBRUARY, "--replace", ...BY_NUMBER);
+    expect(await desk.uuidOf("Bob")).toContain(bob || "-");
+  });
+});
+
+describe("nodes that are apart", () => {
+  it.each([
+    ["one entry of one row", "number,name,town\n1,Ann,Bern\n", ["Ann"]],
+    ["two of rows of two lists", "number,name,price\n1,chair,5\n", ["Ann", "chair"]],
+  ])("make %s", async (_, list, names) => {
+    const [a, b] = await createSyncedPair();
+    await Promise.all([a.pause(b), b.pause(a)]);
+    await new ImportingNode(a).import("number,name,town\n1,Ann,Bern\n", ...BY_NUMBER);
+    await new ImportingNode(b).import(list, ...BY_NUMBER);
+    const last = await b.put({ name: "zz" });
+    await Promise.all([a.resume(b), b.resume(a)]);
+    await eventually(() => a.has(last), Boolean);
+    expect(await namesIn(new ImportingNode(a))).toEqual([...names, "zz"]);
+  });
+
+  it.each([[[]], [BY_NUMBER]])("make an entry each if they are sites, with %j", async (options) => {
+    const hq = await ImportingNode.start();
+    for (const name of ["shop-1", "shop-2"]) {
+      const shop = await startShop(hq.node, name);
+      await new ImportingNode(shop).import("number,name\n1,tea\n", ...options);
+      const last = await shop.put({ name: "zz" });
+      await eventually(() => hq.node.has(last), Boolean);
+    }
+    expect((await hq.content()).filter(({ name }) => name === "tea")).toMatchObject([
+      { area: "shop-1" },
+      { area: "shop-2" },
+    ]);
+  });
+});
+
+it("a stopped import and what continues it are taken back together", async () => {
+  const desk = await ImportingNode.start("name required");
+  const list = (name: string) =>
+    `number,name\n${Array.from({ length: 600 }, (_, at) => `${at + 1},${at === 550 ? name : `N${at}`}\n`).join("")}`;
+  expect(await desk.tryImport(list(""))).toMatchObject({ exitCode: 1 });
+  await desk.import(list("Zed"));
+  expect(await desk.undo()).toContain("removed 600 entries");
+});

@@ -1,0 +1,172 @@
+import { randomUUID } from "node:crypto";
+import { readFile, rm } from "node:fs/promises";
+import { resolve } from "node:path";
+import type { Uuid } from "@concordat/crdt";
+import { CommandError, formatEntries } from "@concordat/daemon/console";
+import type { ImportRequest, ImportSummary } from "@concordat/http-api/imports";
+import { commandText, run, type SchemaJson, type StatusJson } from "@concordat/http-api/json";
+import type { DaemonClient } from "../client/daemon-client.js";
+import { type Decision, decisionOf } from "../import/decision.js";
+import { rulesOfAll } from "../import/import-options.js";
+import { type OpenedImport, type OpenOptions, openImport } from "../import/open-import.js";
+import { rowsOf } from "../import/plan.js";
+import { doubtRefusal, doubtWords, expectOneList, importFailure } from "../import/refusals.js";
+import { planLines, reportLines } from "../import/report.js";
+import { typedUuid } from "../import/row.js";
+import { type SendOptions, sendRows } from "../import/send.js";
+import type { SentRows } from "../import/sent-rows.js";
+import { type Answer, tell } from "../terminal/answer.js";
+import { confirm } from "../terminal/confirm.js";
+import { interruptible } from "../terminal/interruptible.js";
+import { reportProgress } from "../terminal/progress.js";
+import type { Terminal } from "../terminal/terminal.js";
+
+export interface Choices extends OpenOptions {
+  readonly restart?: boolean | undefined;
+  readonly uuid?: readonly string[] | undefined;
+  readonly replace?: boolean | undefined;
+  readonly yes?: boolean | undefined;
+  readonly dryRun?: boolean | undefined;
+}
+
+/** What an answer of the user changes in a request. */
+type Chosen = Pick<ImportRequest, "key" | "replaces">;
+
+/** The import of one file into a running node: show, compare, ask, write, report. */
+export class FileImport {
+  readonly #sending: SendOptions;
+
+  /** @param mayBeRefused whether comparing can tell anything: in an empty database, only a file contradicts itself */
+  private constructor(
+    private readonly terminal: Terminal,
+    private readonly options: Choices,
+    private readonly file: string,
+    private readonly opened: OpenedImport,
+    private readonly imports: readonly ImportSummary[],
+    private readonly mayBeRefused: boolean,
+    post: SendOptions["post"],
+  ) {
+    const [name, last] = [nameOfImport(file), imports.find((one) => one.file === nameOfImport(file))];
+    // Taking it back then covers both parts.
+    const goesOn = last && !last.isComplete && last.undoneAt === undefined && file !== "-" && !options.restart;
+    const attempt = randomUUID() as Uuid;
+    const request = { ...opened.request, id: goesOn ? last.id : attempt, attempt, file: name };
+    const only = options.uuid && new Set(options.uuid.map((text) => typedUuid(text) ?? text));
+    this.#sending = { request: { ...request, replaces: options.replace, restarts: options.restart }, post, only };
+  }
+
+  static async open(daemon: DaemonClient, terminal: Terminal, options: Choices, file: string): Promise<FileImport> {
+    const post: SendOptions["post"] = (route, body) =>
+      daemon.json({ method: "POST", path: `/v1/admin/imports/${route}`, body });
+    const textsAmong = (names: readonly string[]): Promise<readonly string[]> => post("texts", names);
+    await textsAmong([]).catch((cause: unknown) => {
+      if (Object(cause).status !== 404) throw cause;
+      const remedy = "restart it, so that it runs this one";
+      throw new CommandError("the node runs an earlier version: nothing was imported", { remedy, cause });
+    });
+    const rules = rulesOfAll(await daemon.json<SchemaJson>({ method: "GET", path: "/v1/schema" }));
+    const opened = await openImport(file, { ...options, textsAmong }, rules);
+    const { totals } = await daemon.json<StatusJson>({ method: "GET", path: "/v1/status" });
+    const hasUuids = opened.plan.kind === "table" && opened.plan.hasUuids;
+    const hasNames = hasUuids || options.key !== undefined || Object.values(rules).some(({ unique }) => unique);
+    const mayBeRefused = hasNames || totals.liveEntries + totals.tombstones > 0;
+    return new FileImport(terminal, options, file, opened, await importsOf(daemon), mayBeRefused, post);
+  }
+
+  async run(): Promise<Answer> {
+    const { terminal, options, file, opened } = this;
+    await tell(terminal, { json: [], says: planLines(file, opened) });
+    const plan = this.mayBeRefused || options.dryRun ? await this.#compare() : undefined;
+    const decision: Decision = plan ? decisionOf(plan, this.imports) : { kind: "write" };
+    if (plan && options.dryRun) return { json: [opened.plan], says: await this.#foretell(plan, decision) };
+    const chosen = await this.#ask(plan, decision);
+    const startedAtMs = performance.now();
+    const sent = plan && !chosen ? plan : await this.#write(chosen);
+    const { id } = this.#sending.request;
+    const counts = { ...sent.counts, kept: sent.counts.kept + sent.counts.deleted };
+    const isRecorded = counts.created + counts.changed > 0 || this.imports.some((one) => one.id === id);
+    if (isRecorded) await this.#sending.post(`${id}/end?print=${sent.print}`, undefined);
+    await forgetReleasedImport(file);
+    for (const line of reportLines(sent)) terminal.say(`concordat: ${line}`);
+    const named = new Set(options.uuid).size;
+    if (sent.imported < named)
+      throw new CommandError(`${file} has ${sent.imported} of the ${named} entries that --uuid names`);
+    const seconds = ((performance.now() - startedAtMs) / 1_000).toFixed(1);
+    const back = isRecorded ? `; to take it back: ${undoCommand(id)}` : "";
+    return {
+      json: [{ imported: sent.imported, ...counts, id }],
+      says: [`imported ${formatEntries(sent.imported)} in ${seconds} s${back}`],
+    };
+  }
+
+  /** Writes nothing. @throws CommandError if the file cannot be imported as one list */
+  async #compare(chosen?: Chosen): Promise<SentRows> {
+    const request = { ...this.#sending.request, ...chosen, isPlan: true };
+    const plan = await sendRows(this.opened.rowsBefore(), { ...this.#sending, request });
+    expectOneList(this.file, this.opened.plan.kind === "table", plan, request.replaces);
+    return plan;
+  }
+
+  /** What the same command does without `--dry-run`, if it asks nobody. */
+  async #foretell(plan: SentRows, decision: Decision): Promise<readonly string[]> {
+    if (decision.kind === "put-back")
+      return [
+        `${UNEDITED}, so it puts back what it has:`,
+        ...reportLines(await this.#compare({ replaces: true }), true),
+      ];
+    if (decision.kind !== "doubt") return reportLines(plan, true);
+    return [`${doubtWords(decision.doubt)}: ${doubtRefusal(this.file, decision.doubt).remedy}`];
+  }
+
+  /** `undefined` if there is nothing to send. @throws CommandError if the user cancels, or cannot be asked */
+  async #ask(plan: SentRows | undefined, decision: Decision): Promise<Chosen | undefined> {
+    const { terminal, options, file } = this;
+    const mayAsk = terminal.interactive && !options.yes;
+    if (decision.kind === "imported-before") terminal.say(`concordat: ${IMPORTED_BEFORE}`);
+    if (decision.kind === "nothing" || decision.kind === "imported-before") return undefined;
+    if (decision.kind === "put-back")
+      return { replaces: !mayAsk || (await confirm(`${UNEDITED}. Put back what was changed here since?`)) };
+    if (decision.kind === "doubt") {
+      const { doubt } = decision;
+      if (!mayAsk) throw doubtRefusal(file, doubt);
+      terminal.say(doubtWords(doubt));
+      const chosen = (await confirm(`Is a row the entry with its ${doubt.key}?`)) ? { key: doubt.key } : {};
+      return { ...(await this.#ask(await this.#compare(chosen), { kind: "write" })), ...chosen };
+    }
+    if (!mayAsk || decision.kind === "note") return {};
+    for (const line of plan ? reportLines(plan, true) : []) terminal.say(line);
+    if (await confirm("Import it?")) return {};
+    throw new CommandError("nothing was imported", { code: "cancelled" });
+  }
+
+  async #write(chosen: Chosen | undefined): Promise<SentRows> {
+    const { opened, file } = this;
+    const progress = reportProgress(this.terminal, "importing");
+    const onAnswer = ({ imported }: SentRows): void => progress.update({ entries: imported, ...opened.progress() });
+    const request = { ...this.#sending.request, ...chosen };
+    return interruptible(async (signal) => {
+      const sent = await sendRows(rowsOf(opened.text, opened.plan), { ...this.#sending, request, onAnswer, signal });
+      const failure = importFailure(file, sent, signal.aborted);
+      if (failure) throw failure;
+      return sent;
+    }).finally(() => progress.finish());
+  }
+}
+
+const UNEDITED = "Nothing in this export was edited";
+const IMPORTED_BEFORE = "this export was imported before, and puts nothing back: --replace does so again";
+
+/** The absolute path of a file, or `-`. */
+export const nameOfImport = (file: string): string => (file === "-" ? file : resolve(file));
+
+/** The latest first. */
+export const importsOf = (daemon: DaemonClient): Promise<readonly ImportSummary[]> =>
+  daemon.json({ method: "GET", path: "/v1/admin/imports" });
+
+export const undoCommand = (id: Uuid): string => commandText(run("import", "--undo", id.slice(0, 8)));
+
+/** 0.1.0 noted beside a file where it was cut. */
+const forgetReleasedImport = async (file: string): Promise<void> => {
+  const text = await readFile(`${file}.import`, "utf8").catch(() => "");
+  if (file !== "-" && text.includes('"importUuid"')) await rm(`${file}.import`, { force: true });
+};

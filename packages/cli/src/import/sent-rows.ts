@@ -1,0 +1,85 @@
+import type { TextError } from "@concordat/config";
+import type { Uuid } from "@concordat/crdt";
+import { hashOf, type ImportedRows, type RowOutcome, type SimilarRow } from "@concordat/http-api/imports";
+import { SeenUuids } from "./seen-uuids.js";
+
+/** A row as JSON, as the daemon takes it. */
+export interface RowText {
+  readonly line: number;
+  readonly json: string;
+  /** Of a row without a uuid: the one that follows from its values. */
+  readonly derived: Uuid | undefined;
+  readonly isExported: boolean;
+}
+
+/** Rows that are written together or not at all. */
+export type ImportBatch = readonly RowText[];
+
+/** The first new row that may be a changed entry, with its line in `operation`. */
+export type Doubt = Pick<SimilarRow, "operation" | "key" | "differs">;
+
+const EXAMPLES_MAX = 10;
+
+/** What the rows of a file did, or would do. */
+export class SentRows {
+  readonly counts: Record<RowOutcome, number> = { created: 0, changed: 0, same: 0, kept: 0, deleted: 0 };
+  /** The first of each, with the line in `operation`. */
+  readonly examples: Pick<ImportedRows, "contested" | "edits"> = { contested: [], edits: [] };
+  /** The lines that have the entry of an earlier line. */
+  readonly doubled: { count: number; firstLine: number } = { count: 0, firstLine: 0 };
+  /** Rows without a uuid, those of them with a key, and rows of an export. */
+  readonly rows: Record<"listed" | "keyed" | "exported", number> = { listed: 0, keyed: 0, exported: 0 };
+  imported = 0;
+  unlike = 0;
+  withUnread = 0;
+  isEdited = false;
+  /** Every row up to this line is imported, or part of the failure. */
+  lastLineSent = 0;
+  failure?: { readonly batch: ImportBatch; readonly error: unknown };
+  badRow?: TextError;
+  readonly #seen = new SeenUuids();
+  readonly #similar = new Map<string, SimilarRow & { found: number; alike: number }>();
+  #sum = 0;
+
+  constructor(public key: string | undefined) {}
+
+  add(batch: ImportBatch, answer: ImportedRows): void {
+    const inLine = <T extends { operation: number }>(one: T): T => ({ ...one, operation: batch[one.operation]?.line });
+    this.imported += batch.length;
+    this.unlike += answer.unlike;
+    this.rows.keyed += answer.keyed;
+    this.key = answer.key;
+    this.isEdited ||= answer.isEdited || answer.contested.length > 0;
+    for (const kind of ["contested", "edits"] as const)
+      this.examples[kind].push(...answer[kind].slice(0, EXAMPLES_MAX - this.examples[kind].length).map(inLine));
+    for (const one of answer.similar) {
+      const column = this.#similar.get(one.key) ?? { ...inLine(one), found: 0, alike: 0 };
+      this.#similar.set(one.key, { ...column, found: column.found + 1, alike: column.alike + Number(one.isAlike) });
+    }
+    for (const [at, { line, json, derived, isExported }] of batch.entries()) {
+      this.counts[answer.outcomes[at] as RowOutcome] += 1;
+      this.rows.listed += Number(derived !== undefined);
+      this.rows.exported += Number(isExported);
+      this.#sum += hashOf(derived ?? json);
+      // Without a key, each row of a list has a uuid of its own.
+      if ((derived && answer.key === undefined) || !this.#seen.add(answer.uuids[at] as Uuid)) continue;
+      this.doubled.count += 1;
+      this.doubled.firstLine ||= line;
+    }
+  }
+
+  /** The same for the same rows, in any order. */
+  get print(): string {
+    return `${this.imported}-${this.#sum}-${hashOf(this.key ?? "")}`;
+  }
+
+  /** By the column in which most rows find an entry like them. Rows that are entries already speak for the first. */
+  get doubt(): Doubt | undefined {
+    const known = this.imported - this.counts.created;
+    const likely = [...this.#similar.values()].filter(({ found, alike, isFirst }) => {
+      const more = isFirst ? known : 0;
+      return alike + more > 0 && 2 * (alike + more) >= found + more;
+    });
+    return likely.sort((one, other) => Number(other.isFirst) - Number(one.isFirst) || other.alike - one.alike)[0];
+  }
+}
