@@ -14,6 +14,7 @@ const MIGRATIONS = {
   membership: [],
   sites: [],
   backups: [],
+  importJournal: [],
   importRecord: [],
 } as const satisfies Readonly<Record<string, readonly Migration[]>>;
 
