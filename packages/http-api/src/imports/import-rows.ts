@@ -9,7 +9,7 @@ import { type ImportNotes, withNotes } from "./import-notes.js";
 import type { DifferentValue, ImportedRows, ImportRequest, ImportRow, RowOutcome } from "./import-request.js";
 import { changesOf, isCounter, WITHIN } from "./places.js";
 import type { RowSearch } from "./row-search.js";
-import { RowUuid, rowAtSite } from "./row-uuid.js";
+import { RowUuid } from "./row-uuid.js";
 import { typedRow } from "./typed-row.js";
 
 const EXAMPLES_MAX = 10;
@@ -40,8 +40,14 @@ export const importRows = async (
 
 class ImportStep {
   readonly answer: ImportedRows = {
-    ...{ outcomes: [], uuids: [], contested: [], edits: [], similar: [] },
-    ...{ keyed: 0, unlike: 0, isEdited: false },
+    outcomes: [],
+    uuids: [],
+    contested: [],
+    edits: [],
+    similar: [],
+    keyed: 0,
+    unlike: 0,
+    isEdited: false,
   };
   /** What was there before a recovery, whose result shows after the commit. */
   readonly recovered = new Map<Uuid, EntryLife | undefined>();
@@ -59,25 +65,26 @@ class ImportStep {
     const { answer, replica, search } = this;
     const { isPlan, texts } = this.request;
     const rules = new EntryRules(replica);
-    const rows = this.request.rows.map((row) =>
-      rowAtSite(search, typedRow(rules.of(row.attributes), row, undefined, texts)),
-    );
+    const key = await search.keyFor(this.request.rows);
+    answer.key = key.column;
+    const rows = this.request.rows.map((row) => key.atSite(typedRow(rules.of(row.attributes), row, undefined, texts)));
     const found = await search.entriesOf(rows);
     const open = new Map<number, RowUuid>();
     for (const [at, row] of rows.entries()) {
       this.at = at;
       const entries = found && (found.get(row) ?? []);
       if (isPlan) answer.isEdited ||= isEditedRow(this.request.rows[at] as ImportRow);
-      if (search.keyOf(row) !== undefined) answer.keyed += 1;
-      const same = entries?.length === 1 && this.#isSettled(rules, row, entries[0] as Entry) ? entries[0] : undefined;
-      const named = same ? undefined : new RowUuid(search, row, entries);
+      const hasKey = key.valueIn(row) !== undefined;
+      answer.keyed += Number(hasKey);
+      const same =
+        entries?.length === 1 && this.#isSettled(rules, row, hasKey, entries[0] as Entry) ? entries[0] : undefined;
+      const named = same ? undefined : new RowUuid(key, row, entries);
       answer.uuids.push(same?.uuid ?? (named as RowUuid).first);
       answer.outcomes.push(same ? "same" : "created");
       if (named && (found || !isPlan)) open.set(at, named);
     }
     this.at = undefined;
     if (open.size > 0) await withNotes(replica, (notes) => this.#write(notes, open));
-    answer.key = search.key;
     if (!isPlan || !found) return;
     const isNew = ([at, { row, first }]: [number, RowUuid]): boolean =>
       row.isDerived === true && answer.outcomes[at] === "created" && answer.uuids[at] === first;
@@ -87,16 +94,15 @@ class ImportStep {
   }
 
   /** Most rows are as their entries, and need neither notes nor the writer. */
-  #isSettled(rules: EntryRules, row: ImportRow, entry: Entry): boolean {
-    const isKeyless = row.isDerived && this.search.keyOf(row) === undefined;
+  #isSettled(rules: EntryRules, row: ImportRow, hasKey: boolean, entry: Entry): boolean {
     // In writing, an earlier row may change an entry that a row names, and what a list says by a key is noted.
-    const needsNotes = isKeyless ? row.uuid !== entry.uuid : !this.request.isPlan;
+    const needsNotes = row.isDerived && !hasKey ? row.uuid !== entry.uuid : !this.request.isPlan;
     if (needsNotes || entry.modifiedAt.ts > (row.since ?? Number.POSITIVE_INFINITY)) return false;
     return isAsRow(rules.of(row.attributes), row, entry);
   }
 
   async #write(notes: ImportNotes, rows: ReadonlyMap<number, RowUuid>): Promise<void> {
-    const { answer, request, search } = this;
+    const { answer, request } = this;
     const all = [...rows.values()];
     await RowUuid.load(notes, all);
     for (const [at, named] of rows) {
@@ -108,7 +114,7 @@ class ImportStep {
     }
     this.at = undefined;
     const listed = all.find(({ row }) => row.isDerived && row.isPart)?.row;
-    if (listed && !request.isPlan && search.key === undefined) notes.noteKeyless(Object.keys(listed.attributes));
+    if (listed && !request.isPlan && answer.key === undefined) notes.noteKeyless(Object.keys(listed.attributes));
     this.#noteRun(notes);
   }
 
@@ -129,7 +135,7 @@ class ImportStep {
       note.wasDeleted = isDeleted || undefined;
       return this.#put(notes, uuid, row, undefined);
     }
-    const compared = compareRow(notes, { ...request, key: this.search.key }, row, { uuid, life, note });
+    const compared = compareRow(notes, { ...request, key: answer.key }, row, { uuid, life, note });
     if (compared.isUnlike) answer.unlike += 1;
     answer.isEdited ||= compared.isEdited;
     this.#show(answer.edits, compared.taken);

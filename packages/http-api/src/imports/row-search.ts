@@ -1,12 +1,9 @@
-import { type Entry, notesIn, type Replica, type ReplicaStatus, type Uuid } from "@concordat/replica";
-import { attributesToJson } from "../entry/entry-json.js";
-import type { Json } from "../json/json.js";
-import { valueAt } from "./cells.js";
-import { uuidOfText } from "./derived-uuid.js";
+import { type Entry, notesIn, type Replica, type Uuid } from "@concordat/replica";
 import { EntryRules } from "./entry-rules.js";
 import { EntryTable } from "./entry-table.js";
 import type { ImportRequest, ImportRow, SimilarRow } from "./import-request.js";
-import { looseText, textOf } from "./print.js";
+import { looseText } from "./print.js";
+import { RowKey } from "./row-key.js";
 import { SimilarEntries } from "./similar-entries.js";
 import { otherReading } from "./typed-row.js";
 
@@ -18,8 +15,7 @@ const INDEX_COST = 8;
 
 /** Finds the entries of the rows of one import: by a uuid, by the value of the key, or else by all values of a row. */
 export class RowSearch {
-  /** The one that was named, or else a unique attribute, once a list has begun. */
-  key: string | undefined;
+  #key: RowKey;
   #mayChooseKey: boolean;
   /** Until reading all entries once costs less. */
   #indexedRowsLeft: number;
@@ -31,75 +27,45 @@ export class RowSearch {
   private constructor(
     private readonly replica: Replica,
     private readonly request: Pick<ImportRequest, "key" | "restarts">,
-    readonly status: ReplicaStatus,
     private readonly isBlank: boolean,
   ) {
-    this.key = request.key;
+    this.#key = new RowKey(replica, request.key);
     this.#mayChooseKey = request.key === undefined && !request.restarts;
-    this.#indexedRowsLeft = status.totals.liveEntries / INDEX_COST;
+    this.#indexedRowsLeft = replica.status().totals.liveEntries / INDEX_COST;
   }
 
   static async open(replica: Replica, { key, restarts }: Pick<ImportRequest, "key" | "restarts">): Promise<RowSearch> {
-    const status = replica.status();
-    const isEmpty = status.totals.liveEntries + status.totals.tombstones === 0;
+    const { totals } = replica.status();
+    const isEmpty = totals.liveEntries + totals.tombstones === 0;
     const first = isEmpty ? await replica.transact((transaction) => notesIn(transaction).list("").next()) : undefined;
-    return new RowSearch(replica, { key, restarts }, status, first?.result.done === true);
+    return new RowSearch(replica, { key, restarts }, first?.result.done === true);
   }
 
-  /** Of a row of a list, if it has one. */
-  keyOf({ isDerived, attributes }: ImportRow): Json | undefined {
-    return isDerived && this.key !== undefined ? valueAt(attributes, this.key) : undefined;
-  }
-
-  /** What the node notes the entry of a row under: it follows from the key, or else from the row. */
-  nameOf(row: ImportRow): Uuid {
-    const value = this.keyOf(row);
-    return value === undefined ? row.uuid : uuidOfText(`${this.key}\n${textOf(value)}\n0`);
-  }
-
-  /** That of a new entry: equal on all nodes, and by a key another one in another domain, area, kind or list. */
-  uuidOf(row: ImportRow, times = 0): Uuid {
-    const [value, { attributes }, { domainUuid, site }] = [this.keyOf(row), row, this.status];
-    if (value === undefined) return row.uuid;
-    const place = [attributes[site?.attribute ?? "area"] ?? site?.writes[0], attributes.kind];
-    return uuidOfText(
-      JSON.stringify([domainUuid, place, Object.keys(attributes).sort(), this.key, looseText(value), times]),
-    );
-  }
-
-  hasKeyOf(row: ImportRow, entry: Entry | undefined, key = this.key ?? ""): boolean {
-    if (entry === undefined || keyText(entry, key) !== looseText(valueAt(row.attributes, key))) return false;
-    return this.replica.schema[key]?.unique === true || this.#isNear(row, entry);
-  }
-
-  /** Each kind and each area may count from 1. */
-  #isNear({ attributes }: ImportRow, entry: Entry): boolean {
-    const [{ kind = null }, { site }] = [attributes, this.status];
-    const isOtherKind = kind !== null && kind !== entry.attributes.kind;
-    if (isOtherKind && new EntryRules(this.replica).kindOf(attributes)) return false;
-    return site === undefined || (attributes[site.attribute] ?? site.writes[0]) === entry.attributes[site.attribute];
+  /** Takes a unique attribute for the key, by the first rows of a list that has none. */
+  async keyFor(rows: readonly ImportRow[]): Promise<RowKey> {
+    const listed = this.#mayChooseKey ? rows.filter(({ isDerived }) => isDerived) : [];
+    if (listed.length === 0) return this.#key;
+    this.#key = new RowKey(this.replica, await this.#uniqueColumnOf(listed));
+    this.#mayChooseKey = false;
+    return this.#key;
   }
 
   /** @returns `undefined` if all rows are known to be new */
   async entriesOf(rows: readonly ImportRow[]): Promise<FoundEntries | undefined> {
-    const listed = rows.filter(({ isDerived }) => isDerived);
-    if (this.#mayChooseKey && listed.length > 0) {
-      this.key = await this.#uniqueKeyOf(listed);
-      this.#mayChooseKey = false;
-    }
     if (this.isBlank || this.#newSteps.has(nameOfStep(rows))) return undefined;
-    const found: FoundEntries = new Map();
-    // No other entry has a unique value than the one that has its uuid from it, as most have.
-    const isUnique = this.replica.schema[this.key ?? ""]?.unique === true;
-    const guessed = rows.filter((row) => isUnique || this.keyOf(row) === undefined);
-    const own = await this.replica.getMany(guessed.map((row) => this.uuidOf(row)));
+    const [key, found]: [RowKey, FoundEntries] = [this.#key, new Map()];
+    const hasValue = (row: ImportRow): boolean => key.valueIn(row) !== undefined;
+    // Most entries have their uuid from their unique value, which no other entry can have.
+    const guessed = rows.filter((row) => key.isUnique || !hasValue(row));
+    const own = await this.replica.getMany(guessed.map((row) => key.uuidOf(row)));
     for (const [at, row] of guessed.entries())
-      if (own[at] && (this.keyOf(row) === undefined || this.hasKeyOf(row, own[at]))) found.set(row, [own[at]]);
-    const keyed = listed.filter((row) => !found.has(row) && this.keyOf(row) !== undefined);
-    for (const [row, entries] of await this.#keyedEntries(this.key ?? "", keyed)) found.set(row, entries);
-    const lost = this.request.restarts ? [] : listed.filter((row) => !found.has(row));
+      if (own[at] && (!hasValue(row) || key.finds(row, own[at]))) found.set(row, [own[at]]);
+    const keyed = rows.filter((row) => !found.has(row) && hasValue(row));
+    for (const [row, entries] of await this.#keyedEntries(keyed)) found.set(row, entries);
+    const listed = this.request.restarts ? [] : rows.filter(({ isDerived }) => isDerived);
+    const lost = listed.filter((row) => !found.has(row));
     if (lost.length === 0) return found;
-    this.#similar ??= SimilarEntries.read(this.replica, listed, (row, entry) => this.#isNear(row, entry));
+    this.#similar ??= SimilarEntries.read(this.replica, listed, key);
     for (const [row, entry] of await (await this.#similar).equalTo(lost)) found.set(row, [entry]);
     return found;
   }
@@ -111,11 +77,11 @@ export class RowSearch {
 
   /** Of the new rows of a list without a key, by their index: those that may be changed entries. */
   async similarTo(rows: ReadonlyMap<number, ImportRow>): Promise<readonly SimilarRow[]> {
-    return (this.key === undefined && (await this.#similar)?.similarTo(rows)) || [];
+    return (this.#key.column === undefined && (await this.#similar)?.similarTo(rows)) || [];
   }
 
   /** Of several, the one that finds most entries: the others have changed. */
-  async #uniqueKeyOf(rows: readonly ImportRow[]): Promise<string | undefined> {
+  async #uniqueColumnOf(rows: readonly ImportRow[]): Promise<string | undefined> {
     const rules = new EntryRules(this.replica);
     const isKey = ({ attributes }: ImportRow, name: string): boolean =>
       typeof attributes[name] !== "object" && rules.of(attributes)[name]?.unique === true;
@@ -129,21 +95,22 @@ export class RowSearch {
     return best;
   }
 
-  async #keyedEntries(key: string, rows: readonly ImportRow[]): Promise<FoundEntries> {
+  async #keyedEntries(rows: readonly ImportRow[]): Promise<FoundEntries> {
     if (rows.length === 0) return new Map();
-    const texts = rows.map(({ attributes }) => looseText(valueAt(attributes, key)) ?? "");
+    const key = this.#key;
+    const texts = rows.map((row) => looseText(key.valueIn(row)) ?? "");
     this.#indexedRowsLeft -= rows.length;
-    let entries = this.#indexedRowsLeft < 0 ? undefined : await this.#indexedEntries(key, rows);
+    let entries = this.#indexedRowsLeft < 0 ? undefined : await this.#indexedEntries(key.column ?? "", rows);
     if (entries === undefined) {
-      this.#byKey ??= EntryTable.of(this.replica.entries(), (entry) => [keyText(entry, key)]);
+      this.#byKey ??= EntryTable.of(this.replica.entries(), (entry) => [key.textIn(entry)]);
       const table = await this.#byKey;
       const uuids = new Set<Uuid>(texts.flatMap((text) => table.get(text)));
       entries = (await this.replica.getMany([...uuids])).flatMap((entry) => entry ?? []);
     }
     const byText = new Map<string | undefined, Entry[]>(texts.map((text) => [text, []]));
-    for (const entry of entries) byText.get(keyText(entry, key))?.push(entry);
+    for (const entry of entries) byText.get(key.textIn(entry))?.push(entry);
     const meant = (row: ImportRow, at: number): Entry[] =>
-      (byText.get(texts[at]) ?? []).filter((entry) => this.hasKeyOf(row, entry, key));
+      (byText.get(texts[at]) ?? []).filter((entry) => key.finds(row, entry));
     return new Map(rows.map((row, at) => [row, meant(row, at)]));
   }
 
@@ -165,9 +132,3 @@ export class RowSearch {
 }
 
 const nameOfStep = (rows: readonly ImportRow[]): string => `${rows.length} ${rows[0]?.uuid} ${rows.at(-1)?.uuid}`;
-
-const keyText = ({ attributes }: Entry, key: string): string | undefined => {
-  const value = attributes[key];
-  const isPlain = typeof value === "string" || Number.isSafeInteger(value);
-  return isPlain ? String(value) : looseText(valueAt(attributesToJson(attributes), key));
-};

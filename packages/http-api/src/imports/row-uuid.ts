@@ -1,11 +1,11 @@
 import type { Entry, Uuid } from "@concordat/replica";
 import { Problem } from "../problem/problem.js";
 import { printsOf } from "./cells.js";
-import { derivedUuid, uuidOfText } from "./derived-uuid.js";
+import { derivedUuid } from "./derived-uuid.js";
 import { type ImportNotes, printOfNames } from "./import-notes.js";
 import type { ImportRow } from "./import-request.js";
 import { looseText } from "./print.js";
-import type { RowSearch } from "./row-search.js";
+import type { RowKey } from "./row-key.js";
 
 /** Says which entry a row is, also if that was deleted, and which uuid a new one gets. */
 export class RowUuid {
@@ -17,13 +17,13 @@ export class RowUuid {
 
   /** @param found the entries that have the values of the row; `undefined` if the row is known to be new */
   constructor(
-    private readonly search: RowSearch,
+    private readonly key: RowKey,
     readonly row: ImportRow,
     private readonly found: readonly Entry[] | undefined,
   ) {
-    this.#hasKey = search.keyOf(row) !== undefined;
-    this.name = search.nameOf(row);
-    this.first = found?.[0]?.uuid ?? search.uuidOf(row);
+    this.#hasKey = key.valueIn(row) !== undefined;
+    this.name = key.nameOf(row);
+    this.first = found?.[0]?.uuid ?? key.uuidOf(row);
   }
 
   /** Reads at once what `uuid` will probably read for each of them. */
@@ -42,15 +42,15 @@ export class RowUuid {
 
   /** @throws Problem `invalid_body` if several entries have the key of the row */
   async uuid(notes: ImportNotes): Promise<Uuid> {
-    const { row, search, name, found } = this;
+    const { row, key, name, found } = this;
     if (!row.isDerived) return renamed(notes, row.uuid);
     const live: Uuid[] = [];
     // An earlier row may have changed them.
     for (const { uuid } of (this.#hasKey && found) || [])
-      if (search.hasKeyOf(row, await notes.transaction.get(uuid))) live.push(uuid);
+      if (key.finds(row, await notes.transaction.get(uuid))) live.push(uuid);
     const [only, other] = live;
     if (other) {
-      const message = `${search.key} ${looseText(search.keyOf(row))} is in several entries: it is no key`;
+      const message = `${key.column} ${looseText(key.valueIn(row))} is in several entries: it is no key`;
       throw new Problem("invalid_body", message);
     }
     if (only) return only;
@@ -63,7 +63,7 @@ export class RowUuid {
     for (const uuid of [meant ?? [], await this.#withoutKey(notes)].flat())
       if ((await notes.wasThere(uuid)) && (await this.#isSame(notes, uuid))) return uuid;
     for (let times = 0; ; times += 1) {
-      const uuid = times === 0 && !found?.length ? this.first : search.uuidOf(row, times);
+      const uuid = times === 0 && !found?.length ? this.first : key.uuidOf(row, times);
       if (!(await notes.wasThere(uuid)) || (await this.#isSame(notes, uuid))) return uuid;
     }
   }
@@ -71,29 +71,22 @@ export class RowUuid {
   /** What earlier lists without a key made of rows that began with this value: their uuids begin alike. */
   async #withoutKey(notes: ImportNotes): Promise<readonly Uuid[]> {
     const names = Object.keys(this.row.attributes);
-    const isFirst = this.row.isPart && names[0] === this.search.key && this.found !== undefined;
+    const isFirst = this.row.isPart && names[0] === this.key.column && this.found !== undefined;
     return isFirst && (await notes.hadKeyless(names)) ? notes.uuidsFrom(this.row.uuid.slice(0, 13)) : [];
   }
 
   /** Numbers are given again: an entry that has another one now, or was unlike the row, is somebody else. */
   async #isSame(notes: ImportNotes, uuid: Uuid): Promise<boolean> {
-    const { row, search } = this;
+    const { row, key } = this;
     const [found, names] = [await notes.transaction.lookup(uuid), Object.keys(row.attributes)];
-    if (found.kind === "live") return search.hasKeyOf(row, found.entry);
+    if (found.kind === "live") return key.finds(row, found.entry);
     if (found.kind === "absent") return (await notes.listedAs(uuid)) === printOfNames(names);
     const [note, own] = [await notes.of(uuid), printsOf(notes.rules.of(row.attributes), uuid, row)];
-    const known = names.filter((name) => name !== search.key && notes.lastPrints(note, name) !== undefined);
+    const known = names.filter((name) => name !== key.column && notes.lastPrints(note, name) !== undefined);
     const unlike = known.filter((name) => own[name] !== notes.lastPrints(note, name)?.[name]);
     return !unlike.includes("kind") && (unlike.length === 0 || unlike.length * 2 < known.length);
   }
 }
-
-/** Two sites that import one list make an entry each, in their own areas. */
-export const rowAtSite = ({ status: { site } }: RowSearch, row: ImportRow): ImportRow => {
-  if (site === undefined || !row.isDerived || (row.attributes[site.attribute] ?? null) !== null) return row;
-  const uuid = row.uuid.slice(0, 24) + uuidOfText(`${site.writes[0]}\n${row.uuid}`).slice(24);
-  return { ...row, uuid: uuid as Uuid, former: [...(row.former ?? []), row.uuid] };
-};
 
 /** Up to 0.2.0, what had been deleted returned under another uuid. */
 const renamed = async ({ transaction }: ImportNotes, uuid: Uuid): Promise<Uuid> => {

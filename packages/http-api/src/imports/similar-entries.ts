@@ -5,8 +5,7 @@ import { filledColumns, memberOf } from "./cells.js";
 import { EntryTable } from "./entry-table.js";
 import type { ImportRow, SimilarRow } from "./import-request.js";
 import { looseText } from "./print.js";
-
-type IsNear = (row: ImportRow, entry: Entry) => boolean;
+import type { RowKey } from "./row-key.js";
 
 /** For the rows of a list without a key: the entries that equal them, and those that they may be changes of. */
 export class SimilarEntries {
@@ -16,11 +15,11 @@ export class SimilarEntries {
     private readonly table: EntryTable,
     private readonly names: readonly string[],
     private readonly keys: readonly string[],
-    private readonly isNear: IsNear,
+    private readonly rowKey: RowKey,
   ) {}
 
   /** Reads all entries once. */
-  static async read(replica: Replica, rows: readonly ImportRow[], isNear: IsNear): Promise<SimilarEntries> {
+  static async read(replica: Replica, rows: readonly ImportRow[], rowKey: RowKey): Promise<SimilarEntries> {
     const names = Object.keys(rows[0]?.attributes ?? {});
     const keys = names.filter((name) => {
       const texts = rows.flatMap((row) => textAt(valuesOf(row), [name]) ?? []);
@@ -31,7 +30,7 @@ export class SimilarEntries {
       const values = attributesToJson(entry.attributes);
       return columns.map((some) => textAt(values, some));
     });
-    return new SimilarEntries(replica, table, names, keys, isNear);
+    return new SimilarEntries(replica, table, names, keys, rowKey);
   }
 
   /** The second of two equal rows is the second such entry. A table says nothing of what it has no column for. */
@@ -69,7 +68,8 @@ export class SimilarEntries {
     );
     const entries = new Map((await this.replica.getMany([...new Set(uuids.flat())])).map((one) => [one?.uuid, one]));
     const isFound = (entry: Entry, at: number): boolean =>
-      textAt(attributesToJson(entry.attributes), names) === texts[at] && this.isNear(rows[at] as ImportRow, entry);
+      textAt(attributesToJson(entry.attributes), names) === texts[at] &&
+      this.rowKey.isNear(rows[at] as ImportRow, entry);
     return uuids.map((some, at) => some.flatMap((uuid) => entries.get(uuid) ?? []).filter((one) => isFound(one, at)));
   }
 }
