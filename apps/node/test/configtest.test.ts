@@ -3,7 +3,7 @@ import { mkdir, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { startPostgres } from "@concordat/storage-postgres/testing";
 import { describe, expect, it } from "vitest";
-import { runCommand } from "./testing/command.js";
+import { runCommand, startCommand } from "./testing/command.js";
 import { eventually } from "./testing/eventually.js";
 import { createNode, createPair, createSyncedPair } from "./testing/nodes.js";
 
@@ -46,7 +46,9 @@ describe("configtest refuses what a start refuses", () => {
   it("text in the quotes of a word processor, and says how it is written", async () => {
     const node = await createNode();
     await node.editConfig((text) => text.replace(/"\.\/data"/, "“./data”"));
-    expect((await node.run("configtest")).stderr).toContain('text stands in straight quotes: "./data"');
+    // The built command reads its own patterns, too.
+    const { stderr } = await startCommand(["configtest"], node.directory).exited;
+    expect(stderr).toContain('text stands in straight quotes: "./data"');
   });
 
   it("a missing certificate of the data API", async () => {

@@ -48,6 +48,8 @@ describe("concordat entry", () => {
     const entry = JSON.parse(stdout) as EntryJson;
     const again = await node.runWith(stdout, "entry", "put", entry.uuid, "-", "--json");
     expect(JSON.parse(again.stdout).attributes).toEqual({ title: "piped" });
+    const edited = await node.runWith(stdout.replace("piped", "edited"), "entry", "put", "--json");
+    expect(JSON.parse(edited.stdout)).toMatchObject({ uuid: entry.uuid, attributes: { title: "edited" } });
     // The two words the other way round.
     const swapped = await node.run("entry", "put", '{"title": "new"}', entry.uuid, "--json");
     expect(JSON.parse(swapped.stdout)).toMatchObject({ uuid: entry.uuid, attributes: { title: "new" } });

@@ -74,8 +74,14 @@ describe("import reads a file in any common form", () => {
     const { stderr } = await node.run("import", "file");
     const [option = "", word] = /--encoding (\S+) for "(12²)"/.exec(stderr)?.slice(1) ?? [];
     expect(word, stderr).toBe("12²");
-    expect(await node.run("import", "--encoding", option, "file")).toMatchObject({ exitCode: 0 });
+    await shell(`"$0" "$1" import --encoding ${option} file`);
     expect((await node.run("export")).stdout).toContain('{"price":"5 €","size":"12²","title":"a"}');
+  });
+
+  it("with the digits of other scripts, which the built command has in its patterns", async () => {
+    await writeFile(path("file"), "title,count\na,１２\n");
+    await shell('"$0" "$1" import file');
+    expect((await node.run("export")).stdout).toContain('{"count":12,"title":"a"}');
   });
 
   it("and refuses unsupported formats without leaving files behind", async () => {
