@@ -77,7 +77,30 @@ it("a corrected line counts after the wrong one was taken back", async () => {
   expect(await phone()).toBe("new");
 });
 
+it("a cell of an export can be edited once more", async () => {
+  const { desk, ann, text } = await exported();
+  for (const town of ["Zgu", "Zug"]) await desk.import(text.replace("Bern", town));
+  expect((await desk.node.entry(ann)).attributes.town).toBe("Zug");
+});
+
 describe("a list", () => {
+  it("leaves a correction in an entry that stayed when the list was taken back", async () => {
+    const desk = await ImportingNode.start("name unique");
+    await desk.import("name,town\nAnn,Bern\n");
+    await desk.node.patch(await desk.uuidOf("Ann"), { town: "Zug" });
+    await desk.undo();
+    await desk.import("name,town\nAnn,Bern\n");
+    expect(await desk.content()).toEqual([{ name: "Ann", town: "Zug" }]);
+  });
+
+  it.each([7, 0])("says nothing of a counter at %i by an empty cell", async (stock) => {
+    const desk = await ImportingNode.start("name unique", "stock merge=counter");
+    await desk.import("name,stock,price\ntea,10,1\n");
+    await desk.node.patch(await desk.uuidOf("tea"), { stock });
+    for (const cells of [",2", "10,3"]) await desk.import(`name,stock,price\ntea,${cells}\n`);
+    expect((await desk.content())[0]?.stock ?? 0).toBe(stock);
+  });
+
   it("that was all equal is remembered", async () => {
     const desk = await ImportingNode.start("name unique");
     const ann = await desk.node.put({ name: "Ann", phone: "old" });

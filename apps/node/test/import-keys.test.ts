@@ -1,7 +1,9 @@
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { eventually } from "./testing/eventually.js";
 import { ImportingNode } from "./testing/importing-node.js";
-import { createSyncedPair } from "./testing/nodes.js";
+import { createNode, createSyncedPair } from "./testing/nodes.js";
 import { startShop } from "./testing/sites.js";
 
 const JANUARY = "number,name,town,phone\n1,Ann,Bern,a\n2,Bob,Chur,b\n3,Cy,Zug,c\n";
@@ -47,6 +49,24 @@ describe("a key finds its entry", () => {
       { kind: "customer", number: 1, name: "Ann", town: "Bern" },
       { kind: "product", number: 1, name: "chair", price: 7 },
     ]);
+  });
+
+  it("as it did for the last list with these columns, unless that was taken back", async () => {
+    const desk = await ImportingNode.start();
+    await desk.import(JANUARY);
+    await desk.import(FEBRUARY, ...BY_NUMBER);
+    expect(await desk.import(JANUARY.replace("Chur", "Sion"))).toMatch(/with its number.*1 changed/s);
+    for (const _ of ["March", "February"]) await desk.undo();
+    expect(await desk.refusal(FEBRUARY)).toContain("--key number");
+  });
+
+  it.each([
+    ["all numbers and dates are new", "price,stock,day\n1,10,5,2026-01-01", "price,stock,day\n1,11,4,2026-01-02"],
+    ["a word is new, and a column", "status\n1,open", "status,tracking\n1,shipped,X1"],
+  ])("in the next edition of a list in which %s", async (_, first, next) => {
+    const desk = await ImportingNode.start("number unique");
+    await desk.import(`number,${first}\n`);
+    expect(await desk.import(`number,${next}\n`)).toContain("1 changed");
   });
 
   it("by the unique attribute that has not changed", async () => {
@@ -95,6 +115,36 @@ describe("nothing is written", () => {
 });
 
 describe("without a key", () => {
+  const many = `name,town,phone\n${Array.from({ length: 600 }, (_, at) => `P${at},T${at % 7},p${at}\n`).join("")}`;
+  it.each([
+    ["in a column that entries repeat", "name,team,land\nAnn,a,CH\nBob,b,CH\nCy,b,CH\n", "name,team,land\nDora,a,CH\n"],
+    ["of an entry that another row is", many, `${many}P3,Sion,none\n`],
+  ])("a new row may have a value %s", async (_, first, next) => {
+    const desk = await ImportingNode.start();
+    await desk.import(first);
+    await desk.import(next);
+    expect(await desk.undo()).toContain("removed 1 entry");
+  });
+
+  it("a member that the first object lacks may be the key", async () => {
+    const desk = await ImportingNode.start();
+    const list = (name: string) => `{"note":"x"}\n{"number":2,"name":"${name}","town":"Chur"}\n`;
+    await desk.import(list("Bob"), "--bare");
+    expect(await desk.refusal(list("Bobby"), "--bare")).toContain("--key number");
+  });
+
+  it("--restart adds the rows in doubt, or else those that other files have brought, once", async () => {
+    const desk = await ImportingNode.start();
+    const restart = async (name: string, list: string) => {
+      await writeFile(join(desk.node.directory, name), list);
+      for (const _ of ["first", "again"]) await desk.node.run("import", "--restart", name);
+      return (await namesIn(desk)).join();
+    };
+    await desk.import(JANUARY);
+    expect(await restart("february", FEBRUARY)).toBe("Ann,Bob,Bob,Cy");
+    expect(await restart("march", JANUARY)).toBe("Ann,Ann,Bob,Bob,Bob,Cy,Cy");
+  });
+
   it("a row is an entry that equals it, whoever made that, and stays it", async () => {
     const desk = await ImportingNode.start();
     await desk.import("name,town\nAnn,Bern\nAnn,Zug\nBob,Zug\n");
@@ -145,6 +195,36 @@ describe("whom somebody has deleted stays away", () => {
     expect(await namesIn(desk)).toEqual(["Ann", "Cy"]);
     await desk.import(FEBRUARY, "--replace", ...BY_NUMBER);
     expect(await desk.uuidOf("Bob")).toContain(bob || "-");
+  });
+});
+
+describe("after a deletion", () => {
+  const entry = (name: string, more = "") => `dn: uid=${name}\nname: ${name}\nmail: ${name}@x\n${more}\n`;
+  it("an entry of LDIF stays away, though another one has changed what is a list", async () => {
+    const desk = await ImportingNode.start();
+    await desk.import(entry("Ann") + entry("Bob"));
+    await desk.node.remove(await desk.uuidOf("Bob"));
+    expect(await desk.import(entry("Ann", "mail: a@y\n") + entry("Bob"))).toContain("deleted here since (line 6)");
+  });
+
+  it.each([
+    ["one more column is the same list", "number,name,town,phone,born\n2,Bob,Chur,b,1970\n", ["Ann", "Cy"]],
+    ["other columns are another", "number,article,price\n2,chair,5\n", ["Ann", "Cy", undefined]],
+  ])("%s, also after the purge", async (_, list, names) => {
+    for (const isPurged of [false, true]) {
+      const node = await createNode();
+      if (isPurged) await node.addReplicationLines('changelog_max_age = "1s"');
+      await node.start();
+      const desk = new ImportingNode(node);
+      await desk.import(JANUARY, ...BY_NUMBER);
+      await node.remove(await desk.uuidOf("Bob"));
+      await eventually(
+        () => node.status(),
+        ({ totals }) => !isPurged || totals.tombstones === 0,
+      );
+      await desk.import(list, ...BY_NUMBER);
+      expect(await namesIn(desk)).toEqual(names);
+    }
   });
 });
 

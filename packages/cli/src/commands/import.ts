@@ -27,7 +27,7 @@ export const addImport = (program: Command): void => {
         .conflicts(["dryRun", "restart", "uuid"]),
     )
     .option("--key <column>", "for lists: a row changes the entry that has its value in this column")
-    .option("--restart", "for lists: add the rows that no entry equals, also beside similar ones")
+    .option("--restart", "for lists: add rows beside similar entries; if there are none, beside equal ones")
     .option("--replace", "take what the file has, also where it was changed or deleted here since the last import")
     .option("--uuid <uuid>", "import only this entry; may be given several times", collected)
     .option("--bare", 'for JSON: each object holds only attributes, {"title": "hello"}')

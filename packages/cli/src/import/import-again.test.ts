@@ -3,6 +3,7 @@ import type { Uuid } from "@concordat/crdt";
 import { forgetImports } from "@concordat/http-api/imports";
 import { connect, notesIn, type Replica } from "@concordat/replica";
 import { describe, expect, it } from "vitest";
+import { RowIdentity } from "./row-identity.js";
 import { ID, nodeUnderTest } from "./testing/node-under-test.js";
 
 const TABLE = 'name,version\n"Anna",1.10\n"Bo",1.50\n"Bo",1.50\n';
@@ -59,6 +60,14 @@ it("of two lines with one uuid the later counts, whatever their sizes, and also 
     expect((await node.import(lines(draft, draft, "final"))).failure).toBeUndefined();
     expect((await node.replica.get(ID))?.attributes.text).toBe("final");
   }
+});
+
+it("what was corrected in an entry that 0.2.0 had made of a row stays, also by a key", async () => {
+  const node = await nodeUnderTest();
+  const [uuid] = new RowIdentity("list").of({ line: 1, attributes: { number: 1, town: "Bern" } }).former ?? [];
+  await node.replica.create({ number: 1, town: "Zug" }, { uuid });
+  const { counts } = await node.import(Buffer.from('{"number":1,"town":"Bern"}\n'), { bare: true, key: "number" });
+  expect(counts).toMatchObject({ kept: 1 });
 });
 
 it("a deleted entry that 0.3.0 had made by a key stays away", async () => {

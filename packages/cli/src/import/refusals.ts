@@ -38,7 +38,7 @@ export const expectOneList = (file: string, isTable: boolean, sent: SentRows, re
   }
   if (!replaces && unlike > 0 && unlike === counts.changed + counts.same + counts.kept) {
     const remedy = `this is another list: give its column ${by} another name; if it means these entries, add --replace`;
-    throw refusal(file, `by ${by}, its rows find ${formatCount(unlike)} entries that are about something else`, remedy);
+    throw refusal(file, `by ${by}, its rows find ${formatEntries(unlike)} about something else`, remedy);
   }
 };
 

@@ -49,13 +49,15 @@ export const reportLines = (sent: SentRows, isPlan = false): readonly string[] =
     count > 0 ? `${formatCount(count)} ${what}` : [],
   );
   return [
+    sent.key !== undefined && created < imported && `a row is the entry with its ${key}`,
     same === imported && same > 0 && `${were(same)} there already, and nothing changed`,
     same < imported && (created < imported || isPlan) && some.join(", "),
     ...(isPlan ? examples.edits : []).map(
       ({ operation, name, here, file }) => `line ${formatCount(operation)}: ${name} ${shown(here)} → ${shown(file)}`,
     ),
     kept > 0 && `${were(kept)} changed here since: that stays`,
-    deleted > 0 && `${were(deleted)} deleted here since: --replace brings back what the file has`,
+    deleted > 0 &&
+      `${were(deleted)} deleted here since (${linesOf(sent.deletedLines, deleted)}): --replace brings back what the file has`,
     ...examples.contested.map(
       ({ operation, name, here, file, isSpoilt }) =>
         `line ${formatCount(operation)}: ${name} stays ${named(here)}, as ${isSpoilt ? "a program seems to have damaged the file's" : "it was changed here, too; the file has"} ${named(file)}`,
@@ -68,6 +70,9 @@ export const reportLines = (sent: SentRows, isPlan = false): readonly string[] =
       `${formatCount(doubled.count)} ${doubled.count === 1 ? "line has" : "lines have"} the ${key} of an earlier line, and replaced its entry; the first is line ${formatCount(doubled.firstLine)}: give each entry a ${key} of its own, or none`,
   ].filter((line): line is string => Boolean(line));
 };
+
+const linesOf = (lines: readonly number[], count: number): string =>
+  `line${count > 1 ? "s" : ""} ${lines.map(formatCount).join(", ")}${count > lines.length ? ", …" : ""}`;
 
 const named = (json: Json): string => (typeof json === "string" ? quoted(json) : shown(json));
 

@@ -5,6 +5,14 @@ export class SeenUuids {
 
   /** @returns whether the uuid was there */
   add(uuid: string): boolean {
+    return this.#find(uuid, true);
+  }
+
+  has(uuid: string): boolean {
+    return this.#find(uuid, false);
+  }
+
+  #find(uuid: string, adds: boolean): boolean {
     let one = 0;
     let other = 0;
     for (let at = 0; at < uuid.length; at += 1) {
@@ -16,13 +24,14 @@ export class SeenUuids {
       [this.#table, this.#size] = [new Int32Array(2 * full.length), 0];
       for (let at = 0; at < full.length; at += 2) if (full[at]) this.#put(full[at] as number, full[at + 1] as number);
     }
-    return this.#put(one || 1, other);
+    return this.#put(one || 1, other, adds);
   }
 
-  #put(one: number, other: number): boolean {
+  #put(one: number, other: number, adds = true): boolean {
     const table = this.#table;
     let at = 2 * ((other >>> 4) % (table.length / 2));
     for (; table[at] !== 0; at = (at + 2) % table.length) if (table[at] === one && table[at + 1] === other) return true;
+    if (!adds) return false;
     table[at] = one;
     table[at + 1] = other;
     this.#size += 1;

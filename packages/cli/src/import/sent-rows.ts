@@ -19,6 +19,8 @@ export type ImportBatch = readonly RowText[];
 export type Doubt = Pick<SimilarRow, "operation" | "key" | "differs">;
 
 const EXAMPLES_MAX = 10;
+/** Enough to tell a key from chance. */
+const SIMILAR_MAX = 10_000;
 
 /** What the rows of a file did, or would do. */
 export class SentRows {
@@ -27,6 +29,8 @@ export class SentRows {
   readonly examples: Pick<ImportedRows, "contested" | "edits"> = { contested: [], edits: [] };
   /** The lines that have the entry of an earlier line. */
   readonly doubled: { count: number; firstLine: number } = { count: 0, firstLine: 0 };
+  /** The first ones. */
+  readonly deletedLines: number[] = [];
   /** Rows without a uuid, those of them with a key, and rows of an export. */
   readonly rows: Record<"listed" | "keyed" | "exported", number> = { listed: 0, keyed: 0, exported: 0 };
   imported = 0;
@@ -38,7 +42,7 @@ export class SentRows {
   failure?: { readonly batch: ImportBatch; readonly error: unknown };
   badRow?: TextError;
   readonly #seen = new SeenUuids();
-  readonly #similar = new Map<string, SimilarRow & { found: number; alike: number }>();
+  readonly #similar: SimilarRow[] = [];
   #sum = 0;
 
   constructor(public key: string | undefined) {}
@@ -52,17 +56,14 @@ export class SentRows {
     this.isEdited ||= answer.isEdited || answer.contested.length > 0;
     for (const kind of ["contested", "edits"] as const)
       this.examples[kind].push(...answer[kind].slice(0, EXAMPLES_MAX - this.examples[kind].length).map(inLine));
-    for (const one of answer.similar) {
-      const column = this.#similar.get(one.key) ?? { ...inLine(one), found: 0, alike: 0 };
-      this.#similar.set(one.key, { ...column, found: column.found + 1, alike: column.alike + Number(one.isAlike) });
-    }
+    this.#similar.push(...answer.similar.slice(0, SIMILAR_MAX - this.#similar.length).map(inLine));
     for (const [at, { line, json, derived, isExported }] of batch.entries()) {
       this.counts[answer.outcomes[at] as RowOutcome] += 1;
       this.rows.listed += Number(derived !== undefined);
       this.rows.exported += Number(isExported);
       this.#sum += hashOf(derived ?? json);
-      // Without a key, each row of a list has a uuid of its own.
-      if ((derived && answer.key === undefined) || !this.#seen.add(answer.uuids[at] as Uuid)) continue;
+      if (answer.outcomes[at] === "deleted" && this.deletedLines.length < EXAMPLES_MAX) this.deletedLines.push(line);
+      if (!this.#seen.add(answer.uuids[at] as Uuid) || (derived && answer.key === undefined)) continue;
       this.doubled.count += 1;
       this.doubled.firstLine ||= line;
     }
@@ -76,10 +77,14 @@ export class SentRows {
   /** By the column in which most rows find an entry like them. Rows that are entries already speak for the first. */
   get doubt(): Doubt | undefined {
     const known = this.imported - this.counts.created;
-    const likely = [...this.#similar.values()].filter(({ found, alike, isFirst }) => {
-      const more = isFirst ? known : 0;
-      return alike + more > 0 && 2 * (alike + more) >= found + more;
+    // The entry of a changed row is that of no other row.
+    const similar = this.#similar.filter(({ uuid }) => !this.#seen.has(uuid));
+    const columns = [...new Set(similar.map(({ key }) => key))].flatMap((key) => {
+      const rows = similar.filter((one) => one.key === key);
+      const [first, more] = [rows[0] as SimilarRow, rows[0]?.isFirst ? known : 0];
+      const alike = rows.filter(({ isAlike }) => isAlike).length + more;
+      return alike > 0 && 2 * alike >= rows.length + more ? { first, alike } : [];
     });
-    return likely.sort((one, other) => Number(other.isFirst) - Number(one.isFirst) || other.alike - one.alike)[0];
+    return columns.sort((one, other) => other.alike - one.alike || +other.first.isFirst - +one.first.isFirst)[0]?.first;
   }
 }

@@ -108,7 +108,9 @@ class PlainModel {
       const here = this.state().get(uuid);
       const file: Values = new Map(allPlaces(SCHEMA, attributes));
       const next: Values = new Map(file);
-      const standing = (this.said.get(uuid) ?? []).filter((one) => !this.undone.has(one.run));
+      const maker = this.events.findLast((one) => one.uuid === uuid && one.op === "make")?.run;
+      const counts = (one: string) => !this.undone.has(one) || (here !== undefined && one === maker);
+      const standing = (this.said.get(uuid) ?? []).filter((one) => counts(one.run));
       const say = () => {
         const last = standing.at(-1);
         const isSame = last && textOf(last.names) === textOf(attributes) && shown(last.values) === shown(next);
@@ -118,6 +120,8 @@ class PlainModel {
       if (here === undefined) {
         if (isListed && this.#isDeleted(uuid) && !replaces) continue;
         this.events.push({ run, op: "make", uuid });
+        this.said.delete(uuid);
+        standing.length = 0;
         for (const [place, value] of file)
           this.events.push({ run, op: "put", uuid, place, ...(place === "hits" ? { by: Number(value) } : { value }) });
         say();

@@ -82,7 +82,7 @@ export const exportedBase = ({ uuid, base }: ImportRow): Base | undefined => {
 /** What a row of a list says: each attribute that it names, and a print of each cell; of a counter, its number. */
 export const printsOf = (schema: Schema, uuid: string, row: ImportRow): Record<string, string> => {
   const prints: Record<string, string> = {};
-  for (const name of Object.keys(row.attributes)) prints[name] = "";
+  for (const [name, json] of Object.entries(row.attributes)) prints[name] = json === 0 ? "0" : "";
   for (const cell of cellsOf(schema, row, {})) {
     const name = nameOfCell(cell);
     if (cell.file !== undefined)

@@ -14,7 +14,7 @@ import {
 import { type EntryLife, type EntryNote, standingAt } from "./entry-life.js";
 import type { ImportNotes } from "./import-notes.js";
 import type { ImportRequest, ImportRow } from "./import-request.js";
-import { isCounter } from "./places.js";
+import { isCounter, WITHIN } from "./places.js";
 import { isEqual } from "./print.js";
 import { typedRow } from "./typed-row.js";
 
@@ -36,40 +36,42 @@ export interface ComparedRow {
   readonly isEdited: boolean;
 }
 
+interface NotedEntry {
+  readonly uuid: Uuid;
+  readonly life: EntryLife;
+  readonly note: EntryNote;
+}
+
 /**
  * Compares what a row came from (its base), what it says, and what its entry has. The base is in the prints beside an
  * exported row, in the time of an exported line, or in what the list said last.
  */
 export const compareRow = (
   notes: ImportNotes,
-  { key, replaces, restarts, texts }: ImportRequest,
+  request: ImportRequest,
   given: ImportRow,
-  { uuid, life, note }: { readonly uuid: Uuid; readonly life: EntryLife; readonly note: EntryNote },
+  entry: NotedEntry,
 ): ComparedRow => {
+  const [{ key, replaces, restarts }, { uuid, life, note }] = [request, entry];
   const { schema } = life;
-  const { isDerived = false, isAddition = false, since } = given;
-  const typed = typedRow(schema, given, life.attributes, texts);
-  const before = given.isComplete && notes.lastPrints(note, Object.keys(given.attributes)[0] ?? "");
-  const lacking = Object.keys(life.attributes).filter((name) => isWhole(given) || (before && name in before));
-  const row = {
-    ...typed,
-    attributes: { ...Object.fromEntries(lacking.map((name) => [name, null])), ...typed.attributes },
-  };
+  const row = withLacking(notes, typedRow(schema, given, life.attributes, request.texts), entry);
+  const { isDerived = false, isAddition = false, since } = row;
   const cells = cellsOf(schema, row, life.attributes);
-  const isLater = ({ place }: Cell): boolean =>
-    since !== undefined &&
-    Number.parseInt(standingAt(life, note, place, (run) => notes.isUndone(run)).change, 10) > since;
+  const changeAt = (place: string): string => standingAt(life, note, place, (run) => notes.isUndone(run)).change;
+  const isLater = ({ place }: Cell): boolean => since !== undefined && Number.parseInt(changeAt(place), 10) > since;
   const isEdited = cells.some((cell) => cell.file !== undefined && isEqual(cell.file, cell.here) && isLater(cell));
   const own = isDerived ? printsOf(schema, uuid, row) : undefined;
-  // Without a key, the entry has its uuid from this very row.
-  const isOwnBase = key === undefined && (restarts || note.listed.length === 0);
-  const prints = isOwnBase && note.listed.length > 0 ? undefined : own;
-  const isUnlike = isDerived && key !== undefined && isAboutOthers(cells);
+  const last = notes.lastPrints(note);
+  // An entry that has its uuid from this very row began as the row is.
+  const isOwnBase = last ? restarts && key === undefined : uuid === row.uuid || row.former?.includes(uuid);
+  const prints = isOwnBase && last ? undefined : own;
+  const isUnlike = isDerived && key !== undefined && isAboutOthers(cells, Object.keys(last ?? life.attributes));
   const compared: ComparedRow = { taken: [], kept: [], contested: [], writes: new Map(), prints, isUnlike, isEdited };
   const exported = replaces ? undefined : exportedBase(row);
-  for (const cell of cells.filter(({ file, here }) => !isEqual(file, here))) {
+  for (const cell of cells) {
     const { place, path, here } = cell;
     const name = nameOfCell(cell);
+    if (isEqual(cell.file, here)) continue;
     const listed = !isDerived || replaces ? undefined : isOwnBase ? own : notes.lastPrints(note, cell.name);
     const base: Base | undefined = listed
       ? (one, json) => (json === undefined ? Boolean(listed[one]) : listed[one] === printOfCell(uuid, one, json))
@@ -78,10 +80,13 @@ export const compareRow = (
     let { file } = cell;
     let value = withMember(compared.writes.has(place) ? compared.writes.get(place) : life.here.get(place), path, file);
     if (isCounter(schema, place)) {
-      value = Number(file ?? 0) - Number((listed ? listed[name] : here) ?? 0);
+      value = Number(file ?? 0) - Number(listed?.[name] || (here ?? 0));
       file = Number(here ?? 0) + value;
       if (isDerived) verdict = value === 0 || row.attributes[place] === null ? "kept" : "taken";
     }
+    // Somebody corrects their own edit.
+    const writer = exported && notes.runs.get(note.places[place]?.[changeAt(place)]?.run ?? "");
+    if (verdict === "contested" && writer?.file === request.file && request.file !== "-") verdict = "taken";
     if (verdict === "taken" && !replaces && (row.isPart || isDerived) && isSpoilt(cell)) verdict = "contested";
     if (!replaces && isLater(cell)) verdict = "kept";
     compared[verdict].push(verdict === "taken" ? { ...cell, file } : cell);
@@ -89,7 +94,17 @@ export const compareRow = (
     // So that it is told again next time.
     if (verdict === "contested" && prints) prints[name] = listed ? (listed[name] ?? "") : printOfCell(uuid, name, here);
   }
+  // An empty cell says nothing of a counter.
+  for (const name of Object.keys(prints ?? {}))
+    if (prints && isCounter(schema, name)) prints[name] ||= notes.lastPrints(note, name)?.[name] ?? "";
   return compared;
+};
+
+/** With an empty cell for each attribute that a row removes by lacking it. */
+const withLacking = (notes: ImportNotes, row: ImportRow, { life, note }: NotedEntry): ImportRow => {
+  const had = isWhole(row) ? life.attributes : row.isComplete && notes.lastPrints(note, Object.keys(row.attributes)[0]);
+  const lacking = had ? Object.keys(life.attributes).filter((name) => Object.hasOwn(had, name)) : [];
+  return { ...row, attributes: { ...Object.fromEntries(lacking.map((name) => [name, null])), ...row.attributes } };
 };
 
 /** @param keepsEmpty whether an empty cell says nothing, unless the base had a value there */
@@ -110,16 +125,21 @@ export const isEditedRow = (row: ImportRow): boolean => {
   return cells.some((cell) => base(nameOfCell(cell), cell.file) === (cell.file === undefined));
 };
 
-/** With fewer values, a row that differs in all of them may still be its entry. */
-const UNLIKE_MIN = 3;
-
-/** Nothing but the key is equal, and the row replaces many values, or a text while it brings other attributes. */
-const isAboutOthers = (cells: readonly Cell[]): boolean => {
+/**
+ * Nothing but the key is equal, and the row replaces several words, or one while it has other columns in place of some.
+ * Numbers and dates may all change at once.
+ *
+ * @param had the columns of the last list, or else the attributes of the entry
+ */
+const isAboutOthers = (cells: readonly Cell[], had: readonly string[]): boolean => {
   const said = cells.filter(({ name, file }) => file !== undefined && name !== "kind");
-  const replaced = said.filter(({ file, here }) => here !== undefined && !isEqual(file, here));
-  const added = said.filter(({ here, name, place }) => here === undefined && name === place);
   if (said.filter(({ file, here }) => isEqual(file, here)).length > 1) return false;
-  return replaced.length >= UNLIKE_MIN || (added.length > 0 && replaced.some(({ here }) => typeof here === "string"));
+  const replaced = said.filter(({ file, here }) => here !== undefined && !isEqual(file, here));
+  const words = replaced.filter(({ here }) => typeof here === "string" && /\p{L}{2}/u.test(here)).length;
+  const names = new Set(["kind", ...cells.map(({ name }) => name)]);
+  const isOtherColumns =
+    said.some(({ name }) => !had.includes(name)) && had.some((name) => !names.has(name) && !name.includes(WITHIN));
+  return isOtherColumns ? words > 0 : words > 1 && replaced.length > 2;
 };
 
 /** A cell of a spreadsheet holds no longer text. */

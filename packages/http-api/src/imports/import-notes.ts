@@ -34,10 +34,12 @@ export const withNotes = async <T>(replica: Replica, work: (notes: ImportNotes) 
 
 const RUN = "import ";
 const KEYLESS = "keyless ";
+const KEYED = "keyed ";
+const UUID_CHARACTERS = 36;
 
 /**
  * What a node keeps of imports, in notes of its database: `import <id>` for each, `wrote <id> <time>` with the uuids of
- * a transaction, `keyless <print>` for the columns of a list without a key, and an `EntryNote` under each uuid.
+ * a transaction, `keyed <print>` or `keyless <print>` for the columns of a list, and an `EntryNote` under each uuid.
  */
 export class ImportNotes {
   readonly runs = new Map<string, ImportSummary>();
@@ -81,14 +83,27 @@ export class ImportNotes {
     notes.write(RUN + id, undefined);
   }
 
-  noteKeyless(columns: readonly string[]): void {
-    notesIn(this.transaction).write(KEYLESS + printOfNames(columns), "yes");
+  /** Notes by which key a list with these columns came, or that it came without one. */
+  noteList(columns: readonly string[], run: string, key: string | undefined): void {
+    notesIn(this.transaction).write(nameOfList(columns, key === undefined ? KEYLESS : KEYED), `${run}${key ?? ""}`);
+  }
+
+  /** That of the last list with these columns that had one. */
+  async keyOfList(columns: readonly string[]): Promise<string | undefined> {
+    const [text] = await notesIn(this.transaction).read([nameOfList(columns, KEYED)]);
+    return text?.slice(UUID_CHARACTERS);
+  }
+
+  /** The key of an import that is taken back may have been the mistake. */
+  async forgetKeyOf(run: string): Promise<void> {
+    const notes = notesIn(this.transaction);
+    for await (const [name, text] of notes.list(KEYED)) if (text.startsWith(run)) notes.write(name, undefined);
   }
 
   /** Whether a table with these columns came without a key. All rows of a transaction have the same. */
   hadKeyless(columns: readonly string[]): Promise<boolean> {
     this.#hadKeyless ??= notesIn(this.transaction)
-      .read([KEYLESS + printOfNames(columns)])
+      .read([nameOfList(columns, KEYLESS)])
       .then(([text]) => text !== undefined);
     return this.#hadKeyless;
   }
@@ -137,20 +152,22 @@ export class ImportNotes {
     return known.note;
   }
 
-  /** Of an entry that a list has named, also if it is purged: a print of the columns. */
+  /** Of an entry that a list has named, also if it is purged: prints of the columns. */
   async listedAs(uuid: Uuid): Promise<string | undefined> {
     if (!this.#entries.has(uuid)) await this.load([uuid]);
     return this.#entries.get(uuid)?.text.split("\n", 1)[0] || undefined;
   }
 
-  /** The row of a list that named an attribute last. */
-  lastPrints({ listed }: EntryNote, name: string): Record<string, string> | undefined {
-    return listed.findLast(({ run, prints }) => !this.isUndone(run) && Object.hasOwn(prints, name))?.prints;
+  /** The row of a list that named an attribute last; without `name`, any. */
+  lastPrints({ listed, makers }: EntryNote, name?: string): Record<string, string> | undefined {
+    // An entry that stays keeps what the import that made it wrote.
+    const counts = (run: string): boolean => !this.isUndone(run) || Object.values(makers).includes(run);
+    return listed.findLast(({ run, prints }) => counts(run) && (!name || Object.hasOwn(prints, name)))?.prints;
   }
 
   /** Notes a row of a list. An earlier one goes once an import that nobody can take back has said all of it anew. */
   notePrints(note: EntryNote, run: string, prints: Record<string, string>): void {
-    if (isEqual(note.listed.findLast((one) => !this.isUndone(one.run))?.prints, prints)) return;
+    if (isEqual(this.lastPrints(note), prints)) return;
     const final = note.listed.findLastIndex((one) => !this.runs.has(one.run));
     const isSaidAnew = (cell: string): boolean => cell.includes(WITHIN) || cell in (note.listed[final]?.prints ?? {});
     const kept = note.listed.filter((one, at) => at >= final || !Object.keys(one.prints).every(isSaidAnew));
@@ -158,16 +175,32 @@ export class ImportNotes {
   }
 
   save(): void {
+    let [columns, first] = ["", ""];
     for (const [uuid, { note, text: before }] of this.#entries) {
       if (note === undefined) continue;
       const members = Object.entries(note).filter(([, one]) => one === true || Object.keys(one ?? {}).length > 0);
       const names = Object.keys(note.listed.at(-1)?.prints ?? {}).filter((cell) => !cell.includes(WITHIN));
-      const first = names.length === 0 ? "" : printOfNames(names);
+      // Most rows have the columns of the one before.
+      if (names.join() !== columns) [columns, first] = [names.join(), names.length === 0 ? "" : firstLineOf(names)];
       const text = members.length === 0 ? undefined : `${first}\n${JSON.stringify(Object.fromEntries(members))}`;
       if (text === undefined ? before.includes("\n") : text !== before) notesIn(this.transaction).write(uuid, text);
     }
   }
 }
 
-/** Stays in the first line once the entry is purged, so that a list with these columns does not bring it back. */
-export const printOfNames = (names: readonly string[]): string => printOf(names.toSorted().join("\n"));
+const printOfNames = (names: readonly string[]): string => printOf(names.toSorted().join("\n"));
+
+const nameOfList = (columns: readonly string[], prefix: string): string => prefix + printOfNames(columns);
+
+const shortPrints = (names: readonly string[]): readonly string[] => names.map((name) => printOf(name).slice(-2));
+
+/** Stays once the entry is purged, so that its list does not bring it back. It has nothing of any value. */
+const firstLineOf = (columns: readonly string[]): string => [printOfNames(columns), ...shortPrints(columns)].join(" ");
+
+/** Whether the first line of a note is of a list that has since got more columns or fewer, or has the same. */
+export const isOfList = (firstLine: string | undefined, columns: readonly string[]): boolean => {
+  const [[all, ...had], has] = [firstLine?.split(" ") ?? [], shortPrints(columns)];
+  const isWithin = (some: readonly string[], others: readonly string[]): boolean =>
+    some.length > 1 && some.every((one) => others.includes(one));
+  return all === printOfNames(columns) || isWithin(had, has) || isWithin(has, had);
+};

@@ -37,12 +37,12 @@ export interface ImportRequest {
   readonly rows: readonly ImportRow[];
   /** The same in all requests of one command. By default the id, which a cut import keeps when it goes on. */
   readonly attempt?: string | undefined;
-  /** The column by whose value rows without a uuid find their entries; by default a unique attribute. */
+  /** The column by whose value rows without a uuid find their entries; by default the last of its list, or a unique one. */
   readonly key?: string | undefined;
   /** Whether the file counts, also where somebody has changed or deleted something since. */
   readonly replaces?: boolean | undefined;
-  /** Whether rows without a uuid or a `key` are added beside the entries that are there. */
-  readonly restarts?: boolean | undefined;
+  /** Which rows without a uuid or a `key` are added: those that no entry equals, or all that this file has not brought. */
+  readonly restarts?: "new" | "all" | undefined;
   /** The attributes whose cells stay texts, whatever they replace. */
   readonly texts?: readonly string[] | undefined;
   /** Says what it would do, and writes nothing. */
@@ -79,6 +79,7 @@ export interface ImportedRows {
 export interface SimilarRow {
   /** The index of the row. */
   readonly operation: number;
+  readonly uuid: Uuid;
   readonly key: string;
   /** Whether no column to the left of it may be the key. */
   readonly isFirst: boolean;

@@ -8,6 +8,7 @@ import { EntryRules } from "./entry-rules.js";
 import { type ImportNotes, withNotes } from "./import-notes.js";
 import type { DifferentValue, ImportedRows, ImportRequest, ImportRow, RowOutcome } from "./import-request.js";
 import { changesOf, isCounter, WITHIN } from "./places.js";
+import { printOf } from "./print.js";
 import type { RowSearch } from "./row-search.js";
 import { RowUuid } from "./row-uuid.js";
 import { typedRow } from "./typed-row.js";
@@ -95,26 +96,33 @@ class ImportStep {
 
   /** Most rows are as their entries, and need neither notes nor the writer. */
   #isSettled(rules: EntryRules, row: ImportRow, hasKey: boolean, entry: Entry): boolean {
+    const { isPlan, restarts } = this.request;
     // In writing, an earlier row may change an entry that a row names, and what a list says by a key is noted.
-    const needsNotes = row.isDerived && !hasKey ? row.uuid !== entry.uuid : !this.request.isPlan;
+    const needsNotes = row.isDerived && !hasKey ? row.uuid !== entry.uuid || restarts : !isPlan;
     if (needsNotes || entry.modifiedAt.ts > (row.since ?? Number.POSITIVE_INFINITY)) return false;
     return isAsRow(rules.of(row.attributes), row, entry);
   }
 
   async #write(notes: ImportNotes, rows: ReadonlyMap<number, RowUuid>): Promise<void> {
     const { answer, request } = this;
-    const all = [...rows.values()];
+    const [all, file] = [[...rows.values()], printOf(request.file)];
     await RowUuid.load(notes, all);
     for (const [at, named] of rows) {
       this.at = at;
-      const [{ row, name }, uuid] = [named, await named.uuid(notes)];
+      const { row, name } = named;
+      let uuid = await named.uuid(notes);
+      if (request.restarts === "all" && row.isDerived) uuid = await named.besideOthers(notes, uuid, request.file);
       answer.uuids[at] = uuid;
       answer.outcomes[at] = await this.#writeRow(notes, uuid, row);
-      if (row.isDerived && !request.isPlan && uuid !== name) (await notes.of(name)).means = uuid;
+      if (!row.isDerived || request.isPlan) continue;
+      if (uuid !== name) (await notes.of(name)).means = uuid;
+      const note = name === row.uuid && answer.outcomes[at] !== "deleted" && (await notes.of(uuid));
+      if (note && !note.files?.includes(file)) note.files = [...(note.files ?? []), file];
     }
     this.at = undefined;
-    const listed = all.find(({ row }) => row.isDerived && row.isPart)?.row;
-    if (listed && !request.isPlan && answer.key === undefined) notes.noteKeyless(Object.keys(listed.attributes));
+    const listed = request.isPlan ? undefined : all.find(({ row }) => row.isDerived)?.row;
+    // A key that nobody has named follows from the rules, or is noted already.
+    if (listed && answer.key === request.key) notes.noteList(Object.keys(listed.attributes), request.id, request.key);
     this.#noteRun(notes);
   }
 
@@ -132,7 +140,8 @@ class ImportStep {
       const isDeleted = !note.isTakenBack && (await notes.wasThere(uuid));
       if (isDeleted && hasBase && !replaces) return "deleted";
       if (isPlan) return "created";
-      note.wasDeleted = isDeleted || undefined;
+      // What lists said of it before is not in what returns.
+      Object.assign(note, { listed: [], wasDeleted: isDeleted || undefined });
       return this.#put(notes, uuid, row, undefined);
     }
     const compared = compareRow(notes, { ...request, key: answer.key }, row, { uuid, life, note });

@@ -41,6 +41,8 @@ export const forgetImports = async (replica: Replica, ms: number): Promise<void>
   for (const { id, startedAt, undoneAt } of await listImports(replica)) {
     if (Date.parse(undoneAt ?? startedAt) > ms) continue;
     await forEachNote(replica, await withNotes(replica, (notes) => notes.writtenBy(id)), (_notes, _uuid, note) => {
+      if (undoneAt && !Object.values(note.makers).includes(id))
+        note.listed = note.listed.filter(({ run }) => run !== id);
       for (const [life, maker] of Object.entries(note.makers)) if (maker === id) delete note.makers[life];
       for (const [place, changes] of Object.entries(note.places)) {
         for (const [change, { run }] of Object.entries(changes))
@@ -48,7 +50,6 @@ export const forgetImports = async (replica: Replica, ms: number): Promise<void>
         if (Object.keys(changes).length === 0) delete note.places[place];
       }
       note.counted = note.counted.filter(({ run }) => run !== id);
-      if (undoneAt) note.listed = note.listed.filter(({ run }) => run !== id);
     });
     await withNotes(replica, (notes) => notes.forgetRun(id));
   }

@@ -1,6 +1,7 @@
 import { type Entry, notesIn, type Replica, type Uuid } from "@concordat/replica";
 import { EntryRules } from "./entry-rules.js";
 import { EntryTable } from "./entry-table.js";
+import { withNotes } from "./import-notes.js";
 import type { ImportRequest, ImportRow, SimilarRow } from "./import-request.js";
 import { looseText } from "./print.js";
 import { RowKey } from "./row-key.js";
@@ -41,11 +42,13 @@ export class RowSearch {
     return new RowSearch(replica, { key, restarts }, first?.result.done === true);
   }
 
-  /** Takes a unique attribute for the key, by the first rows of a list that has none. */
+  /** Chooses by the first rows of a list that names none: that of the last list with its columns, a unique one, or the `dn` of LDIF. */
   async keyFor(rows: readonly ImportRow[]): Promise<RowKey> {
     const listed = this.#mayChooseKey ? rows.filter(({ isDerived }) => isDerived) : [];
     if (listed.length === 0) return this.#key;
-    this.#key = new RowKey(this.replica, await this.#uniqueColumnOf(listed));
+    const last = await withNotes(this.replica, (notes) => notes.keyOfList(Object.keys(listed[0]?.attributes ?? {})));
+    const dn = listed[0]?.isComplete ? "dn" : undefined;
+    this.#key = new RowKey(this.replica, last ?? (await this.#uniqueColumnOf(listed)) ?? dn);
     this.#mayChooseKey = false;
     return this.#key;
   }
@@ -62,7 +65,7 @@ export class RowSearch {
       if (own[at] && (!hasValue(row) || key.finds(row, own[at]))) found.set(row, [own[at]]);
     const keyed = rows.filter((row) => !found.has(row) && hasValue(row));
     for (const [row, entries] of await this.#keyedEntries(keyed)) found.set(row, entries);
-    const listed = this.request.restarts ? [] : rows.filter(({ isDerived }) => isDerived);
+    const listed = this.request.restarts === "all" ? [] : rows.filter(({ isDerived }) => isDerived);
     const lost = listed.filter((row) => !found.has(row));
     if (lost.length === 0) return found;
     this.#similar ??= SimilarEntries.read(this.replica, listed, key);

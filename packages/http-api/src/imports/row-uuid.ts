@@ -1,10 +1,11 @@
 import type { Entry, Uuid } from "@concordat/replica";
+import { mapMembers } from "../json/value-json.js";
 import { Problem } from "../problem/problem.js";
 import { printsOf } from "./cells.js";
 import { derivedUuid } from "./derived-uuid.js";
-import { type ImportNotes, printOfNames } from "./import-notes.js";
+import { type ImportNotes, isOfList } from "./import-notes.js";
 import type { ImportRow } from "./import-request.js";
-import { looseText } from "./print.js";
+import { looseText, printOf } from "./print.js";
 import type { RowKey } from "./row-key.js";
 
 /** Says which entry a row is, also if that was deleted, and which uuid a new one gets. */
@@ -80,11 +81,22 @@ export class RowUuid {
     const { row, key } = this;
     const [found, names] = [await notes.transaction.lookup(uuid), Object.keys(row.attributes)];
     if (found.kind === "live") return key.finds(row, found.entry);
-    if (found.kind === "absent") return (await notes.listedAs(uuid)) === printOfNames(names);
-    const [note, own] = [await notes.of(uuid), printsOf(notes.rules.of(row.attributes), uuid, row)];
+    const listedAs = await notes.listedAs(uuid);
+    if (found.kind === "absent") return isOfList(listedAs, names);
+    const [note, schema] = [await notes.of(uuid), notes.rules.of(row.attributes)];
     const known = names.filter((name) => name !== key.column && notes.lastPrints(note, name) !== undefined);
-    const unlike = known.filter((name) => own[name] !== notes.lastPrints(note, name)?.[name]);
-    return !unlike.includes("kind") && (unlike.length === 0 || unlike.length * 2 < known.length);
+    if (known.length === 0) return listedAs === undefined || names.length === 1 || isOfList(listedAs, names);
+    // LDIF has a single value as a list once another entry has several.
+    const single = mapMembers(row.attributes, (json) => (Array.isArray(json) && json.length === 1 ? json[0] : json));
+    const own = [row.attributes, single].map((attributes) => printsOf(schema, uuid, { ...row, attributes }));
+    const unlike = known.filter((name) => own.every((prints) => prints[name] !== notes.lastPrints(note, name)?.[name]));
+    return !unlike.includes("kind") && unlike.length * 2 < known.length;
+  }
+
+  /** With `--restart`, a row that other files have brought is one more entry, under the uuid that its path gives it. */
+  async besideOthers(notes: ImportNotes, uuid: Uuid, file: string): Promise<Uuid> {
+    const { files } = await notes.of(uuid);
+    return this.#hasKey || !files || files.includes(printOf(file)) ? uuid : (this.row.former?.[0] ?? uuid);
   }
 }
 

@@ -7,9 +7,14 @@ import type { ImportRow, SimilarRow } from "./import-request.js";
 import { looseText } from "./print.js";
 import type { RowKey } from "./row-key.js";
 
+/** Objects of JSON may have other members in each row. */
+const NAMES_MAX = 100;
+/** So many entries show whether a column repeats its values. Some may be there twice by mistake. */
+const [SAMPLE_MAX, REPEATED_MAX] = [1_000, 0.25];
+
 /** For the rows of a list without a key: the entries that equal them, and those that they may be changes of. */
 export class SimilarEntries {
-  /** @param names the attributes of the first row @param keys those whose values differ in all first rows */
+  /** @param names the attributes of the first rows @param keys those whose values all differ there */
   private constructor(
     private readonly replica: Replica,
     private readonly table: EntryTable,
@@ -20,17 +25,20 @@ export class SimilarEntries {
 
   /** Reads all entries once. */
   static async read(replica: Replica, rows: readonly ImportRow[], rowKey: RowKey): Promise<SimilarEntries> {
-    const names = Object.keys(rows[0]?.attributes ?? {});
-    const keys = names.filter((name) => {
-      const texts = rows.flatMap((row) => textAt(valuesOf(row), [name]) ?? []);
-      return texts.length > 0 && new Set(texts).size === texts.length;
-    });
-    const columns = [names, ...(names.length > 1 ? keys.map((key) => [key]) : [])];
+    const names = [...new Set(rows.flatMap(({ attributes }) => Object.keys(attributes)))].slice(0, NAMES_MAX);
+    const textsIn = (all: readonly JsonObject[], name: string) => all.flatMap((values) => textAt(values, [name]) ?? []);
+    const listed = rows.map(valuesOf);
+    const keys = names.filter((name) => names.length > 1 && repeatedShare(textsIn(listed, name)) === 0);
+    const columns = [names, ...keys.map((key) => [key])];
+    const sample: JsonObject[] = [];
     const table = await EntryTable.of(replica.entries(), (entry) => {
       const values = attributesToJson(entry.attributes);
+      const isOfList = sample.length < SAMPLE_MAX && 2 * names.filter((name) => name in values).length > names.length;
+      if (isOfList && rowKey.isNear(rows[0] as ImportRow, entry)) sample.push(values);
       return columns.map((some) => textAt(values, some));
     });
-    return new SimilarEntries(replica, table, names, keys, rowKey);
+    const unrepeated = keys.filter((key) => !(repeatedShare(textsIn(sample, key)) > REPEATED_MAX));
+    return new SimilarEntries(replica, table, names, unrepeated, rowKey);
   }
 
   /** The second of two equal rows is the second such entry. A table says nothing of what it has no column for. */
@@ -55,7 +63,7 @@ export class SimilarEntries {
         const differing = all.filter((name) => shared.includes(name));
         const [differs, isAlike] = [differing[0] ?? all[0], 2 * differing.length < shared.length];
         if (differs && shared.length > 1)
-          similar.push({ operation, key, isFirst: key === this.keys[0], isAlike, differs });
+          similar.push({ operation, uuid: entry.uuid, key, isFirst: key === this.keys[0], isAlike, differs });
       }
     }
     return similar;
@@ -73,6 +81,9 @@ export class SimilarEntries {
     return uuids.map((some, at) => some.flatMap((uuid) => entries.get(uuid) ?? []).filter((one) => isFound(one, at)));
   }
 }
+
+/** NaN of no texts. */
+const repeatedShare = (texts: readonly string[]): number => 1 - new Set(texts).size / texts.length;
 
 const valuesOf = ({ attributes, isPart }: ImportRow): JsonObject => filledColumns(attributes, isPart);
 

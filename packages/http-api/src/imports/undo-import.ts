@@ -42,7 +42,10 @@ export const undoImport = async (replica: Replica, id: Uuid): Promise<UndoAnswer
     left.add(uuid);
   };
   await forEachNote(replica, written, (...entry) => undo.takeBack(...entry), leave);
-  await withNotes(replica, (notes) => notes.noteRun({ id, undoneAt: notes.now }));
+  await withNotes(replica, async (notes) => {
+    await notes.forgetKeyOf(id);
+    notes.noteRun({ id, undoneAt: notes.now });
+  });
   return {
     removed: removed.size,
     restored: restored.size,
