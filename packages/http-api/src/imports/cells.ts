@@ -3,7 +3,7 @@ import { attributesToJson } from "../entry/entry-json.js";
 import { isJsonObject, type Json, type JsonObject } from "../json/json.js";
 import { isTagged, mapMembers, valueFromJson, valueToJson } from "../json/value-json.js";
 import type { ImportRow } from "./import-request.js";
-import { isCounter, placesOf, WITHIN } from "./places.js";
+import { placesOf, WITHIN } from "./places.js";
 import { isEqual, printOf, textOf } from "./print.js";
 
 /** A value of a file beside the one that is there. */
@@ -82,11 +82,15 @@ export const exportedBase = ({ uuid, base }: ImportRow): Base | undefined => {
 /** What a row of a list says: each attribute that it names, and a print of each cell; of a counter, its number. */
 export const printsOf = (schema: Schema, uuid: string, row: ImportRow): Record<string, string> => {
   const prints: Record<string, string> = {};
-  for (const [name, json] of Object.entries(row.attributes)) prints[name] = json === 0 ? "0" : "";
-  for (const cell of cellsOf(schema, row, {})) {
-    const name = nameOfCell(cell);
-    if (cell.file !== undefined)
-      prints[name] = isCounter(schema, name) ? String(cell.file) : printOfCell(uuid, name, cell.file);
+  for (const name of Object.keys(row.attributes)) {
+    const [json = null, merge] = [row.attributes[name], mergeKindOf(schema, name)];
+    prints[name] = merge === "counter" && json !== null ? String(json) : "";
+    if (merge === "counter" || json === null) continue;
+    // Most values are plain, and need no cells.
+    if (merge === "register" && typeof json !== "object") prints[name] = printOfCell(uuid, name, json);
+    else
+      for (const cell of cellsOf(schema, { ...row, attributes: { [name]: json } }, {}))
+        if (cell.file !== undefined) prints[nameOfCell(cell)] = printOfCell(uuid, nameOfCell(cell), cell.file);
   }
   return prints;
 };

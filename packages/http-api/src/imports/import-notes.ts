@@ -178,15 +178,31 @@ export class ImportNotes {
     let [columns, first] = ["", ""];
     for (const [uuid, { note, text: before }] of this.#entries) {
       if (note === undefined) continue;
-      const members = Object.entries(note).filter(([, one]) => one === true || Object.keys(one ?? {}).length > 0);
       const names = Object.keys(note.listed.at(-1)?.prints ?? {}).filter((cell) => !cell.includes(WITHIN));
       // Most rows have the columns of the one before.
       if (names.join() !== columns) [columns, first] = [names.join(), names.length === 0 ? "" : firstLineOf(names)];
-      const text = members.length === 0 ? undefined : `${first}\n${JSON.stringify(Object.fromEntries(members))}`;
+      const json = jsonOf(note);
+      const text = json === "{}" ? undefined : `${first}\n${json}`;
       if (text === undefined ? before.includes("\n") : text !== before) notesIn(this.transaction).write(uuid, text);
     }
   }
 }
+
+/** Without its empty members. */
+const jsonOf = (note: EntryNote): string => {
+  const filled = <T extends object>(member: T): T | undefined => (Object.keys(member).length > 0 ? member : undefined);
+  const { makers, places, counted, listed, files, isTakenBack, wasDeleted, means } = note;
+  return JSON.stringify({
+    makers: filled(makers),
+    places: filled(places),
+    counted: filled(counted),
+    listed: filled(listed),
+    files,
+    isTakenBack,
+    wasDeleted,
+    means,
+  } satisfies Record<keyof EntryNote, unknown>);
+};
 
 const printOfNames = (names: readonly string[]): string => printOf(names.toSorted().join("\n"));
 

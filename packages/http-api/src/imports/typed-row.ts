@@ -20,6 +20,8 @@ export const typedRow = (
   texts: readonly string[] = [],
 ): ImportRow => {
   const base = exportedBase(row);
+  if (!base && !current && !Object.keys(row.attributes).some((name) => schema[name]?.type ?? schema[name]?.merge))
+    return row;
   const typedCell = (json: Json, cell: string, here: Json | undefined, rules: AttributeSchema | undefined): Json => {
     if (isTree(json))
       return mapMembers(json, (one, member) => typedCell(one, cell + WITHIN + member, memberOf(here, member), rules));
