@@ -1,6 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
 import type { Attributes, Entry } from "./api/entry.js";
-import { nameInKind } from "./api/entry-kinds.js";
+import { type EntryKind, nameInKind } from "./api/entry-kinds.js";
 import type { QueryOptions } from "./api/query.js";
 import type { Replica } from "./api/replica.js";
 import type { Schema } from "./api/schema.js";
@@ -11,9 +11,7 @@ import type { DomainRules, ReplicaHandle } from "./replica-handle.js";
 import { isOfKind, kindView } from "./schema/view/kind-view.js";
 
 /** A kind of entries of any program, for tools. Attributes have the names that they have in entries. */
-export interface DeclaredKind {
-  readonly name: string;
-  readonly isUnnamed: boolean;
+export interface DeclaredKind extends Pick<EntryKind, "name" | "isUnnamed"> {
   readonly schema: Schema;
   count(): Promise<number>;
   /** Its entries, as `Replica.query` pages them. Throws as that does. */
