@@ -69,7 +69,8 @@ class ImportStep {
     const key = await search.keyFor(this.request.rows);
     answer.key = key.column;
     const rows = this.request.rows.map((row) => key.atSite(typedRow(rules.of(row.attributes), row, undefined, texts)));
-    const found = await search.entriesOf(rows);
+    // Writing reads the entries that rows name by itself.
+    const found = await search.entriesOf(isPlan ? rows : rows.filter(({ isDerived }) => isDerived));
     const open = new Map<number, RowUuid>();
     for (const [at, row] of rows.entries()) {
       this.at = at;
