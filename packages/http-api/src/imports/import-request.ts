@@ -37,11 +37,11 @@ export interface ImportRequest {
   readonly rows: readonly ImportRow[];
   /** The same in all requests of one command. By default the id, which a cut import keeps when it goes on. */
   readonly attempt?: string | undefined;
-  /** The column by whose value rows without a uuid find their entries; by default the last of its list, or a unique one. */
+  /** The column by which rows without a uuid find their entries; without it, the node chooses. */
   readonly key?: string | undefined;
   /** Whether the file counts, also where somebody has changed or deleted something since. */
   readonly replaces?: boolean | undefined;
-  /** Which rows without a uuid or a `key` are added: those that no entry equals, or all that this file has not brought. */
+  /** Which rows without a uuid or a `key` are added: those that equal no entry, or all that are new in this file. */
   readonly restarts?: "new" | "all" | undefined;
   /** The attributes whose cells stay texts, whatever they replace. */
   readonly texts?: readonly string[] | undefined;

@@ -42,7 +42,7 @@ export class RowSearch {
     return new RowSearch(replica, { key, restarts }, first?.result.done === true);
   }
 
-  /** Chooses by the first rows of a list that names none: that of the last list with its columns, a unique one, or the `dn` of LDIF. */
+  /** For a list that names none: that of the last one with its columns, a unique attribute, or the `dn` of LDIF. */
   async keyFor(rows: readonly ImportRow[]): Promise<RowKey> {
     const listed = this.#mayChooseKey ? rows.filter(({ isDerived }) => isDerived) : [];
     if (listed.length === 0) return this.#key;
