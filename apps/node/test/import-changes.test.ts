@@ -153,6 +153,27 @@ describe("a list", () => {
     expect((await desk.content()).map(({ dn: _dn, ...rest }) => rest)).toEqual([{ name: "Ann", phone: "a" }]);
   });
 
+  it("adds to a counter what was edited in an export, and only once", async () => {
+    const desk = await ImportingNode.start("stock merge=counter");
+    const tea = await desk.node.put({ name: "tea", stock: 10 });
+    const table = await desk.table();
+    await desk.node.patch(tea, { stock: 8 });
+    const stockAfter = async (cell: number) => {
+      await desk.import(table.replace(",10,", `,${cell},`));
+      return (await desk.content())[0]?.stock;
+    };
+    expect([await stockAfter(15), await stockAfter(15), await stockAfter(16)]).toEqual([13, 13, 14]);
+    await desk.undo();
+    expect(await stockAfter(17)).toBe(15);
+  });
+
+  it("fills a counter that was exported at zero", async () => {
+    const desk = await ImportingNode.start("stock merge=counter");
+    await desk.node.patch(await desk.node.put({ name: "tea", stock: 1 }), { stock: 0 });
+    await desk.import((await desk.table()).replace(",0,", ",6,"));
+    expect(await desk.content()).toEqual([{ name: "tea", stock: 6 }]);
+  });
+
   it("has in its plan what a counter and a key of a map become", async () => {
     const desk = await ImportingNode.start("name unique", "stock merge=counter", "prices merge=map");
     await desk.import("name,stock,prices.chf\ntea,10,1\n");

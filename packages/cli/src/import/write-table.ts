@@ -51,7 +51,7 @@ export const MARK_COLUMN = "exported";
 /** Spreadsheets leave a cell alone that begins with a letter and a blank. */
 const MARK = "e";
 
-export const isMarkCell = (cell: string): boolean => /^e(?: [\da-z]{1,6})*$/.test(cell);
+export const isMarkCell = (cell: string): boolean => /^e(?: [\da-z]{1,6}(?:=-?\d+)?)*$/.test(cell);
 
 const CHUNK_CHARACTERS = 64 * 1024;
 

@@ -1,6 +1,6 @@
 import type { ImportedRows } from "@concordat/http-api/imports";
-import { allPlaces, changesOf, listImports, textOf } from "@concordat/http-api/imports";
-import type { Json, JsonObject } from "@concordat/http-api/json";
+import { allPlaces, changesOf, listImports, printsOfColumn, textOf } from "@concordat/http-api/imports";
+import { attributesToJson, type Json, type JsonObject } from "@concordat/http-api/json";
 import { channelPair } from "@concordat/protocol";
 import { openReplica, type Replica, type Schema, type Uuid } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
@@ -8,8 +8,9 @@ import { expect, it } from "vitest";
 import { importRoutes } from "../admin/import-routes.js";
 
 /*
- * Random imports of lists and tables, changes by others on two nodes, and undo in any order. After each step, both
- * nodes show what a plain model shows that replays everything but the imports that were taken back.
+ * Random imports of lists, tables and edited exports, changes by others on two nodes, numbers that are given again, and
+ * undo in any order. After each step, both nodes show what a plain model shows that replays everything but the imports
+ * that were taken back.
  */
 const SCHEMA: Schema = {
   tags: { merge: "set" },
@@ -24,8 +25,12 @@ const NUMBERS = ["1", "2", "3", "9"];
 
 type Values = Map<string, Json>;
 interface Row {
-  readonly uuid?: Uuid;
+  readonly uuid: Uuid;
   readonly attributes: JsonObject;
+  readonly isListed?: boolean;
+  /** Of an export: what the entry had. */
+  readonly was?: Values | undefined;
+  readonly base?: string;
 }
 interface Event {
   readonly run?: string;
@@ -50,6 +55,8 @@ class PlainModel {
   /** Creations that stayed when their import was taken back. */
   readonly whole = new Set<number>();
   readonly said = new Map<Uuid, { run: string; names: JsonObject; values: Values }[]>();
+  /** The numbers that edited exports had for a counter. */
+  readonly edits: { run: string; was: string | undefined; hits: number }[] = [];
 
   #lives(skips: (run: string | undefined, life: Life) => boolean): Life[] {
     const [lives, all] = [new Map<Uuid, Life>(), [] as Life[]];
@@ -103,22 +110,25 @@ class PlainModel {
   }
 
   /** A comparison of three sides with the real former values. */
-  import(run: string, rows: readonly (Row & { readonly uuid: Uuid; readonly isListed: boolean })[], replaces: boolean) {
-    for (const { uuid, attributes, isListed } of rows) {
+  import(run: string, rows: readonly Row[], replaces: boolean) {
+    for (const { uuid, attributes, isListed, was, base: prints } of rows) {
       const here = this.state().get(uuid);
       const file: Values = new Map(allPlaces(SCHEMA, attributes));
       const next: Values = new Map(file);
       const maker = this.events.findLast((one) => one.uuid === uuid && one.op === "make")?.run;
       const counts = (one: string) => !this.undone.has(one) || (here !== undefined && one === maker);
       const standing = (this.said.get(uuid) ?? []).filter((one) => counts(one.run));
+      const edit = this.edits.findLast((one) => one.was === prints && !this.undone.has(one.run));
+      const isCounted = was && file.has("hits") && file.get("hits") !== was.get("hits");
       const say = () => {
+        if (isCounted) this.edits.push({ run, was: prints, hits: Number(file.get("hits")) });
         const last = standing.at(-1);
         const isSame = last && textOf(last.names) === textOf(attributes) && shown(last.values) === shown(next);
         if (isListed && !isSame)
           this.said.set(uuid, [...(this.said.get(uuid) ?? []), { run, names: attributes, values: next }]);
       };
       if (here === undefined) {
-        if (isListed && this.#isDeleted(uuid) && !replaces) continue;
+        if ((isListed || was) && this.#isDeleted(uuid) && !replaces) continue;
         this.events.push({ run, op: "make", uuid });
         this.said.delete(uuid);
         standing.length = 0;
@@ -130,11 +140,14 @@ class PlainModel {
       for (const place of new Set([...file.keys(), ...here.keys()])) {
         const name = place.split("\0", 1)[0] as string;
         if (!(name in attributes)) continue;
-        const base = isListed && !replaces ? standing.findLast(({ names }) => name in names)?.values : undefined;
+        const base = isListed && !replaces ? standing.findLast(({ names }) => name in names)?.values : was;
         const [f, h, b] = [file, here, base].map((values) => textOf(values?.get(place)));
         if (f === h) continue;
         const put = (more: Partial<Event>) => this.events.push({ run, op: "put", uuid, place, ...more });
-        if (place === "hits") {
+        if (place === "hits" && was) {
+          const from = h === b ? was.get(place) : (edit?.hits ?? was.get(place));
+          if (isCounted) put({ by: Number(file.get(place)) - Number(from ?? 0) });
+        } else if (place === "hits") {
           const by = Number(file.get(place) ?? 0) - Number((base ?? here).get(place) ?? 0);
           if (by !== 0 && attributes.hits !== null) put({ by });
         } else if (base === undefined ? f !== "" || !isListed : h === b) put({ value: file.get(place) });
@@ -221,14 +234,20 @@ const runHistory = async (seed: number): Promise<void> => {
   });
   const runs: Uuid[] = [];
   const log: string[] = [];
-  for (let step = 0; step < 14; step += 1) {
+  const exports: (readonly Row[])[] = [];
+  for (let step = 0; step < 18; step += 1) {
     micros += 5_000;
     const node = pick(nodes);
     const state = model.state();
     const live = [...state.keys()];
     const act = random.fraction();
     const run = `00000000-0000-4000-9000-0000000000${10 + step}` as Uuid;
-    if (act < 0.4 && live.length > 0) {
+    if (act < 0.05 && live.length > 0) {
+      const [uuid, number] = [pick(live), `moved ${step}`];
+      await node.modify(uuid, { number });
+      model.events.push({ op: "put", uuid, place: "number", value: number });
+      log.push(`${uuid} gives up its number`);
+    } else if (act < 0.33 && live.length > 0) {
       const uuid = pick(live);
       const name = pick(Object.keys(values));
       const there = [...(state.get(uuid) as Values)].filter(([place]) => place.split("\0", 1)[0] === name);
@@ -239,27 +258,46 @@ const runHistory = async (seed: number): Promise<void> => {
       const change = name === "hits" ? { by: Number(value) } : { value: isGone ? undefined : value };
       model.events.push({ op: "put", uuid, place, ...change });
       log.push(`${place} of ${uuid} is ${JSON.stringify(change)}`);
-    } else if (act < 0.47 && live.length > 0) {
+    } else if (act < 0.39 && live.length > 0) {
       const uuid = pick(live);
       await node.delete(uuid);
       model.events.push({ op: "kill", uuid });
       log.push(`delete ${uuid}`);
-    } else if (act < 0.6 && live.length > 0) {
+    } else if (act < 0.47) {
+      const rows: Row[] = [];
+      for await (const { uuid, attributes, hiddenValues } of node.entries()) {
+        const cells = Object.entries(attributesToJson(attributes));
+        const base = cells.flatMap(([name, json]) => printsOfColumn(uuid, [name], json)).join(" ");
+        const was = new Map(state.get(uuid));
+        for (const name of Object.keys(hiddenValues ?? {})) was.delete(name);
+        const whole = cells.map(([name, json]) => [name, name === "meta" ? { $object: json } : json]);
+        rows.push({ uuid, attributes: Object.fromEntries(whole), was, base });
+      }
+      exports.push(rows);
+    } else if (act < 0.6 && exports.length > 0) {
+      const edited = (row: Row): JsonObject => (chance(0.6) ? some(String(row.attributes.number)) : {});
+      const rows = pick(exports).map((row) => ({
+        ...row,
+        attributes: { ...row.attributes, ...edited(row) },
+        isPart: true,
+      }));
+      log.push(`export ${run}: ${JSON.stringify(rows.map((row) => ({ ...row, was: shown(row.was ?? new Map()) })))}`);
+      await request("/imports/rows", { id: run, file: "-", line: 1, rows });
+      model.import(run, rows, false);
+      runs.push(run);
+    } else if (act < 0.66 && live.length > 0) {
       const rows = live
         .filter(() => chance(0.6))
         .map((uuid) => ({ uuid, attributes: some(pick(NUMBERS)), isPart: true }));
       log.push(`table ${run}: ${JSON.stringify(rows)}`);
       for (const row of rows) delete (row.attributes as Record<string, Json>).number;
       await request("/imports", { id: run, file: "t", line: 1, rows });
-      model.import(
-        run,
-        rows.map((row) => ({ ...row, isListed: false })),
-        false,
-      );
+      model.import(run, rows, false);
       runs.push(run);
     } else if (act < 0.85) {
       const replaces = chance(0.3);
-      const numbers = NUMBERS.filter(() => chance(0.6));
+      const having = (number: string): Uuid[] => live.filter((uuid) => state.get(uuid)?.get("number") === number);
+      const numbers = NUMBERS.filter((number) => chance(0.6) && having(number).length < 2);
       const rows = numbers.map((number, at) => ({
         uuid: `00000000-0000-4000-a000-0000000${step + 10}00${at}` as Uuid,
         attributes: some(number),
@@ -275,6 +313,11 @@ const runHistory = async (seed: number): Promise<void> => {
         replaces,
         rows,
       });
+      // A key finds the entry that has it now, and never one that has given it up.
+      for (const [at, uuid] of answer.uuids.entries())
+        expect(live.includes(uuid) ? [uuid] : [], `seed ${seed}\n${log.join("\n")}`).toEqual(
+          having(numbers[at] as string),
+        );
       model.import(
         run,
         rows.map((row, at) => ({ ...row, uuid: answer.uuids?.[at] as Uuid, isListed: true })),

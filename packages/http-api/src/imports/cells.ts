@@ -75,7 +75,7 @@ export type Base = (cell: string, json?: Json) => boolean;
 
 /** What the prints beside a row of an exported table say. */
 export const exportedBase = ({ uuid, base }: ImportRow): Base | undefined => {
-  const prints = base === undefined ? undefined : new Set(base.split(" "));
+  const prints = base === undefined ? undefined : new Set(base.split(/(?:=-?\d+)?(?: |$)/));
   return prints && ((cell, json) => prints.has(printOfCell(uuid, cell, json)));
 };
 
@@ -97,13 +97,14 @@ export const printsOf = (schema: Schema, uuid: string, row: ImportRow): Record<s
 
 /**
  * What `export --csv` writes beside a row for one column: that it has a value, and which. An array may be a set, and an
- * object a map.
+ * object a map. A whole number may be a counter, and is written out.
  */
 export const printsOfColumn = (uuid: string, path: readonly string[], json: Json): readonly string[] => {
   const name = path.join(WITHIN);
   const parts = path.length === 1 ? placesOf(Array.isArray(json) ? "set" : "map", name, json) : [];
   const cells = new Map([[name, json], ...parts]);
   const filled = (Array.isArray(json) ? [name] : [...cells.keys()]).map((cell) => printOfCell(uuid, cell));
+  if (path.length === 1 && Number.isSafeInteger(json)) filled[0] += `=${json}`;
   return [...filled, ...[...cells].map(([cell, value]) => printOfCell(uuid, cell, value))];
 };
 

@@ -11,6 +11,7 @@ import {
   printsOf,
   withMember,
 } from "./cells.js";
+import { type CounterEdit, counterEdits } from "./counter-edit.js";
 import { type EntryLife, type EntryNote, standingAt } from "./entry-life.js";
 import type { ImportNotes } from "./import-notes.js";
 import type { ImportRequest, ImportRow } from "./import-request.js";
@@ -30,6 +31,8 @@ export interface ComparedRow {
   readonly writes: Map<string, Json | undefined>;
   /** Of a list: what to compare its next row with. */
   readonly prints: Record<string, string> | undefined;
+  /** Of an exported table: what to compare its counters with next time. */
+  readonly edits: readonly CounterEdit[];
   /** Whether the entry is about something else. */
   readonly isUnlike: boolean;
   /** Whether an exported line has a value that was written after the export. */
@@ -66,7 +69,17 @@ export const compareRow = (
   const isOwnBase = last ? restarts && key === undefined : uuid === row.uuid || row.former?.includes(uuid);
   const prints = isOwnBase && last ? undefined : own;
   const isUnlike = isDerived && key !== undefined && isAboutOthers(cells, Object.keys(last ?? life.attributes));
-  const compared: ComparedRow = { taken: [], kept: [], contested: [], writes: new Map(), prints, isUnlike, isEdited };
+  const edits = counterEdits(schema, row);
+  const compared: ComparedRow = {
+    taken: [],
+    kept: [],
+    contested: [],
+    writes: new Map(),
+    prints,
+    edits,
+    isUnlike,
+    isEdited,
+  };
   const exported = replaces ? undefined : exportedBase(row);
   for (const cell of cells) {
     const { place, path, here } = cell;
@@ -80,9 +93,11 @@ export const compareRow = (
     let { file } = cell;
     let value = withMember(compared.writes.has(place) ? compared.writes.get(place) : life.here.get(place), path, file);
     if (isCounter(schema, place)) {
-      value = Number(file ?? 0) - Number(listed?.[name] || (here ?? 0));
+      const edit = replaces ? undefined : edits.find((one) => one.name === name);
+      const from = edit ? countedFrom(edit, here, notes.lastEdit(note, edit)) : listed?.[name] || (here ?? 0);
+      value = Number(file ?? 0) - Number(from);
       file = Number(here ?? 0) + value;
-      if (isDerived) verdict = value === 0 || row.attributes[place] === null ? "kept" : "taken";
+      if (isDerived || edit) verdict = value === 0 || row.attributes[place] === null ? "kept" : "taken";
     }
     // Somebody corrects their own edit.
     const writer = exported && notes.runs.get(note.places[place]?.[changeAt(place)]?.run ?? "");
@@ -99,6 +114,10 @@ export const compareRow = (
     if (prints && isCounter(schema, name)) prints[name] ||= notes.lastPrints(note, name)?.[name] ?? "";
   return compared;
 };
+
+/** An edit adds once: then the number that it had is the base, unless the counter is as it was exported. */
+const countedFrom = ({ from, to }: CounterEdit, here: Json | undefined, last = from): number =>
+  from === to || from === (here ?? 0) ? from : last;
 
 /** With an empty cell for each attribute that a row removes by lacking it. */
 const withLacking = (notes: ImportNotes, row: ImportRow, { life, note }: NotedEntry): ImportRow => {

@@ -22,6 +22,8 @@ export interface EntryNote {
   counted: { readonly run: string; readonly name: string; readonly by: number; readonly life: string; isBack?: true }[];
   /** What lists have said of it: by attribute and by cell, a print of the value. */
   listed: { readonly run: string; readonly prints: Readonly<Record<string, string>> }[];
+  /** What edited exports have said of counters, so that the same file adds nothing again. */
+  edits?: { readonly run: string; readonly cell: string; readonly to: number }[] | undefined;
   /** Prints of the paths of the lists without a key that have brought it. */
   files?: string[];
   /** It went because the import that had made it was taken back. */

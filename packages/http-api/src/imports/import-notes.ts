@@ -1,6 +1,7 @@
 import { lastChangesIn, notesIn, type Replica, readAhead, type Transaction, type Uuid } from "@concordat/replica";
 import { attributesToJson } from "../entry/entry-json.js";
 import type { JsonObject } from "../json/json.js";
+import type { CounterEdit } from "./counter-edit.js";
 import { blankNote, EntryLife, type EntryNote } from "./entry-life.js";
 import { EntryRules } from "./entry-rules.js";
 import { WITHIN } from "./places.js";
@@ -174,6 +175,16 @@ export class ImportNotes {
     note.listed = [...kept, { run, prints }];
   }
 
+  /** The number that an import last found in this cell of an export. */
+  lastEdit({ edits }: EntryNote, { cell }: CounterEdit): number | undefined {
+    return edits?.findLast((one) => one.cell === cell && !this.isUndone(one.run))?.to;
+  }
+
+  noteEdits(note: EntryNote, run: string, edits: readonly CounterEdit[]): void {
+    for (const { cell, to } of edits.filter((one) => one.to !== one.from && one.to !== this.lastEdit(note, one)))
+      note.edits = [...(note.edits ?? []), { run, cell, to }];
+  }
+
   save(): void {
     let [columns, first] = ["", ""];
     for (const [uuid, { note, text: before }] of this.#entries) {
@@ -191,12 +202,13 @@ export class ImportNotes {
 /** Without its empty members. */
 const jsonOf = (note: EntryNote): string => {
   const filled = <T extends object>(member: T): T | undefined => (Object.keys(member).length > 0 ? member : undefined);
-  const { makers, places, counted, listed, files, isTakenBack, wasDeleted, means } = note;
+  const { makers, places, counted, listed, edits, files, isTakenBack, wasDeleted, means } = note;
   return JSON.stringify({
     makers: filled(makers),
     places: filled(places),
     counted: filled(counted),
     listed: filled(listed),
+    edits,
     files,
     isTakenBack,
     wasDeleted,

@@ -3,6 +3,7 @@ import { attributesFromJson } from "../entry/entry-json.js";
 import { problemOfError } from "../problem/problem-of-error.js";
 import { type Cell, filledColumns, isAsRow, nameOfCell, printsOf } from "./cells.js";
 import { compareRow, isEditedRow, isSpoilt } from "./compare-row.js";
+import { counterEdits } from "./counter-edit.js";
 import { type EntryLife, nameOfChange, noteDifference } from "./entry-life.js";
 import { EntryRules } from "./entry-rules.js";
 import { type ImportNotes, withNotes } from "./import-notes.js";
@@ -151,6 +152,7 @@ class ImportStep {
     this.#show(answer.edits, compared.taken);
     this.#show(answer.contested, compared.contested);
     if (compared.prints && !isPlan) notes.notePrints(note, id, compared.prints);
+    if (!isPlan) notes.noteEdits(note, id, compared.edits);
     const isReplaced = !hasBase && !row.isPart && !row.isAddition;
     const hasMore = isReplaced && (row.state ?? row.hiddenValues) !== undefined;
     if (compared.writes.size === 0 && !hasMore)
@@ -184,6 +186,7 @@ class ImportStep {
     for (const name of Object.keys(attributes))
       if (isCounter(schema, name)) note.counted.push({ run, name, by: Number(attributes[name]), life });
     if (row.isDerived) notes.notePrints(note, run, printsOf(schema, uuid, row));
+    if (row.base !== undefined) notes.noteEdits(note, run, counterEdits(schema, row));
     note.isTakenBack = undefined;
     this.#written.push(uuid);
     return "created";

@@ -43,6 +43,7 @@ export const forgetImports = async (replica: Replica, ms: number): Promise<void>
     await forEachNote(replica, await withNotes(replica, (notes) => notes.writtenBy(id)), (_notes, _uuid, note) => {
       if (undoneAt && !Object.values(note.makers).includes(id))
         note.listed = note.listed.filter(({ run }) => run !== id);
+      if (undoneAt) note.edits = note.edits?.filter(({ run }) => run !== id);
       for (const [life, maker] of Object.entries(note.makers)) if (maker === id) delete note.makers[life];
       for (const [place, changes] of Object.entries(note.places)) {
         for (const [change, { run }] of Object.entries(changes))
