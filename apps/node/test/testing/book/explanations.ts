@@ -460,9 +460,9 @@ const BACKUPS = {
     remedy: "If it is that entry, name the column: `concordat import --key name FILE`. If not, `--restart` adds it.",
   },
   journal_damaged: {
-    meaning: "The progress record of an earlier import of this file cannot be read. Nothing was imported.",
+    meaning: "Of 0.1.0 alone: its record of a cut import cannot be read.",
     cause: "`FILE.import` is damaged, or belongs to another program.",
-    remedy: "Run `concordat import --restart FILE`, or import a copy under another name.",
+    remedy: "Upgrade: an import now goes on by comparing.",
   },
 };
 
