@@ -56,6 +56,34 @@ describe("an unedited export", () => {
     expect(await phone()).toBe("newer");
   });
 
+  it.each(["changed", "deleted"])("puts back the rest after a part of it, of entries that were %s", async (what) => {
+    const { desk, ann, text } = await exported("lines");
+    const bob = await desk.uuidOf("Bob");
+    for (const uuid of [ann, bob])
+      await (what === "changed" ? desk.node.patch(uuid, { x: 1, name: "?" }) : desk.node.remove(uuid));
+    await desk.import(text, "--uuid", ann);
+    await desk.import(text);
+    expect(await desk.content()).toEqual([
+      { name: "Ann Łąka-Müller", town: "Bern" },
+      { name: "Bob", phone: "old" },
+    ]);
+  });
+
+  it("of another database changes what an older one brought, and nothing that was changed by hand", async () => {
+    const { desk: source, ann, text } = await exported("lines");
+    const texts = [text, await source.node.export()];
+    await source.node.patch(await source.uuidOf("Bob"), { phone: "newer" });
+    texts.push(await source.node.export());
+    const desk = await ImportingNode.start();
+    for (const [day, one] of texts.entries()) {
+      await desk.importAs(`day-${day}`, one);
+      await desk.node.patch(ann, { town: "Zug" });
+    }
+    expect(await desk.content()).toMatchObject([{ town: "Zug" }, { phone: "newer" }]);
+    expect(await desk.import(text.replace("Bern", "Sion").replace("Łąka-", ""))).toContain("1 changed");
+    expect(await desk.content()).toMatchObject([{ name: "Ann Müller", town: "Zug" }, { phone: "newer" }]);
+  });
+
   it("changes no type, whatever other entries have", async () => {
     const desk = await ImportingNode.start("user.mail merge=set");
     for (const size of ["XL", "L", "7", 7]) await desk.node.put({ size, paid: size === 7 || "unknown" });
@@ -77,10 +105,20 @@ it("a corrected line counts after the wrong one was taken back", async () => {
   expect(await phone()).toBe("new");
 });
 
-it("a cell of an export can be edited once more", async () => {
-  const { desk, ann, text } = await exported();
-  for (const town of ["Zgu", "Zug"]) await desk.import(text.replace("Bern", town));
-  expect((await desk.node.entry(ann)).attributes.town).toBe("Zug");
+describe.each(["table", "lines"] as const)("a cell that was edited in an export, as %s,", (format) => {
+  it("can be edited once more", async () => {
+    const { desk, text } = await exported(format);
+    for (const town of ["Zgu", "Zug"]) await desk.import(text.replace("Bern", town));
+    expect(await desk.content()).toMatchObject([{ town: "Zug" }, { phone: "new" }]);
+  });
+
+  it("stays when another copy has other edits", async () => {
+    const { desk, text } = await exported(format);
+    await desk.import(text.replace("Bern", "Zug"));
+    await desk.import(text.replace("Bob", "Bobby"));
+    expect((await desk.importAs("copy", text.replace("Bern", "Sion"))).stderr).toContain('town stays "Zug"');
+    expect(await desk.content()).toMatchObject([{ town: "Zug" }, { name: "Bobby", phone: "new" }]);
+  });
 });
 
 describe("a list", () => {
@@ -118,6 +156,40 @@ describe("a list", () => {
     await desk.import("name,town,phone\nAnn,Bern,a\n");
     await desk.node.patch(await desk.uuidOf("Ann"), { town });
     for (const _ of ["first", "again"]) expect(await desk.import(`name,town,phone\nAnn,${cell},a\n`)).toContain(words);
+  });
+
+  it("is remembered again after another one", async () => {
+    const desk = await ImportingNode.start("name unique");
+    for (const town of ["Bern", "Zug"]) await desk.import(`name,town\nAnn,${town}\n`);
+    await desk.node.patch(await desk.uuidOf("Ann"), { town: "Bern" });
+    for (const town of ["Bern", "Sion"]) await desk.import(`name,town\nAnn,${town}\n`);
+    expect(await desk.content()).toEqual([{ name: "Ann", town: "Sion" }]);
+  });
+
+  it.each([
+    ["a number that became a text", "name,phone\nAnn,1\nBob,2\nCy,3\n", ""],
+    [
+      "a value that became a list",
+      "dn: cn=Ann\nname: Ann\nphone: a\n\ndn: cn=Bob\nname: Bob\nphone: b\n",
+      "phone: c\n",
+    ],
+  ])("has not changed %s", async (_, list, more) => {
+    const desk = await ImportingNode.start("name unique");
+    await desk.import(list);
+    await desk.node.patch(await desk.uuidOf("Ann"), { phone: "+41" });
+    expect(await desk.import(list + more)).not.toContain("the file has");
+  });
+
+  it("that is taken back leaves a counter at what a later one has said", async () => {
+    const desk = await ImportingNode.start("name unique", "stock merge=counter");
+    for (const stock of [10, 100, 12]) await desk.importAs(`list-${stock}`, `name,stock\ntea,${stock}\n`);
+    for (const [name, stock] of [
+      ["list-100", 12],
+      ["list-12", 10],
+    ] as const) {
+      await desk.node.run("import", "--undo", name);
+      expect(await desk.content()).toEqual([{ name: "tea", stock }]);
+    }
   });
 
   it("keeps the type of a member", async () => {

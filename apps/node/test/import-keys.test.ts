@@ -1,5 +1,3 @@
-import { writeFile } from "node:fs/promises";
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { eventually } from "./testing/eventually.js";
 import { ImportingNode } from "./testing/importing-node.js";
@@ -61,6 +59,27 @@ describe("a key finds its entry", () => {
   });
 
   it.each([
+    ["a later list was taken back", "sku,price\nA,3\n", true],
+    ["the list has one more column", "sku,price,stock\nA,3,1\n", false],
+    ["the list is JSON with one more member", '{"sku":"A","price":3,"offer":true}\n', false],
+  ])("as it did before, though %s", async (_, list, undoes) => {
+    const desk = await ImportingNode.start();
+    for (const price of [1, 2]) await desk.import(`sku,price\nA,${price}\n`, "--key", "sku");
+    if (undoes) await desk.undo();
+    await desk.importAs("next", list, ...(list.startsWith("{") ? ["--bare"] : []));
+    expect(await desk.content()).toMatchObject([{ sku: "A", price: 3 }]);
+  });
+
+  it("that has another one by now, if its row is as it was; else the new entry is named", async () => {
+    const desk = await ImportingNode.start("number unique");
+    await desk.import(JANUARY);
+    await desk.node.patch(await desk.uuidOf("Bob"), { number: 20 });
+    expect(await desk.import(JANUARY)).toContain("1 entry was changed here since");
+    expect(await desk.import(JANUARY.replace("Bob", "Zoe"))).toContain("another entry had the number before (line 3)");
+    expect(await namesIn(desk)).toEqual(["Ann", "Bob", "Cy", "Zoe"]);
+  });
+
+  it.each([
     ["all numbers and dates are new", "price,stock,day\n1,10,5,2026-01-01", "price,stock,day\n1,11,4,2026-01-02"],
     ["a word is new, and a column", "status\n1,open", "status,tracking\n1,shipped,X1"],
   ])("in the next edition of a list in which %s", async (_, first, next) => {
@@ -100,6 +119,36 @@ describe("nothing is written", () => {
     expect(await desk.import(things, "--replace")).toContain("2 changed");
   });
 
+  it("of a list in which each number has other words", async () => {
+    const desk = await ImportingNode.start();
+    await desk.import("number,name,place\n1,Ann,Bern\n", ...BY_NUMBER);
+    expect(await desk.refusal("number,name,place\n1,chair,store\n", ...BY_NUMBER)).toContain("another list");
+  });
+
+  it.each([
+    [["--no-key"], ["Ann", "Xia"]],
+    [BY_NUMBER, ["Xia"]],
+  ])("by a remembered key that finds only others, but with %j", async (options, names) => {
+    const desk = await ImportingNode.start();
+    await desk.import("number,name,class\n1,Ann,4a\n", ...BY_NUMBER);
+    const other = "number,name,class\n1,Xia,4b\n";
+    expect(await desk.refusal(other)).toContain(`add ${options.join(" ")}`);
+    await desk.import(other, ...options);
+    expect(await namesIn(desk)).toEqual(names);
+  });
+
+  it.each([
+    ["the same file", "file", "sku,price\nA,10\n"],
+    ["a file with the same words", "next", "sku,name,price,stock\nA,chair,10,10\n"],
+  ])("of %s in which all numbers are new", async (_, name, list) => {
+    const desk = await ImportingNode.start();
+    await desk.import(list);
+    expect(await desk.importAs(name, list.replaceAll("10", "11"))).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringContaining("--key sku"),
+    });
+  });
+
   const many = Array.from({ length: 1_100 }, (_, at) => `${100 + at},N${at},Sion,p${at}\n`).join("");
   it.each([
     ["beside rows without a number", `${FEBRUARY},Dora,Genf,\n,Dora,Sion,\n`],
@@ -118,6 +167,11 @@ describe("without a key", () => {
   const many = `name,town,phone\n${Array.from({ length: 600 }, (_, at) => `P${at},T${at % 7},p${at}\n`).join("")}`;
   it.each([
     ["in a column that entries repeat", "name,team,land\nAnn,a,CH\nBob,b,CH\nCy,b,CH\n", "name,team,land\nDora,a,CH\n"],
+    [
+      "of an entry of another day",
+      "day,to,for,sum\n2026-01-01,Ann,rent,9\n",
+      "day,to,for,sum\n2026-02-01,Ann,rent,9\n",
+    ],
     ["of an entry that another row is", many, `${many}P3,Sion,none\n`],
   ])("a new row may have a value %s", async (_, first, next) => {
     const desk = await ImportingNode.start();
@@ -133,16 +187,16 @@ describe("without a key", () => {
     expect(await desk.refusal(list("Bobby"), "--bare")).toContain("--key number");
   });
 
-  it("--restart adds the rows in doubt, or else those that other files have brought, once", async () => {
+  it.each([
+    ["--no-key", "february", "Ann,Bob,Bob,Cy"],
+    ["--restart", "file", "Ann,Bob,Bob,Cy"],
+    ["--restart", "february", "Ann,Ann,Bob,Bob,Cy,Cy"],
+  ])("%s adds a changed row of %s once: %s", async (option, name, names) => {
     const desk = await ImportingNode.start();
-    const restart = async (name: string, list: string) => {
-      await writeFile(join(desk.node.directory, name), list);
-      for (const _ of ["first", "again"]) await desk.node.run("import", "--restart", name);
-      return (await namesIn(desk)).join();
-    };
     await desk.import(JANUARY);
-    expect(await restart("february", FEBRUARY)).toBe("Ann,Bob,Bob,Cy");
-    expect(await restart("march", JANUARY)).toBe("Ann,Ann,Bob,Bob,Bob,Cy,Cy");
+    expect(await desk.refusal(FEBRUARY)).toContain(option);
+    for (const _ of ["first", "again"]) await desk.importAs(name, FEBRUARY, option);
+    expect((await namesIn(desk)).join()).toBe(names);
   });
 
   it("a row is an entry that equals it, whoever made that, and stays it", async () => {
@@ -263,6 +317,7 @@ it("a stopped import and what continues it are taken back together", async () =>
   const list = (name: string) =>
     `number,name\n${Array.from({ length: 600 }, (_, at) => `${at + 1},${at === 550 ? name : `N${at}`}\n`).join("")}`;
   expect(await desk.tryImport(list(""))).toMatchObject({ exitCode: 1 });
+  await desk.importAs("between", "name\nAnn\n");
   await desk.import(list("Zed"));
   expect(await desk.undo()).toContain("removed 600 entries");
 });

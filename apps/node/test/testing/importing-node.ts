@@ -30,6 +30,12 @@ export class ImportingNode {
     return stderr;
   }
 
+  /** As `import`, from a file with a name of its own. */
+  async importAs(name: string, content: string, ...options: readonly string[]): Promise<CommandResult> {
+    await writeFile(join(this.node.directory, name), content);
+    return this.node.run("import", ...options, name);
+  }
+
   /** @returns why it is refused, with nothing written */
   async refusal(content: string, ...options: readonly string[]): Promise<string> {
     const before = await this.node.export();

@@ -30,11 +30,11 @@ export interface Choices extends OpenOptions {
 }
 
 /** What an answer of the user changes in a request. */
-type Chosen = Pick<ImportRequest, "key" | "replaces" | "restarts">;
+type Chosen = Pick<ImportRequest, "key" | "replaces">;
 
 /** The import of one file into a running node: show, compare, ask, write, report. */
 export class FileImport {
-  #sending: SendOptions;
+  readonly #sending: SendOptions;
 
   /** @param mayBeRefused whether comparing can tell anything: in an empty database, only a file contradicts itself */
   private constructor(
@@ -52,7 +52,7 @@ export class FileImport {
     const attempt = randomUUID() as Uuid;
     const request = { ...opened.request, id: goesOn ? last.id : attempt, attempt, file: name };
     const only = options.uuid && new Set(options.uuid.map((text) => typedUuid(text) ?? text));
-    const restarts = options.restart ? "all" : undefined;
+    const restarts = options.restart ? "all" : options.key === false ? "new" : undefined;
     this.#sending = { request: { ...request, replaces: options.replace, restarts }, post, only };
   }
 
@@ -69,7 +69,7 @@ export class FileImport {
     const opened = await openImport(file, { ...options, textsAmong }, rules);
     const { totals } = await daemon.json<StatusJson>({ method: "GET", path: "/v1/status" });
     const hasUuids = opened.plan.kind === "table" && opened.plan.hasUuids;
-    const hasNames = hasUuids || options.key !== undefined || Object.values(rules).some(({ unique }) => unique);
+    const hasNames = hasUuids || Boolean(options.key) || Object.values(rules).some(({ unique }) => unique);
     const mayBeRefused = hasNames || totals.liveEntries + totals.tombstones > 0;
     return new FileImport(terminal, options, file, opened, await importsOf(daemon), mayBeRefused, post);
   }
@@ -77,11 +77,8 @@ export class FileImport {
   async run(): Promise<Answer> {
     const { terminal, options, file, opened } = this;
     await tell(terminal, { json: [], says: planLines(file, opened) });
-    // For a list in doubt, --restart says that the rows in question are new, and not that the equal ones are.
-    const isAnswer = options.restart && this.mayBeRefused && (await this.#compare({ restarts: "new" })).doubt;
-    if (isAnswer) this.#sending = { ...this.#sending, request: { ...this.#sending.request, restarts: "new" } };
     const plan = this.mayBeRefused || options.dryRun ? await this.#compare() : undefined;
-    const decision: Decision = plan && !isAnswer ? decisionOf(plan, this.imports) : { kind: "write" };
+    const decision: Decision = plan ? decisionOf(plan, this.imports, nameOfImport(file)) : { kind: "write" };
     if (plan && options.dryRun) return { json: [opened.plan], says: await this.#foretell(plan, decision) };
     const chosen = await this.#ask(plan, decision);
     const startedAtMs = performance.now();

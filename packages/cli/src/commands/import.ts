@@ -26,8 +26,12 @@ export const addImport = (program: Command): void => {
         )
         .conflicts(["dryRun", "restart", "uuid"]),
     )
-    .option("--key <column>", "for lists: a row changes the entry that has its value in this column; the next such list needs no --key")
-    .option("--restart", "for lists: add rows beside similar entries; if there are none, beside equal ones")
+    .option(
+      "--key <column>",
+      "for lists: a row changes the entry that has its value in this column; the next such list needs no --key",
+    )
+    .option("--no-key", "for lists: a row that equals no entry is a new one")
+    .option("--restart", "for lists: as --no-key, and add the rows that other files have brought once more")
     .option("--replace", "take what the file has, also where it was changed or deleted here since the last import")
     .option("--uuid <uuid>", "import only this entry; may be given several times", collected)
     .option("--bare", 'for JSON: each object holds only attributes, {"title": "hello"}')

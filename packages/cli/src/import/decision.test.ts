@@ -18,8 +18,8 @@ it("asks who a changed row is, also once the last import is forgotten", async ()
   const node = await nodeUnderTest();
   await node.import(Buffer.from("name,town,phone\nAnn,Bern,554\nBen,Basel,555\n"));
   await forgetImports(node.replica, Date.now() + 1_000);
-  const { doubt } = await compare(node, "name,town,phone\nAnn,Bern,554\nBen,Zug,555\n");
-  expect(doubt).toMatchObject({ operation: 3, key: "name", differs: "town" });
+  const plan = await compare(node, "name,town,phone\nAnn,Bern,554\nBen,Zug,555\n");
+  expect(plan.doubt(false)).toMatchObject({ operation: 3, key: "name", differs: "town" });
 });
 
 it("sends a list that is all equal, unless the node has had those very rows", async () => {
@@ -28,9 +28,9 @@ it("sends a list that is all equal, unless the node has had those very rows", as
   const [known] = (await node.imports()).map((one) => ({ ...one, print }));
   const plan = await compare(node, listOf(3));
   expect(plan.key).toBe("number");
-  expect(decisionOf(plan, known ? [known] : []).kind).toBe("nothing");
-  expect(decisionOf(plan, known ? [{ ...known, undoneAt: "now" }] : []).kind).toBe("note");
-  expect(decisionOf(await compare(node, listOf(2)), known ? [known] : []).kind).toBe("note");
+  expect(decisionOf(plan, known ? [known] : [], "list").kind).toBe("nothing");
+  expect(decisionOf(plan, known ? [{ ...known, undoneAt: "now" }] : [], "list").kind).toBe("note");
+  expect(decisionOf(await compare(node, listOf(2)), known ? [known] : [], "list").kind).toBe("note");
 });
 
 it.each([

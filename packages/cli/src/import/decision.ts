@@ -14,16 +14,22 @@ export type Decision =
   /** An export with such differences has been imported once. */
   | { readonly kind: "imported-before" };
 
-/** What follows from the comparison of a file with the entries. Pure. @param imports the earlier ones of the node */
-export const decisionOf = (plan: SentRows, imports: readonly ImportSummary[]): Decision => {
-  const { counts, rows, doubt } = plan;
+/**
+ * What follows from the comparison of a file with the entries. Pure.
+ *
+ * @param imports the earlier ones of the node, the latest first
+ */
+export const decisionOf = (plan: SentRows, imports: readonly ImportSummary[], file: string): Decision => {
+  const { counts, rows } = plan;
+  const standing = imports.filter(({ undoneAt }) => undoneAt === undefined);
+  const doubt = plan.doubt(file !== "-" && standing.some((one) => one.file === file));
   if (doubt) return { kind: "doubt", doubt };
   if (plan.badRow || counts.changed > 0) return { kind: "write" };
-  const isKnown = imports.some(({ print, undoneAt }) => print === plan.print && undoneAt === undefined);
+  const isKnown = standing.some(({ print }) => print === plan.print);
   const isBehind = rows.exported > 0 && counts.kept + counts.deleted > 0;
   // Programs add lines of their own to an export.
   if (isBehind && !isKnown && !plan.isEdited) return { kind: "put-back" };
   if (counts.created > 0) return { kind: "write" };
   if (isBehind && isKnown) return { kind: "imported-before" };
-  return { kind: rows.listed > 0 && !isKnown ? "note" : "nothing" };
+  return { kind: rows.listed > 0 && standing[0]?.print !== plan.print ? "note" : "nothing" };
 };

@@ -27,7 +27,7 @@ export interface OpenedImport extends PlannedBytes {
 
 export interface OpenOptions extends ImportOptions {
   readonly encoding?: string | undefined;
-  readonly key?: string | undefined;
+  readonly key?: string | false | undefined;
   /** Which of these columns have texts here: they keep that type. */
   readonly textsAmong?: (names: readonly string[]) => Promise<readonly string[]>;
 }
@@ -83,7 +83,7 @@ export const planBytes = async (
       );
     return columns?.find((one) => one.name === called)?.path ?? [name];
   };
-  const key = options.key === undefined ? undefined : attributeOf(options.key, "--key").join(".");
+  const key = typeof options.key === "string" ? attributeOf(options.key, "--key").join(".") : undefined;
   const request = { key, texts: text.map((name) => attributeOf(name)[0] ?? name) };
   return { plan, encoding, request, text: strictTexts(all, encoding) };
 };

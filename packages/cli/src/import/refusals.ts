@@ -37,7 +37,9 @@ export const expectOneList = (file: string, isTable: boolean, sent: SentRows, re
     throw refusal(file, `line ${formatCount(doubled.firstLine)} has the ${by} of an earlier line`, remedy);
   }
   if (!replaces && unlike > 0 && unlike === counts.changed + counts.same + counts.kept) {
-    const remedy = `this is another list: give its column ${by} another name; if it means these entries, add --replace`;
+    const remedy = sent.isKeyRemembered
+      ? `if this is another list, add --no-key; if it means these entries, add ${keyOption(by)}`
+      : `this is another list: give its column ${by} another name; if it means these entries, add --replace`;
     throw refusal(file, `by ${by}, its rows find ${formatEntries(unlike)} about something else`, remedy);
   }
 };
@@ -48,9 +50,11 @@ export const doubtWords = ({ operation, key, differs }: Doubt): string =>
 /** Where nobody can be asked whether rows are the entries with their key. */
 export const doubtRefusal = (file: string, doubt: Doubt): CommandError => {
   const { key } = doubt;
-  const remedy = `to change the entries that the rows name, to which others may refer, add --key ${/^[\w-]+$/.test(key) ? key : JSON.stringify(key)}; to add such rows beside them, add --restart`;
+  const remedy = `to change the entries that the rows name, to which others may refer, add ${keyOption(key)}; to add such rows beside them, add --no-key, or --restart for the rows that other files have brought, too`;
   return refusal(file, doubtWords(doubt), remedy, "other_import");
 };
+
+const keyOption = (key: string): string => `--key ${/^[\w-]+$/.test(key) ? key : JSON.stringify(key)}`;
 
 const refusal = (file: string, message: string, remedy: string, code?: "other_import"): CommandError =>
   new CommandError(`${file}: ${message}: nothing was imported`, { code: code ?? "import_stopped", remedy });

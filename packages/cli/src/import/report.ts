@@ -3,7 +3,7 @@ import type { Json } from "@concordat/http-api/json";
 import { formatTable } from "../terminal/table.js";
 import { quoted, shortened } from "./cell.js";
 import type { PlannedBytes } from "./open-import.js";
-import type { SentRows } from "./sent-rows.js";
+import { EXAMPLES_MAX, type SentRows } from "./sent-rows.js";
 import type { ColumnPlan, TablePlan } from "./table-plan.js";
 
 /** A plan in words, at most a screen of them. */
@@ -55,9 +55,12 @@ export const reportLines = (sent: SentRows, isPlan = false): readonly string[] =
     ...(isPlan ? examples.edits : []).map(
       ({ operation, name, here, file }) => `line ${formatCount(operation)}: ${name} ${shown(here)} → ${shown(file)}`,
     ),
-    kept > 0 && `${were(kept)} changed here since: that stays`,
+    sent.lines.givenAgain.length > 0 &&
+      `another entry had the ${key} before (${linesOf(sent.lines.givenAgain)}): such a row is a new one`,
+    kept > 0 &&
+      `${were(kept)} changed here since: that stays${sent.rows.exported > 0 ? ", unless with --replace" : ""}`,
     deleted > 0 &&
-      `${were(deleted)} deleted here since (${linesOf(sent.deletedLines, deleted)}): --replace brings back what the file has`,
+      `${were(deleted)} deleted here since (${linesOf(sent.lines.deleted)}): --replace brings back what the file has`,
     ...examples.contested.map(
       ({ operation, name, here, file, isSpoilt }) =>
         `line ${formatCount(operation)}: ${name} stays ${named(here)}, as ${isSpoilt ? "a program seems to have damaged the file's" : "it was changed here, too; the file has"} ${named(file)}`,
@@ -71,8 +74,8 @@ export const reportLines = (sent: SentRows, isPlan = false): readonly string[] =
   ].filter((line): line is string => Boolean(line));
 };
 
-const linesOf = (lines: readonly number[], count: number): string =>
-  `line${count > 1 ? "s" : ""} ${lines.map(formatCount).join(", ")}${count > lines.length ? ", …" : ""}`;
+const linesOf = (lines: readonly number[]): string =>
+  `line${lines.length > 1 ? "s" : ""} ${lines.map((line, at) => (at < EXAMPLES_MAX ? formatCount(line) : "…")).join(", ")}`;
 
 const named = (json: Json): string => (typeof json === "string" ? quoted(json) : shown(json));
 

@@ -33,12 +33,14 @@ interface Row {
   readonly base?: string;
 }
 interface Event {
-  readonly run?: string;
+  run?: string;
   readonly op: "make" | "put" | "kill";
   readonly uuid: Uuid;
   readonly place?: string;
   readonly value?: Json | undefined;
   readonly by?: number;
+  /** Of what is added to a counter. */
+  readonly isListed?: boolean | undefined;
 }
 interface Life {
   readonly uuid: Uuid;
@@ -86,6 +88,7 @@ class PlainModel {
   undo(run: string): void {
     const now = this.state();
     this.undone.add(run);
+    this.#handOver(run);
     const made = this.#lives((one) => this.undone.has(one)).filter(
       ({ at, maker, runs }) => this.undone.has(maker) && runs.has(run) && (run === maker || this.whole.has(at)),
     );
@@ -101,6 +104,16 @@ class PlainModel {
       }
     }
     for (const uuid of now.keys()) if (!this.state().has(uuid) && !this.#isDeleted(uuid)) this.said.delete(uuid);
+  }
+
+  /** What a list has added to a counter belongs to the next one that has corrected the number. */
+  #handOver(run: string): void {
+    for (const [at, one] of this.events.entries()) {
+      const made = this.events.findLastIndex(({ uuid, op }) => uuid === one.uuid && op === "make");
+      if (one.run !== run || !one.isListed || at < made || this.events[made]?.run === run) continue;
+      const isHeir = (later: Event) => later.uuid === one.uuid && later.isListed && !this.undone.has(later.run);
+      one.run = this.events.slice(at).find(isHeir)?.run ?? run;
+    }
   }
 
   /** By a person, and not brought back since, or only by an import that was taken back. */
@@ -121,7 +134,8 @@ class PlainModel {
       const edit = this.edits.findLast((one) => one.was === prints && !this.undone.has(one.run));
       const isCounted = was && file.has("hits") && file.get("hits") !== was.get("hits");
       const say = () => {
-        if (isCounted) this.edits.push({ run, was: prints, hits: Number(file.get("hits")) });
+        if (isCounted && edit?.hits !== file.get("hits"))
+          this.edits.push({ run, was: prints, hits: Number(file.get("hits")) });
         const last = standing.at(-1);
         const isSame = last && textOf(last.names) === textOf(attributes) && shown(last.values) === shown(next);
         if (isListed && !isSame)
@@ -149,7 +163,7 @@ class PlainModel {
           if (isCounted) put({ by: Number(file.get(place)) - Number(from ?? 0) });
         } else if (place === "hits") {
           const by = Number(file.get(place) ?? 0) - Number((base ?? here).get(place) ?? 0);
-          if (by !== 0 && attributes.hits !== null) put({ by });
+          if (by !== 0 && attributes.hits !== null) put({ by, isListed });
         } else if (base === undefined ? f !== "" || !isListed : h === b) put({ value: file.get(place) });
         else if (base !== undefined && f !== b)
           if (b === "") next.delete(place);
@@ -313,11 +327,22 @@ const runHistory = async (seed: number): Promise<void> => {
         replaces,
         rows,
       });
-      // A key finds the entry that has it now, and never one that has given it up.
-      for (const [at, uuid] of answer.uuids.entries())
-        expect(live.includes(uuid) ? [uuid] : [], `seed ${seed}\n${log.join("\n")}`).toEqual(
-          having(numbers[at] as string),
+      // A key finds the entry that has it now, and one that has given it up only by the very row that it had.
+      const wasSaid = (uuid: Uuid, at: number): boolean =>
+        Object.entries(rows[at]?.attributes ?? {}).every(([name, json]) =>
+          model.said
+            .get(uuid)
+            ?.some(
+              ({ names }) =>
+                shown(allPlaces(SCHEMA, { [name]: names[name] ?? null })) ===
+                shown(allPlaces(SCHEMA, { [name]: json })),
+            ),
         );
+      for (const [at, uuid] of answer.uuids.entries())
+        if (having(numbers[at] as string).length > 0 || !wasSaid(uuid, at))
+          expect(live.includes(uuid) ? [uuid] : [], `seed ${seed}\n${log.join("\n")}`).toEqual(
+            having(numbers[at] as string),
+          );
       model.import(
         run,
         rows.map((row, at) => ({ ...row, uuid: answer.uuids?.[at] as Uuid, isListed: true })),

@@ -1,4 +1,8 @@
 import { randomUUID } from "node:crypto";
+import { existsSync } from "node:fs";
+import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { importRows, listImports, RowSearch } from "@concordat/http-api/imports";
 import { notesIn, openReplica, type Uuid } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
@@ -33,4 +37,29 @@ it("forgets after a week what an import replaced, though the same file comes aga
   await expect.poll(() => listImports(replica)).toMatchObject([{ id }]);
   expect(await note()).not.toContain("Erika");
   expect(await note()).toContain("Fay");
+});
+
+it("takes over that 0.2.0 has taken a list back, which can then come again", async () => {
+  const [replica, stopping] = [await openReplica({ storage: memoryStorage() }), new AbortController()];
+  const directory = await mkdtemp(join(tmpdir(), "concordat-"));
+  onTestFinished(async () => {
+    stopping.abort();
+    await Promise.all([replica.close(), rm(directory, { recursive: true })]);
+  });
+  const [uuid, id, now] = [await replica.create({ name: "Ann" }), randomUUID(), new Date().toISOString()];
+  await replica.delete(uuid);
+  const lines = [
+    { format: 1, id, file: "list.csv", startedAt: now },
+    { atMicros: 1, line: 2, entries: [{ uuid }] },
+    { undoneAt: now },
+  ];
+  const record = join(directory, "imports", `${id}.ndjson`);
+  await mkdir(join(directory, "imports"));
+  await writeFile(record, lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
+  await keepImports(replica, directory, stopping.signal);
+  expect(existsSync(record)).toBe(false);
+
+  const rows = [{ uuid: randomUUID() as Uuid, former: [uuid], isDerived: true, attributes: { name: "Ann" } }];
+  const request = { id: randomUUID() as Uuid, file: "list.csv", line: 2, rows };
+  expect((await importRows(replica, request, await RowSearch.open(replica, {}))).outcomes).toEqual(["created"]);
 });

@@ -33,13 +33,16 @@ const takeOver = async (replica: Replica, path: string): Promise<void> => {
   // A cut may have left the last line unfinished.
   const [head, ...lines] = (await readFile(path, "utf8")).split("\n").flatMap(parsedLine);
   let summary = Object(readableContent(head, "importRecord", path)) as ImportSummary;
+  const isUndone = (lines as ReleasedLine[]).some(({ undoneAt }) => undoneAt !== undefined);
   for (const { atMicros, entries = [], ...more } of lines as ReleasedLine[]) {
     summary = { ...summary, ...more };
     const { id: run } = summary;
     await withNotes(replica, async (notes) => {
       const there: Uuid[] = [];
       for (const { uuid, before } of entries) {
-        const [life, { makers, places }] = [await notes.lifeOf(uuid), await notes.of(uuid)];
+        const [life, note] = [await notes.lifeOf(uuid), await notes.of(uuid)];
+        const { makers, places } = note;
+        if (life === undefined && before === undefined && isUndone) note.isTakenBack = true;
         if (life === undefined) continue;
         there.push(uuid);
         if (before === undefined) makers[life.created] = run;

@@ -9,15 +9,18 @@ import {
   nameOfCell,
   printOfCell,
   printsOf,
+  type Verdict,
   withMember,
 } from "./cells.js";
 import { type CounterEdit, counterEdits } from "./counter-edit.js";
+import { derivedUuid } from "./derived-uuid.js";
 import { type EntryLife, type EntryNote, standingAt } from "./entry-life.js";
+import { type LastWrite, showsEdit, verdictByTime } from "./exported-line.js";
 import type { ImportNotes } from "./import-notes.js";
-import type { ImportRequest, ImportRow } from "./import-request.js";
+import type { ImportedRows, ImportRequest, ImportRow } from "./import-request.js";
 import { isCounter, WITHIN } from "./places.js";
 import { isEqual } from "./print.js";
-import { typedRow } from "./typed-row.js";
+import { otherReading, typedRow } from "./typed-row.js";
 
 /** The cells in which a row differs from its entry, by who has changed them. */
 export interface ComparedRow {
@@ -51,7 +54,7 @@ interface NotedEntry {
  */
 export const compareRow = (
   notes: ImportNotes,
-  request: ImportRequest,
+  request: ImportRequest & Pick<ImportedRows, "isKeyRemembered">,
   given: ImportRow,
   entry: NotedEntry,
 ): ComparedRow => {
@@ -60,15 +63,16 @@ export const compareRow = (
   const row = withLacking(notes, typedRow(schema, given, life.attributes, request.texts), entry);
   const { isDerived = false, isAddition = false, since } = row;
   const cells = cellsOf(schema, row, life.attributes);
-  const changeAt = (place: string): string => standingAt(life, note, place, (run) => notes.isUndone(run)).change;
-  const isLater = ({ place }: Cell): boolean => since !== undefined && Number.parseInt(changeAt(place), 10) > since;
-  const isEdited = cells.some((cell) => cell.file !== undefined && isEqual(cell.file, cell.here) && isLater(cell));
+  const writeAt = ({ place }: Cell): LastWrite => lastWrite(notes, entry, place, request.file);
+  const isEdited = since !== undefined && cells.some((cell) => showsEdit(since, cell, writeAt(cell)));
   const own = isDerived ? printsOf(schema, uuid, row) : undefined;
   const last = notes.lastPrints(note);
   // An entry that has its uuid from this very row began as the row is.
-  const isOwnBase = last ? restarts && key === undefined : uuid === row.uuid || row.former?.includes(uuid);
+  const isOwn = (former: Uuid): boolean => former === uuid || derivedUuid(former, "deleted") === uuid;
+  const isOwnBase = last ? restarts && key === undefined : uuid === row.uuid || row.former?.some(isOwn);
   const prints = isOwnBase && last ? undefined : own;
-  const isUnlike = isDerived && key !== undefined && isAboutOthers(cells, Object.keys(last ?? life.attributes));
+  const had = Object.keys(last ?? life.attributes);
+  const isUnlike = isDerived && key !== undefined && isAboutOthers(cells, had, request.isKeyRemembered);
   const edits = counterEdits(schema, row);
   const compared: ComparedRow = {
     taken: [],
@@ -100,10 +104,9 @@ export const compareRow = (
       if (isDerived || edit) verdict = value === 0 || row.attributes[place] === null ? "kept" : "taken";
     }
     // Somebody corrects their own edit.
-    const writer = exported && notes.runs.get(note.places[place]?.[changeAt(place)]?.run ?? "");
-    if (verdict === "contested" && writer?.file === request.file && request.file !== "-") verdict = "taken";
+    if (verdict === "contested" && exported && writeAt(cell).isOfFile) verdict = "taken";
+    if (since !== undefined && !replaces) verdict = verdictByTime(since, cell, writeAt(cell));
     if (verdict === "taken" && !replaces && (row.isPart || isDerived) && isSpoilt(cell)) verdict = "contested";
-    if (!replaces && isLater(cell)) verdict = "kept";
     compared[verdict].push(verdict === "taken" ? { ...cell, file } : cell);
     if (verdict === "taken") compared.writes.set(place, value);
     // So that it is told again next time.
@@ -113,6 +116,14 @@ export const compareRow = (
   for (const name of Object.keys(prints ?? {}))
     if (prints && isCounter(schema, name)) prints[name] ||= notes.lastPrints(note, name)?.[name] ?? "";
   return compared;
+};
+
+/** As if the imports that were taken back had never been. */
+const lastWrite = (notes: ImportNotes, { life, note }: NotedEntry, place: string, file: string): LastWrite => {
+  const { change } = standingAt(life, note, place, (run) => notes.isUndone(run));
+  const { run = note.makers[change] ?? "", value } = note.places[place]?.[change] ?? {};
+  const [micros, isOfFile] = [Number.parseInt(change, 10), file !== "-" && notes.runs.get(run)?.file === file];
+  return { micros, isCreation: change === life.created, isOfFile, line: note.lines?.[run], replaced: value };
 };
 
 /** An edit adds once: then the number that it had is the base, unless the counter is as it was exported. */
@@ -127,14 +138,19 @@ const withLacking = (notes: ImportNotes, row: ImportRow, { life, note }: NotedEn
 };
 
 /** @param keepsEmpty whether an empty cell says nothing, unless the base had a value there */
-const verdictOf = (cell: Cell, base: Base | undefined, keepsEmpty: boolean): "taken" | "kept" | "contested" => {
+const verdictOf = (cell: Cell, base: Base | undefined, keepsEmpty: boolean): Verdict => {
   const [{ file, here }, name] = [cell, nameOfCell(cell)];
   if (base === undefined) return file === undefined && keepsEmpty ? "kept" : "taken";
   if (file !== undefined && base(name, file)) return "kept";
   if (here !== undefined && base(name, here)) return "taken";
+  if (file !== undefined && otherForms(file).some((json) => base(name, json))) return "kept";
   if (base(name) || (file !== undefined && here !== undefined)) return "contested";
   return file === undefined ? "kept" : "taken";
 };
+
+/** A cell takes the type of what is there, and LDIF has a value as a list once another entry has several. */
+const otherForms = (json: Json): readonly Json[] =>
+  Array.isArray(json) ? json.slice(0, json.length === 1 ? 1 : 0) : [otherReading(json) ?? json, [json]];
 
 /** Whether a row of an exported table has a cell that is not as it was, or has been added. */
 export const isEditedRow = (row: ImportRow): boolean => {
@@ -149,8 +165,9 @@ export const isEditedRow = (row: ImportRow): boolean => {
  * Numbers and dates may all change at once.
  *
  * @param had the columns of the last list, or else the attributes of the entry
+ * @param isGuess whether nobody has named the key for this list: then one word beside another value is enough
  */
-const isAboutOthers = (cells: readonly Cell[], had: readonly string[]): boolean => {
+const isAboutOthers = (cells: readonly Cell[], had: readonly string[], isGuess = false): boolean => {
   const said = cells.filter(({ name, file }) => file !== undefined && name !== "kind");
   if (said.filter(({ file, here }) => isEqual(file, here)).length > 1) return false;
   const replaced = said.filter(({ file, here }) => here !== undefined && !isEqual(file, here));
@@ -158,7 +175,7 @@ const isAboutOthers = (cells: readonly Cell[], had: readonly string[]): boolean 
   const names = new Set(["kind", ...cells.map(({ name }) => name)]);
   const isOtherColumns =
     said.some(({ name }) => !had.includes(name)) && had.some((name) => !names.has(name) && !name.includes(WITHIN));
-  return isOtherColumns ? words > 0 : words > 1 && replaced.length > 2;
+  return words > (isOtherColumns || (isGuess && replaced.length > 1) ? 0 : 1);
 };
 
 /** A cell of a spreadsheet holds no longer text. */

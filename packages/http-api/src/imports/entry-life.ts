@@ -12,6 +12,13 @@ interface Before {
   readonly change: string;
 }
 
+/** An exported line that an import has written. */
+export interface ImportedLine {
+  readonly since: number;
+  /** Whether only its edits were written, and not all of it. */
+  readonly isEdit: boolean;
+}
+
 /** What a node notes beside an entry that imports have written. */
 export interface EntryNote {
   /** By creation: the import that made the entry. */
@@ -24,6 +31,8 @@ export interface EntryNote {
   listed: { readonly run: string; readonly prints: Readonly<Record<string, string>> }[];
   /** What edited exports have said of counters, so that the same file adds nothing again. */
   edits?: { readonly run: string; readonly cell: string; readonly to: number }[] | undefined;
+  /** By import. */
+  lines?: Record<string, ImportedLine> | undefined;
   /** Prints of the paths of the lists without a key that have brought it. */
   files?: string[];
   /** It went because the import that had made it was taken back. */

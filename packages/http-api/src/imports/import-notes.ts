@@ -12,6 +12,8 @@ export interface ImportSummary {
   /** The absolute path of the file, or `-`. */
   readonly file: string;
   readonly startedAt: string;
+  /** When it last wrote an entry. */
+  readonly wroteAt?: string;
   /** The last line that was imported. */
   readonly line: number;
   readonly isComplete: boolean;
@@ -84,15 +86,24 @@ export class ImportNotes {
     notes.write(RUN + id, undefined);
   }
 
-  /** Notes by which key a list with these columns came, or that it came without one. */
-  noteList(columns: readonly string[], run: string, key: string | undefined): void {
-    notesIn(this.transaction).write(nameOfList(columns, key === undefined ? KEYLESS : KEYED), `${run}${key ?? ""}`);
+  /** Notes by which key a list with these columns came first, or that it came without one. */
+  async noteList(columns: readonly string[], run: string, key: string | undefined): Promise<void> {
+    const notes = notesIn(this.transaction);
+    if (key === undefined) return notes.write(nameOfList(columns, KEYLESS), run);
+    const [name, text] = [nameOfList(columns, KEYED), key + WITHIN + firstLineOf(columns)];
+    const [known] = await notes.read([name]);
+    if (known?.slice(UUID_CHARACTERS) !== text) notes.write(name, run + text);
   }
 
-  /** That of the last list with these columns that had one. */
+  /** That of the last list with these columns that had one, or else of one with more or fewer. */
   async keyOfList(columns: readonly string[]): Promise<string | undefined> {
-    const [text] = await notesIn(this.transaction).read([nameOfList(columns, KEYED)]);
-    return text?.slice(UUID_CHARACTERS);
+    let similar: string | undefined;
+    for await (const [name, text] of notesIn(this.transaction).list(KEYED)) {
+      const [key = "", firstLine] = text.slice(UUID_CHARACTERS).split(WITHIN);
+      if (name === nameOfList(columns, KEYED)) return key;
+      if (isOfList(firstLine, columns) && columns.some((one) => `${key}.`.startsWith(`${one}.`))) similar = key;
+    }
+    return similar;
   }
 
   /** The key of an import that is taken back may have been the mistake. */
@@ -202,13 +213,14 @@ export class ImportNotes {
 /** Without its empty members. */
 const jsonOf = (note: EntryNote): string => {
   const filled = <T extends object>(member: T): T | undefined => (Object.keys(member).length > 0 ? member : undefined);
-  const { makers, places, counted, listed, edits, files, isTakenBack, wasDeleted, means } = note;
+  const { makers, places, counted, listed, edits, lines, files, isTakenBack, wasDeleted, means } = note;
   return JSON.stringify({
     makers: filled(makers),
     places: filled(places),
     counted: filled(counted),
     listed: filled(listed),
     edits,
+    lines: lines && filled(lines),
     files,
     isTakenBack,
     wasDeleted,

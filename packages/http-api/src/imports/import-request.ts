@@ -67,6 +67,9 @@ export interface ImportedRows {
   readonly similar: SimilarRow[];
   /** The one that was named, or else chosen. */
   key?: string | undefined;
+  isKeyRemembered?: boolean | undefined;
+  /** The new rows, by their index, whose key another entry had before. */
+  readonly givenAgain: number[];
   /** Rows that have a value for the key. */
   keyed: number;
   /** Entries that were found by the key, and are about something else than their rows. */
@@ -83,8 +86,10 @@ export interface SimilarRow {
   readonly key: string;
   /** Whether no column to the left of it may be the key. */
   readonly isFirst: boolean;
-  /** Whether the two agree in more than half of what both have. */
+  /** Whether the two agree in more than half of what both have, or in all words. */
   readonly isAlike: boolean;
+  /** Whether the row begins with another date or number, as the next event does. */
+  readonly isNext: boolean;
   /** An attribute in which they differ. */
   readonly differs: string;
 }

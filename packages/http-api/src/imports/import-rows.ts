@@ -47,6 +47,7 @@ class ImportStep {
     contested: [],
     edits: [],
     similar: [],
+    givenAgain: [],
     keyed: 0,
     unlike: 0,
     isEdited: false,
@@ -68,7 +69,7 @@ class ImportStep {
     const { isPlan, texts } = this.request;
     const rules = new EntryRules(replica);
     const key = await search.keyFor(this.request.rows);
-    answer.key = key.column;
+    [answer.key, answer.isKeyRemembered] = [key.column, key.isRemembered];
     const rows = this.request.rows.map((row) => key.atSite(typedRow(rules.of(row.attributes), row, undefined, texts)));
     // Writing reads the entries that rows name by itself.
     const found = await search.entriesOf(isPlan ? rows : rows.filter(({ isDerived }) => isDerived));
@@ -116,15 +117,23 @@ class ImportStep {
       if (request.restarts === "all" && row.isDerived) uuid = await named.besideOthers(notes, uuid, request.file);
       answer.uuids[at] = uuid;
       answer.outcomes[at] = await this.#writeRow(notes, uuid, row);
-      if (!row.isDerived || request.isPlan) continue;
+      const outcome = answer.outcomes[at];
+      if (outcome === "created" && named.isGivenAgain) answer.givenAgain.push(at);
+      if (request.isPlan) continue;
+      if (row.since !== undefined && (outcome === "created" || outcome === "changed")) {
+        const [note, isEdit] = [await notes.of(uuid), outcome === "changed" && !request.replaces];
+        note.lines = { ...note.lines, [request.id]: { since: row.since, isEdit } };
+      }
+      if (!row.isDerived) continue;
       if (uuid !== name) (await notes.of(name)).means = uuid;
-      const note = name === row.uuid && answer.outcomes[at] !== "deleted" && (await notes.of(uuid));
+      const note = name === row.uuid && outcome !== "deleted" && (await notes.of(uuid));
       if (note && !note.files?.includes(file)) note.files = [...(note.files ?? []), file];
     }
     this.at = undefined;
     const listed = request.isPlan ? undefined : all.find(({ row }) => row.isDerived)?.row;
     // A key that nobody has named follows from the rules, or is noted already.
-    if (listed && answer.key === request.key) notes.noteList(Object.keys(listed.attributes), request.id, request.key);
+    if (listed && answer.key === request.key)
+      await notes.noteList(Object.keys(listed.attributes), request.id, request.key);
     this.#noteRun(notes);
   }
 
@@ -146,7 +155,11 @@ class ImportStep {
       Object.assign(note, { listed: [], wasDeleted: isDeleted || undefined });
       return this.#put(notes, uuid, row, undefined);
     }
-    const compared = compareRow(notes, { ...request, key: answer.key }, row, { uuid, life, note });
+    const compared = compareRow(notes, { ...request, key: answer.key, isKeyRemembered: answer.isKeyRemembered }, row, {
+      uuid,
+      life,
+      note,
+    });
     if (compared.isUnlike) answer.unlike += 1;
     answer.isEdited ||= compared.isEdited;
     this.#show(answer.edits, compared.taken);
@@ -202,7 +215,7 @@ class ImportStep {
 
   #noteRun(notes: ImportNotes): void {
     const { id, file, line } = this.request;
-    if (this.#written.length > 0) notes.noteRun({ id, file, line }, this.#written.splice(0));
+    if (this.#written.length > 0) notes.noteRun({ id, file, line, wroteAt: notes.now }, this.#written.splice(0));
   }
 
   #show(examples: DifferentValue[], cells: readonly Cell[]): void {

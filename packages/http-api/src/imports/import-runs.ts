@@ -7,7 +7,9 @@ export const STEP_ENTRIES = 500;
 
 /** The imports that can be taken back, and those that were; the latest first. */
 export const listImports = (replica: Replica): Promise<readonly ImportSummary[]> =>
-  withNotes(replica, ({ runs }) => [...runs.values()].sort((one, other) => (one.startedAt < other.startedAt ? 1 : -1)));
+  withNotes(replica, ({ runs }) => [...runs.values()].sort((one, other) => (timeOf(one) < timeOf(other) ? 1 : -1)));
+
+const timeOf = ({ startedAt, wroteAt = startedAt }: ImportSummary): string => wroteAt;
 
 /**
  * Runs `work` on each entry and its note, some of them in each transaction.
@@ -38,12 +40,14 @@ export const forEachNote = async (
 
 /** Forgets what imports from before `ms` replaced. What lists have said stays, as long as its entry. */
 export const forgetImports = async (replica: Replica, ms: number): Promise<void> => {
-  for (const { id, startedAt, undoneAt } of await listImports(replica)) {
-    if (Date.parse(undoneAt ?? startedAt) > ms) continue;
+  for (const summary of await listImports(replica)) {
+    const { id, undoneAt } = summary;
+    if (Date.parse(undoneAt ?? timeOf(summary)) > ms) continue;
     await forEachNote(replica, await withNotes(replica, (notes) => notes.writtenBy(id)), (_notes, _uuid, note) => {
       if (undoneAt && !Object.values(note.makers).includes(id))
         note.listed = note.listed.filter(({ run }) => run !== id);
       if (undoneAt) note.edits = note.edits?.filter(({ run }) => run !== id);
+      delete note.lines?.[id];
       for (const [life, maker] of Object.entries(note.makers)) if (maker === id) delete note.makers[life];
       for (const [place, changes] of Object.entries(note.places)) {
         for (const [change, { run }] of Object.entries(changes))

@@ -14,10 +14,14 @@ export class RowKey {
   readonly #status: Pick<ReplicaStatus, "domainUuid" | "site">;
   readonly #rules: EntryRules;
 
-  /** @param column `undefined` if each row is its own key */
+  /**
+   * @param column `undefined` if each row is its own key
+   * @param isRemembered whether an earlier list has named it, and neither this one nor a rule does
+   */
   constructor(
     replica: Replica,
     readonly column: string | undefined,
+    readonly isRemembered = false,
   ) {
     this.isUnique = column !== undefined && replica.schema[column]?.unique === true;
     this.#status = replica.status();

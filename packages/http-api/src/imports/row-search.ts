@@ -48,7 +48,8 @@ export class RowSearch {
     if (listed.length === 0) return this.#key;
     const last = await withNotes(this.replica, (notes) => notes.keyOfList(Object.keys(listed[0]?.attributes ?? {})));
     const dn = listed[0]?.isComplete ? "dn" : undefined;
-    this.#key = new RowKey(this.replica, last ?? (await this.#uniqueColumnOf(listed)) ?? dn);
+    const ruled = (await this.#uniqueColumnOf(listed)) ?? dn;
+    this.#key = new RowKey(this.replica, last ?? ruled, last !== undefined && last !== ruled);
     this.#mayChooseKey = false;
     return this.#key;
   }
@@ -80,7 +81,8 @@ export class RowSearch {
 
   /** Of the new rows of a list without a key, by their index: those that may be changed entries. */
   async similarTo(rows: ReadonlyMap<number, ImportRow>): Promise<readonly SimilarRow[]> {
-    return (this.#key.column === undefined && (await this.#similar)?.similarTo(rows)) || [];
+    const isOpen = this.#key.column === undefined && !this.request.restarts;
+    return (isOpen && (await this.#similar)?.similarTo(rows)) || [];
   }
 
   /** Of several, the one that finds most entries: the others have changed. */

@@ -5,6 +5,7 @@ import { printsOf } from "./cells.js";
 import { derivedUuid } from "./derived-uuid.js";
 import { type ImportNotes, isOfList } from "./import-notes.js";
 import type { ImportRow } from "./import-request.js";
+import { WITHIN } from "./places.js";
 import { looseText, printOf } from "./print.js";
 import type { RowKey } from "./row-key.js";
 
@@ -14,6 +15,8 @@ export class RowUuid {
   readonly name: Uuid;
   /** That of a new entry, unless another has it. */
   readonly first: Uuid;
+  /** Whether `uuid` has passed over an entry that had the key. */
+  isGivenAgain = false;
   readonly #hasKey: boolean;
 
   /** @param found the entries that have the values of the row; `undefined` if the row is known to be new */
@@ -57,7 +60,7 @@ export class RowUuid {
     if (only) return only;
     // What any version made of this very row.
     for (const uuid of (found && row.former) ?? [])
-      if ((await notes.transaction.lookup(uuid)).kind !== "absent") return uuid;
+      if ((await notes.transaction.lookup(uuid)).kind !== "absent") return renamed(notes, uuid);
     if (found && (await notes.wasThere(row.uuid))) return row.uuid;
     const meant = await notes.meantBy(name);
     if (!this.#hasKey) return meant && (await notes.wasThere(meant)) ? meant : this.first;
@@ -66,6 +69,7 @@ export class RowUuid {
     for (let times = 0; ; times += 1) {
       const uuid = times === 0 && !found?.length ? this.first : key.uuidOf(row, times);
       if (!(await notes.wasThere(uuid)) || (await this.#isSame(notes, uuid))) return uuid;
+      this.isGivenAgain = true;
     }
   }
 
@@ -76,20 +80,27 @@ export class RowUuid {
     return isFirst && (await notes.hadKeyless(names)) ? notes.uuidsFrom(this.row.uuid.slice(0, 13)) : [];
   }
 
-  /** Numbers are given again: an entry that has another one now, or was unlike the row, is somebody else. */
+  /**
+   * Numbers are given again: a deleted entry that was unlike the row is somebody else. So is one that has another number
+   * now, unless its list had this very row for it.
+   */
   async #isSame(notes: ImportNotes, uuid: Uuid): Promise<boolean> {
     const { row, key } = this;
     const [found, names] = [await notes.transaction.lookup(uuid), Object.keys(row.attributes)];
-    if (found.kind === "live") return key.finds(row, found.entry);
+    if (found.kind === "live" && key.finds(row, found.entry)) return true;
     const listedAs = await notes.listedAs(uuid);
     if (found.kind === "absent") return isOfList(listedAs, names);
     const [note, schema] = [await notes.of(uuid), notes.rules.of(row.attributes)];
     const known = names.filter((name) => name !== key.column && notes.lastPrints(note, name) !== undefined);
+    if (known.length === 0 && found.kind === "live") return false;
     if (known.length === 0) return listedAs === undefined || names.length === 1 || isOfList(listedAs, names);
     // LDIF has a single value as a list once another entry has several.
     const single = mapMembers(row.attributes, (json) => (Array.isArray(json) && json.length === 1 ? json[0] : json));
     const own = [row.attributes, single].map((attributes) => printsOf(schema, uuid, { ...row, attributes }));
-    const unlike = known.filter((name) => own.every((prints) => prints[name] !== notes.lastPrints(note, name)?.[name]));
+    const differs = (name: string): boolean =>
+      own.every((prints) => printsAt(prints, name) !== printsAt(notes.lastPrints(note, name), name));
+    if (found.kind === "live") return !names.some(differs);
+    const unlike = known.filter(differs);
     return !unlike.includes("kind") && unlike.length * 2 < known.length;
   }
 
@@ -99,6 +110,13 @@ export class RowUuid {
     return this.#hasKey || !files || files.includes(printOf(file)) ? uuid : (this.row.former?.[0] ?? uuid);
   }
 }
+
+/** Those of an attribute, with its elements and members. */
+const printsAt = (prints: Readonly<Record<string, string>> | undefined, name: string): string =>
+  Object.entries(prints ?? {})
+    .flatMap(([cell, print]) => (cell.split(WITHIN, 1)[0] === name ? print || [] : []))
+    .sort()
+    .join();
 
 /** Up to 0.2.0, what had been deleted returned under another uuid. */
 const renamed = async ({ transaction }: ImportNotes, uuid: Uuid): Promise<Uuid> => {

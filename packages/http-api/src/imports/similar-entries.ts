@@ -58,12 +58,8 @@ export class SimilarEntries {
       for (const [at, [operation, row]] of [...rows].entries()) {
         const [entry, other] = found[at] ?? [];
         if (entry === undefined || other) continue;
-        const shared = Object.keys(valuesOf(row)).filter((name) => Object.hasOwn(entry.attributes, name));
-        const all = differences(row, entry);
-        const differing = all.filter((name) => shared.includes(name));
-        const [differs, isAlike] = [differing[0] ?? all[0], 2 * differing.length < shared.length];
-        if (differs && shared.length > 1)
-          similar.push({ operation, uuid: entry.uuid, key, isFirst: key === this.keys[0], isAlike, differs });
+        const likeness = likenessOf(row, entry);
+        if (likeness) similar.push({ operation, uuid: entry.uuid, key, isFirst: key === this.keys[0], ...likeness });
       }
     }
     return similar;
@@ -101,4 +97,17 @@ const differences = (row: ImportRow, entry: Entry): readonly string[] => {
   const [values, here] = [valuesOf(row), attributesToJson(entry.attributes)];
   const names = Object.keys(row.isPart ? row.attributes : { ...row.attributes, ...here });
   return names.filter((name) => looseText(memberOf(values, name)) !== looseText(memberOf(here, name)));
+};
+
+/** `undefined` if the two are equal, or have only one attribute in common. */
+const likenessOf = (row: ImportRow, entry: Entry): Pick<SimilarRow, "differs" | "isAlike" | "isNext"> | undefined => {
+  const [values, all] = [valuesOf(row), differences(row, entry)];
+  const shared = Object.keys(values).filter((name) => Object.hasOwn(entry.attributes, name));
+  const differing = all.filter((name) => shared.includes(name));
+  const differs = differing[0] ?? all[0];
+  if (differs === undefined || shared.length < 2) return undefined;
+  const isNumber = (name: string): boolean => typeof values[name] === "number";
+  const hasSameWords = differing.every(isNumber) && shared.length - differing.length > 1;
+  const isNext = differing.includes(Object.keys(values)[0] ?? "") && /\dZ?$/.test(String(values[differs]));
+  return { differs, isAlike: 2 * differing.length < shared.length || hasSameWords, isNext };
 };

@@ -126,8 +126,14 @@ class Undo {
     return (run) => this.isUndone(run) && run !== makers[created];
   }
 
-  #owed({ created }: EntryLife, { counted }: EntryNote): EntryNote["counted"] {
-    return counted.filter((one) => one.life === created && this.isUndone(one.run) && !one.isBack);
+  /** What imports that are taken back have added to counters, but for a number that a later list has corrected. */
+  #owed({ created }: EntryLife, { counted, listed, makers }: EntryNote): EntryNote["counted"] {
+    const open = counted.filter((one) => one.life === created && !one.isBack);
+    const ofLists = open.filter(({ run }) => run !== makers[created] && listed.some((one) => one.run === run));
+    const corrected = ofLists.filter(({ name }, at) =>
+      ofLists.slice(at).some((later) => later.name === name && !this.isUndone(later.run)),
+    );
+    return open.filter((one) => this.isUndone(one.run) && !corrected.includes(one));
   }
 
   #stays(uuid: Uuid, life: EntryLife, note: EntryNote): boolean {

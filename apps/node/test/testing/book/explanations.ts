@@ -457,7 +457,7 @@ const BACKUPS = {
   other_import: {
     meaning: "A row of the file may be an entry that has changed, or a new one. Nothing was imported.",
     cause: "The row has no `uuid`, and equals an entry in one column only.",
-    remedy: "If it is that entry, name the column: `concordat import --key name FILE`. If not, `--restart` adds it.",
+    remedy: "If it is that entry, name the column: `concordat import --key name FILE`. If not, `--no-key` adds it.",
   },
   journal_damaged: {
     meaning: "Of 0.1.0 alone: its record of a cut import cannot be read.",
