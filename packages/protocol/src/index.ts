@@ -18,6 +18,7 @@ export {
 } from "./limits.js";
 export { joinedBytes } from "./messagepack/joined-bytes.js";
 export { VALUE_CONTAINERS_MAX } from "./messagepack/scan-value.js";
+export { decodeText, encodeText } from "./messagepack/utf8.js";
 export { decodeValue, encodeValue, readValue } from "./messagepack/value.js";
 export { decodeMessage } from "./messages/decode-message.js";
 export { encodeMessage } from "./messages/encode-message.js";

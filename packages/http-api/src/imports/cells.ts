@@ -71,7 +71,7 @@ export const valueAt = (attributes: JsonObject, column: string): Json | undefine
 export const nameOfCell = ({ place, path }: Cell): string => (path.length > 0 ? [place, ...path].join(WITHIN) : place);
 
 export const printOfCell = (uuid: string, cell: string, json?: Json): string =>
-  printOf(`${uuid}\n${cell}\n${textOf(json)}`);
+  printOf(uuid, "\n", cell, "\n", textOf(json));
 
 /** Whether a cell had this value where its row came from; without `json`, whether it had any. */
 export type Base = (cell: string, json?: Json) => boolean;

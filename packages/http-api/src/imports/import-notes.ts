@@ -146,7 +146,8 @@ export class ImportNotes {
 
   /** Whether the entry is there, or deleted, or purged after a list had named it. */
   async wasThere(uuid: Uuid): Promise<boolean> {
-    return (await this.transaction.lookup(uuid)).kind !== "absent" || (await this.listedAs(uuid)) !== undefined;
+    const { kind } = await this.transaction.lookup(uuid);
+    return kind !== "absent" || (this.#entries.get(uuid)?.text !== "" && (await this.listedAs(uuid)) !== undefined);
   }
 
   /** The entry that lists meant by `name`. In 0.3.0, an entry had the name of its key as its uuid. */

@@ -145,10 +145,11 @@ class ImportStep {
   async #writeRow(notes: ImportNotes, uuid: Uuid, row: ImportRow): Promise<RowOutcome> {
     const { answer, request } = this;
     const { id, replaces, isPlan } = request;
+    if (!(await notes.wasThere(uuid))) return isPlan ? "created" : this.#put(notes, uuid, row, undefined);
     const [life, note] = [await notes.lifeOf(uuid, row.attributes), await notes.of(uuid)];
     const hasBase = row.isDerived || row.base !== undefined || row.since !== undefined;
     if (life === undefined) {
-      const isDeleted = !note.isTakenBack && (await notes.wasThere(uuid));
+      const isDeleted = !note.isTakenBack;
       if (isDeleted && hasBase && !replaces) return "deleted";
       if (isPlan) return "created";
       // What lists said of it before is not in what returns.

@@ -1,18 +1,19 @@
 import { isJsonObject, type Json } from "../json/json.js";
 
-/** 30 bits: enough to see a change, too few to tell a value. */
-export const hashOf = (text: string): number => {
-  let one = 0x811c9dc5;
-  let other = 0x9e3779b9;
-  for (let at = 0; at < text.length; at += 1) {
-    const code = text.charCodeAt(at);
-    one = Math.imul(one ^ code, 0x01000193);
-    other = Math.imul(other ^ code ^ (one >>> 15), 0x85ebca6b);
-  }
+/** 30 bits of the text that the pieces make: enough to see a change, too few to tell a value. */
+export const hashOf = (...pieces: readonly string[]): number => {
+  let one = 0x811c9dc5 | 0;
+  let other = 0x9e3779b9 | 0;
+  for (const text of pieces)
+    for (let at = 0; at < text.length; at += 1) {
+      const code = text.charCodeAt(at);
+      one = Math.imul(one ^ code, 0x01000193);
+      other = Math.imul(other ^ code ^ (one >>> 15), 0x85ebca6b);
+    }
   return (one ^ (other >>> 13) ^ other) >>> 2;
 };
 
-export const printOf = (text: string): string => hashOf(text).toString(36);
+export const printOf = (...pieces: readonly string[]): string => hashOf(...pieces).toString(36);
 
 /** Equal for equal values, in whichever order their members are. */
 export const textOf = (json: Json | undefined): string =>

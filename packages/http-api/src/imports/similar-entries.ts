@@ -31,13 +31,17 @@ export class SimilarEntries {
     const keys = names.filter((name) => names.length > 1 && repeatedShare(textsIn(listed, name)) === 0);
     const columns = [names, ...keys.map((key) => [key])];
     const sample: JsonObject[] = [];
+    let hasSimilar = false;
     const table = await EntryTable.of(replica.entries(), (entry) => {
       const values = attributesToJson(entry.attributes);
-      const isOfList = sample.length < SAMPLE_MAX && 2 * names.filter((name) => name in values).length > names.length;
+      const shared = names.filter((name) => name in values).length;
+      const isOfList = sample.length < SAMPLE_MAX && 2 * shared > names.length;
       if (isOfList && rowKey.isNear(rows[0] as ImportRow, entry)) sample.push(values);
-      return columns.map((some) => textAt(values, some));
+      hasSimilar ||= shared > 1;
+      // An entry of another list has a name, at the most.
+      return (shared > 1 ? columns : [names]).map((some) => textAt(values, some));
     });
-    const unrepeated = keys.filter((key) => !(repeatedShare(textsIn(sample, key)) > REPEATED_MAX));
+    const unrepeated = keys.filter((key) => hasSimilar && !(repeatedShare(textsIn(sample, key)) > REPEATED_MAX));
     return new SimilarEntries(replica, table, names, unrepeated, rowKey);
   }
 

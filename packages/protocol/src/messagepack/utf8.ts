@@ -91,6 +91,14 @@ interface Slicing {
 
 type Slice = (this: Uint8Array, start: number, end: number) => string;
 
+const encoder = new TextEncoder();
+const { Buffer: NodeBuffer } = globalThis as { readonly Buffer?: { from(text: string): Uint8Array } };
+
+/** The bytes may share their `ArrayBuffer` with others: on Node.js, that takes a fraction of the time. */
+export const encodeText: (text: string) => Uint8Array = NodeBuffer
+  ? (text) => NodeBuffer.from(text)
+  : (text) => encoder.encode(text);
+
 /** Decodes well-formed UTF-8. */
 export const decodeText: (bytes: Uint8Array, start: number, end: number) => string = utf8Slice
   ? (bytes, start, end) => utf8Slice.call(bytes, start, end)

@@ -1,4 +1,5 @@
 import type { Uuid } from "@concordat/crdt";
+import { decodeText, encodeText } from "@concordat/protocol";
 import type { Operation, Row, Store } from "@concordat/storage";
 import { entryKey, NOTHING, nameOfNoteKey, noteKey, notesFrom } from "./key-space.js";
 import { pagesIn } from "./snapshot-reads.js";
@@ -11,14 +12,11 @@ const MARK: Operation = { key: noteKey(""), value: NOTHING };
 
 export const noteOperations = (notes: WrittenNotes): Operation[] => [
   ...(notes.size > 0 ? [MARK] : []),
-  ...[...notes].map(([name, text]) => ({
-    key: noteKey(name),
-    value: text === undefined ? undefined : new TextEncoder().encode(text),
-  })),
+  ...[...notes].map(([name, text]) => ({ key: noteKey(name), value: text === undefined ? text : encodeText(text) })),
 ];
 
 export const readNotes = async (store: Store, names: readonly string[]): Promise<(string | undefined)[]> =>
-  (await store.getMany(names.map(noteKey))).map((bytes) => bytes && new TextDecoder().decode(bytes));
+  (await store.getMany(names.map(noteKey))).map((bytes) => bytes && decodeText(bytes, 0, bytes.length));
 
 /** Of the notes beside purged entries, the first line stays. */
 export const notesAfterPurge = async (store: Store, purged: readonly Uuid[]): Promise<WrittenNotes> => {
