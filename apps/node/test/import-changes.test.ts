@@ -44,6 +44,24 @@ describe("an edited export puts nothing back", () => {
   });
 });
 
+describe("an edit that does not fit its column", () => {
+  it("changes no other row with the advised --text", async () => {
+    const desk = await ImportingNode.start();
+    for (const room of [12, 14, 15]) await desk.node.put({ name: `in room ${room}`, room });
+    const text = (await desk.table()).replace(",14,", ",14a,");
+    expect(await desk.refusal(text)).toContain('--text "room"');
+    await desk.import(text, "--text", "room");
+    expect((await desk.content()).map(({ room }) => room)).toEqual([12, "14a", 15]);
+  });
+
+  it.each(["a, b, c", "[“a”]"])("is refused if it is %s for a set", async (cell) => {
+    const desk = await ImportingNode.start("tags merge=set");
+    await desk.node.put({ tags: ["a"] });
+    const text = (await desk.table()).replace('[""a""]', cell);
+    expect(await desk.refusal(text)).toMatch(/line 2 .*\["a","b"\]/);
+  });
+});
+
 describe("an unedited export", () => {
   it("puts back once, in whichever order its rows are, and a dry run says what", async () => {
     const { desk, text, phone } = await exported();

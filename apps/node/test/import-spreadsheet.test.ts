@@ -34,6 +34,8 @@ const AWKWARD = {
   third: 1 / 3,
   small: 0.000_001_5,
   thousand: 1.234,
+  eighth: 0.125,
+  tabs: "a\tb",
   photo: { $bytes: "aGk=" },
 };
 

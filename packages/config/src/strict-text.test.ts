@@ -53,3 +53,14 @@ it("refuses a zero byte wherever it stands", () => {
   expect(refusal(Buffer.from("a\nb\0\n"))).toMatchObject({ line: 2, message: expect.stringContaining("NUL") });
   expect(refusal(Buffer.from("hello", "utf16le")).readings).toEqual([["UTF-16LE", ""]]);
 });
+
+it.each([
+  ["shift_jis", "96bc914f", "名前"],
+  ["gbk", "d0d5c3fb", "姓名"],
+  ["euc-kr", "c0ccb8a7", "이름"],
+  ["windows-1257", "52ee6761", "Rīga"],
+  ["windows-1250", "4a6f73e90a44766ff8e16b0a", "Dvořák"],
+])("offers %s for a word in it", (encoding, hex, word) => {
+  const readings = expect.arrayContaining([[encoding, word]]);
+  expect(() => strictText(Buffer.from(hex, "hex"))).toThrow(expect.objectContaining({ readings }));
+});

@@ -112,12 +112,14 @@ const foreignText = (bytes: Uint8Array, encoding: string, linesBefore: number): 
   const name = encoding.toUpperCase();
   // The first bytes may end a letter of the piece before.
   const begun = linesBefore === 0 ? 0 : bytes.findIndex((byte) => byte >> 6 !== 2);
-  const lines = encoding === "utf-8" ? foreignLine(bytes.subarray(begun)) : undefined;
-  if (lines === undefined) {
+  const lines = encoding === "utf-8" ? foreignLines(bytes.subarray(begun)) : [];
+  const [first] = lines;
+  if (first === undefined) {
     return new TextError(`is not valid ${name}`, linesBefore + 1, "save it again, as UTF-8");
   }
-  const readings = possibleReadings(lines.bytes);
-  return new TextError("is not valid UTF-8", linesBefore + lines.number, "save it as UTF-8", readings);
+  // Many code pages agree on é, and few on ř.
+  const [readings] = lines.map((line) => possibleReadings(line.bytes)).sort((one, other) => other.length - one.length);
+  return new TextError("is not valid UTF-8", linesBefore + first.number, "save it as UTF-8", readings);
 };
 
 const zeroByte = (line: number, bytes: Uint8Array): TextError => {
@@ -129,30 +131,49 @@ const zeroByte = (line: number, bytes: Uint8Array): TextError => {
     : new TextError("has a zero byte (NUL), which no text has", line, "take them out: tr -d '\\000' < FILE > NEW");
 };
 
-const foreignLine = (bytes: Uint8Array): { readonly number: number; readonly bytes: Uint8Array } | undefined => {
-  const decoder = new TextDecoder("utf-8", { fatal: true });
-  for (let [from, number] = [0, 1]; from < bytes.length; number += 1) {
+interface ForeignLine {
+  readonly number: number;
+  readonly bytes: Uint8Array;
+}
+
+const FOREIGN_LINES_MAX = 50;
+
+/** The first lines that are not in UTF-8. */
+const foreignLines = (bytes: Uint8Array): readonly ForeignLine[] => {
+  const [decoder, lines] = [new TextDecoder("utf-8", { fatal: true }), [] as ForeignLine[]];
+  for (let [from, number] = [0, 1]; from < bytes.length && lines.length < FOREIGN_LINES_MAX; number += 1) {
     const newline = bytes.indexOf(NEWLINE, from);
     const line = bytes.subarray(from, newline < 0 ? undefined : newline);
     try {
       decoder.decode(line);
     } catch {
-      return { number, bytes: line };
+      lines.push({ number, bytes: line });
     }
     if (newline < 0) break;
     from = newline + 1;
   }
-  return undefined;
+  return lines;
 };
 
 /** The code pages of Europe, and of old Macs. */
-const CODE_PAGES = ["windows-1252", "windows-1250", "windows-1251", "windows-1253", "windows-1254", "macintosh"];
+const CODE_PAGES = [
+  "windows-1252",
+  "windows-1250",
+  "windows-1251",
+  "windows-1253",
+  "windows-1254",
+  "windows-1257",
+  "macintosh",
+];
+/** Those of Japan, China, Korea and Taiwan, in which a letter has two bytes. */
+const WIDE_ENCODINGS = ["shift_jis", "gbk", "euc-kr", "big5"];
 
 /** How the first word with a foreign letter or sign reads in other encodings, each reading once. */
 const possibleReadings = (line: Uint8Array): readonly (readonly [encoding: string, word: string])[] => {
   const words = new Map<string, string>();
-  for (const encoding of CODE_PAGES) {
-    const text = inCodePage(latin1Of(line), codePageOf(encoding) ?? "");
+  for (const encoding of [...CODE_PAGES, ...WIDE_ENCODINGS]) {
+    const page = CODE_PAGES.includes(encoding) ? (codePageOf(encoding) ?? "") : undefined;
+    const text = page === undefined ? new TextDecoder(encoding).decode(line) : inCodePage(latin1Of(line), page);
     const [word] = /[^\s;,|"]*[^\p{ASCII}][^\s;,|"]*/u.exec(text) ?? [];
     if (word && isWord(word) && !words.has(word)) words.set(word, encoding);
   }
@@ -162,4 +183,6 @@ const possibleReadings = (line: Uint8Array): readonly (readonly [encoding: strin
 /** Whether its letters are of one script, without a sign such as ¼ between them. */
 const isWord = (word: string): boolean =>
   !/\p{L}[^\p{L}\p{M}\p{ASCII}’‘–·]+\p{L}|[\p{C}\ufffd]/u.test(word) &&
-  [/\p{Script=Latin}/u, /\p{Script=Cyrillic}/u, /\p{Script=Greek}/u].filter((script) => script.test(word)).length < 2;
+  [/\p{Script=Latin}/u, /\p{Script=Cyrillic}/u, /\p{Script=Greek}/u, /[\u3000-\uffef]/].filter((script) =>
+    script.test(word),
+  ).length < 2;

@@ -112,14 +112,14 @@ export const writeCell = (json: Json, types: ReadonlySet<string>, decimal: Decim
   if (typeof json !== "number") return JSON.stringify(json);
   const digits = String(json);
   // Spreadsheets save no more than eleven characters of a number, and 1.200 may mean thousands.
-  if (plain === "number" && digits.length <= 11 && !/e|^-?[1-9]\d{0,2}\.\d{3}$/.test(digits))
+  if (plain === "number" && digits.length <= 11 && !/e|\.\d{3}$/.test(digits))
     return decimal === "comma" ? digits.replace(".", ",") : digits;
   return JSON.stringify({ [Number.isInteger(json) ? "$integer" : "$double"]: digits });
 };
 
 /** Whether a spreadsheet may take a text for a formula, a number, a date or a truth value, or may trim it. */
 const isAtRisk = (cell: string): boolean => {
-  if (cell !== cell.trim() || /^(?:$|[=+\-@'"[{\\])|\r/.test(cell) || cell === "NULL") return true;
+  if (cell !== cell.trim() || /^(?:$|[=+\-@'"[{\\])|[\r\t]/.test(cell) || cell === "NULL") return true;
   if (truthOf(cell.toUpperCase()) !== undefined) return true;
   return /\p{Nd}/u.test(cell) && (cell.match(/\p{L}+/gu) ?? []).every(isPartOfValue);
 };

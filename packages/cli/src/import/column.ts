@@ -44,7 +44,8 @@ const keep = (column: Column): string => `keep the column as it is written: ${as
 
 /** The decimal sign, where some number of the table can have no other. */
 export const decimalOf = (cells: readonly string[]): DecimalSign | undefined => {
-  const numbers = cells.filter((cell) => /\d[.,]\d/.test(cell));
+  // 24.12 may be a day.
+  const numbers = cells.filter((cell) => /\d[.,]\d/.test(cell) && !/^[0-3]?\d\.(?:0[1-9]|1[0-2])$/.test(cell));
   const isShown = (sign: DecimalSign, other: DecimalSign): boolean =>
     numbers.some((cell) => localNumber(cell, sign) !== undefined && localNumber(cell, other) === undefined);
   const [comma, point] = [isShown("comma", "point"), isShown("point", "comma")];

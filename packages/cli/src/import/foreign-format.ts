@@ -58,7 +58,7 @@ const TEXTS: readonly Format[] = [
   ["YAML", /^\s*(?:---|%YAML|- )/, WRITE_JSON],
   [
     "a dump of an SQL database",
-    /^\s*(?:--[ \r\n]|\/\*|(?:BEGIN|CREATE|DROP|INSERT|PRAGMA|SET|USE)\b[^\n]*;)/i,
+    /^\s*(?:--[ \r\n]|\/\*|(?:BEGIN|CREATE|DROP|INSERT|PRAGMA|SET|USE)\b[^\n]*;\s*(?:\n|$))/i,
     "have the database write a table, as psql --csv -c 'SELECT …' does",
   ],
   ["XML or HTML", /^\s*</, WRITE_JSON],

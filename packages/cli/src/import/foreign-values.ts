@@ -26,9 +26,14 @@ const present = (json: Json): Json => {
 
 /** Replaces the objects with which MongoDB (Extended JSON) and DynamoDB write a value of a type. */
 export const plainValues = (object: JsonObject): JsonObject => {
-  const isDynamo = Object.values(object).every((value) => dynamoValue(value) !== undefined);
-  return mapMembers(object, isDynamo ? dynamoOrNull : mongoValue);
+  // So DynamoDB exports to S3.
+  const { Item } = object;
+  if (isJsonObject(Item) && Object.keys(object).length === 1 && isDynamo(Item)) return plainValues(Item);
+  return mapMembers(object, isDynamo(object) ? dynamoOrNull : mongoValue);
 };
+
+const isDynamo = (object: JsonObject): boolean =>
+  Object.values(object).every((value) => dynamoValue(value) !== undefined);
 
 const mongoValue = (json: Json): Json => {
   if (Array.isArray(json)) return (json as readonly Json[]).map(mongoValue);

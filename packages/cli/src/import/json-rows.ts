@@ -93,11 +93,14 @@ const MEMBERS: ReadonlySet<string> = new Set([...ENTRY_MEMBERS, "deletedAt", "st
 
 const strayMember = (json: JsonObject): string | undefined => Object.keys(json).find((name) => !MEMBERS.has(name));
 
-const strayWords = ({ modifiedAt, attributes }: JsonObject, name: string): string => {
+const strayWords = (json: JsonObject, name: string): string => {
+  const { modifiedAt, attributes } = json;
+  const [list] = Object.entries(json).find(([, member]) => Array.isArray(member) && isJsonObject(member[0])) ?? [];
+  const rows = list === undefined ? "" : `; if the entries are in its list, add --rows ${list} instead`;
   if (modifiedAt !== undefined)
     return `was exported by a newer version, which says ${name} of an entry: import it with that version, or take ${name} out of every line`;
   return attributes === undefined
-    ? `has no "attributes", but ${name}: if its members are the attributes, run concordat import --bare FILE`
+    ? `has no "attributes", but ${name}: if its members are the attributes, run concordat import --bare FILE${rows}`
     : `has ${name} beside "attributes": what belongs to the entry goes inside "attributes", or, if all of it does, run concordat import --bare FILE`;
 };
 

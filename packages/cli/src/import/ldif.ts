@@ -13,7 +13,7 @@ export interface LdifPlan {
 
 /** `undefined` if the text is no LDIF. */
 export const planLdif = (head: string, schema: Schema): LdifPlan | undefined => {
-  if (!/^\s*(?:[# ][^\n]*\n|\r?\n|version:[^\n]*\n)*dn::? /i.test(head)) return undefined;
+  if (!/^\s*(?:[# ][^\n]*\n|\r?\n|(?:version|ref):[^\n]*\n)*dn::?\s/i.test(head)) return undefined;
   const lists = new Set(Object.keys(schema).filter((name) => schema[name]?.merge === "set"));
   for (const { fields } of head.split(/\r?\n/).flatMap(recordReader())) {
     const names = fields.map((field) => field.split(":", 1)[0] ?? "");
@@ -39,26 +39,46 @@ interface LdifRecord {
 const recordReader = (): ((text: string) => readonly LdifRecord[]) => {
   let [number, line] = [0, 0];
   let fields: string[] = [];
+  // Capitals make no other attribute.
+  const spellings = new Map<string, string>();
+  const spelling = (name: string): string => {
+    if (!spellings.has(name.toLowerCase())) spellings.set(name.toLowerCase(), name);
+    return spellings.get(name.toLowerCase()) ?? name;
+  };
   return (text) => {
     number += 1;
     const isEnd = text.trim() === "" || (/^dn:/i.test(text) && line > 0);
-    const ended = { line, fields: isEnd ? fields.filter((field) => !/^(?:#|version:)/i.test(field)) : [] };
+    const said = isEnd ? fields.filter((field) => !field.startsWith("#")) : [];
+    // The version of the format stands before the first entry of each file.
+    const own = said.filter((field, at) => !/^version: *1\s*$/i.test(field) || (at > 0 && at < said.length - 1));
+    const ended = { line, fields: own.map((field) => field.replace(/^[^:]*/, spelling)) };
     if (isEnd) [line, fields] = [0, []];
     if (text.trim() !== "") fields.push(text.startsWith(" ") ? `${fields.pop() ?? ""}${text.slice(1)}` : text);
     if (/^[^#]*\S/.test(text)) line ||= number;
     // `ldapsearch` ends with what it says of its search.
-    return /^(?:$|search:|result:|ref:)/.test(ended.fields[0] ?? "") ? [] : [ended];
+    const isRemark = /^(?:$|search:|result:|ref:)/.test(ended.fields[0] ?? "");
+    return isRemark && !ended.fields.some(isFailure) ? [] : [ended];
   };
 };
 
-/** Kanidm, OpenLDAP and 389 Directory Server each have another name for the uuid of an entry. */
-const UUID = /^(?:uuid|entryuuid|nsuniqueid)$/i;
+const isFailure = (field: string): boolean => /^result: [1-9]/.test(field);
+
+/** Kanidm, OpenLDAP and 389 Directory Server each have another name for the uuid of an entry. The first counts. */
+const UUID_NAMES = ["uuid", "entryuuid", "nsuniqueid"];
 
 const readRecord = ({ line, fields }: LdifRecord, { lists }: LdifPlan): Row => {
-  if (!/^dn:/i.test(fields[0] ?? "")) throw new UnclearFile("begins an entry of LDIF without its dn");
+  if (!/^dn:/i.test(fields[0] ?? "")) {
+    const failure = fields.find(isFailure);
+    if (failure)
+      throw new UnclearFile(
+        `says that entries are missing (${failure})`,
+        "search again, page by page: ldapsearch -E pr=500/noprompt",
+      );
+    throw new UnclearFile("begins an entry of LDIF without its dn");
+  }
   const values = new Map<string, readonly Json[]>();
   for (const field of fields) {
-    const [, name, form, value = ""] = /^([\w.;-]+):([:<]?) *(.*)$/s.exec(field) ?? [];
+    const [, name, form, value = ""] = /^([\w.;=*-]+):([:<]?) *(.*)$/s.exec(field) ?? [];
     if (!name) throw new UnclearFile(`begins an entry with ${JSON.stringify(field.slice(0, 40))}, which is no LDIF`);
     if (/^(?:changetype|control)$/i.test(name) && value !== "add") {
       const message = `begins a change (${name}: ${value}), and import takes entries`;
@@ -71,7 +91,8 @@ const readRecord = ({ line, fields }: LdifRecord, { lists }: LdifPlan): Row => {
     if (!/^changetype$/i.test(name))
       values.set(name, [...(values.get(name) ?? []), form ? bytesIn(value) : value.trimEnd()]);
   }
-  const [key = "", [named = ""] = []] = [...values].find(([name]) => UUID.test(name)) ?? [];
+  const [key = "", [named = ""] = []] =
+    UUID_NAMES.flatMap((one) => [...values].filter(([name]) => name.toLowerCase() === one))[0] ?? [];
   const uuid = typedUuid(String(named).replaceAll("-", ""));
   if (uuid) values.delete(key);
   const attributes = [...values].map(([name, all]) => [name, all.length > 1 || lists.includes(name) ? all : all[0]]);

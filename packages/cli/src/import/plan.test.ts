@@ -48,6 +48,18 @@ it.each<[string, string, Partial<ImportOptions>?]>([
   ["a title with a date as wide as the table", "As of:,2024-03-31\nname,town\nAnna,Lund\nBo,Oslo\n"],
   ["what a report was made of", "From:;2024-01-01\nTo:;2024-01-31\n\nname;town\nAnna;Lund\nBo;Oslo\n"],
   ["a title, and named columns", "Members,2024\nName,Town\nAnna,Lund\nBo,Oslo\n", { columns: ["name", "town"] }],
+  ["a title with a comma, and an empty line", "Members, December\n\nname,town,a\nAnna,Lund,NULL\nBo,Oslo,\n"],
+  ["a comment", "# Source: office, 2024\nname,town,a\nAnna,Lund,NULL\nBo,Oslo,\n"],
+  ["what a bank says of the account", 'Account;DE12\n""\nBalance;"1,5 EUR"\n\nname;town;a\nAnna;Lund;NULL\nBo;Oslo;\n'],
+  ["a narrow title above names of values", "Members,March\nname,town,a\nAnna,Lund,NULL\nBo,Oslo,NULL\n"],
+  ["an empty line between its rows", "name,town,remark\nAnna,Lund\n\nBo,Oslo,NULL\n"],
+  ["a count in other words", "name,town\nAnna,Lund\nBo,Oslo\n\n(2 rows affected)\n(2 Zeilen)\n"],
+  ["the end of a file of DOS", "name,town\r\nAnna,Lund\r\nBo,Oslo\r\n\x1a"],
+  [
+    "an export of DynamoDB",
+    '{"Item":{"name":{"S":"Anna"},"town":{"S":"Lund"}}}\n{"Item":{"name":{"S":"Bo"},"town":{"S":"Oslo"}}}\n',
+    { bare: true },
+  ],
   ["the names again", "name,town\nAnna,Lund\nname,town\nBo,Oslo\n"],
   [
     "a title and the names again",
@@ -97,9 +109,12 @@ it.each<[string, string | RegExp, Partial<ImportOptions>?]>([
   ["a;b,c\n1;2,3\n4;5,6\n", "--separator"],
   ["name,name\nAnna,Bo\n", 'two of its columns are called "name"'],
   ["Members,2024-03-31\nname,town\nAnna,Lund\n", "take that line out if it is a title"],
-  ["Members,As of:,March\nname,town,fee\nAnna,Lund,1\n", "take that line out if it is a title"],
+  ["Present:;01.12.2024;08.12.2024\nAnna;yes;no\nBo;no;no\n", "--columns"],
+  ["day;visitors\n24.12;1.200\n25.12;2.350\n", "--decimal comma"],
+  ["uuid,a,exported\n0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f,SAND,e\n", '--text "a"'],
+  ["Members,As of:,March 2024\nname,town,fee\nAnna,Lund,1\n", "take that line out if it is a title"],
   ["Name:,Town\nAnna,Lund\n", "take that line out if it is a title"],
-  ["Members,March\nname,town,phone\nAnna,Lund,1\n", "column 3 has values and no name in line 1"],
+  ["Members,March\nname,town,phone\nAnna,Lund,a\n", "column 3 has values and no name in line 1"],
   ["name,town\nAnna,Lund,x\nBo,Oslo,y\n", "column 3 has values and no name"],
   ["town\tpeople\nBern\t133.883\nZug\t30.618\n", "--decimal comma"],
   ["article;material\nA;SAND\nB;SAND\n", '--text "material"'],
@@ -133,6 +148,13 @@ it.each<[string, string, unknown, Partial<ImportOptions>?]>([
     "a comma in a name",
     "Name, Vorname;Telefon\nMüller, Jörg;0228 1\n",
     { "Name, Vorname": "Müller, Jörg", Telefon: "0228 1" },
+  ],
+  ["a colon in a name", "Time,Name:,Town\nx,Anna,Lund\n", { Time: "x", "Name:": "Anna", Town: "Lund" }],
+  ["a name that is a word of SQL", "Use case;Owner\nLogin;Anna\n", { "Use case": "Login", Owner: "Anna" }],
+  [
+    "LDIF as directories vary it",
+    "ref: ldap://x\n\ndn:\nversion: 7\nmail: a\nMail: b\nmember;range=0-9: c\nnsUniqueId: 1\nentryUUID: 0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f\n",
+    { dn: "", version: "7", mail: ["a", "b"], "member;range=0-9": "c", nsUniqueId: "1" },
   ],
   ["a value in brackets", "title,author\n[draft] Plan,Anna\n", { title: "[draft] Plan", author: "Anna" }],
   ["a decimal comma that another number shows", "a;b\n1.200;2,5\n", { a: 1200, b: 2.5 }],
@@ -217,6 +239,7 @@ it.each(["\n", "\r\n"])("reads LDIF, with lines that end in %j", async (end) => 
 it.each([
   ["dn: a=b\ncn: x\n\ndn: a=c\njpegPhoto:< file:///photo.jpg\n", "line 4 begins an entry whose jpegPhoto is at file:"],
   ["dn: a=b\nchangetype: modify\nreplace: cn\ncn: x\n-\n", "line 1 begins a change (changetype: modify)"],
+  ["dn: a=b\n\nsearch: 2\nresult: 4 Size limit exceeded\n", "line 3 says that entries are missing (result: 4 Size"],
   ["dn: a=b\ncn: x\n\ncn: y\n", "line 4 begins an entry of LDIF without its dn"],
   ["dn: a=b\n\n\tcn: y\n", "line 3 begins an entry of LDIF without its dn"],
 ])("names what it does not read of LDIF: %j", async (text, expected) => {
@@ -250,6 +273,10 @@ it.each(['{"$minKey":1}', '{"$maxKey":1}', '{"$binary":{"base64":"c//SZESzTGmQ6O
     expect(await read(`{"a":${json}}\n`, { bare: true })).toEqual([expect.stringContaining(type)]);
   },
 );
+
+it("names --rows for pages in one file", async () => {
+  expect(await read('{"data":[{"a":1}]}\n{"data":[{"a":2}]}\n')).toEqual([expect.stringContaining("--rows data")]);
+});
 
 it("leaves out what MongoDB calls undefined", async () => {
   expect(await read('[{"a":{"$undefined":true},"b":1}]', { bare: true })).toEqual([{ b: 1 }]);

@@ -43,12 +43,7 @@ const HEAD_ROWS_MAX = 1e9;
 
 const layoutOf = (head: string, separator: string, columns: readonly string[] | undefined): TableLayout => {
   const all = rowsOf(head.replace(SEPARATOR_LINE, ""), separator);
-  const at = all.findIndex((row, index) =>
-    columns
-      ? isSameRow(row.record, columns)
-      : isNames(row.record) &&
-        all.slice(0, index).every((above, from) => isTitle(above, all[from + 1] ?? row, filled(row.record).length)),
-  );
+  const at = columns ? all.findIndex(({ record }) => isSameRow(record, columns)) : indexOfNames(all);
   const isSplit = ({ record }: CsvRow): boolean => record.length > 1 || columns?.length === 1;
   const first = columns && at < 0 ? Math.max(all.findIndex(isSplit), 0) : Math.max(at, 0) + 1;
   return {
@@ -58,6 +53,27 @@ const layoutOf = (head: string, separator: string, columns: readonly string[] | 
     linesAbove: all[first - 1]?.line ?? (SEPARATOR_LINE.test(head) ? 1 : 0),
     rows: all.slice(first),
   };
+};
+
+/** Programs write no more lines above a table. */
+const TITLES_MAX = 30;
+
+/** The first line that can have them, unless a wider table stands apart below it. */
+const indexOfNames = (rows: readonly CsvRow[]): number => {
+  const isBelowTitles = ({ record }: CsvRow, at: number): boolean =>
+    isNames(record) &&
+    rows.slice(0, at).every((above, from) => isTitle(above, rows[from + 1] as CsvRow, filled(record).length));
+  const apart = rows.slice(0, TITLES_MAX).findIndex((_, at) => standsApart(rows.slice(0, at), rows.slice(at)));
+  return apart < 0 ? rows.findIndex(isBelowTitles) : apart;
+};
+
+/** Whether names and a row are wider than all above them, and follow an empty line or a comment, or head a column of values. */
+const standsApart = (above: readonly CsvRow[], [names, ...below]: readonly CsvRow[]): boolean => {
+  const [last, [first], width] = [above.at(-1), below, Math.max(...above.map(({ record }) => filled(record).length))];
+  if (!last || !names || !first || !isNames(names.record)) return false;
+  if (filled(names.record).length <= width || first.record.length <= width) return false;
+  const hasValues = (_: string, column: number): boolean => below.every(({ record }) => isValue(record[column] ?? ""));
+  return names.line > last.line + 1 || last.record[0]?.startsWith("#") || names.record.some(hasValues);
 };
 
 /** The first rows. If a quote is still open, the rows before it are enough. */
@@ -79,10 +95,11 @@ const filled = (record: readonly string[]): readonly string[] => record.filter((
 
 const isNames = (record: readonly string[]): boolean => filled(record).length > 1 && strangeName(record) === undefined;
 
-/** What shows that a line has no names of columns: a value, or "As of:" beside cells that end otherwise. */
+/** What shows that a line has no names of columns: a value, or "As of:" before a date or the only other cell. */
 export const strangeName = (record: readonly string[]): string | undefined => {
-  const isLabelled = !filled(record).every((name) => name.endsWith(":"));
-  return record.find((name, index) => isValue(name, index) || (isLabelled && name.endsWith(":")));
+  const isLabel = (name: string, next = ""): boolean =>
+    name.endsWith(":") && /[^:]$/.test(next) && (/\d/.test(next) || filled(record).length === 2);
+  return record.find((name, index) => isValue(name, index) || isLabel(name, record[index + 1]));
 };
 
 /**
@@ -91,7 +108,8 @@ export const strangeName = (record: readonly string[]): string | undefined => {
 const isTitle = ({ record, line }: CsvRow, next: CsvRow, width: number): boolean => {
   const cells = filled(record);
   if (cells.length === 1) return record.length !== 2 || next.line > line + 1;
-  return cells.some((cell) => /:(?:\s|$)/.test(cell)) && (cells.length < width || record.some(isValue));
+  const [labels, values] = [cells.filter((cell) => /:(?:\s|$)/.test(cell)).length, record.filter(isValue).length];
+  return labels > 0 && (cells.length < width || (values > 0 && values <= labels));
 };
 
 /** Whether this is a value, and no name of a column. */
@@ -99,10 +117,11 @@ const isValue = (name: string, index = 0): boolean =>
   (/^[-+]?[\d.,' ]*\d%?$/.test(name) && !(index > 0 && /^(?:19|20)\d\d$/.test(name))) ||
   /^\d{1,4}[-./]\d{1,2}[-./]\d{1,4}\b|^\S+@\S+\.\S+$|^(?:NULL|\\N|true|false)$/i.test(name);
 
-/** Whether a line is no row: databases draw one below the names, and count the rows at the end. */
+/** Whether a line is no row: databases draw one below the names, and count the rows at the end, where DOS has a mark. */
 export const isDrawn = (record: readonly string[]): boolean =>
   (record.every((cell) => /^[-+:=]*$/.test(cell)) && record.some((cell) => cell.length > 1)) ||
-  (record.length === 1 && /^(?:\(\d+ rows?\)|\d+ rows? in set\b.*)$/.test(record[0] ?? ""));
+  (record.length === 1 &&
+    (record[0] === "\x1a" || /^(?:\(\d+ [\p{L} ()]+\)|\d+ rows? (?:in set|selected)\b.*)$/u.test(record[0] ?? "")));
 
 /** Whether a line has the names, again where lists were joined. */
 export const isSameRow = (record: readonly string[], names: readonly string[]): boolean =>

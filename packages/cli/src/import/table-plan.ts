@@ -3,7 +3,7 @@ import { type Column, columnNotes, decimalOf, totalNotes, typeOf } from "./colum
 import { type ImportOptions, type Schema, UnclearFile } from "./import-options.js";
 import type { DecimalSign } from "./local-number.js";
 import { isSameRow, layoutsOf, strangeName, type TableLayout } from "./table-layout.js";
-import { isMarkCell, MARK_COLUMN } from "./write-table.js";
+import { hadValue, isMarkCell, MARK_COLUMN } from "./write-table.js";
 
 export interface TablePlan extends Pick<TableLayout, "separator" | "linesAbove" | "titles"> {
   readonly kind: "table";
@@ -45,6 +45,9 @@ const columnsOf = (layout: TableLayout, options: ImportOptions, schema: Schema):
   const hasUuids = names.some(isUuidName);
   const isExport = hasUuids && names.every((name) => isUuidName(name) || OWN_MEMBER.test(name));
   const hasMarks = hasUuids && names.includes(MARK_COLUMN);
+  const [uuidIndex, markIndex] = [names.findIndex(isUuidName), names.indexOf(MARK_COLUMN)];
+  const wasExported = (path: readonly string[]): boolean =>
+    !hasMarks || sample.some((record) => hadValue(record[markIndex] ?? "", record[uuidIndex] ?? "", path));
   const columns: ColumnPlan[] = [];
   const notes = [...totalNotes(sample)];
   for (const [index, name] of names.entries()) {
@@ -62,7 +65,7 @@ const columnsOf = (layout: TableLayout, options: ImportOptions, schema: Schema):
       isSet: !hasMarks && path.length === 1 && schema[path[0] ?? ""]?.merge === "set",
       isText: isText.has(name),
       // An export has texts like these words in quotes.
-      hasTruths: hasUuids || hasTruths(cells),
+      hasTruths: hasTruths(cells) || (hasUuids && wasExported(path)),
       sample: cells[0] ?? "",
     } as const;
     const type = use === "attribute" ? typeOf({ ...column, decimal }, cells) : undefined;

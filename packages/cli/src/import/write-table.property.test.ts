@@ -2,6 +2,7 @@ import type { Uuid, Value } from "@concordat/crdt";
 import { parse } from "csv-parse/sync";
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { writeCell } from "./cell.js";
 import type { DecimalSign } from "./local-number.js";
 import { nodeUnderTest } from "./testing/node-under-test.js";
 import { tableOf } from "./write-table.js";
@@ -191,4 +192,8 @@ it("a text that a spreadsheet has cut off is no edit", async () => {
   for await (const piece of tableOf(() => ReadableStream.from([all]), "point")) table += Buffer.from(piece);
   expect((await importTable(Buffer.from(table.replace(contract, contract.slice(0, 32_767))))).counts.kept).toBe(1);
   expect((await replica.get(uuid))?.attributes).toEqual({ contract });
+});
+
+it.each([0.125, 1234.567, -1.234])("guards %d, whose point a spreadsheet may take for that of thousands", (number) => {
+  expect(writeCell(number, new Set(["number"]), "point")).toBe(`{"$double":"${number}"}`);
 });

@@ -53,6 +53,10 @@ const MARK = "e";
 
 export const isMarkCell = (cell: string): boolean => /^e(?: [\da-z]{1,6}(?:=-?\d+)?)*$/.test(cell);
 
+/** Whether the mark of a row says that it had a value in a column. */
+export const hadValue = (mark: string, uuid: string, path: readonly string[]): boolean =>
+  mark.includes(` ${printsOfColumn(uuid, path, true)[0]}`);
+
 const CHUNK_CHARACTERS = 64 * 1024;
 
 interface ExportedEntry {

@@ -70,7 +70,11 @@ class ImportStep {
     const rules = new EntryRules(replica);
     const key = await search.keyFor(this.request.rows);
     [answer.key, answer.isKeyRemembered] = [key.column, key.isRemembered];
-    const rows = this.request.rows.map((row) => key.atSite(typedRow(rules.of(row.attributes), row, undefined, texts)));
+    const rows = this.request.rows.map((row, at) => {
+      this.at = at;
+      return key.atSite(typedRow(rules.of(row.attributes), row, undefined, texts));
+    });
+    this.at = undefined;
     // Writing reads the entries that rows name by itself.
     const found = await search.entriesOf(isPlan ? rows : rows.filter(({ isDerived }) => isDerived));
     const open = new Map<number, RowUuid>();

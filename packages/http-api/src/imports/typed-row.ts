@@ -2,6 +2,7 @@ import { type AttributeSchema, type Replica, type Schema, storedChange } from "@
 import { attributesToJson } from "../entry/entry-json.js";
 import { isJsonObject, type Json, type JsonObject } from "../json/json.js";
 import { mapMembers } from "../json/value-json.js";
+import { Problem } from "../problem/problem.js";
 import { exportedBase, isTree, memberOf, valueAt } from "./cells.js";
 import { EntryRules } from "./entry-rules.js";
 import type { ImportRow } from "./import-request.js";
@@ -11,7 +12,7 @@ import { WITHIN } from "./places.js";
  * A row with its values as an entry would store them. A cell of a table has no type of its own: it takes the one that
  * it was exported with, else that of its rule, else that of the value that it would replace. Pure.
  *
- * @param texts the attributes whose cells stay as they are
+ * @param texts the attributes whose cells stay as they are, unless they are as they were exported
  */
 export const typedRow = (
   schema: Schema,
@@ -28,13 +29,17 @@ export const typedRow = (
     const other = otherReading(json, here);
     if (other === undefined || base?.(cell, json)) return json;
     const type = rules?.type === "integer" ? "number" : (rules?.type ?? typeof here);
-    return typeof other === type || base?.(cell, other) ? other : json;
+    return (typeof other === type && !texts.includes(cell.split(WITHIN, 1)[0] ?? "")) || base?.(cell, other)
+      ? other
+      : json;
   };
   const attributes = mapMembers(row.attributes, (given, name) => {
     const rules = Object.hasOwn(schema, name) ? schema[name] : undefined;
-    const isOpen = row.isPart && (base ?? current ?? rules) !== undefined && !texts.includes(name);
+    const isOpen = row.isPart && (base ?? current ?? rules) !== undefined;
     const json = isOpen ? typedCell(given, name, memberOf(current, name), rules) : given;
     const isElement = row.isPart && rules?.merge === "set" && json !== null && !Array.isArray(json);
+    if (isElement && base && /^\[|[;,|\n]/.test(String(json)) && !base(name, json))
+      throw new Problem("invalid_body", `${name} is a set: write its elements as a list in the cell, ["a","b"]`);
     const whole = isElement ? [json] : json;
     return rules?.type === "date" || rules?.type === "uuid" ? storedTexts(whole, rules.type) : whole;
   });
