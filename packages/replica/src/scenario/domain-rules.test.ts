@@ -1,5 +1,6 @@
 import { memoryStorage } from "@concordat/storage";
-import { expect, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { FORMER_ROWS } from "../database/meta.js";
 import {
   declaredKinds,
   domainRules,
@@ -193,3 +194,27 @@ test("a node that has only learned of a unique attribute or a reference finds en
   expect((await b.replica.query({ where: { boss: ann } })).entries).toMatchObject([{ uuid: bo }]);
   await closeAll([a, b]);
 });
+
+const RULES = [{ required: true }, { required: false }, { type: "string" }, { index: true }, { unique: true }] as const;
+
+test.each(RULES.flatMap((first) => RULES.filter((one) => one !== first).map((next) => [first, next])))(
+  "making the rows for %o, and then for %o, comes to an end",
+  async (first, next) => {
+    const node = await daemon("daemon");
+    await node.replica.create({ mail: "a" });
+    // A loop without end would let no timer run.
+    const read = FORMER_ROWS.read.bind(FORMER_ROWS);
+    const looks = vi.spyOn(FORMER_ROWS, "read").mockImplementation((store) => {
+      if (looks.mock.calls.length > 50) throw new Error("no end");
+      return read(store);
+    });
+    onTestFinished(() => looks.mockRestore());
+    for (const rules of [first, next]) {
+      await domainRules(node.replica).state({ attribute: "mail", rules });
+      await new Promise((resolve) => setImmediate(resolve));
+    }
+    expect((await node.replica.verify()).problems).toEqual([]);
+    expect(looks.mock.calls.length).toBeLessThan(50);
+    await closeAll([node]);
+  },
+);
