@@ -87,19 +87,38 @@ describe("an unedited export", () => {
     ]);
   });
 
-  it("of another database changes what an older one brought, and nothing that was changed by hand", async () => {
-    const { desk: source, ann, text } = await exported("lines");
-    const texts = [text, await source.node.export()];
-    await source.node.patch(await source.uuidOf("Bob"), { phone: "newer" });
-    texts.push(await source.node.export());
-    const desk = await ImportingNode.start();
-    for (const [day, one] of texts.entries()) {
-      await desk.importAs(`day-${day}`, one);
-      await desk.node.patch(ann, { town: "Zug" });
+  it("of another database counts, though an older one was imported after it was made", async () => {
+    const source = await ImportingNode.start("stock merge=counter");
+    const [tea, rum] = [await source.node.put({ name: "tea" }), await source.node.put({ name: "rum" })];
+    const texts: string[] = [];
+    for (const stock of [10, 7, 4]) {
+      await source.node.patch(tea, { stock, note: `day ${stock}` });
+      texts.push(await source.node.export());
     }
-    expect(await desk.content()).toMatchObject([{ town: "Zug" }, { phone: "newer" }]);
-    expect(await desk.import(text.replace("Bern", "Sion").replace("Łąka-", ""))).toContain("1 changed");
-    expect(await desk.content()).toMatchObject([{ name: "Ann Müller", town: "Zug" }, { phone: "newer" }]);
+    const desk = await ImportingNode.start("stock merge=counter");
+    for (const [day, text] of texts.slice(0, 2).entries()) await desk.importAs(`day-${day}`, text);
+    await source.node.patch(rum, { note: "new" });
+    await desk.import(await source.node.export());
+    expect(await desk.content()).toEqual(await source.content());
+  });
+
+  it("puts back all, also after an older one was put back", async () => {
+    const { desk, ann, text } = await exported("lines");
+    const [newer, content] = [await desk.node.export(), await desk.content()];
+    await desk.importAs("older", text);
+    await desk.node.remove(ann);
+    await desk.import(newer);
+    expect(await desk.content()).toEqual(content);
+  });
+
+  it("that equals an older one counts, if its file had another between them", async () => {
+    const { desk: source, ann } = await exported();
+    const desk = await ImportingNode.start();
+    for (const town of ["Bern", "Zug", "Bern"]) {
+      await source.node.patch(ann, { town });
+      await desk.import(await source.table());
+    }
+    expect(await desk.content()).toEqual(await source.content());
   });
 
   it("changes no type, whatever other entries have", async () => {
@@ -208,6 +227,14 @@ describe("a list", () => {
       await desk.node.run("import", "--undo", name);
       expect(await desk.content()).toEqual([{ name: "tea", stock }]);
     }
+  });
+
+  it("changes a value that has become a counter", async () => {
+    const desk = await ImportingNode.start("name unique");
+    await desk.import("name,stock\ntea,10\n");
+    await desk.node.run("rules", "set", "stock", "merge=counter");
+    await desk.import("name,stock\ntea,12\n");
+    expect(await desk.content()).toEqual([{ name: "tea", stock: 12 }]);
   });
 
   it("keeps the type of a member", async () => {

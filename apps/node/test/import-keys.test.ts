@@ -133,9 +133,18 @@ describe("nothing is written", () => {
     await desk.import("number,name,class\n1,Ann,4a\n", ...BY_NUMBER);
     const other = "number,name,class\n1,Xia,4b\n";
     expect(await desk.refusal(other)).toContain(`add ${options.join(" ")}`);
-    await desk.import(other, ...options);
+    for (const again of [options, []]) await desk.import(other, ...again);
     expect(await namesIn(desk)).toEqual(names);
   });
+
+  it.each(["number,name\n1,Kitchen\n", "number,name,town,seats\n1,Kitchen,,4\n"])(
+    "of the rooms in %j by the key of people",
+    async (rooms) => {
+      const desk = await ImportingNode.start();
+      await desk.import("number,name,town\n1,Ann,\n", ...BY_NUMBER);
+      expect(await desk.refusal(rooms)).toContain("--no-key");
+    },
+  );
 
   it.each([
     ["the same file", "file", "sku,price\nA,10\n"],
@@ -295,6 +304,16 @@ describe("nodes that are apart", () => {
     await Promise.all([a.resume(b), b.resume(a)]);
     await eventually(() => a.has(last), Boolean);
     expect(await namesIn(new ImportingNode(a))).toEqual([...names, "zz"]);
+  });
+
+  it("each name what stays of a list that both take back", async () => {
+    const [a, b] = await createSyncedPair();
+    await Promise.all([a.pause(b), b.pause(a)]);
+    for (const node of [a, b]) await new ImportingNode(node).import(JANUARY);
+    const marks = [await a.put({ name: "za" }), await b.put({ name: "zb" })] as const;
+    await Promise.all([a.resume(b), b.resume(a)]);
+    await eventually(async () => (await b.has(marks[0])) && a.has(marks[1]), Boolean);
+    for (const node of [b, a]) expect(await new ImportingNode(node).undo()).toMatch(/removed 3|in 3 entries/);
   });
 
   it.each([[[]], [BY_NUMBER]])("make an entry each if they are sites, with %j", async (options) => {

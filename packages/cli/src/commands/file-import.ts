@@ -30,7 +30,7 @@ export interface Choices extends OpenOptions {
 }
 
 /** What an answer of the user changes in a request. */
-type Chosen = Pick<ImportRequest, "key" | "replaces">;
+type Chosen = Pick<ImportRequest, "key" | "replaces" | "attempt">;
 
 /** The import of one file into a running node: show, compare, ask, write, report. */
 export class FileImport {
@@ -125,8 +125,10 @@ export class FileImport {
     const mayAsk = terminal.interactive && !options.yes;
     if (decision.kind === "imported-before") terminal.say(`concordat: ${IMPORTED_BEFORE}`);
     if (decision.kind === "nothing" || decision.kind === "imported-before") return undefined;
-    if (decision.kind === "put-back")
-      return { replaces: !mayAsk || (await confirm(`${UNEDITED}. Put back what was changed here since?`)) };
+    if (decision.kind === "put-back") {
+      if (!mayAsk || (await confirm(`${UNEDITED}. Put back what was changed here since?`))) return { replaces: true };
+      if (plan?.counts.created === 0 && plan.counts.changed === 0) return undefined;
+    }
     if (decision.kind === "doubt") {
       const { doubt } = decision;
       if (!mayAsk) throw doubtRefusal(file, doubt);
@@ -136,7 +138,8 @@ export class FileImport {
     }
     if (!mayAsk || decision.kind === "note") return {};
     for (const line of plan ? reportLines(plan, true) : []) terminal.say(line);
-    if (await confirm("Import it?")) return {};
+    // Others may have made entries while the question waited, so the node searches anew.
+    if (await confirm("Import it?")) return { attempt: randomUUID() };
     throw new CommandError("nothing was imported", { code: "cancelled" });
   }
 

@@ -22,14 +22,16 @@ export type Decision =
 export const decisionOf = (plan: SentRows, imports: readonly ImportSummary[], file: string): Decision => {
   const { counts, rows } = plan;
   const standing = imports.filter(({ undoneAt }) => undoneAt === undefined);
-  const doubt = plan.doubt(file !== "-" && standing.some((one) => one.file === file));
+  const ofFile = standing.filter((one) => one.file === file);
+  const doubt = plan.doubt(file !== "-" && ofFile.length > 0);
   if (doubt) return { kind: "doubt", doubt };
-  if (plan.badRow || counts.changed > 0) return { kind: "write" };
-  const isKnown = standing.some(({ print }) => print === plan.print);
+  if (plan.badRow || (counts.changed > 0 && plan.isEdited)) return { kind: "write" };
+  // A file that has had other rows since then says these anew.
+  const isKnown = standing.some((one) => one.print === plan.print && (one.file !== file || one === ofFile[0]));
   const isBehind = rows.exported > 0 && counts.kept + counts.deleted > 0;
   // Programs add lines of their own to an export.
   if (isBehind && !isKnown && !plan.isEdited) return { kind: "put-back" };
-  if (counts.created > 0) return { kind: "write" };
+  if (counts.created + counts.changed > 0) return { kind: "write" };
   if (isBehind && isKnown) return { kind: "imported-before" };
   return { kind: rows.listed > 0 && standing[0]?.print !== plan.print ? "note" : "nothing" };
 };

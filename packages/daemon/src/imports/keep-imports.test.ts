@@ -1,10 +1,9 @@
 import { randomUUID } from "node:crypto";
-import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { importRows, listImports, RowSearch } from "@concordat/http-api/imports";
-import { notesIn, openReplica, type Uuid } from "@concordat/replica";
+import { importRows, listImports, RowSearch, undoImport } from "@concordat/http-api/imports";
+import { notesIn, openReplica, type Replica, type Uuid } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { keepImports } from "./keep-imports.js";
@@ -39,27 +38,55 @@ it("forgets after a week what an import replaced, though the same file comes aga
   expect(await note()).toContain("Fay");
 });
 
-it("takes over that 0.2.0 has taken a list back, which can then come again", async () => {
-  const [replica, stopping] = [await openReplica({ storage: memoryStorage() }), new AbortController()];
-  const directory = await mkdtemp(join(tmpdir(), "concordat-"));
+/** Takes over records of 0.2.0, each with these lines below its head. @returns their ids */
+const takeOver = async (replica: Replica, ...records: readonly (readonly object[])[]): Promise<readonly Uuid[]> => {
+  const [directory, stopping] = [await mkdtemp(join(tmpdir(), "concordat-")), new AbortController()];
   onTestFinished(async () => {
     stopping.abort();
     await Promise.all([replica.close(), rm(directory, { recursive: true })]);
   });
-  const [uuid, id, now] = [await replica.create({ name: "Ann" }), randomUUID(), new Date().toISOString()];
-  await replica.delete(uuid);
-  const lines = [
-    { format: 1, id, file: "list.csv", startedAt: now },
-    { atMicros: 1, line: 2, entries: [{ uuid }] },
-    { undoneAt: now },
-  ];
-  const record = join(directory, "imports", `${id}.ndjson`);
   await mkdir(join(directory, "imports"));
-  await writeFile(record, lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
+  const ids = records.map((_, at) => `0000000${at}-0000-4000-8000-000000000000` as Uuid);
+  for (const [at, id] of ids.entries()) {
+    const head = { format: 1, id, file: `list-${at}`, startedAt: new Date(Date.now() + at).toISOString() };
+    const text = [head, ...(records[at] ?? [])].map((line) => `${JSON.stringify(line)}\n`).join("");
+    await writeFile(join(directory, "imports", `${id}.ndjson`), text);
+  }
   await keepImports(replica, directory, stopping.signal);
-  expect(existsSync(record)).toBe(false);
+  expect(await readdir(join(directory, "imports"))).toEqual([]);
+  return ids;
+};
+
+it("takes over that 0.2.0 has taken a list back, which can then come again", async () => {
+  const replica = await openReplica({ storage: memoryStorage() });
+  const uuid = await replica.create({ name: "Ann" });
+  await replica.delete(uuid);
+  await takeOver(replica, [{ atMicros: 1, line: 2, entries: [{ uuid }] }, { undoneAt: new Date().toISOString() }]);
 
   const rows = [{ uuid: randomUUID() as Uuid, former: [uuid], isDerived: true, attributes: { name: "Ann" } }];
   const request = { id: randomUUID() as Uuid, file: "list.csv", line: 2, rows };
   expect((await importRows(replica, request, await RowSearch.open(replica, {}))).outcomes).toEqual(["created"]);
+});
+
+it("takes back imports of 0.2.0 that followed each other, with their counters", async () => {
+  const replica = await openReplica({ storage: memoryStorage(), attributes: { stock: { merge: "counter" } } });
+  const uuid = randomUUID() as Uuid;
+  const editions = [
+    { town: "Bern", stock: 3 },
+    { town: "Chur", stock: 8 },
+    { town: "Zug", stock: 9 },
+  ];
+  const records: object[][] = [];
+  for (const attributes of editions) {
+    const entry = await replica.get(uuid);
+    const before = entry && { attributes: entry.attributes, modifiedMicros: entry.modifiedAt.ts };
+    await replica.transact((transaction) => transaction.put(uuid, attributes));
+    records.push([{ atMicros: (await replica.get(uuid))?.modifiedAt.ts, line: 2, entries: [{ uuid, before }] }]);
+  }
+  const shown = [];
+  for (const id of (await takeOver(replica, ...records)).toReversed()) {
+    await undoImport(replica, id);
+    shown.push((await replica.get(uuid))?.attributes);
+  }
+  expect(shown).toEqual([editions[1], editions[0], undefined]);
 });

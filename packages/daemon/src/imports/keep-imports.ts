@@ -1,6 +1,6 @@
 import { readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { allPlaces, forgetImports, type ImportSummary, isEqual, withNotes } from "@concordat/http-api/imports";
+import { forgetImports, type ImportSummary, noteReleasedWrite, withNotes } from "@concordat/http-api/imports";
 import type { JsonObject } from "@concordat/http-api/json";
 import type { Replica, Uuid } from "@concordat/replica";
 import { readableContent } from "../files/stored-format.js";
@@ -16,49 +16,60 @@ export const keepImports = async (replica: Replica, dbPath: string, signal: Abor
   const forget = (): Promise<void> => forgetImports(replica, Date.now() - KEPT_MS).catch(() => undefined);
   const timer = setInterval(forget, 3_600_000).unref();
   signal.addEventListener("abort", () => clearInterval(timer));
+  const records: ReleasedRecord[] = [];
   for (const name of await readdir(join(dbPath, "imports")).catch(() => []))
-    await takeOver(replica, join(dbPath, "imports", name)).catch(() => undefined);
+    records.push(
+      ...(await readRecord(join(dbPath, "imports", name)).then(
+        (one) => [one],
+        () => [],
+      )),
+    );
+  // What a later import has replaced is what an earlier one wrote.
+  records.sort((one, other) => (one.summary.startedAt < other.summary.startedAt ? 1 : -1));
+  for (const record of records) await takeOver(replica, record).catch(() => undefined);
 };
 
 /** A line of a file of 0.2.0: what one transaction wrote, or what became of the import. */
 interface ReleasedLine extends Partial<ImportSummary> {
   readonly atMicros: number;
-  readonly entries?: readonly {
-    readonly uuid: Uuid;
-    readonly before?: { attributes: JsonObject; hiddenValues?: JsonObject; modifiedMicros: number };
-  }[];
+  readonly entries?: readonly ReleasedEntry[];
 }
 
-const takeOver = async (replica: Replica, path: string): Promise<void> => {
-  // A cut may have left the last line unfinished.
-  const [head, ...lines] = (await readFile(path, "utf8")).split("\n").flatMap(parsedLine);
-  let summary = Object(readableContent(head, "importRecord", path)) as ImportSummary;
-  const isUndone = (lines as ReleasedLine[]).some(({ undoneAt }) => undoneAt !== undefined);
-  for (const { atMicros, entries = [], ...more } of lines as ReleasedLine[]) {
-    summary = { ...summary, ...more };
-    const { id: run } = summary;
+interface ReleasedEntry {
+  readonly uuid: Uuid;
+  readonly before?: { attributes: JsonObject; hiddenValues?: JsonObject; modifiedMicros: number };
+}
+
+interface ReleasedRecord {
+  readonly path: string;
+  readonly summary: ImportSummary;
+}
+
+/** A cut may have left the last line unfinished. */
+const linesOf = async (path: string): Promise<ReleasedLine[]> =>
+  (await readFile(path, "utf8")).split("\n").flatMap(parsedLine) as ReleasedLine[];
+
+const readRecord = async (path: string): Promise<ReleasedRecord> => {
+  const [head, ...lines] = await linesOf(path);
+  const later = lines.map(({ atMicros: _, entries: __, ...more }) => more);
+  return { path, summary: Object.assign({}, readableContent(head, "importRecord", path), ...later) };
+};
+
+const takeOver = async (replica: Replica, { path, summary }: ReleasedRecord): Promise<void> => {
+  for (const { atMicros, entries = [] } of (await linesOf(path)).slice(1).reverse())
     await withNotes(replica, async (notes) => {
       const there: Uuid[] = [];
       for (const { uuid, before } of entries) {
         const [life, note] = [await notes.lifeOf(uuid), await notes.of(uuid)];
-        const { makers, places } = note;
-        if (life === undefined && before === undefined && isUndone) note.isTakenBack = true;
+        if (life === undefined && before === undefined && summary.undoneAt) note.isTakenBack = true;
         if (life === undefined) continue;
         there.push(uuid);
-        if (before === undefined) makers[life.created] = run;
-        if (before === undefined) continue;
-        const former = allPlaces(life.schema, { ...before.hiddenValues, ...before.attributes });
-        for (const place of new Set([...former.keys(), ...life.here.keys()])) {
-          const [change, value] = [life.changeAt(place), former.get(place)];
-          if (!change.startsWith(`${atMicros} `) || isEqual(value, life.here.get(place))) continue;
-          const earlier = change.replace(/^\d+/, String(before.modifiedMicros));
-          places[place] = { ...places[place], [change]: { run, value, change: earlier } };
-        }
+        const former = before && { ...before, attributes: { ...before.hiddenValues, ...before.attributes } };
+        noteReleasedWrite(note, life, { run: summary.id, atMicros, before: former });
       }
       // A line was written before its commit, which may have failed.
-      if (there.length > 0 || notes.runs.has(run)) notes.noteRun(summary, there, atMicros);
+      if (there.length > 0) notes.noteRun(summary, there, atMicros);
     });
-  }
   await rm(path);
 };
 

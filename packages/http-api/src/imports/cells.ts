@@ -16,9 +16,6 @@ export interface Cell {
   readonly here: Json | undefined;
 }
 
-/** Who has changed a cell that differs: the file alone, somebody here, or both. */
-export type Verdict = "taken" | "kept" | "contested";
-
 /** All that a row says, and all that the entry has there. */
 export const cellsOf = (schema: Schema, { attributes, isPart }: ImportRow, current: JsonObject): readonly Cell[] => {
   const cells: Cell[] = [];

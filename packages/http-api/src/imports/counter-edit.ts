@@ -24,3 +24,7 @@ export const counterEdits = (schema: Schema, { uuid, base, attributes }: ImportR
     const from = Number(number);
     return Number.isNaN(from) ? [] : { name, cell: printOfCell(uuid, name, base), from, to };
   });
+
+/** An edit adds once: then the number that it had is the base, unless the counter is as it was exported. */
+export const countedFrom = ({ from, to }: CounterEdit, here: number, last = from): number =>
+  from === to || from === here ? from : last;

@@ -19,6 +19,21 @@ export interface ImportedLine {
   readonly isEdit: boolean;
 }
 
+/** A part of a note that holds only as long as the database has the change that it came with. */
+export interface OfChange {
+  readonly run: string;
+  /** Absent if nothing was written, or the entry was made. */
+  readonly change?: string | undefined;
+}
+
+interface Count extends OfChange {
+  readonly name: string;
+  readonly by: number;
+  /** The creation of the entry. */
+  readonly life: string;
+  isBack?: true;
+}
+
 /** What a node notes beside an entry that imports have written. */
 export interface EntryNote {
   /** By creation: the import that made the entry. */
@@ -26,11 +41,11 @@ export interface EntryNote {
   /** By place, then by change. */
   places: Record<string, Record<string, Before>>;
   /** What imports have added to counters, by creation. */
-  counted: { readonly run: string; readonly name: string; readonly by: number; readonly life: string; isBack?: true }[];
+  counted: Count[];
   /** What lists have said of it: by attribute and by cell, a print of the value. */
-  listed: { readonly run: string; readonly prints: Readonly<Record<string, string>> }[];
+  listed: (OfChange & { readonly prints: Readonly<Record<string, string>> })[];
   /** What edited exports have said of counters, so that the same file adds nothing again. */
-  edits?: { readonly run: string; readonly cell: string; readonly to: number }[] | undefined;
+  edits?: (OfChange & { readonly cell: string; readonly to: number })[] | undefined;
   /** By import. */
   lines?: Record<string, ImportedLine> | undefined;
   /** Prints of the paths of the lists without a key that have brought it. */
@@ -88,10 +103,13 @@ export const noteDifference = (
     if (isEqual(was, is)) continue;
     isChanged = true;
     const change = after.changeAt(place);
-    if (isCounter(schema, place)) note.counted.push({ run, name: place, by: Number(is ?? 0) - Number(was ?? 0), life });
+    if (isCounter(schema, place))
+      note.counted.push({ run, change, name: place, by: Number(is ?? 0) - Number(was ?? 0), life });
     else if (change !== life && change !== before?.changeAt(place)) {
       note.places[place] ??= {};
-      note.places[place][change] ??= { run, value: was, change: before?.changeAt(place) ?? "" };
+      // A recovered value comes with the change that an earlier import had made.
+      if (note.places[place][change]?.run !== run)
+        note.places[place][change] = { run, value: was, change: before?.changeAt(place) ?? "" };
     }
   }
   return isChanged;

@@ -1,5 +1,6 @@
 import type { Json } from "../json/json.js";
-import type { Cell, Verdict } from "./cells.js";
+import type { Verdict } from "./cell-verdict.js";
+import type { Cell } from "./cells.js";
 import type { ImportedLine } from "./entry-life.js";
 import { isEqual } from "./print.js";
 
@@ -19,14 +20,22 @@ export interface LastWrite {
  * but one that came from an export, from the time of that.
  */
 export const verdictByTime = (since: number, { file }: Cell, write: LastWrite): Verdict => {
-  const { micros, line, replaced, isOfFile } = write;
+  const { micros, isCreation, line, replaced, isOfFile } = write;
   if (!(micros > since)) return "taken";
-  if (line === undefined || line.since > since) return "kept";
+  // What it has had since it was made here came from an export, too.
+  if (line === undefined) return isCreation ? "taken" : "kept";
+  if (line.since > since) return "kept";
   if (line.since < since || !line.isEdit) return "taken";
   if (isEqual(file, replaced)) return "kept";
   return isOfFile ? "taken" : "contested";
 };
 
-/** Whether a line has a value that the entry got after the export, and not by being put back. */
-export const showsEdit = (since: number, { file, here }: Cell, { micros, isCreation, line }: LastWrite): boolean =>
-  file !== undefined && isEqual(file, here) && micros > since && !isCreation && line?.isEdit !== false;
+/**
+ * Whether a cell shows that its export is not as it was written: it differs from an older value, or from another edit,
+ * or it equals a value that the entry got after the export, and not by being put back.
+ */
+export const showsEdit = (since: number, { file, here }: Cell, write: LastWrite): boolean => {
+  const { micros, isCreation, line, replaced } = write;
+  if (isEqual(file, here)) return file !== undefined && micros > since && !isCreation && line?.isEdit !== false;
+  return !(micros > since) || (line?.since === since && !(line.isEdit && isEqual(file, replaced)));
+};

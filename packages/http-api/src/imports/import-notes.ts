@@ -1,8 +1,17 @@
-import { lastChangesIn, notesIn, type Replica, readAhead, type Transaction, type Uuid } from "@concordat/replica";
+import {
+  lastChangesIn,
+  notesIn,
+  type Replica,
+  type ReplicaStatus,
+  readAhead,
+  type ServerUuid,
+  type Transaction,
+  type Uuid,
+} from "@concordat/replica";
 import { attributesToJson } from "../entry/entry-json.js";
 import type { JsonObject } from "../json/json.js";
 import type { CounterEdit } from "./counter-edit.js";
-import { blankNote, EntryLife, type EntryNote } from "./entry-life.js";
+import { blankNote, EntryLife, type EntryNote, type OfChange } from "./entry-life.js";
 import { EntryRules } from "./entry-rules.js";
 import { WITHIN } from "./places.js";
 import { isEqual, printOf } from "./print.js";
@@ -22,14 +31,18 @@ export interface ImportSummary {
   readonly print?: string | undefined;
 }
 
-/** Runs `work` in a transaction, and commits the notes with what it writes. */
-export const withNotes = async <T>(replica: Replica, work: (notes: ImportNotes) => T | Promise<T>): Promise<T> => {
+/** Runs `work` in a transaction, and commits the notes with what it writes; of a plan, none. */
+export const withNotes = async <T>(
+  replica: Replica,
+  work: (notes: ImportNotes) => T | Promise<T>,
+  isPlan = false,
+): Promise<T> => {
   const { result } = await replica.transact(async (transaction) => {
-    const notes = new ImportNotes(new EntryRules(replica), transaction);
+    const notes = new ImportNotes(replica, transaction);
     for await (const [name, text] of notesIn(transaction).list(RUN))
       notes.runs.set(name.slice(RUN.length), JSON.parse(text));
     const one = await work(notes);
-    notes.save();
+    if (!isPlan) notes.save();
     return one;
   });
   return result;
@@ -45,14 +58,18 @@ const UUID_CHARACTERS = 36;
  * a transaction, `keyed <print>` or `keyless <print>` for the columns of a list, and an `EntryNote` under each uuid.
  */
 export class ImportNotes {
+  readonly rules: EntryRules;
   readonly runs = new Map<string, ImportSummary>();
   readonly #entries = new Map<Uuid, { readonly text: string; note?: EntryNote }>();
   #hadKeyless: Promise<boolean> | undefined;
+  #ruv: ReplicaStatus["ruv"] | undefined;
 
   constructor(
-    readonly rules: EntryRules,
+    private readonly replica: Replica,
     readonly transaction: Transaction,
-  ) {}
+  ) {
+    this.rules = new EntryRules(replica);
+  }
 
   get now(): string {
     return new Date(this.transaction.changeId.ts / 1_000).toISOString();
@@ -86,11 +103,12 @@ export class ImportNotes {
     notes.write(RUN + id, undefined);
   }
 
-  /** Notes by which key a list with these columns came first, or that it came without one. */
+  /** Notes by which key a list with these columns came first, or that it has none any more. */
   async noteList(columns: readonly string[], run: string, key: string | undefined): Promise<void> {
     const notes = notesIn(this.transaction);
-    if (key === undefined) return notes.write(nameOfList(columns, KEYLESS), run);
     const [name, text] = [nameOfList(columns, KEYED), key + WITHIN + firstLineOf(columns)];
+    if (key === undefined) notes.write(nameOfList(columns, KEYLESS), run);
+    if (key === undefined) return notes.write(name, undefined);
     const [known] = await notes.read([name]);
     if (known?.slice(UUID_CHARACTERS) !== text) notes.write(name, run + text);
   }
@@ -156,13 +174,37 @@ export class ImportNotes {
     return isNoted ? ((await this.of(name)).means ?? name) : undefined;
   }
 
-  /** What the caller changes in it is saved. */
-  async of(uuid: Uuid): Promise<EntryNote> {
+  /**
+   * What the caller changes in it is saved.
+   *
+   * @param recovery the import that brings back what a restore has removed, and with it what lists had said
+   */
+  async of(uuid: Uuid, recovery?: string): Promise<EntryNote> {
     if (!this.#entries.has(uuid)) await this.load([uuid]);
     const known = this.#entries.get(uuid) as { readonly text: string; note?: EntryNote };
-    const [, json] = known.text.split("\n");
-    known.note ??= Object.assign(blankNote(), json && JSON.parse(json)) as EntryNote;
+    known.note ??= this.#noteIn(known.text, recovery);
     return known.note;
+  }
+
+  #noteIn(text: string, recovery: string | undefined): EntryNote {
+    const [, json] = text.split("\n");
+    if (json === undefined) return blankNote();
+    const note: EntryNote = { ...blankNote(), ...JSON.parse(json) };
+    const held = <T extends OfChange>(all: readonly T[], heir?: string): T[] =>
+      all.flatMap((one) => {
+        if (one.change === undefined || !this.#isLost(one.change)) return one;
+        return heir === undefined ? [] : { ...one, run: heir, change: undefined };
+      });
+    const edits = note.edits && held(note.edits, recovery);
+    return { ...note, listed: held(note.listed, recovery), counted: held(note.counted), edits };
+  }
+
+  /** Whether a restore has gone back behind a change, and no partner has brought it again. */
+  #isLost(change: string): boolean {
+    const [micros, server] = change.split(" ") as [string, ServerUuid];
+    if (server === this.transaction.changeId.server) return false;
+    this.#ruv ??= this.replica.status().ruv;
+    return Number(micros) > (this.#ruv.get(server)?.seen ?? Number.POSITIVE_INFINITY);
   }
 
   /** Of an entry that a list has named, also if it is purged: prints of the columns. */
@@ -179,12 +221,12 @@ export class ImportNotes {
   }
 
   /** Notes a row of a list. An earlier one goes once an import that nobody can take back has said all of it anew. */
-  notePrints(note: EntryNote, run: string, prints: Record<string, string>): void {
+  notePrints(note: EntryNote, by: OfChange, prints: Record<string, string>): void {
     if (isEqual(this.lastPrints(note), prints)) return;
     const final = note.listed.findLastIndex((one) => !this.runs.has(one.run));
     const isSaidAnew = (cell: string): boolean => cell.includes(WITHIN) || cell in (note.listed[final]?.prints ?? {});
     const kept = note.listed.filter((one, at) => at >= final || !Object.keys(one.prints).every(isSaidAnew));
-    note.listed = [...kept, { run, prints }];
+    note.listed = [...kept, { ...by, prints }];
   }
 
   /** The number that an import last found in this cell of an export. */
@@ -192,9 +234,9 @@ export class ImportNotes {
     return edits?.findLast((one) => one.cell === cell && !this.isUndone(one.run))?.to;
   }
 
-  noteEdits(note: EntryNote, run: string, edits: readonly CounterEdit[]): void {
+  noteEdits(note: EntryNote, by: OfChange, edits: readonly CounterEdit[]): void {
     for (const { cell, to } of edits.filter((one) => one.to !== one.from && one.to !== this.lastEdit(note, one)))
-      note.edits = [...(note.edits ?? []), { run, cell, to }];
+      note.edits = [...(note.edits ?? []), { ...by, cell, to }];
   }
 
   save(): void {

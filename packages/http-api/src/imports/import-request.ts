@@ -74,7 +74,7 @@ export interface ImportedRows {
   keyed: number;
   /** Entries that were found by the key, and are about something else than their rows. */
   unlike: number;
-  /** Of a plan: whether a row shows that it is not as it was exported. */
+  /** Of a plan: whether a row shows that the file is no export as it was written. */
   isEdited: boolean;
 }
 

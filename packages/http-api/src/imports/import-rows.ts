@@ -1,8 +1,9 @@
 import { type Entry, type Replica, recoverDiscarded, type Uuid } from "@concordat/replica";
 import { attributesFromJson } from "../entry/entry-json.js";
 import { problemOfError } from "../problem/problem-of-error.js";
+import { isSpoilt } from "./cell-verdict.js";
 import { type Cell, filledColumns, isAsRow, nameOfCell, printsOf } from "./cells.js";
-import { compareRow, isEditedRow, isSpoilt } from "./compare-row.js";
+import { compareRow, isEditedRow } from "./compare-row.js";
 import { counterEdits } from "./counter-edit.js";
 import { type EntryLife, nameOfChange, noteDifference } from "./entry-life.js";
 import { EntryRules } from "./entry-rules.js";
@@ -92,7 +93,7 @@ class ImportStep {
       if (named && (found || !isPlan)) open.set(at, named);
     }
     this.at = undefined;
-    if (open.size > 0) await withNotes(replica, (notes) => this.#write(notes, open));
+    if (open.size > 0) await withNotes(replica, (notes) => this.#write(notes, open), isPlan);
     if (!isPlan || !found) return;
     const isNew = ([at, { row, first }]: [number, RowUuid]): boolean =>
       row.isDerived === true && answer.outcomes[at] === "created" && answer.uuids[at] === first;
@@ -142,7 +143,12 @@ class ImportStep {
   }
 
   async noteRecovered(notes: ImportNotes): Promise<void> {
-    for (const [uuid, before] of this.recovered) await this.#noteChange(notes, uuid, before);
+    for (const [uuid, before] of this.recovered) {
+      await this.#noteChange(notes, uuid, before);
+      // The version vector does not show the changes that came back.
+      const note = await notes.of(uuid);
+      note.counted = note.counted.map((one) => (one.run === this.request.id ? { ...one, change: undefined } : one));
+    }
     this.#noteRun(notes);
   }
 
@@ -150,7 +156,7 @@ class ImportStep {
     const { answer, request } = this;
     const { id, replaces, isPlan } = request;
     if (!(await notes.wasThere(uuid))) return isPlan ? "created" : this.#put(notes, uuid, row, undefined);
-    const [life, note] = [await notes.lifeOf(uuid, row.attributes), await notes.of(uuid)];
+    const [life, note] = [await notes.lifeOf(uuid, row.attributes), await notes.of(uuid, row.state && id)];
     const hasBase = row.isDerived || row.base !== undefined || row.since !== undefined;
     if (life === undefined) {
       const isDeleted = !note.isTakenBack;
@@ -169,12 +175,14 @@ class ImportStep {
     answer.isEdited ||= compared.isEdited;
     this.#show(answer.edits, compared.taken);
     this.#show(answer.contested, compared.contested);
-    if (compared.prints && !isPlan) notes.notePrints(note, id, compared.prints);
-    if (!isPlan) notes.noteEdits(note, id, compared.edits);
+    const by = { run: id, change: compared.writes.size > 0 ? nameOfChange(notes.transaction.changeId) : undefined };
+    if (compared.prints && !isPlan) notes.notePrints(note, by, compared.prints);
+    if (!isPlan) notes.noteEdits(note, by, compared.edits);
     const isReplaced = !hasBase && !row.isPart && !row.isAddition;
     const hasMore = isReplaced && (row.state ?? row.hiddenValues) !== undefined;
     if (compared.writes.size === 0 && !hasMore)
       return compared.kept.length + compared.contested.length > 0 ? "kept" : "same";
+    answer.isEdited ||= hasMore;
     if (isPlan) return "changed";
     if (isReplaced) return this.#put(notes, uuid, row, life);
     await notes.transaction.modify(uuid, changesOf(life.schema, compared.writes));
@@ -203,8 +211,8 @@ class ImportStep {
     note.makers[life] = run;
     for (const name of Object.keys(attributes))
       if (isCounter(schema, name)) note.counted.push({ run, name, by: Number(attributes[name]), life });
-    if (row.isDerived) notes.notePrints(note, run, printsOf(schema, uuid, row));
-    if (row.base !== undefined) notes.noteEdits(note, run, counterEdits(schema, row));
+    if (row.isDerived) notes.notePrints(note, { run }, printsOf(schema, uuid, row));
+    if (row.base !== undefined) notes.noteEdits(note, { run }, counterEdits(schema, row));
     note.isTakenBack = undefined;
     this.#written.push(uuid);
     return "created";

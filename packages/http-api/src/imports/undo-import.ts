@@ -102,7 +102,8 @@ class Undo {
     }
     const maker = note.makers[life.created];
     const writes = new Map<string, Json | undefined>();
-    let isLeft = maker !== undefined && this.isUndone(maker);
+    // Another node may have made it, too, and earlier.
+    let isLeft = Object.values(note.makers).some(this.isUndone);
     for (const [place, changes] of Object.entries(note.places)) {
       const { value, change } = standingAt(life, note, place, this.#undoneIn(life, note));
       isLeft ||= change === life.changeAt(place) && !(change in changes);

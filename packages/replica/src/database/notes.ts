@@ -26,18 +26,22 @@ export const notesAfterPurge = async (store: Store, purged: readonly Uuid[]): Pr
 
 const firstLineOf = (text: string): string | undefined => text.split("\n", 1)[0] || undefined;
 
-/** Into the copy that replaces a database: of entries that it lacks, as after a purge. */
-export const carryNotes = async (from: Store, to: Store): Promise<void> => {
-  const [mark] = await from.getMany([MARK.key]);
-  if (mark === undefined) return;
+/** Into the copy that replaces a database. What it lacks is purged, but what a backup alone lacks has never been. */
+export const carryNotes = async (from: Store, to: Store, isBackup = false): Promise<void> => {
+  if ((await from.getMany([MARK.key]))[0] === undefined) return;
   for await (const rows of pagesIn(from, notesFrom(""))) {
     const uuids = rows.map(({ key }) => nameOfNoteKey(key)).filter(isUuid);
-    const entries = uuids.length === 0 ? [] : await to.getMany(uuids.map(entryKey));
-    const lacking = uuids.filter((_, at) => entries[at] === undefined);
-    const gone = await notesAfterPurge(from, lacking);
+    const lacking = await lackingIn(to, uuids);
+    const left = await notesAfterPurge(from, isBackup ? await lackingIn(from, lacking) : lacking);
+    const gone = new Map<string, string | undefined>(lacking.map((uuid) => [uuid, left.get(uuid)]));
     const kept: readonly Row[] = rows.filter(({ key }) => !gone.has(nameOfNoteKey(key)));
     await to.commit({ operations: [...kept, ...noteOperations(gone)] });
   }
+};
+
+const lackingIn = async (store: Store, uuids: readonly Uuid[]): Promise<readonly Uuid[]> => {
+  const entries = uuids.length === 0 ? [] : await store.getMany(uuids.map(entryKey));
+  return uuids.filter((_, at) => entries[at] === undefined);
 };
 
 const isUuid = (name: string): name is Uuid => /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(name);

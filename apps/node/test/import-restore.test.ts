@@ -1,0 +1,52 @@
+import { readdir } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { ImportingNode } from "./testing/importing-node.js";
+
+const JANUARY = "name,town,stock\nAnn,Bern,10\n";
+const FEBRUARY = "name,town,stock\nAnn,Zug,300\nBob,Chur,1\n";
+
+/** A node that has imported both lists, and then went back to its backup of January. */
+const restored = async (): Promise<ImportingNode> => {
+  const desk = await ImportingNode.start("name unique", "stock merge=counter");
+  await desk.import(JANUARY);
+  await desk.node.run("backup", "backup");
+  await desk.import(FEBRUARY);
+  expect(await desk.node.run("restore", "backup", "--discard-local-changes")).toMatchObject({ exitCode: 0 });
+  return desk;
+};
+
+it("a list that a restore has removed comes again", async () => {
+  const desk = await restored();
+  expect(await desk.import(FEBRUARY.replace("300", "30"))).toContain("1 new, 1 changed");
+  expect(await desk.content()).toEqual([
+    { name: "Ann", town: "Zug", stock: 30 },
+    { name: "Bob", town: "Chur", stock: 1 },
+  ]);
+});
+
+it("an import that a restore has removed has nothing to take back", async () => {
+  const desk = await restored();
+  await desk.undo();
+  expect(await desk.content()).toEqual([{ name: "Ann", town: "Bern", stock: 10 }]);
+});
+
+const recovered = async (): Promise<ImportingNode> => {
+  const desk = await restored();
+  const discarded = (await readdir(join(desk.node.directory, "data"))).find((name) => name.startsWith("discarded-"));
+  await desk.node.run("import", `data/${discarded}`);
+  expect(await desk.content()).toMatchObject([{ town: "Zug" }, { name: "Bob" }]);
+  return desk;
+};
+
+it("what is recovered of it is the base of the next list", async () => {
+  const desk = await recovered();
+  await desk.import(FEBRUARY.replace("300", "30"));
+  expect(await desk.content()).toMatchObject([{ stock: 30 }, { stock: 1 }]);
+});
+
+it("what is recovered of it can be taken back", async () => {
+  const desk = await recovered();
+  await desk.undo();
+  expect(await desk.content()).toEqual([{ name: "Ann", town: "Bern", stock: 10 }]);
+});
