@@ -1,6 +1,6 @@
-import type { Uuid } from "@concordat/crdt";
+import { parseUuid, type Uuid } from "@concordat/crdt";
 import { decodeText, encodeText } from "@concordat/protocol";
-import type { Operation, Row, Store } from "@concordat/storage";
+import type { Operation, Store } from "@concordat/storage";
 import { entryKey, NOTHING, nameOfNoteKey, noteKey, notesFrom } from "./key-space.js";
 import { pagesIn } from "./snapshot-reads.js";
 
@@ -20,21 +20,19 @@ export const readNotes = async (store: Store, names: readonly string[]): Promise
 
 /** Of the notes beside purged entries, the first line stays. */
 export const notesAfterPurge = async (store: Store, purged: readonly Uuid[]): Promise<WrittenNotes> => {
-  const texts = purged.length === 0 ? [] : await readNotes(store, purged);
-  return new Map(purged.flatMap((uuid, at) => (texts[at] === undefined ? [] : [[uuid, firstLineOf(texts[at])]])));
+  const lines = purged.length === 0 ? [] : (await readNotes(store, purged)).map((text) => text?.split("\n", 1)[0]);
+  return new Map(purged.flatMap((uuid, at) => (lines[at] === undefined ? [] : [[uuid, lines[at] || undefined]])));
 };
-
-const firstLineOf = (text: string): string | undefined => text.split("\n", 1)[0] || undefined;
 
 /** Into the copy that replaces a database. What it lacks is purged, but what a backup alone lacks has never been. */
 export const carryNotes = async (from: Store, to: Store, isBackup = false): Promise<void> => {
   if ((await from.getMany([MARK.key]))[0] === undefined) return;
   for await (const rows of pagesIn(from, notesFrom(""))) {
-    const uuids = rows.map(({ key }) => nameOfNoteKey(key)).filter(isUuid);
+    const uuids = rows.flatMap(({ key }) => parseUuid(nameOfNoteKey(key)) ?? []);
     const lacking = await lackingIn(to, uuids);
     const left = await notesAfterPurge(from, isBackup ? await lackingIn(from, lacking) : lacking);
     const gone = new Map<string, string | undefined>(lacking.map((uuid) => [uuid, left.get(uuid)]));
-    const kept: readonly Row[] = rows.filter(({ key }) => !gone.has(nameOfNoteKey(key)));
+    const kept = rows.filter(({ key }) => !gone.has(nameOfNoteKey(key)));
     await to.commit({ operations: [...kept, ...noteOperations(gone)] });
   }
 };
@@ -43,5 +41,3 @@ const lackingIn = async (store: Store, uuids: readonly Uuid[]): Promise<readonly
   const entries = uuids.length === 0 ? [] : await store.getMany(uuids.map(entryKey));
   return uuids.filter((_, at) => entries[at] === undefined);
 };
-
-const isUuid = (name: string): name is Uuid => /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(name);

@@ -1,0 +1,78 @@
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { CLI, cleanEnvironment } from "./testing/command.js";
+import { eventually } from "./testing/eventually.js";
+import { ImportingNode } from "./testing/importing-node.js";
+import { installedProgram } from "./testing/installed-program.js";
+
+const script = installedProgram("script", "bsdutils", "the questions of import on a terminal");
+
+/** Some containers have no terminals to give. */
+const hasTerminal = script !== undefined && spawnSync(script, ["-qec", "true", "/dev/null"]).status === 0;
+
+/** Starts `concordat import` on a terminal. */
+const importing = async ({ node }: ImportingNode, text: string, options = "") => {
+  await writeFile(join(node.directory, "typed"), text);
+  const command = `"${process.execPath}" "${CLI}" import typed ${options}`;
+  const child = spawn(script as string, ["-qec", command, "/dev/null"], {
+    cwd: node.directory,
+    env: cleanEnvironment(),
+  });
+  onTestFinished(() => void child.kill());
+  let shown = "";
+  child.stdout.on("data", (data) => {
+    shown += data;
+  });
+  const ended = once(child, "close").then(([exitCode]) => exitCode);
+  const asks = (question: string) =>
+    eventually(
+      async () => shown,
+      (all) => all.includes(`${question} [y/N]`),
+    );
+  const answer = async (question: string, keys: string): Promise<void> => {
+    await asks(question);
+    child.stdin.write(`${keys}\n`);
+  };
+  return { asks, answer, ended };
+};
+
+describe.skipIf(!hasTerminal)("on a terminal", () => {
+  it.each([
+    ["y", ["Zug"]],
+    ["n", ["Bern", "Zug"]],
+  ])("%s says whether a row in doubt is its entry", async (keys, towns) => {
+    const desk = await ImportingNode.start();
+    await desk.import("name,phone,town\nAnn,a,Bern\n");
+    const command = await importing(desk, "name,phone,town\nAnn,a,Zug\n");
+    await command.answer("with its name?", keys);
+    await command.answer("Import it?", "y");
+    expect(await command.ended).toBe(0);
+    expect((await desk.content()).map(({ town }) => town)).toEqual(towns);
+  });
+
+  it("who puts nothing back is asked before new entries come", async () => {
+    const desk = await ImportingNode.start();
+    const ann = await desk.node.put({ name: "Ann" });
+    const text = await desk.node.export();
+    await desk.node.patch(ann, { name: "Anna" });
+    const command = await importing(desk, `${text}{"attributes":{"name":"Bob"}}\n`);
+    await command.answer("changed here since?", "n");
+    await command.answer("Import it?", "n");
+    expect(await command.ended).not.toBe(0);
+    expect(await desk.content()).toEqual([{ name: "Anna" }]);
+  });
+
+  it("a key finds an entry that was made while the question waited", async () => {
+    const desk = await ImportingNode.start();
+    await desk.node.put({ name: "Ann" });
+    const command = await importing(desk, "name,town\nBob,Zug\n", "--key name");
+    await command.asks("Import it?");
+    await desk.node.put({ name: "Bob" });
+    await command.answer("Import it?", "y");
+    expect(await command.ended).toBe(0);
+    expect(await desk.content()).toEqual([{ name: "Ann" }, { name: "Bob", town: "Zug" }]);
+  });
+});
