@@ -462,7 +462,7 @@ const BACKUPS = {
   journal_damaged: {
     meaning: "Of 0.1.0 alone: its record of a cut import cannot be read.",
     cause: "`FILE.import` is damaged, or belongs to another program.",
-    remedy: "Upgrade: an import now goes on by comparing.",
+    remedy: "Upgrade, and run `concordat import FILE` again.",
   },
 };
 
