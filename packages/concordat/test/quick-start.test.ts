@@ -27,7 +27,7 @@ it.each(NODE_VERSIONS)(
     const shell = new ShellSession(cwd, `${directory}:${join(folder, "node_modules/.bin")}`);
     try {
       // The packages are in the folder above, for all versions of Node.js at once.
-      await shell.run('concordat --version | grep -E "^0\\.3\\.0(\\+|$)"');
+      await shell.run('concordat --version | grep -E "^0\\.4\\.0(\\+|$)"');
       for (const { code, eventually } of blocks.slice(1)) {
         const local = code.replace(/844[45]/g, (port) => ports[port as keyof typeof ports]);
         await (eventually ? shell.eventually(local) : shell.run(local));
