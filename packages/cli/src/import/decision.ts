@@ -22,12 +22,12 @@ export type Decision =
 export const decisionOf = (plan: SentRows, imports: readonly ImportSummary[], file: string): Decision => {
   const { counts, rows } = plan;
   const standing = imports.filter(({ undoneAt }) => undoneAt === undefined);
-  const ofFile = standing.filter((one) => one.file === file);
-  const doubt = plan.doubt(file !== "-" && ofFile.length > 0);
+  const ofFile = standing.filter((one) => one.file === file && file !== "-");
+  const doubt = plan.doubt(ofFile.length > 0);
   if (doubt) return { kind: "doubt", doubt };
   if (plan.badRow || (counts.changed > 0 && plan.isEdited)) return { kind: "write" };
   // A file that has had other rows since then says these anew.
-  const isKnown = standing.some((one) => one.print === plan.print && (one.file !== file || one === ofFile[0]));
+  const isKnown = standing.some((one) => one.print === plan.print && ofFile.indexOf(one) < 1);
   const isBehind = rows.exported > 0 && counts.kept + counts.deleted > 0;
   // Programs add lines of their own to an export.
   if (isBehind && !isKnown && !plan.isEdited) return { kind: "put-back" };

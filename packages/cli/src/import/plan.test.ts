@@ -118,6 +118,7 @@ it.each<[string, string | RegExp, Partial<ImportOptions>?]>([
   ["name,town\nAnna,Lund,x\nBo,Oslo,y\n", "column 3 has values and no name"],
   ["town\tpeople\nBern\t133.883\nZug\t30.618\n", "--decimal comma"],
   ["article;material\nA;SAND\nB;SAND\n", '--text "material"'],
+  ["name,town,\nAnna,Lund,\n,,\nBo,Oslo,ask\nCy,Zug,\n", "column 3 has values and no name"],
   ["name,\nAnna,Bo\n", "column 2 has values and no name"],
   ["name,version\nA,1.10\n", "its columns are name, version", { text: ["size"] }],
   ["Sales,2024,EUR\nName,Town,Sum\nAnna,Lund,12.5\nBo,Oslo,8\n", "take out the lines above"],

@@ -67,11 +67,15 @@ const indexOfNames = (rows: readonly CsvRow[]): number => {
   return apart < 0 ? rows.findIndex(isBelowTitles) : apart;
 };
 
-/** Whether names and a row are wider than all above them, and follow an empty line or a comment, or head a column of values. */
+/**
+ * Whether names and most rows below them are wider than all lines above. The names follow an empty line or a comment,
+ * or head a column of values.
+ */
 const standsApart = (above: readonly CsvRow[], [names, ...below]: readonly CsvRow[]): boolean => {
-  const [last, [first], width] = [above.at(-1), below, Math.max(...above.map(({ record }) => filled(record).length))];
-  if (!last || !names || !first || !isNames(names.record)) return false;
-  if (filled(names.record).length <= width || first.record.length <= width) return false;
+  const [last, width] = [above.at(-1), Math.max(...above.map(({ record }) => filled(record).length))];
+  const isWider = ({ record }: CsvRow): boolean => filled(record).length > width;
+  if (!last || !names || !isWider(names) || !isNames(names.record)) return false;
+  if (2 * below.filter(isWider).length < Math.max(below.length, 1)) return false;
   const hasValues = (_: string, column: number): boolean => below.every(({ record }) => isValue(record[column] ?? ""));
   return names.line > last.line + 1 || last.record[0]?.startsWith("#") || names.record.some(hasValues);
 };
@@ -117,7 +121,7 @@ const isValue = (name: string, index = 0): boolean =>
   (/^[-+]?[\d.,' ]*\d%?$/.test(name) && !(index > 0 && /^(?:19|20)\d\d$/.test(name))) ||
   /^\d{1,4}[-./]\d{1,2}[-./]\d{1,4}\b|^\S+@\S+\.\S+$|^(?:NULL|\\N|true|false)$/i.test(name);
 
-/** Whether a line is no row: databases draw one below the names, and count the rows at the end, where DOS has a mark. */
+/** Whether a line is no row: databases draw one below the names, and count the rows. DOS marks the end. */
 export const isDrawn = (record: readonly string[]): boolean =>
   (record.every((cell) => /^[-+:=]*$/.test(cell)) && record.some((cell) => cell.length > 1)) ||
   (record.length === 1 &&

@@ -166,11 +166,8 @@ class ImportStep {
       Object.assign(note, { listed: [], wasDeleted: isDeleted || undefined });
       return this.#put(notes, uuid, row, undefined);
     }
-    const compared = compareRow(notes, { ...request, key: answer.key, isKeyRemembered: answer.isKeyRemembered }, row, {
-      uuid,
-      life,
-      note,
-    });
+    const { key, isKeyRemembered } = answer;
+    const compared = compareRow(notes, { ...request, key, isKeyRemembered }, row, { uuid, life, note });
     if (compared.isUnlike) answer.unlike += 1;
     answer.isEdited ||= compared.isEdited;
     this.#show(answer.edits, compared.taken);

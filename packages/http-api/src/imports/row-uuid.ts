@@ -81,8 +81,8 @@ export class RowUuid {
   }
 
   /**
-   * Numbers are given again: a deleted entry that was unlike the row is somebody else. So is one that has another number
-   * now, unless its list had this very row for it.
+   * Numbers are given again: a deleted entry that was unlike the row is somebody else. So is one that has another
+   * number now, unless its list had this very row for it.
    */
   async #isSame(notes: ImportNotes, uuid: Uuid): Promise<boolean> {
     const { row, key } = this;
