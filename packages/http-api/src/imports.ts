@@ -13,7 +13,7 @@ export {
 export { importRows } from "./imports/import-rows.js";
 export { forgetImports, listImports } from "./imports/import-runs.js";
 export { allPlaces, changesOf } from "./imports/places.js";
-export { hashOf, isEqual, textOf } from "./imports/print.js";
+export { hashOf, textOf } from "./imports/print.js";
 export { noteReleasedWrite } from "./imports/released-write.js";
 export { RowSearch } from "./imports/row-search.js";
 export { textsAmong } from "./imports/typed-row.js";

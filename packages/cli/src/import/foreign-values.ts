@@ -26,7 +26,7 @@ const present = (json: Json): Json => {
 
 /** Replaces the objects with which MongoDB (Extended JSON) and DynamoDB write a value of a type. */
 export const plainValues = (object: JsonObject): JsonObject => {
-  // So DynamoDB exports to S3.
+  // An export of DynamoDB to S3 has each entry in `Item`.
   const { Item } = object;
   if (isJsonObject(Item) && Object.keys(object).length === 1 && isDynamo(Item)) return plainValues(Item);
   return mapMembers(object, isDynamo(object) ? dynamoOrNull : mongoValue);

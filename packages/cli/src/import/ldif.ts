@@ -50,7 +50,8 @@ const recordReader = (): ((text: string) => readonly LdifRecord[]) => {
     const isEnd = text.trim() === "" || (/^dn:/i.test(text) && line > 0);
     const said = isEnd ? fields.filter((field) => !field.startsWith("#")) : [];
     // The version of the format stands before the first entry of each file.
-    const own = said.filter((field, at) => !/^version: *1\s*$/i.test(field) || (at > 0 && at < said.length - 1));
+    const isBeforeDn = (at: number): boolean => at === 0 || (at === said.length - 1 && text.trim() !== "");
+    const own = said.filter((field, at) => !(isBeforeDn(at) && /^version: *1\s*$/i.test(field)));
     const ended = { line, fields: own.map((field) => field.replace(/^[^:]*/, spelling)) };
     if (isEnd) [line, fields] = [0, []];
     if (text.trim() !== "") fields.push(text.startsWith(" ") ? `${fields.pop() ?? ""}${text.slice(1)}` : text);

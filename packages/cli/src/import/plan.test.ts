@@ -119,6 +119,7 @@ it.each<[string, string | RegExp, Partial<ImportOptions>?]>([
   ["town\tpeople\nBern\t133.883\nZug\t30.618\n", "--decimal comma"],
   ["article;material\nA;SAND\nB;SAND\n", '--text "material"'],
   ["name,town,\nAnna,Lund,\n,,\nBo,Oslo,ask\nCy,Zug,\n", "column 3 has values and no name"],
+  ['name,town\nAnna,Lund,"two\nlines"\nBo,Oslo,y\n', "column 3 has values and no name"],
   ["name,\nAnna,Bo\n", "column 2 has values and no name"],
   ["name,version\nA,1.10\n", "its columns are name, version", { text: ["size"] }],
   ["Sales,2024,EUR\nName,Town,Sum\nAnna,Lund,12.5\nBo,Oslo,8\n", "take out the lines above"],
@@ -151,6 +152,8 @@ it.each<[string, string, unknown, Partial<ImportOptions>?]>([
     { "Name, Vorname": "Müller, Jörg", Telefon: "0228 1" },
   ],
   ["a colon in a name", "Time,Name:,Town\nx,Anna,Lund\n", { Time: "x", "Name:": "Anna", Town: "Lund" }],
+  ["the last attribute of LDIF", "version: 1\ndn: a=b\nversion: 1\n", { dn: "a=b", version: "1" }],
+  ["LDIF that was joined", "dn: a=b\nversion: 1\ndn: a=c\n", { dn: "a=b" }],
   ["a name that is a word of SQL", "Use case;Owner\nLogin;Anna\n", { "Use case": "Login", Owner: "Anna" }],
   [
     "LDIF as directories vary it",

@@ -77,7 +77,8 @@ const standsApart = (above: readonly CsvRow[], [names, ...below]: readonly CsvRo
   if (!last || !names || !isWider(names) || !isNames(names.record)) return false;
   if (2 * below.filter(isWider).length < Math.max(below.length, 1)) return false;
   const hasValues = (_: string, column: number): boolean => below.every(({ record }) => isValue(record[column] ?? ""));
-  return names.line > last.line + 1 || last.record[0]?.startsWith("#") || names.record.some(hasValues);
+  const firstLine = names.line - (names.record.join().match(/\r\n|[\r\n]/g)?.length ?? 0);
+  return firstLine > last.line + 1 || last.record[0]?.startsWith("#") || names.record.some(hasValues);
 };
 
 /** The first rows. If a quote is still open, the rows before it are enough. */

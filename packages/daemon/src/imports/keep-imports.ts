@@ -17,13 +17,10 @@ export const keepImports = async (replica: Replica, dbPath: string, signal: Abor
   const timer = setInterval(forget, 3_600_000).unref();
   signal.addEventListener("abort", () => clearInterval(timer));
   const records: ReleasedRecord[] = [];
-  for (const name of await readdir(join(dbPath, "imports")).catch(() => []))
-    records.push(
-      ...(await readRecord(join(dbPath, "imports", name)).then(
-        (one) => [one],
-        () => [],
-      )),
-    );
+  for (const name of await readdir(join(dbPath, "imports")).catch(() => [])) {
+    const record = await readRecord(join(dbPath, "imports", name)).catch(() => undefined);
+    if (record) records.push(record);
+  }
   // What a later import has replaced is what an earlier one wrote.
   records.sort((one, other) => (one.summary.startedAt < other.summary.startedAt ? 1 : -1));
   for (const record of records) await takeOver(replica, record).catch(() => undefined);

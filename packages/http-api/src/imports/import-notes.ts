@@ -105,10 +105,12 @@ export class ImportNotes {
 
   /** Notes by which key a list with these columns came first, or that it has none any more. */
   async noteList(columns: readonly string[], run: string, key: string | undefined): Promise<void> {
-    const notes = notesIn(this.transaction);
-    const [name, text] = [nameOfList(columns, KEYED), key + WITHIN + firstLineOf(columns)];
-    if (key === undefined) notes.write(nameOfList(columns, KEYLESS), run);
-    if (key === undefined) return notes.write(name, undefined);
+    const [notes, name] = [notesIn(this.transaction), nameOfList(columns, KEYED)];
+    if (key === undefined) {
+      notes.write(nameOfList(columns, KEYLESS), run);
+      return notes.write(name, undefined);
+    }
+    const text = key + WITHIN + firstLineOf(columns);
     const [known] = await notes.read([name]);
     if (known?.slice(UUID_CHARACTERS) !== text) notes.write(name, run + text);
   }
