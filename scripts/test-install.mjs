@@ -174,7 +174,8 @@ const WAYS = {
   },
   "the tarball, with the newest pnpm": async (program) => {
     // As the page says.
-    const [, options = ""] = /`pnpm add ((?:--\S+ )*)/.exec(readFileSync(join(root, "docs/library.md"), "utf8")) ?? [];
+    const [, options = ""] =
+      /`pnpm add ((?:--\S+ )*)/.exec(readFileSync(join(root, "docs/getting-started/library.md"), "utf8")) ?? [];
     const command = join(newest, "node_modules/.bin/pnpm");
     await follow(program, command, "add", ...options.trim().split(" "), await packed);
     await follow(program, command, "install", "--frozen-lockfile");

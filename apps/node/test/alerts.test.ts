@@ -13,7 +13,7 @@ import { type MetricSample, parsePrometheusText } from "./testing/prometheus-tex
 const promtool = installedProgram("promtool", "prometheus", "alerts and the dashboard");
 const RULES = fileURLToPath(new URL("../../../packaging/prometheus/concordat.rules.yml", import.meta.url));
 const DASHBOARD = new URL("../../../packaging/prometheus/grafana-dashboard.json", import.meta.url);
-const PAGE = new URL("../../../docs/monitoring.md", import.meta.url);
+const PAGE = new URL("../../../docs/guides/monitoring.md", import.meta.url);
 
 let folder = "";
 beforeAll(async () => {

@@ -7,9 +7,7 @@ import { EXPLANATIONS } from "./testing/book/explanations.js";
 import { REPOSITORY_FILES, textOfFile } from "./testing/book/repository-files.js";
 
 const docs = new URL("../../../docs/", import.meta.url);
-const namesIn = async (folder: string): Promise<string[]> =>
-  (await readdir(new URL(folder, docs))).filter((name) => name.endsWith(".md")).map((name) => folder + name);
-const files = (await Promise.all(["", "errors/", "design/"].map(namesIn))).flat();
+const files = REPOSITORY_FILES.filter((file) => /^docs\/.*\.md$/.test(file)).map((file) => file.slice("docs/".length));
 /** Pages outside docs/, relative to it. */
 const readmes = [
   ...["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "SECURITY.md"].map((name) => `../${name}`),
@@ -40,8 +38,20 @@ const anchorsIn = (text: string): string[] =>
 
 it("the table of contents lists every page", () => {
   const contents = textOf("README.md");
-  const missing = files.filter((name) => name !== "README.md" && !contents.includes(`](${name})`));
+  // The other pages directly in docs/ only forward the links that released versions print.
+  const missing = files.filter((name) => name.includes("/") && !contents.includes(`](${name})`));
   expect(missing).toEqual([]);
+});
+
+it.each([
+  "deployment.md#on-kubernetes",
+  "errors/README.md#storage_failed",
+  "errors/README.md#unreachable",
+  "monitoring.md#alerts",
+  "operations.md#the-status",
+])("docs/%s, which released versions refer to, still exists", (link) => {
+  const [page = "", anchor] = link.split("#");
+  expect(anchorsIn(textOf(page))).toContain(`#${anchor}`);
 });
 
 describe("errors/README.md", () => {
@@ -59,7 +69,9 @@ describe("errors/README.md", () => {
 
   it.each(ERRORS_WITH_PAGE)("%s is in the tables of codes, with a command that repairs it", (code) => {
     expect(new Map(explained).get(code)?.remedy).toContain("`concordat ");
-    expect(page + textOf("http-api.md")).toMatch(new RegExp(`^\\| \\[\`${code}\`\\]\\(.*#${code}\\) \\| `, "m"));
+    expect(page + textOf("reference/http-api.md")).toMatch(
+      new RegExp(`^\\| \\[\`${code}\`\\]\\(.*#${code}\\) \\| `, "m"),
+    );
   });
 });
 
@@ -73,7 +85,7 @@ it("the configuration page has every key in its table", () => {
     partner: '## [replication."repl://host:port"]',
     attribute: "## [attributes.name]",
   };
-  const sections = textOf("configuration.md").split(/\n(?=## )/);
+  const sections = textOf("reference/configuration.md").split(/\n(?=## )/);
   const isTable = new Set(["storage", "api", "replication", "attributes"]);
   for (const [kind, heading] of Object.entries(tables)) {
     const section = sections.find((one) => one.startsWith(`${heading}\n`)) ?? "";

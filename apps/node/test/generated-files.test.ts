@@ -5,13 +5,13 @@ import { openapiDocument } from "@concordat/http-api/testing";
 import { expect, it } from "vitest";
 import { errorsPage } from "./testing/book/error-codes-page.js";
 import { httpApiPage } from "./testing/book/http-api-page.js";
-import { monitoringPage } from "./testing/book/metrics-page.js";
+import { metricsPage } from "./testing/book/metrics-page.js";
 
 // `pnpm generate` writes these files. This test fails if one is out of date.
 
-it("docs/openapi.json equals the answer to GET /openapi.json", async () => {
+it("docs/reference/openapi.json equals the answer to GET /openapi.json", async () => {
   const text = `${JSON.stringify(openapiDocument(VERSION), undefined, 2)}\n`;
-  await expect(text).toMatchFileSnapshot("../../../docs/openapi.json");
+  await expect(text).toMatchFileSnapshot("../../../docs/reference/openapi.json");
 });
 
 it("concordat.1 matches the program's commands", async () => {
@@ -20,9 +20,9 @@ it("concordat.1 matches the program's commands", async () => {
   );
 });
 
-it("docs/commands.md matches the program's commands", async () => {
+it("docs/reference/cli.md matches the program's commands", async () => {
   await expect(commandsPage(commandTree(await createProgram({ uiDirectory: "" })))).toMatchFileSnapshot(
-    "../../../docs/commands.md",
+    "../../../docs/reference/cli.md",
   );
 });
 
@@ -32,14 +32,14 @@ it("command-summaries.json has what --help shows of each command", async () => {
   await expect(text).toMatchFileSnapshot("../../../packages/cli/src/reference/command-summaries.json");
 });
 
-it("docs/http-api.md has every route and every problem", async () => {
-  await expect(httpApiPage()).toMatchFileSnapshot("../../../docs/http-api.md");
+it("docs/reference/http-api.md has every route and every error", async () => {
+  const page = "../../../docs/reference/http-api.md";
+  await expect(httpApiPage(await readFile(new URL(page, import.meta.url), "utf8"))).toMatchFileSnapshot(page);
 });
 
-it("docs/monitoring.md has every metric", async () => {
-  const page = "../../../docs/monitoring.md";
-  const text = await readFile(new URL(page, import.meta.url), "utf8");
-  await expect(await monitoringPage(text)).toMatchFileSnapshot(page);
+it("docs/reference/metrics.md has every metric", async () => {
+  const page = "../../../docs/reference/metrics.md";
+  await expect(await metricsPage(await readFile(new URL(page, import.meta.url), "utf8"))).toMatchFileSnapshot(page);
 });
 
 it("docs/errors/README.md explains every code", async () => {

@@ -12,7 +12,7 @@ const NAMED = /^\s*(?:"([a-z_]+)"|\{\s*event: "([a-z_]+)")/;
 /** A call that relays an event named by its caller. */
 const RELAYED = /^(?:\{ )?event,|^event: string/;
 
-it("docs/monitoring.md lists exactly the events that the code logs", async () => {
+it("docs/reference/log-events.md lists exactly the events that the code logs", async () => {
   const logged = new Map<string, string>();
   for (const [file, text] of await sources()) {
     for (const call of text.matchAll(LOG_CALL)) {
@@ -24,7 +24,7 @@ it("docs/monitoring.md lists exactly the events that the code logs", async () =>
     }
   }
   expect(logged.size).toBeGreaterThan(25);
-  const page = await readFile(join(ROOT, "docs/monitoring.md"), "utf8");
+  const page = await readFile(join(ROOT, "docs/reference/log-events.md"), "utf8");
   const rows = [...page.matchAll(/^\| `([a-z_]+)` \| (debug|info|warn|error|fatal) \| .{10,} \|/gm)];
   expect(rows.map(([, event]) => event).sort()).toEqual([...logged.keys()].sort());
 });

@@ -10,7 +10,7 @@ import { fetchOnce } from "./testing/http.js";
 import { converge, type TestNode } from "./testing/node.js";
 import { createNode, createNodes } from "./testing/nodes.js";
 
-const page = await readFile(new URL("../../../docs/operations.md", import.meta.url), "utf8");
+const page = await readFile(new URL("../../../docs/guides/administration.md", import.meta.url), "utf8");
 
 /** All commands on the page, in order. */
 const shown = [...page.matchAll(/^ {4}(concordat .*?)(?: +# .*)?$/gm)].map(([, line = ""]) => line);
@@ -38,7 +38,7 @@ const inShell = (line: string, { directory }: TestNode): Promise<CommandResult> 
     (error) => ({ stdout: error.stdout, stderr: error.stderr, exitCode: error.code }),
   );
 
-it("every command in docs/operations.md works on four nodes, from top to bottom", async () => {
+it("every command in docs/guides/administration.md works on four nodes, from top to bottom", async () => {
   const nodes = (await createNodes(4)) as [TestNode, TestNode, TestNode, TestNode];
   const [a, b, c, d] = nodes;
   for (const node of nodes) {

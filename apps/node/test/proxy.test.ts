@@ -13,13 +13,13 @@ import { TestNode } from "./testing/node.js";
 
 /** As browsers and many libraries send it. */
 const COMPRESSED = { "accept-encoding": "gzip" };
-const PAGE = new URL("../../../docs/deployment.md", import.meta.url);
+const PAGE = new URL("../../../docs/guides/deployment.md", import.meta.url);
 
 interface Proxy {
   readonly name: string;
   readonly program: string | undefined;
   /**
-   * Writes the proxy's configuration, Debian's default with the lines of docs/deployment.md, and with compression.
+   * Writes the proxy's configuration, Debian's default with the lines of docs/guides/deployment.md, and with compression.
    * Returns the arguments.
    */
   readonly configure: (directory: string, port: number, nodePort: number) => Promise<readonly string[]>;

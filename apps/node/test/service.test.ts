@@ -109,7 +109,7 @@ describe("the unit, by the manuals of systemd", () => {
 
   it("refers to a manual that the documented installation puts where man looks", async () => {
     expect(setting("Documentation")).toEqual(["man:concordat(1)"]);
-    const page = await readFile(new URL("../../../docs/deployment.md", import.meta.url), "utf8");
+    const page = await readFile(new URL("../../../docs/guides/deployment.md", import.meta.url), "utf8");
     const [, manual = ""] =
       /^ *install .*\/man\/man1 \/opt\/concordat\/node_modules\/concordat\/(.*)$/m.exec(page) ?? [];
     const root = new URL("../../../", import.meta.url);

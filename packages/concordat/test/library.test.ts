@@ -25,7 +25,7 @@ const OUTPUT: Readonly<Record<string, RegExp>> = {
 let folder = "";
 
 beforeAll(async () => {
-  const blocks = await codeBlocks("library.md");
+  const blocks = await codeBlocks("getting-started/library.md");
   const install = blocks.find(({ language }) => language === "sh")?.code.trim() ?? "";
   folder = await installInto("library", install);
   const programs = blocks.filter(({ language }) => language === "js");

@@ -11,7 +11,7 @@ let folder = "";
 let blocks: CodeBlock[] = [];
 
 beforeAll(async () => {
-  blocks = (await codeBlocks("quick-start.md")).filter(({ language }) => language === "sh");
+  blocks = (await codeBlocks("getting-started/cluster.md")).filter(({ language }) => language === "sh");
   const [install = ""] = blocks[0]?.code.split("\n") ?? [];
   folder = await installInto("quick-start", install);
 });

@@ -34,7 +34,7 @@ const rename = async (page: Page, title: string): Promise<void> => {
 it.runIf(browserPath !== "")(
   "three programs share a list, also while one is apart, and a conflict is settled in the browser",
   async () => {
-    const [install] = (await codeBlocks("library.md")).filter(({ language }) => language === "sh");
+    const [install] = (await codeBlocks("getting-started/library.md")).filter(({ language }) => language === "sh");
     const folder = await installInto("shared-list", install?.code.trim() ?? "");
     for (const file of ["app.mjs", "page.html"]) await cp(pathOf(`examples/shared-list/${file}`), join(folder, file));
     expect((await readFile(join(folder, "app.mjs"), "utf8")).split("\n").length).toBeLessThan(200);

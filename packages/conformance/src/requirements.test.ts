@@ -5,7 +5,7 @@ import { siteRequirements } from "./site/site-requirements.js";
 
 const requirements = [...usual, ...siteRequirements];
 
-const page = readFileSync(new URL("../../../docs/protocol.md", import.meta.url), "utf8");
+const page = readFileSync(new URL("../../../docs/internals/protocol.md", import.meta.url), "utf8");
 
 test("every requirement has a unique id and names an existing section of the protocol", () => {
   expect(new Set(requirements.map(({ id }) => id)).size).toBe(requirements.length);

@@ -5,7 +5,7 @@ import { EXIT_CODE } from "@concordat/daemon/console";
 import { PROBLEMS } from "@concordat/http-api";
 import { openapiDocument } from "@concordat/http-api/testing";
 import { errorCodeTables } from "../testing/book/error-codes-page.js";
-import { METRICS_HEADING, metricsOf } from "../testing/book/metrics-page.js";
+import { metricsOf } from "../testing/book/metrics-page.js";
 
 /** Names and types as JSON. Lists are unordered. Lists and objects may grow. */
 export type Surface = string | number | readonly Surface[] | { readonly [name: string]: Surface };
@@ -36,9 +36,7 @@ export const programSurface = async (): Promise<Surface> => ({
 });
 
 const logEvents = async (): Promise<string[]> => {
-  const page = await readFile(new URL("../../../../docs/monitoring.md", import.meta.url), "utf8");
-  const [events = ""] = page.split(METRICS_HEADING);
-  return namesIn(events);
+  return namesIn(await readFile(new URL("../../../../docs/reference/log-events.md", import.meta.url), "utf8"));
 };
 
 /** The codes in the first column of a page's tables. */

@@ -45,11 +45,11 @@ const codesOf = async (folder: string, file: string, type: string): Promise<Erro
 const INTRODUCTION = [
   "Each code with its meaning, cause and remedy; `concordat doctor` and failed commands print the address of its " +
     "section (`errors/unreachable.md`, as earlier versions print it, is the section `unreachable`). Codes are stable: " +
-    "branch on them, never on messages. [HTTP API](../http-api.md#errors) has the answers of the API, and " +
-    "[commands](../commands.md) the exit codes. `pnpm generate` writes this page from the code.",
+    "branch on them, never on messages. [HTTP API](../reference/http-api.md#errors) has the answers of the API, and " +
+    "[commands](../reference/cli.md) the exit codes. `pnpm generate` writes this page from the code.",
   "Each finding makes `doctor` exit with 6, unless it is a *notice*. Links try again by themselves, at the latest " +
     "after `task_poll_interval`. To *pin* a certificate, put the line that `concordat show-replication-certificate` " +
-    "prints on its node into the [table](../configuration.md#replicationreplhostport) for that node in the other's " +
+    "prints on its node into the [table](../reference/configuration.md#replicationreplhostport) for that node in the other's " +
     "`server.toml`, and run `concordat reload` there.",
 ];
 
@@ -89,7 +89,7 @@ export const errorCodeTables = async (): Promise<string> => {
       const codes = await codesOf(folder, file, type);
       if (codes.length === 0 || codes.some(({ meaning }) => meaning === ""))
         throw new Error(`${file}: a code without a comment`);
-      const rows = codes.map(({ code, meaning }) => `| ${linkedCode(code, "docs/errors")} | ${meaning} |`);
+      const rows = codes.map(({ code, meaning }) => `| ${linkedCode(code, "")} | ${meaning} |`);
       return [
         `### ${title} (\`${type}\` of @concordat/${folder.replace(/.*\//, "")})`,
         "",

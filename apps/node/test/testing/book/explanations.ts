@@ -266,7 +266,7 @@ const CONFIGURATION = {
   "api-certificate-expired": {
     cause: "Nothing renews the files `tls_cert` and `tls_key`.",
     remedy:
-      "Renew them ([a hook for certbot](../deployment.md#clients-on-other-machines)). With `LoadCredential=`, " +
+      "Renew them ([a hook for certbot](../guides/deployment.md#clients-on-other-machines)). With `LoadCredential=`, " +
       "also restart the node.",
   },
   "api-certificate-not-yet-valid": {
@@ -288,7 +288,7 @@ const CONFIGURATION = {
   "no-partners": {
     cause: "The node is no member, and has no table for a partner.",
     remedy:
-      "Let [another node join](../quick-start.md), and make backups until then. A member that has lost its disk " +
+      "Let [another node join](../getting-started/cluster.md), and make backups until then. A member that has lost its disk " +
       "joins again with a new token.",
   },
   "read-only": {
@@ -351,7 +351,7 @@ const DATABASE = {
   "database-newer": {
     cause: "A downgrade, or two installed versions; nothing is damaged.",
     remedy:
-      "Run the newer version, or follow [downgrade](../deployment.md#downgrade). `export` with the newer and " +
+      "Run the newer version, or follow [downgrade](../guides/deployment.md#downgrade). `export` with the newer and " +
       "`import` with the older works, too.",
   },
   "database-current-unknown": {
@@ -380,7 +380,8 @@ const DATABASE = {
   },
   "disk-on-network": {
     cause: "`db_path` is on NFS, SMB or the like.",
-    remedy: "Stop the node, and move `db_path` to a local disk; or use [PostgreSQL](../configuration.md#storage).",
+    remedy:
+      "Stop the node, and move `db_path` to a local disk; or use [PostgreSQL](../reference/configuration.md#storage).",
   },
   "disk-low": {
     cause: "The disk of `db_path` has less room than a second database needs.",
@@ -420,7 +421,8 @@ const DATABASE = {
 
 const BACKUPS = {
   "no-backups": {
-    cause: "No member has a table [`[backup]`](../configuration.md#backup); one backup by hand counts for two weeks.",
+    cause:
+      "No member has a table [`[backup]`](../reference/configuration.md#backup); one backup by hand counts for two weeks.",
     remedy: "Give any node such a table, and reload.",
   },
   "backup-missing": {

@@ -1,4 +1,5 @@
 import { createNodeMetrics } from "@concordat/daemon/testing";
+import { withGeneratedTables } from "./generated-tables.js";
 
 /** The name, help text and kind of each metric, except those of the process. */
 export const metricsOf = async (): Promise<{ name: string; help: string; kind: string }[]> => {
@@ -21,19 +22,12 @@ const NO_STATUS = {
   ? S
   : never;
 
-/** `pnpm generate` writes everything after this heading in `docs/monitoring.md`. */
-export const METRICS_HEADING = "## Metrics\n";
-
-/** `docs/monitoring.md` with current metrics. The part before them is written by hand. */
-export const monitoringPage = async (page: string): Promise<string> =>
-  page.slice(0, page.indexOf(METRICS_HEADING)) +
-  METRICS_HEADING +
-  `${[
-    "",
-    "`pnpm generate` writes this part from the program. `GET /metrics` also has the metrics of the process (`process_*`,",
-    "`nodejs_*`).",
-    "",
-    "| metric | kind | meaning |",
-    "|---|---|---|",
-    ...(await metricsOf()).map(({ name, kind, help }) => `| \`${name}\` | ${kind} | ${help} |`),
-  ].join("\n")}\n`;
+/** Returns `docs/reference/metrics.md` with the current table of metrics. */
+export const metricsPage = async (page: string): Promise<string> =>
+  withGeneratedTables(page, {
+    metrics: [
+      "| Metric | Type | Meaning |",
+      "|---|---|---|",
+      ...(await metricsOf()).map(({ name, kind, help }) => `| \`${name}\` | ${kind} | ${help} |`),
+    ],
+  });
