@@ -14,6 +14,8 @@ export class ConnectionPool {
     private readonly purpose: string,
     private readonly connectionsMax: number,
     private readonly reconnectMs: number,
+    /** Runs on every new session before its first use. If it throws, the session is closed. */
+    private readonly verify: (connection: Connection) => Promise<void>,
   ) {}
 
   /** Reads with a session of the pool; retries with another if the server went away. */
@@ -47,13 +49,24 @@ export class ConnectionPool {
     this.#taken += 1;
     try {
       for (let idle = this.#idle.pop(); idle !== undefined; idle = this.#idle.pop()) if (!idle.isLost) return idle;
-      return await Connection.open(this.options, this.purpose);
+      return await this.#open();
     } catch (error) {
       this.#release();
       if (sqlState(error) !== NO_CONNECTION_FREE || this.#taken === 0) throw error;
       // The server has no more for this pool: wait for a session that it has.
       await new Promise<void>((resolve) => this.#waiting.push(resolve));
       return this.#take();
+    }
+  }
+
+  async #open(): Promise<Connection> {
+    const connection = await Connection.open(this.options, this.purpose);
+    try {
+      await this.verify(connection);
+      return connection;
+    } catch (error) {
+      await connection.close();
+      throw error;
     }
   }
 

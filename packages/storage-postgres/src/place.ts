@@ -1,6 +1,7 @@
 import { StorageError } from "@concordat/storage";
 import { escapeIdentifier } from "pg";
 import type { Connection } from "./connection.js";
+import { sqlState } from "./medium-error.js";
 
 /** Quoted. */
 export interface PlaceNames {
@@ -35,6 +36,9 @@ export interface PlaceState {
   readonly current: string | undefined;
 }
 
+/** The two numbers that only grow, unless the server loses commits. */
+export type PlaceProgress = Pick<PlaceState, "epoch" | "commits">;
+
 const FORMAT = 1;
 
 /** Creates missing tables and the schema. Run it under the lock. */
@@ -56,6 +60,19 @@ interface PlaceRow {
   readonly commits: string;
   readonly current: string | null;
 }
+
+/** Reads the epoch and the commit number. Returns `undefined` if the schema has no such row, or no such table. */
+export const readPlace = async (connection: Connection, { place }: PlaceNames): Promise<PlaceProgress | undefined> => {
+  try {
+    const [row] = await connection.rows<PlaceRow>(`SELECT epoch, commits FROM ${place}`, []);
+    return row && { epoch: row.epoch, commits: Number(row.commits) };
+  } catch (error) {
+    if (sqlState(error) === UNDEFINED_TABLE) return undefined;
+    throw error;
+  }
+};
+
+const UNDEFINED_TABLE = "42P01";
 
 /**
  * Increments the epoch, so that commits of the previous holder are refused. With `epoch`, only if that is still

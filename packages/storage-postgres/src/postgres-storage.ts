@@ -85,8 +85,10 @@ class PostgresStorage implements Storage {
       const server = { address: this.address, answerWaitMs };
       const { writer, current } = await Writer.open({ ...server, names: this.#names, lockWaitMs, reconnectMs });
       opened = writer;
-      const reads = new ConnectionPool(server, "reads", READERS_MAX, reconnectMs);
-      const snapshots = new SnapshotSessions(new ConnectionPool(server, "snapshot", snapshotsMax, reconnectMs));
+      const pool = (purpose: string, connectionsMax: number): ConnectionPool =>
+        new ConnectionPool(server, purpose, connectionsMax, reconnectMs, (session) => writer.verifySession(session));
+      const reads = pool("reads", READERS_MAX);
+      const snapshots = new SnapshotSessions(pool("snapshot", snapshotsMax));
       const support = await this.#support(reads);
       if (this.projection !== undefined) await this.#assertUnicode(reads);
       this.#sessions = { names: this.#names, writer, reads, snapshots, support };

@@ -1,3 +1,4 @@
+import { StorageError } from "@concordat/storage";
 import { endsSession } from "./medium-error.js";
 import { monotonicMs, pause } from "./system-time.js";
 
@@ -10,7 +11,8 @@ const RETRY_INTERVAL_MS = 250;
 export const retryWhileUnavailable = async <T>(
   reconnectMs: number,
   attempt: () => Promise<T>,
-  isFinal: (error: unknown) => boolean = (error) => !endsSession(error),
+  isFinal: (error: unknown) => boolean = (error) =>
+    (error instanceof StorageError && error.isFinal) || !endsSession(error),
 ): Promise<T> => {
   const untilMs = monotonicMs() + reconnectMs;
   for (;;) {

@@ -115,6 +115,47 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     await storage.close();
   });
 
+  /** Changes the bookkeeping row and then ends all sessions, as a failover to another server does. */
+  const failOver = async (change: string): Promise<void> => {
+    await server.query(`UPDATE ${new URL(url).searchParams.get("schema")}.place SET ${change}`);
+    await endSessions();
+  };
+
+  describe.each([
+    ["getMany", () => store.getMany([Buffer.from("kept")])],
+    ["snapshot", () => store.snapshot()],
+    ["names", () => storage.names()],
+  ])("%s on a new session, before the next commit,", (_, read) => {
+    it.each([
+      ["lacks an acknowledged commit", "commits = commits - 1", "has lost"],
+      ["lacks the epoch of this node", "epoch = epoch - 1", "has lost"],
+      ["was opened by another node", "epoch = epoch + 1", "nother node"],
+    ])("rejects a server that %s", async (_, change, message) => {
+      await put("kept");
+      await failOver(change);
+      const error = { code: "store_io", isFinal: true, message: expect.stringContaining(message) };
+      await expect(read()).rejects.toMatchObject(error);
+      await expect(put("later")).rejects.toMatchObject(error);
+      await storage.close();
+    });
+  });
+
+  it("reports lost commits, not another node, if the server lacks the epoch of this node", async () => {
+    await failOver("epoch = epoch - 1");
+    await expect(put("later")).rejects.toMatchObject({ isFinal: true, message: expect.stringContaining("has lost") });
+    await storage.close();
+  });
+
+  it("accepts new read sessions while the writer reconnects and commits", async () => {
+    for (let round = 0; round < 10; round += 1) {
+      await endSessions();
+      const reads = Array.from({ length: 4 }, () => store.getMany([Buffer.from("0")]));
+      await Promise.all([put(String(round)), ...reads]);
+    }
+    expect(await names(store)).toHaveLength(10);
+    await storage.close();
+  });
+
   it("gives up after a while with nothing written, and works again once the server is back", async () => {
     await storage.close();
     storage = postgresStorage(url, { lockWaitMs: 200, reconnectMs: 300 });

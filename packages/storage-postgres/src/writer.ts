@@ -2,7 +2,7 @@ import { StorageError } from "@concordat/storage";
 import { Connection, type ConnectionOptions, type Parameter, type Statement } from "./connection.js";
 import { lockPlace } from "./lock.js";
 import { endsSession, toStorageError } from "./medium-error.js";
-import { claimPlace, createPlace, type PlaceNames, type PlaceState } from "./place.js";
+import { claimPlace, createPlace, type PlaceNames, type PlaceProgress, type PlaceState, readPlace } from "./place.js";
 import { retryWhileUnavailable } from "./retry-while-unavailable.js";
 
 export interface WriterOptions extends ConnectionOptions {
@@ -34,6 +34,8 @@ export class Writer {
   #session: Session | undefined;
   #broken: StorageError | undefined;
   #last: Promise<unknown> = Promise.resolve();
+  /** Settles when the latest attempt to reconnect, which increments the epoch, has ended. */
+  #reconnecting: Promise<unknown> = Promise.resolve();
 
   private constructor(private readonly options: WriterOptions) {}
 
@@ -88,6 +90,21 @@ export class Writer {
     });
   }
 
+  /**
+   * Checks that the server behind a new read session has every commit that this writer has acknowledged, and that no
+   * other node has opened the schema. After a failover to a standby that lagged, the node would otherwise serve old rows
+   * while it tells its partners that it has everything. Throws a final `store_io`.
+   */
+  async verifySession(connection: Connection): Promise<void> {
+    if (this.#broken !== undefined) throw this.#broken;
+    const { epoch, commits } = this.#session as Session;
+    const found = await readPlace(connection, this.options.names);
+    if (isBehind(found, { epoch, commits })) throw this.#lostCommits();
+    if (found?.epoch === epoch) return;
+    await this.#reconnecting;
+    if (Number(found?.epoch) > Number(this.#session?.epoch)) throw this.#broken ?? this.#fenced();
+  }
+
   /** Waits for the running change, then releases the lock. */
   async close(): Promise<void> {
     await this.#last;
@@ -140,8 +157,12 @@ export class Writer {
     if (!session.connection.isLost) return session;
     // The server may still hold the lost session's lock: retry all errors unless they are final.
     const isFinal = (): boolean => this.#broken !== undefined;
-    this.#session = await retryWhileUnavailable(this.options.reconnectMs, () => this.#reconnect(session), isFinal);
-    return this.#session;
+    const reconnect = (): Promise<Session> => {
+      const attempt = this.#reconnect(session);
+      this.#reconnecting = attempt.catch(() => {});
+      return attempt;
+    };
+    return retryWhileUnavailable(this.options.reconnectMs, reconnect, isFinal);
   }
 
   async #reconnect({ epoch, commits }: Session): Promise<Session> {
@@ -149,10 +170,11 @@ export class Writer {
     const connection = await Connection.open(this.options, "writer");
     try {
       await lockPlace(connection, names.schema, lockWaitMs);
+      if (isBehind(await readPlace(connection, names), { epoch, commits })) throw this.#lostCommits();
       const claimed = await claimPlace(connection, names, epoch);
       if (claimed === undefined) throw this.#fenced();
-      if (claimed.commits < commits) throw this.#lostCommits();
-      return { connection, epoch: claimed.epoch, commits: claimed.commits };
+      this.#session = { connection, epoch: claimed.epoch, commits: claimed.commits };
+      return this.#session;
     } catch (error) {
       await connection.close();
       throw error;
@@ -178,6 +200,9 @@ export class Writer {
     return this.#broken;
   }
 }
+
+const isBehind = (found: PlaceProgress | undefined, acknowledged: PlaceProgress): boolean =>
+  found === undefined || Number(found.epoch) < Number(acknowledged.epoch) || found.commits < acknowledged.commits;
 
 /** Matches only the epoch `$1` and the last commit number `$2`, and increments the latter. */
 export const FENCE = ({ place }: PlaceNames): string =>
