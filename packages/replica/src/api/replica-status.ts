@@ -119,9 +119,12 @@ export interface PartnerStatus {
   readonly lastSuppliedAtMicros: number | undefined;
   /** `undefined` if nothing is pulled, or nothing is known yet. */
   readonly lag: Lag | undefined;
-  /** `undefined` if nothing is supplied, or before the partner's first request. */
+  /**
+   * `undefined` if nothing is supplied, or before the partner's first request. The value survives a restart, unless the
+   * partner is a site.
+   */
   readonly behindBy: BehindBy | undefined;
-  /** What the partner had at its last request; `undefined` like `behindBy`. Read-only. */
+  /** The version vector in the partner's last request since the replica was opened. Do not modify it. */
   readonly acknowledgedRuv: Ruv | undefined;
   /** Whether the partner has all changes by this node, from whichever source; absent if unknown. */
   readonly hasOwnChanges?: boolean;

@@ -30,6 +30,7 @@ import type { RefreshOptions, RefreshOutcome, RestoreOptions, RestoreOutcome } f
 import type { ReplicaStatus } from "./replica-status.js";
 import type { Schema } from "./schema.js";
 import type { Committed, CreateOptions, ModifyOptions, Transaction, WriteOptions } from "./transaction.js";
+import type { SentOutcome, UnsentWrites, WaitUntilSentOptions } from "./unsent-writes.js";
 
 /**
  * A replica of a database, from `openReplica`. Its type parameters follow from the schema: `ReplicaOf<typeof
@@ -139,6 +140,35 @@ export interface Replica<
    * or until the signal aborts. Throws `invalid_token`, and `closed` if the replica closes first.
    */
   waitFor(token: string, options?: WaitOptions): Promise<WaitOutcome>;
+  /**
+   * Counts the entries with local writes that no full node has acknowledged. The answer is also correct after a restart
+   * while offline. After a crash it may include the last writes that were in fact sent.
+   *
+   * @example
+   * ```ts
+   * import { lmdbStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: lmdbStorage("./data") });
+   * const { entries } = await replica.unsent();
+   * console.log(entries === 0 ? "Everything has been sent." : `${entries} entries are only on this device.`);
+   * ```
+   */
+  unsent(): Promise<UnsentWrites>;
+  /**
+   * Waits until a full node has stored this node's writes on its disk. The default timeout is 10,000 ms, and a timeout
+   * of 0 only checks. Throws `invalid_token`, or `closed` if the replica closes first.
+   *
+   * @example
+   * ```ts
+   * import { lmdbStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: lmdbStorage("./data") });
+   * await replica.create({ order: 1001 });
+   * const { kind } = await replica.waitUntilSent({ token: replica.token(), timeoutMs: 2_000 });
+   * if (kind === "timeout") console.log("The order is saved, and will be sent later.");
+   * ```
+   */
+  waitUntilSent(options?: WaitUntilSentOptions): Promise<SentOutcome>;
   status(): ReplicaStatus;
 
   /** Replaces all partners. Keeps the links of unchanged option objects. */

@@ -97,11 +97,12 @@ export class Purging {
   /** @param isConfirmed whether a partner's clock confirms the age, or there is none to ask. */
   async #forget(throughMicros: number, isConfirmed: boolean): Promise<void> {
     const { clock, closing, database, links, live } = this.context;
-    const { feedMarks, pullTimes, state } = database();
+    const { acknowledgements, feedMarks, pullTimes, state } = database();
     const nowMicros = clock.wallMicros();
     const { sequence } = state.head;
     if (isConfirmed) feedMarks.note([nowMicros, sequence], live().changelogMaxAgeMs);
     pullTimes.forget((origin) => links.get(origin) !== undefined, throughMicros);
+    acknowledgements.forget((origin) => links.get(origin) !== undefined || pullTimes.of(origin) !== undefined);
     const sequenceMax = isConfirmed ? sequence : Math.max(0, sequence - REPLICA_LIMITS.unconfirmedSequencesMin);
     await forgetRows(this.context, { throughMicros, sequenceMax }, closing);
   }

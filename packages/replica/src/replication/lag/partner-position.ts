@@ -1,5 +1,6 @@
 import { claimedRows, PartedRuv, type Ruv, type ServerUuid } from "@concordat/crdt";
 import type { BehindBy } from "../../api/replica-status.js";
+import type { PartnerProgress } from "../../database/acknowledgements.js";
 import type { DatabaseState } from "../../database/database.js";
 import { type Backlog, NO_BACKLOG, nextBacklog, oldestOf, secondsSince } from "./backlog.js";
 
@@ -106,13 +107,28 @@ export class PartnerPosition {
     return this.#shown?.server === server ? this.#shown.ruv : NOTHING;
   }
 
-  /** `undefined` before the partner's first request. */
-  behindBy({ head, totals }: DatabaseState, nowMicros: number): BehindBy | undefined {
-    if (this.#acknowledged === undefined) return undefined;
-    const oldest = oldestOf(this.#missingThere);
-    if (oldest === undefined) return { seconds: 0, changes: 0 };
-    const stored = totals.liveEntries + totals.tombstones;
-    const changes = Math.max(1, Math.min(head.sequence - this.#acknowledged.sequence, stored));
-    return { seconds: secondsSince(oldest, nowMicros), changes };
+  /**
+   * Returns how far the partner has acknowledged this node's feed, or `undefined` if it never has.
+   *
+   * @param stored the progress from before this link began, which applies until the partner's first request.
+   */
+  progress({ clockMicros, head }: DatabaseState, stored: PartnerProgress | undefined): PartnerProgress | undefined {
+    if (this.#acknowledged === undefined) {
+      const hasFallenBehind = stored && stored.oldestMicros === undefined && head.sequence > stored.sequence;
+      return hasFallenBehind ? { ...stored, oldestMicros: clockMicros } : stored;
+    }
+    const oldestMicros = oldestOf(this.#missingThere);
+    if (oldestMicros === undefined) return { sequence: head.sequence };
+    return { sequence: this.#acknowledged.sequence, oldestMicros };
+  }
+
+  /** Returns how far the partner is behind this node, or `undefined` if it has never acknowledged anything. */
+  behindBy(state: DatabaseState, nowMicros: number, stored?: PartnerProgress): BehindBy | undefined {
+    const progress = this.progress(state, stored);
+    if (progress === undefined) return undefined;
+    if (progress.oldestMicros === undefined) return { seconds: 0, changes: 0 };
+    const entries = state.totals.liveEntries + state.totals.tombstones;
+    const changes = Math.max(1, Math.min(state.head.sequence - progress.sequence, entries));
+    return { seconds: secondsSince(progress.oldestMicros, nowMicros), changes };
   }
 }

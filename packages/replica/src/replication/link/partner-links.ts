@@ -173,7 +173,10 @@ export class PartnerLinks {
   }
 
   noteCommit(state: DatabaseState): void {
-    for (const link of this.#links.values()) link.record.position.committed(state);
+    for (const { record } of this.#links.values()) {
+      record.position.committed(state);
+      record.keepProgress();
+    }
   }
 
   wake(): void {

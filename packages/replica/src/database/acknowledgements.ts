@@ -1,0 +1,127 @@
+import { type Ruv, rowsBeside, type ServerUuid } from "@concordat/crdt";
+import type { Operation } from "@concordat/storage";
+import { CommitSignal } from "../runtime/commit-signal.js";
+import { jsonRow } from "./meta.js";
+
+/**
+ * How far this node's own changes have reached at least one full node.
+ *
+ * This is a compressed version vector. A node accumulates writer uuids, and partners have everything of almost all of
+ * them, so only the exceptions are listed.
+ */
+export interface SentPosition {
+  /** No entry at or before this feed number has an unsent change. */
+  readonly sequence: number;
+  /** The size of the server table at the time. Writers that were added later have sent nothing. */
+  readonly serverCount: number;
+  /** The current writer and every writer with unsent changes, each with the time of its last sent change. */
+  readonly sentMicros: Readonly<Record<ServerUuid, number>>;
+}
+
+/** How far one partner has acknowledged this node's feed. */
+export interface PartnerProgress {
+  /** The partner has everything up to this feed number. */
+  readonly sequence: number;
+  /** The time of the oldest change that the partner lacks, in microseconds. Absent if it lacks nothing. */
+  readonly oldestMicros?: number;
+}
+
+interface StoredAcknowledgements {
+  readonly sent: SentPosition;
+  readonly partners: readonly (readonly [origin: string, progress: PartnerProgress])[];
+}
+
+export const ACKNOWLEDGEMENTS = jsonRow<StoredAcknowledgements>("acknowledged");
+
+const NOTHING_SENT: SentPosition = { sequence: 0, serverCount: 0, sentMicros: {} };
+
+/** The parts of a database that determine which changes are its own. */
+export interface OwnChanges {
+  readonly ruv: Ruv;
+  readonly sequence: number;
+  readonly writer: ServerUuid;
+  readonly isOwn: (server: ServerUuid) => boolean;
+  /** Returns the position of a server in the server table, or `undefined` if it is not there. */
+  readonly indexOf: (server: ServerUuid) => number | undefined;
+}
+
+/** Returns the time up to which the changes of `server` have been sent. Changes by other nodes count as sent. */
+export const sentThrough = (position: SentPosition, own: OwnChanges, server: ServerUuid): number => {
+  const listed = position.sentMicros[server];
+  if (listed !== undefined) return listed;
+  const isNewWriter = own.isOwn(server) && (own.indexOf(server) ?? Number.POSITIVE_INFINITY) >= position.serverCount;
+  return isNewWriter ? 0 : Number.POSITIVE_INFINITY;
+};
+
+/** Returns the position after a full node has acknowledged the version vector `theirs`. It never moves back. */
+export const advanceSent = (position: SentPosition, own: OwnChanges, theirs: Ruv): SentPosition => {
+  const sentMicros: Record<ServerUuid, number> = { [own.writer]: own.ruv.get(own.writer)?.seen ?? 0 };
+  // A refresh keeps local changes under their former writers, which the new database cannot tell from other nodes.
+  const isFirst = position.serverCount === 0;
+  let hasUnsent = false;
+  for (const [server, { seen }] of rowsBeside(own.ruv, theirs)) {
+    const through = Math.max(isFirst ? 0 : sentThrough(position, own, server), theirs.get(server)?.seen ?? 0);
+    if (through >= seen) continue;
+    sentMicros[server] = through;
+    hasUnsent = true;
+  }
+  return { sequence: hasUnsent ? position.sequence : own.sequence, serverCount: own.ruv.size, sentMicros };
+};
+
+/**
+ * Remembers across restarts what full nodes have acknowledged. Sites do not count, because they hold only their areas.
+ *
+ * The data is stored with the next commit, or when the replica closes. A crash can lose the latest acknowledgements,
+ * which makes sent changes look unsent and never the reverse.
+ */
+export class Acknowledgements {
+  /** Notifies when `sent` advances. */
+  readonly advanced = new CommitSignal();
+  #sent: SentPosition;
+  readonly #partners: Map<string, PartnerProgress>;
+  #isStored = true;
+
+  constructor(stored?: StoredAcknowledgements) {
+    this.#sent = stored?.sent ?? NOTHING_SENT;
+    this.#partners = new Map(stored?.partners);
+  }
+
+  get sent(): SentPosition {
+    return this.#sent;
+  }
+
+  /** Records that a full node has acknowledged the version vector `theirs`. */
+  noteSent(own: OwnChanges, theirs: Ruv): void {
+    const next = advanceSent(this.#sent, own, theirs);
+    if (JSON.stringify(next) === JSON.stringify(this.#sent)) return;
+    this.#sent = next;
+    this.#isStored = false;
+    this.advanced.notify();
+  }
+
+  progressOf(origin: string): PartnerProgress | undefined {
+    return this.#partners.get(origin);
+  }
+
+  noteProgress(origin: string, progress: PartnerProgress): void {
+    const before = this.#partners.get(origin);
+    if (before?.sequence === progress.sequence && before.oldestMicros === progress.oldestMicros) return;
+    this.#partners.set(origin, progress);
+    this.#isStored = false;
+  }
+
+  /** Forgets the progress of every origin for which `isKept` returns false. */
+  forget(isKept: (origin: string) => boolean): void {
+    for (const origin of this.#partners.keys()) {
+      if (isKept(origin)) continue;
+      this.#partners.delete(origin);
+      this.#isStored = false;
+    }
+  }
+
+  takeOperations(): Operation[] {
+    if (this.#isStored) return [];
+    this.#isStored = true;
+    return [ACKNOWLEDGEMENTS.write({ sent: this.#sent, partners: [...this.#partners] })];
+  }
+}

@@ -1,0 +1,13 @@
+import type { OwnChanges } from "./acknowledgements.js";
+import type { Database } from "./database.js";
+import { isServerOf } from "./site-state.js";
+import { isWriterOf } from "./writer-uuid.js";
+
+/** Describes the changes that were made on this node. At a site, that includes those made before its latest copy. */
+export const ownChangesOf = ({ serverUuid, site, state, table, writerUuid }: Database): OwnChanges => ({
+  ruv: state.ruv,
+  sequence: state.head.sequence,
+  writer: writerUuid,
+  isOwn: (server) => isWriterOf(serverUuid, server) || (site !== undefined && isServerOf(site.rights, server)),
+  indexOf: (server) => (table.has(server) ? table.indexOf(server) : undefined),
+});

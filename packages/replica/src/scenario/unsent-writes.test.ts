@@ -1,0 +1,152 @@
+import { describe, expect, it, vi } from "vitest";
+import { admit, follow, give } from "../testing/sites.js";
+import {
+  closeAll,
+  createEntries,
+  heal,
+  partner,
+  pullOnce,
+  refreshFrom,
+  restart,
+  type TestNode,
+  testNode,
+  topology,
+} from "../testing/test-topology.js";
+
+const pair = async () => (await topology(["office", "laptop"])) as [TestNode, TestNode];
+const unsentAt = async ({ replica }: TestNode) => (await replica.unsent()).entries;
+
+/** A consumer acknowledges a stream with its next request. */
+const send = async (from: TestNode, to: TestNode) => {
+  await pullOnce(to, from);
+  await pullOnce(to, from);
+};
+
+describe("unsent writes", () => {
+  it("counts each locally written entry once, and does not count entries received from other nodes", async () => {
+    const [office, laptop] = await pair();
+    const [sent] = await createEntries(laptop, 2);
+    await send(laptop, office);
+    expect(await laptop.replica.unsent()).toEqual({ entries: 0, sinceMicros: undefined });
+
+    const visit = await laptop.replica.create({ visit: 1 });
+    await laptop.replica.modify(visit, { visit: 2 });
+    await laptop.replica.delete(sent as typeof visit);
+    await createEntries(office, 5);
+    await pullOnce(laptop, office);
+    expect(await laptop.replica.unsent()).toEqual({ entries: 2, sinceMicros: expect.any(Number) });
+
+    await send(laptop, office);
+    expect(await unsentAt(laptop)).toBe(0);
+    await closeAll([office, laptop]);
+  });
+
+  it("keeps the count across restarts and a compaction while the node is offline", async () => {
+    const [office, laptop] = await pair();
+    await createEntries(laptop, 4);
+    await send(laptop, office);
+    await restart(laptop);
+    expect(await unsentAt(laptop)).toBe(0);
+
+    await createEntries(laptop, 3);
+    await restart(laptop);
+    await laptop.replica.renewServerUuid();
+    await createEntries(laptop, 2);
+    await laptop.replica.compact();
+    await restart(laptop);
+    expect(await unsentAt(laptop)).toBe(5);
+
+    await heal([office, laptop]);
+    expect(await unsentAt(laptop)).toBe(0);
+    await closeAll([office, laptop]);
+  });
+
+  it("reports how far a partner is behind after a restart, before that partner has connected", async () => {
+    const [office, laptop] = await pair();
+    const unreachable = { connect: () => new Promise<never>(() => undefined), type: "allow-pull" } as const;
+    const behind = () => laptop.replica.status().partners[0]?.behindBy;
+    const reopen = async () => {
+      await restart(laptop);
+      laptop.replica.setPartners([partner(laptop, office, unreachable)]);
+    };
+    await reopen();
+    expect(behind()).toBeUndefined();
+    await createEntries(laptop, 2);
+    await send(laptop, office);
+    await reopen();
+    expect(behind()).toEqual({ seconds: 0, changes: 0 });
+
+    await createEntries(laptop, 3);
+    await reopen();
+    expect(behind()?.changes).toBe(3);
+    await closeAll([office, laptop]);
+  });
+
+  it("does not count a write as sent when only a site has acknowledged it", async () => {
+    const [hub, shop] = [await testNode("hub"), await testNode("shop")];
+    admit(hub, [shop]);
+    await follow(shop, hub);
+    await hub.replica.create({ area: "payroll" });
+    await send(hub, shop);
+    expect(await unsentAt(hub)).toBe(1);
+    await closeAll([hub, shop]);
+  });
+
+  it("keeps counting a site's writes after the site has taken a new copy", async () => {
+    const [hub, shop] = [await testNode("hub"), await testNode("shop")];
+    await hub.replica.create({ area: "all" });
+    admit(hub, [shop]);
+    await follow(shop, hub);
+    await createEntries(shop, 2);
+    admit(hub, [shop], () => ({ reads: ["all", "shop", "east"], writes: ["shop"] }));
+    expect(await follow(shop, hub)).toBe("refreshed");
+    expect(await unsentAt(shop)).toBe(2);
+
+    await give(shop, hub);
+    await give(shop, hub);
+    expect(await unsentAt(shop)).toBe(0);
+    await closeAll([hub, shop]);
+  });
+});
+
+describe("waitUntilSent", () => {
+  it("resolves when a partner has the write of the token, even if later writes are unsent", async () => {
+    const [office, laptop] = await pair();
+    await laptop.replica.create({ visit: 1 });
+    const token = laptop.replica.token();
+    const onSent = vi.fn();
+    const waiting = laptop.replica.waitUntilSent({ token }).then(onSent);
+    await pullOnce(laptop, office);
+    expect(onSent).not.toHaveBeenCalled();
+
+    await send(laptop, office);
+    await waiting;
+    expect(onSent).toHaveBeenCalledWith({ kind: "sent" });
+    await laptop.replica.create({ visit: 2 });
+    expect(await laptop.replica.waitUntilSent({ token, timeoutMs: 0 })).toEqual({ kind: "sent" });
+    expect(await laptop.replica.waitUntilSent({ signal: AbortSignal.abort() })).toEqual({ kind: "timeout" });
+    await closeAll([office, laptop]);
+  });
+
+  it("never reports a write as sent after a refresh has discarded it", async () => {
+    const [office, laptop] = await pair();
+    await laptop.replica.create({ visit: 1 });
+    await send(laptop, office);
+    await laptop.replica.create({ visit: 2 });
+    const stop = new AbortController();
+    const waiting = laptop.replica.waitUntilSent({ signal: stop.signal });
+    await refreshFrom(laptop, office, { discardLocalChanges: true });
+    await send(laptop, office);
+    stop.abort();
+    expect(await waiting).toEqual({ kind: "timeout" });
+    await closeAll([office, laptop]);
+  });
+
+  it("rejects with `closed` when the replica closes first", async () => {
+    const node = await testNode("alone");
+    await node.replica.create({ visit: 1 });
+    const waiting = expect(node.replica.waitUntilSent()).rejects.toMatchObject({ code: "closed" });
+    await node.replica.close();
+    await waiting;
+  });
+});
