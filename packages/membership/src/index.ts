@@ -16,6 +16,7 @@ export { MembershipError, type MembershipErrorCode } from "./membership-error.js
 export { type Partner, type PartnerTable, partnersOf } from "./partners.js";
 export { pullPartners } from "./pull-partners.js";
 export { removeMember } from "./remove-member.js";
+export { isRetiring, RETIRED_RIGHTS } from "./retirement.js";
 export type { Meeting } from "./service/conversation.js";
 export type { JoinStep } from "./service/join-topology.js";
 export type { Invited, InviteOptions } from "./service/member-admission.js";

@@ -64,6 +64,13 @@ export const countAreas = (replica: Replica, attribute = AREA): Promise<Map<stri
   (replica as ReplicaHandle).countAreas(attribute);
 
 /**
+ * Returns whether the replica stores any attribute value, including those that a site hides until it has sent them.
+ *
+ * @internal
+ */
+export const holdsValues = (replica: Replica): Promise<boolean> => (replica as ReplicaHandle).holdsValues();
+
+/**
  * Like `Replica.entries`, but passes each entry to `visitor`, which can take it from its record. Pauses every few
  * hundred entries until the caller asks for more.
  */

@@ -22,6 +22,11 @@ export interface VerifyReport {
 export interface BackupOptions {
   /** Of the node that makes it, by which it knows its backups again: it stands in their header. */
   readonly origin?: string | undefined;
+  /**
+   * Text files that make up the node's identity, by name. They are stored unencrypted in the backup's header, and
+   * `readBackupHeader` returns them. `restore` ignores them.
+   */
+  readonly identity?: Readonly<Record<string, string>> | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 

@@ -13,13 +13,19 @@ import { encodeHeader } from "./backup-header.js";
 export async function* backupDatabase(
   { clock, closing, createHash, database, turn }: ReplicaContext,
   software: string,
-  { origin, signal }: BackupOptions,
+  { identity, origin, signal }: BackupOptions,
 ): AsyncGenerator<Uint8Array> {
   const { header, snapshot } = await turn.run(async () => {
     const { snapshot, ruv } = await takeStatedSnapshot(database());
     const { domainUuid, serverUuid, state } = database();
     const seen = new Map([...ruv].map(([server, row]) => [server, row.seen]));
-    const whose = { software, domainUuid, serverUuid, ...(origin !== undefined && { origin }) };
+    const whose = {
+      software,
+      domainUuid,
+      serverUuid,
+      ...(origin !== undefined && { origin }),
+      ...(identity && { identity }),
+    };
     const header = encodeHeader({ createdAtMicros: clock.wallMicros(), ...whose, totals: state.totals, seen });
     return { header, snapshot };
   });

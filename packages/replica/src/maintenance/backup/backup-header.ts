@@ -12,6 +12,8 @@ export interface BackupHeader {
   readonly serverUuid: ServerUuid;
   /** Of the node that made it, if it has one. Versions up to 0.2.0 neither write nor read it. */
   readonly origin?: string;
+  /** The files of `BackupOptions.identity`. They contain private keys. */
+  readonly identity?: Readonly<Record<string, string>>;
   readonly totals: Totals;
   /** Up to when it has each server's changes, in microseconds. */
   readonly seen: ReadonlyMap<ServerUuid, number>;
@@ -42,7 +44,7 @@ export const decodeHeader = (bytes: Uint8Array): BackupHeader => {
   if (json.databaseFormat !== FORMAT_VERSION)
     throw backupUnsupported("its rows have format", json.databaseFormat, FORMAT_VERSION);
   if (!isWhole(json)) throw backupDamaged("its header is incomplete");
-  const { createdAtMicros, software, domainUuid, serverUuid, origin, totals, seen } = json;
+  const { createdAtMicros, software, domainUuid, serverUuid, origin, identity, totals, seen } = json;
   const servers = Object.entries(seen) as [ServerUuid, number][];
   return {
     createdAtMicros,
@@ -50,6 +52,7 @@ export const decodeHeader = (bytes: Uint8Array): BackupHeader => {
     domainUuid,
     serverUuid,
     ...(typeof origin === "string" && { origin }),
+    ...(identity && { identity }),
     totals,
     seen: new Map(servers),
   };
@@ -69,6 +72,7 @@ const isWhole = (json: Partial<HeaderJson>): json is HeaderJson => {
   const numbers = [createdAtMicros, totals?.liveEntries, totals?.tombstones, totals?.recordBytes];
   return (
     typeof software === "string" &&
+    Object.values(Object(json.identity)).every((file) => typeof file === "string") &&
     typeof seen === "object" &&
     seen !== null &&
     uuids.every((uuid) => typeof uuid === "string" && parseUuid(uuid) === uuid) &&

@@ -13,7 +13,9 @@ export interface CheckBackupOptions {
   readonly createHash?: CreateHash;
 }
 
-export interface BackupSummary extends Omit<BackupHeader, "seen"> {
+export interface BackupSummary extends Omit<BackupHeader, "seen" | "identity"> {
+  /** Set if the backup includes the node's identity. The summary never contains the secret files themselves. */
+  readonly hasIdentity?: true;
   readonly bytes: number;
   /** Hexadecimal. */
   readonly sha256: string;
@@ -28,9 +30,14 @@ export const checkBackup = (
   backup: AsyncIterable<Uint8Array>,
   { onProgress, createHash = systemHash }: CheckBackupOptions = {},
 ): Promise<BackupSummary> =>
-  readBackup(backup, createHash, async ({ header: { seen: _, ...description }, pages, checksums }) => {
+  readBackup(backup, createHash, async ({ header: { seen: _, identity, ...description }, pages, checksums }) => {
     const bytes = await takePages(pages, description.totals, { onProgress });
-    return { ...description, bytes, sha256: hexadecimal(checksums.last) };
+    return {
+      ...description,
+      ...(identity && { hasIdentity: true as const }),
+      bytes,
+      sha256: hexadecimal(checksums.last),
+    };
   });
 
 /**

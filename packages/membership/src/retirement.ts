@@ -1,0 +1,13 @@
+import type { Areas, AskedAreas } from "./areas.js";
+
+/**
+ * The only area that a retiring site reads. No entry belongs there, so the site's next copy is empty. Retirement is
+ * expressed as ordinary rights because nodes of version 0.4 understand those.
+ */
+const EMPTY_AREA = "x.concordat/retired";
+
+/** The rights of a site that has been told to retire: it writes nothing and receives nothing. */
+export const RETIRED_RIGHTS: AskedAreas = { reads: [EMPTY_AREA], writes: [] };
+
+/** Returns whether a site with these rights has been told to retire. */
+export const isRetiring = ({ reads }: Pick<Areas, "reads">): boolean => reads.length === 1 && reads[0] === EMPTY_AREA;

@@ -1,0 +1,17 @@
+import { readEntry } from "@concordat/protocol";
+import type { Database } from "../../database/database.js";
+import { ALL_ENTRIES } from "../../database/key-space.js";
+import { storedEntryOf } from "../../database/rows.js";
+import { pagesIn } from "../../database/snapshot-reads.js";
+
+/**
+ * Returns whether any stored entry has an attribute, even a hidden entry. A site keeps the values of an entry that has
+ * left its areas until the full node has every change in that entry.
+ */
+export const holdsValues = async ({ store, table }: Database): Promise<boolean> => {
+  for await (const rows of pagesIn(store, ALL_ENTRIES)) {
+    if (rows.some(({ value }) => readEntry(storedEntryOf(value).record, table.servers).attributes.size > 0))
+      return true;
+  }
+  return false;
+};
