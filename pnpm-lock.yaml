@@ -336,6 +336,9 @@ importers:
       '@concordat/identity':
         specifier: workspace:*
         version: link:../identity
+      '@concordat/import':
+        specifier: workspace:*
+        version: link:../import
       '@concordat/membership':
         specifier: workspace:*
         version: link:../membership
@@ -348,15 +351,15 @@ importers:
       '@concordat/storage':
         specifier: workspace:*
         version: link:../storage
+      '@concordat/system':
+        specifier: workspace:*
+        version: link:../system
+      '@concordat/ui-server':
+        specifier: workspace:*
+        version: link:../ui-server
       commander:
         specifier: 14.0.3
         version: 14.0.3
-      csv-parse:
-        specifier: 7.0.3
-        version: 7.0.3
-      hono:
-        specifier: 4.13.19
-        version: 4.13.19
       open:
         specifier: 11.0.4
         version: 11.0.4
@@ -364,12 +367,49 @@ importers:
       '@commander-js/extra-typings':
         specifier: 14.0.0
         version: 14.0.0(commander@14.0.3)
+      csv-parse:
+        specifier: 7.0.3
+        version: 7.0.3
+
+  packages/cluster:
+    dependencies:
+      '@concordat/config':
+        specifier: workspace:*
+        version: link:../config
+      '@concordat/identity':
+        specifier: workspace:*
+        version: link:../identity
+      '@concordat/membership':
+        specifier: workspace:*
+        version: link:../membership
+      '@concordat/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@concordat/replica':
+        specifier: workspace:*
+        version: link:../replica
+      '@concordat/system':
+        specifier: workspace:*
+        version: link:../system
+      valibot:
+        specifier: 1.5.0
+        version: 1.5.0(typescript@7.0.2)
+    devDependencies:
+      '@concordat/storage':
+        specifier: workspace:*
+        version: link:../storage
+      pino:
+        specifier: 10.4.0
+        version: 10.4.0
 
   packages/concordat:
     dependencies:
       '@concordat/cli':
         specifier: workspace:*
         version: link:../cli
+      '@concordat/cluster':
+        specifier: workspace:*
+        version: link:../cluster
       '@concordat/crdt':
         specifier: workspace:*
         version: link:../crdt
@@ -397,6 +437,9 @@ importers:
       '@concordat/storage-postgres':
         specifier: workspace:*
         version: link:../storage-postgres
+      '@concordat/ui-server':
+        specifier: workspace:*
+        version: link:../ui-server
     devDependencies:
       '@arethetypeswrong/core':
         specifier: 0.18.5
@@ -444,6 +487,9 @@ importers:
 
   packages/daemon:
     dependencies:
+      '@concordat/cluster':
+        specifier: workspace:*
+        version: link:../cluster
       '@concordat/config':
         specifier: workspace:*
         version: link:../config
@@ -453,6 +499,9 @@ importers:
       '@concordat/identity':
         specifier: workspace:*
         version: link:../identity
+      '@concordat/import':
+        specifier: workspace:*
+        version: link:../import
       '@concordat/membership':
         specifier: workspace:*
         version: link:../membership
@@ -471,9 +520,9 @@ importers:
       '@concordat/storage-postgres':
         specifier: workspace:*
         version: link:../storage-postgres
-      '@hono/node-server':
-        specifier: 2.1.8
-        version: 2.1.8(hono@4.13.19)
+      '@concordat/system':
+        specifier: workspace:*
+        version: link:../system
       hono:
         specifier: 4.13.19
         version: 4.13.19
@@ -495,6 +544,12 @@ importers:
       '@concordat/crdt':
         specifier: workspace:*
         version: link:../crdt
+      '@concordat/import':
+        specifier: workspace:*
+        version: link:../import
+      '@concordat/json':
+        specifier: workspace:*
+        version: link:../json
       '@concordat/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -504,6 +559,12 @@ importers:
       '@concordat/storage':
         specifier: workspace:*
         version: link:../storage
+      '@concordat/system':
+        specifier: workspace:*
+        version: link:../system
+      '@hono/node-server':
+        specifier: 2.1.8
+        version: 2.1.8(hono@4.13.19)
       '@valibot/to-json-schema':
         specifier: 1.8.1
         version: 1.8.1(valibot@1.5.0(typescript@7.0.2))
@@ -532,6 +593,49 @@ importers:
       '@concordat/storage':
         specifier: workspace:*
         version: link:../storage
+
+  packages/import:
+    dependencies:
+      '@concordat/config':
+        specifier: workspace:*
+        version: link:../config
+      '@concordat/crdt':
+        specifier: workspace:*
+        version: link:../crdt
+      '@concordat/json':
+        specifier: workspace:*
+        version: link:../json
+      '@concordat/replica':
+        specifier: workspace:*
+        version: link:../replica
+      '@concordat/system':
+        specifier: workspace:*
+        version: link:../system
+      csv-parse:
+        specifier: 7.0.3
+        version: 7.0.3
+    devDependencies:
+      '@concordat/storage':
+        specifier: workspace:*
+        version: link:../storage
+
+  packages/json:
+    dependencies:
+      '@concordat/config':
+        specifier: workspace:*
+        version: link:../config
+      '@concordat/crdt':
+        specifier: workspace:*
+        version: link:../crdt
+      '@concordat/replica':
+        specifier: workspace:*
+        version: link:../replica
+      '@concordat/storage':
+        specifier: workspace:*
+        version: link:../storage
+      valibot:
+        specifier: 1.5.0
+        version: 1.5.0(typescript@7.0.2)
 
   packages/membership:
     dependencies:
@@ -584,9 +688,12 @@ importers:
       '@concordat/crdt':
         specifier: workspace:*
         version: link:../crdt
-      '@concordat/http-api':
+      '@concordat/import':
         specifier: workspace:*
-        version: link:../http-api
+        version: link:../import
+      '@concordat/json':
+        specifier: workspace:*
+        version: link:../json
       '@concordat/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -630,6 +737,43 @@ importers:
       '@types/pg':
         specifier: 8.23.1
         version: 8.23.1
+
+  packages/system:
+    dependencies:
+      '@concordat/config':
+        specifier: workspace:*
+        version: link:../config
+      '@concordat/storage':
+        specifier: workspace:*
+        version: link:../storage
+      valibot:
+        specifier: 1.5.0
+        version: 1.5.0(typescript@7.0.2)
+
+  packages/ui-server:
+    dependencies:
+      '@concordat/http-api':
+        specifier: workspace:*
+        version: link:../http-api
+      '@concordat/import':
+        specifier: workspace:*
+        version: link:../import
+      '@concordat/json':
+        specifier: workspace:*
+        version: link:../json
+      '@concordat/replica':
+        specifier: workspace:*
+        version: link:../replica
+      '@concordat/system':
+        specifier: workspace:*
+        version: link:../system
+      hono:
+        specifier: 4.13.19
+        version: 4.13.19
+    devDependencies:
+      '@concordat/storage':
+        specifier: workspace:*
+        version: link:../storage
 
   scripts/node-versions:
     optionalDependencies:

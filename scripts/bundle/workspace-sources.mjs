@@ -42,7 +42,7 @@ export const workspaceSources = {
   name: "workspace-sources",
   setup: ({ onResolve, onLoad }) => {
     // The bundle has no package.json beside it from which to read the version.
-    onLoad({ filter: /daemon\/src\/version\.ts$/ }, ({ path }) => ({
+    onLoad({ filter: /[\\/]packages[\\/][^\\/]+[\\/]src[\\/]version\.ts$/ }, ({ path }) => ({
       contents: readFileSync(path, "utf8").replace(
         /JSON\.parse\(readFileSync\(.*?\)\)\.version/,
         JSON.stringify(version + commit()),

@@ -1,4 +1,4 @@
-import { EXIT_CODE } from "@concordat/daemon/console";
+import { EXIT_CODE } from "@concordat/system";
 import { serverSignals } from "./commands/server-signals.js";
 import type { ProgramOptions } from "./program.js";
 import { ownStandardOutput } from "./terminal/standard-output.js";

@@ -1,5 +1,6 @@
 import type { Command } from "@commander-js/extra-typings";
-import { EXIT_CODE_HELP, VERSION } from "@concordat/daemon/console";
+import { VERSION } from "@concordat/daemon/version";
+import { EXIT_CODE_HELP } from "@concordat/system";
 import { Command as Commander } from "commander";
 import summaries from "./reference/command-summaries.json" with { type: "json" };
 import type { CommandSummary } from "./reference/summaries.js";

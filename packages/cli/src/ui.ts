@@ -1,1 +1,3 @@
-export { type InspectedReplica, type InspectOptions, inspect } from "./ui/inspect.js";
+// This entry point was released, so it keeps working. New code imports from @concordat/ui-server.
+
+export { type InspectedReplica, type InspectOptions, inspect } from "@concordat/ui-server";

@@ -1,9 +1,8 @@
 import { fileURLToPath } from "node:url";
-import type { InspectedReplica, InspectOptions } from "@concordat/cli/ui";
-import type { ServedReplica, ServeOptions } from "@concordat/daemon/serve";
+import type { ServedReplica, ServeOptions } from "@concordat/cluster";
 import type { Replica } from "@concordat/replica";
+import type { InspectedReplica, InspectOptions } from "@concordat/ui-server";
 
-export type { InspectedReplica, InspectOptions } from "@concordat/cli/ui";
 export type {
   InviteOptions,
   JoinMembersOptions,
@@ -14,11 +13,12 @@ export type {
   ServedPartner,
   ServedReplica,
   ServeOptions,
-} from "@concordat/daemon/serve";
+} from "@concordat/cluster";
 export type { Channel } from "@concordat/protocol";
 export * from "@concordat/replica";
 export { memoryStorage, type Storage, StorageError, type StorageErrorCode } from "@concordat/storage";
 export { lmdbStorage } from "@concordat/storage-lmdb";
+export type { InspectedReplica, InspectOptions } from "@concordat/ui-server";
 
 /**
  * Connects `replica` to its partners as the daemon does: over TLS 1.3, with self-made certificates that partners pin
@@ -28,8 +28,8 @@ export { lmdbStorage } from "@concordat/storage-lmdb";
  */
 export const serve = async (replica: Replica, options: ServeOptions): Promise<ServedReplica> => {
   // Certificates and TLS are most of the code, and many programs never connect.
-  const daemon = await import("@concordat/daemon/serve");
-  return daemon.serve(replica, options);
+  const cluster = await import("@concordat/cluster");
+  return cluster.serve(replica, options);
 };
 
 /**
@@ -39,6 +39,6 @@ export const serve = async (replica: Replica, options: ServeOptions): Promise<Se
  * @throws ReplicaError `invalid_argument` if it cannot listen on the port
  */
 export const inspect = async (replica: Replica, options: InspectOptions = {}): Promise<InspectedReplica> => {
-  const ui = await import("@concordat/cli/ui");
+  const ui = await import("@concordat/ui-server");
   return ui.inspect(replica, options, () => fileURLToPath(new URL("./ui/", import.meta.url)));
 };

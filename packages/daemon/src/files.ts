@@ -1,12 +1,15 @@
-export { derivedUuid } from "@concordat/http-api/imports";
+export { membershipPath, replicationOf } from "@concordat/cluster/files";
+export { derivedUuid } from "@concordat/import/write";
+export {
+  beginUnfinished,
+  endUnfinished,
+  readableContent,
+  removeLeftoversOf,
+  writeWholeFile,
+} from "@concordat/system/files";
 export { badConfiguration, loadConfig, readConfigFile } from "./files/config-file.js";
 export { giveToOwner } from "./files/give-to-owner.js";
-export { membershipPath } from "./files/membership-path.js";
 export { namedFile } from "./files/named-file.js";
-export { replicationOf } from "./files/replication-of.js";
 export { freeBytesAt } from "./files/room.js";
 export { readRunningConfig } from "./files/running-config.js";
-export { readableContent } from "./files/stored-format.js";
-export { beginUnfinished, endUnfinished, removeLeftoversOf } from "./files/unfinished-file.js";
-export { writeWholeFile } from "./files/whole-file.js";
 export { TokenDirectory } from "./token/token-directory.js";

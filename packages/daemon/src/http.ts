@@ -1,1 +1,3 @@
-export { listenHttp } from "./listeners/http-server.js";
+// This entry point was released, so it keeps working. New code imports from @concordat/http-api/server.
+
+export { listenHttp } from "@concordat/http-api/server";

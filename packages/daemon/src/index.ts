@@ -1,4 +1,5 @@
-export type { ImportRequest, ImportRow, ImportSummary, UndoAnswer } from "@concordat/http-api/imports";
+export type { JoinOutcome, JoinProgress } from "@concordat/cluster/node";
+export type { ImportRequest, ImportRow, ImportSummary, UndoAnswer } from "@concordat/import/write";
 export type { PauseAnswer, PauseRequest } from "./admin/admin-api.js";
 export type { ImportAnswer } from "./admin/import-routes.js";
 export type {
@@ -18,6 +19,5 @@ export { type Daemon, type DaemonAddresses, type DaemonOptions, startDaemon } fr
 export { tellReady, tellStopping } from "./compose/service-manager.js";
 export { logConsoleOutput } from "./log/console-output.js";
 export { createLogger, type Logger, type LogLevel } from "./log/logger.js";
-export type { JoinOutcome, JoinProgress } from "./membership/join-topology.js";
 export type { ConfigChange, SettingChange } from "./reload/config-difference.js";
 export type { ConfigDifference, ReloadOutcome } from "./reload/reload.js";

@@ -1,3 +1,5 @@
+// This entry point was released, so it keeps working. New code imports from @concordat/cluster.
+
 export {
   type InviteOptions,
   type JoinMembersOptions,
@@ -9,4 +11,4 @@ export {
   type ServedReplica,
   type ServeOptions,
   serve,
-} from "./compose/serve-replica.js";
+} from "@concordat/cluster";

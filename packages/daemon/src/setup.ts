@@ -1,5 +1,5 @@
+export { hostName } from "@concordat/cluster/files";
 export { initializeNode } from "./compose/initialize-node.js";
-export { hostName } from "./files/host-name.js";
 export { renameOrigin } from "./files/rename-origin.js";
 export { takeBackups } from "./files/take-backups.js";
 export { takeRules } from "./files/take-rules.js";

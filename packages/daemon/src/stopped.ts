@@ -1,3 +1,4 @@
+export { membershipPath, sitesPath } from "@concordat/cluster/files";
 export { lastBackupIn, removeUnfinishedBackups } from "./database/backup-folder.js";
 export { lastNotedBackup, noteBackupByHand } from "./database/backup-record.js";
 export { compactStopped, type NodeCompactOutcome } from "./database/compact-node.js";
@@ -5,6 +6,5 @@ export { discardedPaths, keptPath } from "./database/discarded-files.js";
 export { openStoppedReplica } from "./database/node-replica.js";
 export { openFolder } from "./database/open-folder.js";
 export { restoreNode } from "./database/restore-node.js";
-export { membershipPath, sitesPath } from "./files/membership-path.js";
 export { networkDisk } from "./files/network-disk.js";
 export { type PartnersOfFiles, partnersOfFiles } from "./membership/partners-of-files.js";

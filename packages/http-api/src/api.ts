@@ -1,7 +1,6 @@
+import { Problem, problemOfError, problemResponse } from "@concordat/json";
 import { SILENT_LOG } from "@concordat/replica";
 import { Hono } from "hono";
-import { Problem, problemResponse } from "./problem/problem.js";
-import { problemOfError } from "./problem/problem-of-error.js";
 import { HTTP_LIMITS } from "./request/http-limits.js";
 import { expectWholeAddress } from "./request/request-address.js";
 import { requestTiming } from "./request/request-timing.js";

@@ -1,20 +1,27 @@
-export { printsOfColumn } from "./imports/cells.js";
-export { derivedUuid } from "./imports/derived-uuid.js";
-export { type ImportSummary, withNotes } from "./imports/import-notes.js";
+// This entry point was released, so it keeps working. New code imports from @concordat/import/write.
+
 export {
+  allPlaces,
+  changesOf,
   type DifferentValue,
+  derivedUuid,
+  forgetImports,
+  hashOf,
   type ImportedRows,
   type ImportRequest,
   type ImportRow,
+  type ImportSummary,
+  importRows,
+  listImports,
+  noteReleasedWrite,
+  printsOfColumn,
   type RowOutcome,
+  RowSearch,
   readImportRequest,
   type SimilarRow,
-} from "./imports/import-request.js";
-export { importRows } from "./imports/import-rows.js";
-export { forgetImports, listImports } from "./imports/import-runs.js";
-export { allPlaces, changesOf } from "./imports/places.js";
-export { hashOf, textOf } from "./imports/print.js";
-export { noteReleasedWrite } from "./imports/released-write.js";
-export { RowSearch } from "./imports/row-search.js";
-export { textsAmong } from "./imports/typed-row.js";
-export { type UndoAnswer, undoImport } from "./imports/undo-import.js";
+  textOf,
+  textsAmong,
+  type UndoAnswer,
+  undoImport,
+  withNotes,
+} from "@concordat/import/write";

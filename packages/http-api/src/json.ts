@@ -1,12 +1,27 @@
-export type { ConflictJson, ConflictPageJson, ConflictSideJson } from "./conflict/conflict-json.js";
 export {
   attributesFromJson,
   attributesToJson,
   ENTRY_MEMBERS,
   type EntryJson,
   entryToJson,
+  InvalidValue,
+  isJsonObject,
+  isoMicros,
+  isTagged,
+  type Json,
+  type JsonDocument,
+  JsonError,
+  type JsonObject,
+  jsonDocuments,
+  mapMembers,
+  parseJson,
+  parseTypedJson,
+  pointerTo,
   type UnreadJson,
-} from "./entry/entry-json.js";
+  valueFromJson,
+  valueToJson,
+} from "@concordat/json";
+export type { ConflictJson, ConflictPageJson, ConflictSideJson } from "./conflict/conflict-json.js";
 export { entryLines } from "./entry/entry-lines.js";
 export type { KindPageJson } from "./entry/kind-page.js";
 export type { AttributeRulesJson, SchemaJson } from "./entry/schema-json.js";
@@ -52,13 +67,6 @@ export {
   type Way,
 } from "./health/remedy.js";
 export { areasText } from "./health/site-conditions.js";
-export { isoMicros } from "./json/iso-micros.js";
-export { isJsonObject, type Json, type JsonObject } from "./json/json.js";
-export { type JsonDocument, jsonDocuments } from "./json/json-documents.js";
-export { JsonError } from "./json/json-error.js";
-export { pointerTo } from "./json/json-pointer.js";
-export { parseJson, parseTypedJson } from "./json/parse-json.js";
-export { InvalidValue, isTagged, mapMembers, valueFromJson, valueToJson } from "./json/value-json.js";
 export {
   type CatchingUpJson,
   type CertificateJson,

@@ -2,12 +2,11 @@ import { Agent, request as httpRequest, type IncomingHttpHeaders, type IncomingM
 import type { Readable } from "node:stream";
 import { text as textOf } from "node:stream/consumers";
 import { type Config, strictTexts } from "@concordat/config";
-import { CommandError, codeOf, EXIT_CODE } from "@concordat/daemon/console";
+import { CommandError, codeOf, EXIT_CODE, textLines } from "@concordat/system";
 import { serverCommand } from "../terminal/server-command.js";
 import { parseAnswer } from "./parse-answer.js";
 import { plainGet } from "./plain-get.js";
 import { problemOf } from "./problem-of.js";
-import { textLines } from "./text-lines.js";
 
 export interface DaemonRequest {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";

@@ -1,4 +1,4 @@
-import { CommandError, EXIT_CODE, type ExitCode } from "@concordat/daemon/console";
+import { CommandError, EXIT_CODE, type ExitCode } from "@concordat/system";
 
 /** From problem+json (RFC 9457). */
 export class DaemonProblem extends CommandError {

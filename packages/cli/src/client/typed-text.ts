@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
 import { isDamagedText, strictText, TextError } from "@concordat/config";
-import { CommandError, EXIT_CODE } from "@concordat/daemon/console";
+import { CommandError, EXIT_CODE } from "@concordat/system";
 
 /** The text of a file, or of stdin for `-`. Throws a `CommandError` if a letter of it would be lost. */
 export const readText = async (file: string): Promise<string> => {

@@ -1,8 +1,8 @@
 import { dirname, resolve } from "node:path";
 import type { Command } from "@commander-js/extra-typings";
-import { CommandError, formatBytes, formatEntries } from "@concordat/daemon/console";
 import { writeWholeFile } from "@concordat/daemon/files";
 import type { BackupSummary } from "@concordat/replica";
+import { CommandError, formatBytes, formatEntries } from "@concordat/system";
 import { interruptible } from "../terminal/interruptible.js";
 import { reportProgress } from "../terminal/progress.js";
 import type { Terminal } from "../terminal/terminal.js";

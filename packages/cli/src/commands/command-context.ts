@@ -1,8 +1,8 @@
 import type { Command, OptionValues } from "@commander-js/extra-typings";
 import type { Config } from "@concordat/config";
-import { CommandError, describeFailure, EXIT_CODE, type ExitCode, type Failure } from "@concordat/daemon/console";
 import { giveToOwner, loadConfig, namedFile, readConfigFile, readRunningConfig } from "@concordat/daemon/files";
 import type { Replica } from "@concordat/replica";
+import { CommandError, describeFailure, EXIT_CODE, type ExitCode, type Failure } from "@concordat/system";
 import { type DaemonClient, withDaemon } from "../client/daemon-client.js";
 import { expectWholeArguments } from "../client/typed-text.js";
 import { type Answer, tell } from "../terminal/answer.js";

@@ -1,6 +1,6 @@
 import type { Command } from "@commander-js/extra-typings";
 import type { CompactLine } from "@concordat/daemon";
-import { formatBytes, formatEntries } from "@concordat/daemon/console";
+import { formatBytes, formatEntries } from "@concordat/system";
 import { defineCommand, withStoppedReplica } from "./command-context.js";
 import { done, runJob } from "./run-job.js";
 

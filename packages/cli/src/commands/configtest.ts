@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import type { Command } from "@commander-js/extra-typings";
 import { type Config, formatIssue } from "@concordat/config";
-import { EXIT_CODE } from "@concordat/daemon/console";
 import { badConfiguration, membershipPath, namedFile, readConfigFile } from "@concordat/daemon/files";
+import { EXIT_CODE } from "@concordat/system";
 import { defineCommand } from "./command-context.js";
 
 export const addConfigtest = (program: Command): void => {

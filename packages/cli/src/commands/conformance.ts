@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import type { Command } from "@commander-js/extra-typings";
 import { type BindAddress, parseBindAddress } from "@concordat/config";
 import type { ConformanceReport, RequirementResult } from "@concordat/conformance";
-import { EXIT_CODE, type ExitCode, formatEntries } from "@concordat/daemon/console";
+import { EXIT_CODE, type ExitCode, formatEntries } from "@concordat/system";
 import { InvalidArgumentError } from "commander";
 import { printable } from "../terminal/printable.js";
 import type { Terminal } from "../terminal/terminal.js";

@@ -1,7 +1,7 @@
 import type { Command } from "@commander-js/extra-typings";
 import type { CompareLine } from "@concordat/daemon";
-import { CommandError, EXIT_CODE, formatBytes, formatCount, formatEntries } from "@concordat/daemon/console";
 import type { Comparison, ContentDigest, Difference } from "@concordat/replica";
+import { CommandError, EXIT_CODE, formatBytes, formatCount, formatEntries } from "@concordat/system";
 import { type Answer, tell } from "../terminal/answer.js";
 import { printable } from "../terminal/printable.js";
 import { type CommandContext, defineCommand } from "./command-context.js";

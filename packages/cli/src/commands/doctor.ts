@@ -1,5 +1,5 @@
 import type { Command } from "@commander-js/extra-typings";
-import { EXIT_CODE } from "@concordat/daemon/console";
+import { EXIT_CODE } from "@concordat/system";
 import { defineCommand } from "./command-context.js";
 import { examinationLines } from "./finding-lines.js";
 

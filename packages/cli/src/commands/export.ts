@@ -1,8 +1,8 @@
 import type { Command } from "@commander-js/extra-typings";
-import { CommandError, EXIT_CODE } from "@concordat/daemon/console";
 import type { StatusJson } from "@concordat/http-api/json";
 import { entryLines, filterParameter } from "@concordat/http-api/json";
-import { tableOf } from "../import/write-table.js";
+import { tableOf } from "@concordat/import";
+import { CommandError, EXIT_CODE } from "@concordat/system";
 import { interruptible } from "../terminal/interruptible.js";
 import { reportProgress } from "../terminal/progress.js";
 import type { Terminal } from "../terminal/terminal.js";

@@ -2,19 +2,25 @@ import { randomUUID } from "node:crypto";
 import { readFile, rm } from "node:fs/promises";
 import { resolve } from "node:path";
 import type { Uuid } from "@concordat/crdt";
-import { CommandError, formatEntries } from "@concordat/daemon/console";
-import type { ImportRequest, ImportSummary } from "@concordat/http-api/imports";
 import { commandText, run, type SchemaJson, type StatusJson } from "@concordat/http-api/json";
+import type { SentRows } from "@concordat/import";
+import {
+  type Decision,
+  decisionOf,
+  type OpenedImport,
+  type OpenOptions,
+  openImport,
+  rowsOf,
+  rulesOfAll,
+  type SendOptions,
+  sendRows,
+  typedUuid,
+} from "@concordat/import";
+import type { ImportRequest, ImportSummary } from "@concordat/import/write";
+import { CommandError, formatEntries } from "@concordat/system";
 import type { DaemonClient } from "../client/daemon-client.js";
-import { type Decision, decisionOf } from "../import/decision.js";
-import { rulesOfAll } from "../import/import-options.js";
-import { type OpenedImport, type OpenOptions, openImport } from "../import/open-import.js";
-import { rowsOf } from "../import/plan.js";
 import { doubtRefusal, doubtWords, expectOneList, importFailure } from "../import/refusals.js";
 import { planLines, reportLines } from "../import/report.js";
-import { typedUuid } from "../import/row.js";
-import { type SendOptions, sendRows } from "../import/send.js";
-import type { SentRows } from "../import/sent-rows.js";
 import { type Answer, tell } from "../terminal/answer.js";
 import { confirm } from "../terminal/confirm.js";
 import { interruptible } from "../terminal/interruptible.js";

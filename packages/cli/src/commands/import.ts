@@ -1,8 +1,8 @@
 import type { Command } from "@commander-js/extra-typings";
-import { CommandError, formatCount, formatEntries } from "@concordat/daemon/console";
-import type { ImportSummary, UndoAnswer } from "@concordat/http-api/imports";
+import { openImport } from "@concordat/import";
+import type { ImportSummary, UndoAnswer } from "@concordat/import/write";
+import { CommandError, formatCount, formatEntries } from "@concordat/system";
 import { InvalidArgumentError } from "commander";
-import { openImport } from "../import/open-import.js";
 import { planLines } from "../import/report.js";
 import type { Answer } from "../terminal/answer.js";
 import { confirm } from "../terminal/confirm.js";

@@ -1,9 +1,9 @@
 import type { Command } from "@commander-js/extra-typings";
 import { parseCallerName, parseDuration } from "@concordat/config";
 import type { InvitationJson, InviteAnswer, MembersAnswer } from "@concordat/daemon";
-import { CommandError, formatEntries } from "@concordat/daemon/console";
 import { areasText } from "@concordat/http-api/json";
 import { localTimeText } from "@concordat/replica/text";
+import { CommandError, formatEntries } from "@concordat/system";
 import { formatTable } from "../terminal/table.js";
 import { typedOrigin, usageError } from "../terminal/usage-error.js";
 import { defineCommand } from "./command-context.js";

@@ -1,7 +1,7 @@
 import type { MemberJson, MembersAnswer } from "@concordat/daemon";
-import { formatDuration } from "@concordat/daemon/console";
 import { areasText } from "@concordat/http-api/json";
 import { localTimeText } from "@concordat/replica/text";
+import { formatDuration } from "@concordat/system";
 import { printable } from "../terminal/printable.js";
 import { formatTable } from "../terminal/table.js";
 

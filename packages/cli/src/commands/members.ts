@@ -1,7 +1,7 @@
 import type { Command } from "@commander-js/extra-typings";
 import { parseNodeName } from "@concordat/config";
 import type { MembersAnswer } from "@concordat/daemon";
-import { CommandError, codeOf, EXIT_CODE } from "@concordat/daemon/console";
+import { CommandError, codeOf, EXIT_CODE } from "@concordat/system";
 import type { DaemonClient } from "../client/daemon-client.js";
 import { type Answer, tell } from "../terminal/answer.js";
 import { confirm } from "../terminal/confirm.js";

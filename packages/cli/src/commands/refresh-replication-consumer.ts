@@ -1,8 +1,8 @@
 import type { Command } from "@commander-js/extra-typings";
 import type { RefreshLine } from "@concordat/daemon";
-import { CommandError, EXIT_CODE, type ExitCode, formatBytes, formatEntries } from "@concordat/daemon/console";
 import { namedFile } from "@concordat/daemon/files";
 import { commandText, run } from "@concordat/http-api/json";
+import { CommandError, EXIT_CODE, type ExitCode, formatBytes, formatEntries } from "@concordat/system";
 import { type Answer, tell } from "../terminal/answer.js";
 import { confirm } from "../terminal/confirm.js";
 import { sampleLines } from "../terminal/sample-lines.js";

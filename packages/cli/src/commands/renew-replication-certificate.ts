@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "@commander-js/extra-typings";
 import type { RenewalAnswer } from "@concordat/daemon";
-import { formatDuration } from "@concordat/daemon/console";
+import { formatDuration } from "@concordat/system";
 import type { DaemonClient } from "../client/daemon-client.js";
 import { defineCommand, isNotRunning } from "./command-context.js";
 import { withMembers } from "./with-members.js";

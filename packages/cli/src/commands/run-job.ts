@@ -1,4 +1,4 @@
-import { CommandError, EXIT_CODE, type ExitCode } from "@concordat/daemon/console";
+import { CommandError, EXIT_CODE, type ExitCode } from "@concordat/system";
 import type { DaemonClient } from "../client/daemon-client.js";
 import { interruptible } from "../terminal/interruptible.js";
 import { type Progress, reportProgress } from "../terminal/progress.js";

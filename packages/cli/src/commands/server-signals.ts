@@ -1,4 +1,4 @@
-import { EXIT_CODE } from "@concordat/daemon/console";
+import { EXIT_CODE } from "@concordat/system";
 
 /**
  * Handles signals from the start of the process. Without a listener, SIGHUP would end a starting node, and process 1 of

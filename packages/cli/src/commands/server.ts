@@ -1,8 +1,8 @@
 import type { Command } from "@commander-js/extra-typings";
 import type { Daemon, DaemonAddresses, Logger } from "@concordat/daemon";
-import { EXIT_CODE, type ExitCode } from "@concordat/daemon/console";
 import { loadConfig } from "@concordat/daemon/files";
 import type { StorageError } from "@concordat/storage";
+import { EXIT_CODE, type ExitCode } from "@concordat/system";
 import { outliveReaders } from "../terminal/standard-output.js";
 import { defineCommand } from "./command-context.js";
 import { serverSignals } from "./server-signals.js";

@@ -1,5 +1,5 @@
 import type { Command } from "@commander-js/extra-typings";
-import { formatDuration } from "@concordat/daemon/console";
+import { formatDuration } from "@concordat/system";
 import { formatTable } from "../terminal/table.js";
 import { defineCommand } from "./command-context.js";
 

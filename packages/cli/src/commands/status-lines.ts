@@ -1,5 +1,4 @@
 import type { CertificateJson, NodePartnerJson, NodeStatus, RefusedConnectionJson } from "@concordat/daemon";
-import { formatBytes, formatCount, formatDuration, formatEntries } from "@concordat/daemon/console";
 import {
   areasText,
   type CatchingUpJson,
@@ -8,6 +7,7 @@ import {
   remedyText,
   withLocalTimes,
 } from "@concordat/http-api/json";
+import { formatBytes, formatCount, formatDuration, formatEntries } from "@concordat/system";
 import { printable } from "../terminal/printable.js";
 import { formatTable } from "../terminal/table.js";
 import type { Style } from "../terminal/terminal.js";

@@ -1,5 +1,5 @@
 import type { NodeStatus } from "@concordat/daemon";
-import { CommandError } from "@concordat/daemon/console";
+import { CommandError } from "@concordat/system";
 import { CLEAR_SCREEN, everySecond } from "../terminal/every-second.js";
 import { printable } from "../terminal/printable.js";
 import { isTerminal } from "../terminal/standard-output.js";

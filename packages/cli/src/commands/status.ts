@@ -1,7 +1,7 @@
 import type { Command } from "@commander-js/extra-typings";
 import type { NodeStatus } from "@concordat/daemon";
-import { EXIT_CODE } from "@concordat/daemon/console";
 import { namedFile } from "@concordat/daemon/files";
+import { EXIT_CODE } from "@concordat/system";
 import { defineCommand } from "./command-context.js";
 import { statusLines } from "./status-lines.js";
 import { watchStatus } from "./status-watch.js";

@@ -1,6 +1,5 @@
 import type { Command } from "@commander-js/extra-typings";
 import { parseDuration } from "@concordat/config";
-import { CommandError } from "@concordat/daemon/console";
 import { TokenDirectory } from "@concordat/daemon/files";
 import {
   createToken,
@@ -11,6 +10,7 @@ import {
   type TokenRecord,
   tokenSha256,
 } from "@concordat/http-api/tokens";
+import { CommandError } from "@concordat/system";
 import { formatTable } from "../terminal/table.js";
 import { usageError } from "../terminal/usage-error.js";
 import { defineCommand } from "./command-context.js";

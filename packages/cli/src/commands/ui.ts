@@ -1,13 +1,12 @@
 import type { Command } from "@commander-js/extra-typings";
-import { EXIT_CODE, type ExitCode } from "@concordat/daemon/console";
 import { namedFile } from "@concordat/daemon/files";
 import { commandText } from "@concordat/http-api/json";
+import { EXIT_CODE, type ExitCode } from "@concordat/system";
+import type { ServedUi, UiSource } from "@concordat/ui-server";
+import { linkOfRunning, placeFileOf, replicaSource, serveUi } from "@concordat/ui-server";
 import type { Terminal } from "../terminal/terminal.js";
 import { usageError } from "../terminal/usage-error.js";
 import { openBrowser } from "../ui/open-browser.js";
-import type { ServedUi } from "../ui/serve-ui.js";
-import { linkOfRunning, placeFileOf } from "../ui/ui-place.js";
-import type { UiSource } from "../ui/ui-source.js";
 import { defineCommand } from "./command-context.js";
 
 export const addUi = (program: Command, { uiDirectory }: { readonly uiDirectory: string }): void => {
@@ -25,7 +24,6 @@ export const addUi = (program: Command, { uiDirectory }: { readonly uiDirectory:
     // A page that only reads has its own place, so that no link to it leads to one that writes.
     const placeOf = (directory: string): string | undefined => (isReadOnly ? undefined : placeFileOf(directory));
     const serve = async (source: UiSource, placeFile?: string): Promise<ExitCode> => {
-      const { serveUi } = await import("../ui/serve-ui.js");
       const running = port === undefined && placeFile !== undefined ? await linkOfRunning(placeFile) : undefined;
       if (running !== undefined) {
         context.terminal.say("Another concordat ui serves this page, which ends with it.");
@@ -47,7 +45,6 @@ export const addUi = (program: Command, { uiDirectory }: { readonly uiDirectory:
     };
     if (folder !== undefined) {
       const { openFolder } = await import("@concordat/daemon/stopped");
-      const { replicaSource } = await import("../ui/replica-source.js");
       const replica = await openFolder(folder);
       const source = replicaSource(replica, { name: folder, isReadOnly });
       return serve(source, placeOf(folder)).finally(() => replica.close());

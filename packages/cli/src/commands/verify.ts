@@ -1,6 +1,6 @@
 import type { Command } from "@commander-js/extra-typings";
 import type { VerifyLine } from "@concordat/daemon";
-import { EXIT_CODE, formatEntries } from "@concordat/daemon/console";
+import { EXIT_CODE, formatEntries } from "@concordat/system";
 import { defineCommand, withStoppedReplica } from "./command-context.js";
 import { done, runJob } from "./run-job.js";
 

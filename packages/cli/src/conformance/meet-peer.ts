@@ -3,9 +3,9 @@ import { type BindAddress, type Config, isCaller, type PartnerConfig, parseNodeN
 import { siteRequirements, requirements as usual } from "@concordat/conformance";
 import { openTlsWire, type TlsWire } from "@concordat/conformance/tls";
 import { nodeIdentity, tlsIdentity } from "@concordat/daemon/certificates";
-import { CommandError, cannotListen, EXIT_CODE, formatAddress } from "@concordat/daemon/console";
 import { partnersOfFiles } from "@concordat/daemon/partners-of-files";
 import { createIdentity } from "@concordat/identity";
+import { CommandError, cannotListen, EXIT_CODE, formatAddress } from "@concordat/system";
 
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 const REPLY_TIMEOUT_MS = 5_000;

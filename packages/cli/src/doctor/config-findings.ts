@@ -1,7 +1,7 @@
 import { isCaller, isLoopbackHost } from "@concordat/config";
-import { formatAddress } from "@concordat/daemon/console";
 import type { PartnersOfFiles } from "@concordat/daemon/partners-of-files";
 import { doing, oneWay, run, runOn, type Way } from "@concordat/http-api/json";
+import { formatAddress } from "@concordat/system";
 import { type Found, found, RESTART } from "./finding.js";
 
 /** A node that starts with an empty disk knows nothing of its topology. */

@@ -1,7 +1,7 @@
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { codeOf } from "@concordat/daemon/console";
 import { doing, oneWay, runProgram } from "@concordat/http-api/json";
+import { codeOf } from "@concordat/system";
 import { type Found, found } from "./finding.js";
 
 /** Whether the error says more of who examines the node's files than of the files. */

@@ -1,8 +1,8 @@
 import { type Config, formatIssue } from "@concordat/config";
 import type { NodeStatus } from "@concordat/daemon";
-import { CommandError, VERSION } from "@concordat/daemon/console";
 import { loadConfig, namedFile, readConfigFile, readRunningConfig } from "@concordat/daemon/files";
 import { membershipPath, type PartnersOfFiles, partnersOfFiles, sitesPath } from "@concordat/daemon/stopped";
+import { VERSION } from "@concordat/daemon/version";
 import {
   type Condition,
   type ConditionJson,
@@ -14,6 +14,7 @@ import {
   runProgram,
 } from "@concordat/http-api/json";
 import type { Identity } from "@concordat/identity";
+import { CommandError } from "@concordat/system";
 import { type DaemonClient, withDaemon } from "../client/daemon-client.js";
 import { configFindings } from "./config-findings.js";
 import { isDenied } from "./denied-database.js";

@@ -7,11 +7,11 @@ import {
   readLearnedCertificates,
   summarizeCertificate,
 } from "@concordat/daemon/certificates";
-import { codeOf } from "@concordat/daemon/console";
 import { membershipPath } from "@concordat/daemon/files";
 import type { PartnersOfFiles } from "@concordat/daemon/partners-of-files";
 import { certificateConditions, oneWay, type PinFacts, remedyText, run, runProgram } from "@concordat/http-api/json";
 import { fingerprint } from "@concordat/identity";
+import { codeOf } from "@concordat/system";
 import { type Found, found } from "./finding.js";
 import { freeName } from "./free-name.js";
 

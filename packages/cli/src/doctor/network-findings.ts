@@ -1,8 +1,8 @@
 import { lookup } from "node:dns/promises";
 import { createServer } from "node:net";
 import { isCaller, type ReplicationConfig } from "@concordat/config";
-import { codeOf, formatAddress } from "@concordat/daemon/console";
 import { doing, oneWay } from "@concordat/http-api/json";
+import { codeOf, formatAddress } from "@concordat/system";
 import { type Found, found, RESTART } from "./finding.js";
 
 export const originFindings = async ({ origin }: ReplicationConfig): Promise<Found[]> => {

@@ -2,7 +2,6 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Config, isCaller, type ReplicationConfig } from "@concordat/config";
 import type { DomainUuid } from "@concordat/crdt";
-import { codeOf } from "@concordat/daemon/console";
 import { openStoppedReplica } from "@concordat/daemon/stopped";
 import {
   type Condition,
@@ -18,6 +17,7 @@ import type { Identity } from "@concordat/identity";
 import type { Hello } from "@concordat/protocol";
 import { durationText, type LinkReport, ReplicaError } from "@concordat/replica";
 import { StorageError } from "@concordat/storage";
+import { codeOf } from "@concordat/system";
 import { deniedFiles } from "./denied-database.js";
 import { type Found, found } from "./finding.js";
 import type { FindingCode } from "./finding-codes.js";

@@ -1,9 +1,10 @@
 import type { Config } from "@concordat/config";
 import type { NodeStatus } from "@concordat/daemon";
-import { formatBytes, formatDuration, VERSION } from "@concordat/daemon/console";
 import { freeBytesAt } from "@concordat/daemon/files";
 import { lastBackupIn, lastNotedBackup } from "@concordat/daemon/stopped";
+import { VERSION } from "@concordat/daemon/version";
 import { doing, oneWay, run } from "@concordat/http-api/json";
+import { formatBytes, formatDuration } from "@concordat/system";
 import { type Found, found } from "./finding.js";
 
 const DAY_MS = 86_400_000;

@@ -1,8 +1,8 @@
 import { randomUUID } from "node:crypto";
 import type { Uuid } from "@concordat/crdt";
-import { forgetImports } from "@concordat/http-api/imports";
+import { decisionOf } from "@concordat/import";
+import { forgetImports } from "@concordat/import/write";
 import { describe, expect, it } from "vitest";
-import { decisionOf } from "./decision.js";
 import { ID, type NodeUnderTest, nodeUnderTest } from "./testing/node-under-test.js";
 
 const compare = (node: NodeUnderTest, text: string, key?: string) =>

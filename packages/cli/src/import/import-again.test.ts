@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
 import type { Uuid } from "@concordat/crdt";
-import { forgetImports } from "@concordat/http-api/imports";
+import { RowIdentity } from "@concordat/import";
+import { forgetImports } from "@concordat/import/write";
 import { connect, notesIn, type Replica } from "@concordat/replica";
 import { describe, expect, it } from "vitest";
-import { RowIdentity } from "./row-identity.js";
 import { ID, nodeUnderTest } from "./testing/node-under-test.js";
 
 const TABLE = 'name,version\n"Anna",1.10\n"Bo",1.50\n"Bo",1.50\n';

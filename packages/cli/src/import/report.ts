@@ -1,10 +1,8 @@
-import { formatCount, formatEntries } from "@concordat/daemon/console";
 import type { Json } from "@concordat/http-api/json";
+import type { ColumnPlan, PlannedBytes, TablePlan } from "@concordat/import";
+import { EXAMPLES_MAX, quoted, type SentRows, shortened } from "@concordat/import";
+import { formatCount, formatEntries } from "@concordat/system";
 import { formatTable } from "../terminal/table.js";
-import { quoted, shortened } from "./cell.js";
-import type { PlannedBytes } from "./open-import.js";
-import { EXAMPLES_MAX, type SentRows } from "./sent-rows.js";
-import type { ColumnPlan, TablePlan } from "./table-plan.js";
 
 /** A plan in words, at most a screen of them. */
 export const planLines = (file: string, { plan, encoding }: PlannedBytes): readonly string[] => {

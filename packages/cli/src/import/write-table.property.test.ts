@@ -1,11 +1,10 @@
 import type { Uuid, Value } from "@concordat/crdt";
+import type { DecimalSign } from "@concordat/import";
+import { tableOf, writeCell } from "@concordat/import";
 import { parse } from "csv-parse/sync";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { writeCell } from "./cell.js";
-import type { DecimalSign } from "./local-number.js";
 import { nodeUnderTest } from "./testing/node-under-test.js";
-import { tableOf } from "./write-table.js";
 
 const SCHEMA = { groups: { merge: "set" }, address: { merge: "map" } } as const;
 

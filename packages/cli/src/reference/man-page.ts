@@ -1,4 +1,4 @@
-import { EXIT_CODE_HELP } from "@concordat/daemon/console";
+import { EXIT_CODE_HELP } from "@concordat/system";
 import { allCommands, type CommandNode, isRunnable } from "./command-tree.js";
 
 /** Without a date, so that the same program always gives the same page. */

@@ -1,4 +1,4 @@
-import { EXIT_CODE, type ExitCode } from "@concordat/daemon/console";
+import { EXIT_CODE, type ExitCode } from "@concordat/system";
 import type { Terminal } from "./terminal.js";
 
 /** What a command tells. Data goes to stdout, everything else to stderr. */

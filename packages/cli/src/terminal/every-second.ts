@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { EXIT_CODE } from "@concordat/daemon/console";
+import { EXIT_CODE } from "@concordat/system";
 
 /** Repeats `work` until Ctrl-C, which then is no failure. */
 export const everySecond = async (work: () => Promise<void>): Promise<never> => {

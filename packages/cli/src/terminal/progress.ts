@@ -1,4 +1,4 @@
-import { formatBytes, formatCount } from "@concordat/daemon/console";
+import { formatBytes, formatCount } from "@concordat/system";
 import type { Terminal } from "./terminal.js";
 
 /** The progress of a long job. */

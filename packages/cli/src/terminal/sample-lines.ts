@@ -1,4 +1,4 @@
-import { formatEntries } from "@concordat/daemon/console";
+import { formatEntries } from "@concordat/system";
 
 /** The uuids of some entries, and how many others there are. */
 export const sampleLines = (entries: number, sample: readonly string[]): string[] => [

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { fstatSync, writeSync } from "node:fs";
-import { codeOf, EXIT_CODE } from "@concordat/daemon/console";
+import { codeOf, EXIT_CODE } from "@concordat/system";
 
 const DESCRIPTORS = { stdin: 0, stdout: 1, stderr: 2 } as const;
 

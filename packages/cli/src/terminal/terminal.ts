@@ -1,4 +1,4 @@
-import { allowsColour } from "@concordat/daemon/console";
+import { allowsColour } from "@concordat/system";
 import { namingFile } from "./own-commands.js";
 import { shownOnTerminal } from "./printable.js";
 import { isTerminal, writeOutput } from "./standard-output.js";

@@ -1,5 +1,5 @@
 import { type Origin, parseNodeName, parseOrigin } from "@concordat/config";
-import { CommandError, EXIT_CODE } from "@concordat/daemon/console";
+import { CommandError, EXIT_CODE } from "@concordat/system";
 
 /** The command does not take such an option or argument. */
 export const usageError = (message: string, remedy?: string): CommandError =>

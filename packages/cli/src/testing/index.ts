@@ -1,11 +1,8 @@
+export { planBytes, rowsOf, UnclearFile, unpacked } from "@concordat/import";
 export { runCommand } from "../command-line.js";
 export type { Examination } from "../doctor/examine.js";
 export type { Finding } from "../doctor/finding.js";
 export { FINDINGS } from "../doctor/finding-codes.js";
-export { UnclearFile } from "../import/import-options.js";
-export { unpacked } from "../import/open-bytes.js";
-export { planBytes } from "../import/open-import.js";
-export { rowsOf } from "../import/plan.js";
 export { createProgram } from "../program.js";
 export { allCommands, commandTree } from "../reference/command-tree.js";
 export { commandsPage } from "../reference/commands-page.js";

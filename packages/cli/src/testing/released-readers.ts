@@ -1,11 +1,7 @@
 import { TextError } from "@concordat/config";
 import type { Uuid } from "@concordat/crdt";
-import { presentMembers } from "../import/foreign-values.js";
-import { jsonRow } from "../import/json-rows.js";
-import type { DecimalSign } from "../import/local-number.js";
-import { unpacked } from "../import/open-bytes.js";
-import { planBytes } from "../import/open-import.js";
-import { rowsOf } from "../import/plan.js";
+import type { DecimalSign } from "@concordat/import";
+import { jsonRow, planBytes, presentMembers, rowsOf, unpacked } from "@concordat/import";
 
 /** @deprecated */
 export interface ImportText {

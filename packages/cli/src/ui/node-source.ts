@@ -1,7 +1,8 @@
 import { Readable } from "node:stream";
+import type { UiSource } from "@concordat/ui-server";
 import type { DaemonClient, DaemonRequest } from "../client/daemon-client.js";
 import { readOverview } from "./ui-overview.js";
-import type { UiSource } from "./ui-source.js";
+import { reloadFor } from "./ui-reload.js";
 
 export interface NodeSourceOptions {
   /** The option that commands on the page need, such as `-c /etc/concordat/server.toml`. */
@@ -15,7 +16,7 @@ export const nodeSource = (daemon: DaemonClient, { commandSuffix, isReadOnly }: 
     ...(isReadOnly && { isReadOnly }),
   }),
   data: (request) => forwardToDaemon(daemon, request),
-  daemon,
+  reload: (options) => reloadFor(daemon, options),
   isReadOnly,
 });
 

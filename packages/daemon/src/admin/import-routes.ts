@@ -1,5 +1,6 @@
 import { strictText } from "@concordat/config";
 import { Problem } from "@concordat/http-api";
+import { parseJson } from "@concordat/http-api/json";
 import {
   type ImportedRows,
   importRows,
@@ -9,8 +10,7 @@ import {
   textsAmong,
   undoImport,
   withNotes,
-} from "@concordat/http-api/imports";
-import { parseJson } from "@concordat/http-api/json";
+} from "@concordat/import/write";
 import type { Replica, Uuid } from "@concordat/replica";
 import { type Context, Hono } from "hono";
 

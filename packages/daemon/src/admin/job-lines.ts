@@ -1,3 +1,4 @@
+import type { JoinOutcome, JoinProgress } from "@concordat/cluster/node";
 import type {
   BackupProgress,
   CompareProgress,
@@ -9,7 +10,6 @@ import type {
   VerifyReport,
 } from "@concordat/replica";
 import type { NodeCompactOutcome } from "../database/compact-node.js";
-import type { JoinOutcome, JoinProgress } from "../membership/join-topology.js";
 import type { JobLine } from "./job-response.js";
 
 // One line of the answer to each long job of the admin API.

@@ -1,4 +1,4 @@
-import { codeOf } from "../console/describe-failure.js";
+import { codeOf } from "@concordat/system";
 
 /** One line of a long job's answer: any number of `progress`, then exactly one other kind. */
 export type JobLine<Progress, Outcome> =

@@ -1,3 +1,10 @@
+import {
+  entriesWithoutArea,
+  inviteNode,
+  type JoinOutcome,
+  type JoinProgress,
+  joinTopology,
+} from "@concordat/cluster/node";
 import { parseCallerName, parseOrigin } from "@concordat/config";
 import { Problem } from "@concordat/http-api";
 import {
@@ -9,11 +16,9 @@ import {
   type SeenMember,
 } from "@concordat/membership";
 import type { Replica } from "@concordat/replica";
+import { CommandError } from "@concordat/system";
 import { Hono } from "hono";
 import * as v from "valibot";
-import { CommandError } from "../console/command-error.js";
-import { entriesWithoutArea, inviteNode } from "../membership/invite-node.js";
-import { type JoinOutcome, type JoinProgress, joinTopology } from "../membership/join-topology.js";
 import type { JobControl } from "./job-response.js";
 import { readBody } from "./read-body.js";
 

@@ -1,3 +1,5 @@
+import type { CertificateSummary } from "@concordat/cluster/certificates";
+import type { NodeCertificates, NodeMembership, RefusedConnection } from "@concordat/cluster/node";
 import {
   type BackupFacts,
   type CertificateJson,
@@ -10,13 +12,9 @@ import {
   type Thresholds,
 } from "@concordat/http-api/json";
 import type { Replica } from "@concordat/replica";
-import type { CertificateSummary } from "../certificates/certificate-summary.js";
 import type { DiscardedFiles } from "../database/discarded-files.js";
 import type { ApiListener } from "../listeners/api-listener.js";
-import type { RefusedConnection } from "../listeners/refused-connections.js";
-import type { NodeMembership } from "../membership/node-membership.js";
 import type { FileWatch } from "../reload/file-watch.js";
-import type { NodeCertificates } from "../renewal/node-certificates.js";
 import { learnedCertificatesJson, renewalJson } from "./renewal-json.js";
 
 export interface NodeDescription {

@@ -1,5 +1,5 @@
+import type { NodeCertificates } from "@concordat/cluster/node";
 import type { LearnedCertificateJson, RenewalJson } from "@concordat/http-api/json";
-import type { NodeCertificates } from "../renewal/node-certificates.js";
 
 export type { RenewalJson };
 

@@ -1,9 +1,9 @@
+import { isUnfitForAreas, whyUnfit } from "@concordat/cluster/node";
 import { Problem } from "@concordat/http-api";
 import { isoMicros } from "@concordat/http-api/json";
 import { domainRules, type Replica, ReplicaError } from "@concordat/replica";
 import { Hono } from "hono";
 import * as v from "valibot";
-import { isUnfitForAreas, whyUnfit } from "../membership/invite-node.js";
 import { readBody } from "./read-body.js";
 import { changeOf, nameOf, wordsOf } from "./rule-words.js";
 

@@ -1,11 +1,9 @@
 import { mkdir, stat, writeFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
+import { nodeIdentity } from "@concordat/cluster/certificates";
 import { type Config, ConfigError, parseConfig, type RenderConfigOptions, renderConfig } from "@concordat/config";
 import type { Identity } from "@concordat/identity";
-import { nodeIdentity } from "../certificates/node-identity.js";
-import { CommandError } from "../console/command-error.js";
-import { codeOf } from "../console/describe-failure.js";
-import { EXIT_CODE } from "../console/exit-code.js";
+import { CommandError, codeOf, EXIT_CODE } from "@concordat/system";
 import { homeFor } from "../files/config-file.js";
 
 /**

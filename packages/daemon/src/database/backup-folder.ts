@@ -2,8 +2,8 @@ import { createReadStream } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { type BackupHeader, type DomainUuid, readBackupHeader } from "@concordat/replica";
-import { codeOf } from "../console/describe-failure.js";
-import { leftoversIn } from "../files/unfinished-file.js";
+import { codeOf } from "@concordat/system";
+import { leftoversIn } from "@concordat/system/files";
 
 /** What the node names its backups. A person may keep one for good under another name. */
 const NAME = /^concordat-\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d\.\d{3}Z\.backup$/;

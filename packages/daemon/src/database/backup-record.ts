@@ -1,8 +1,8 @@
 import { dirname, join, resolve } from "node:path";
 import { latestBackups, type NodeBackup } from "@concordat/membership";
 import type { ServerUuid } from "@concordat/replica";
+import { readKeptFile, writeKeptFile } from "@concordat/system/files";
 import * as v from "valibot";
-import { readKeptFile, writeKeptFile } from "../files/kept-file.js";
 import type { Logger } from "../log/logger.js";
 
 /** The last good backup that this node has made by itself, or that a person has made of it. */

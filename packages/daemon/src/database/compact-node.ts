@@ -1,5 +1,5 @@
 import type { CompactOptions, CompactOutcome, Replica } from "@concordat/replica";
-import { CommandError } from "../console/command-error.js";
+import { CommandError } from "@concordat/system";
 import { isReadOnly } from "./database-copy.js";
 import type { DiscardedFile } from "./discarded-files.js";
 import { formerContentOf, type LeftContent, type PlaceContext } from "./former-content.js";

@@ -2,10 +2,8 @@ import { constants } from "node:fs";
 import { access, cp, mkdir, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { CommandError } from "../console/command-error.js";
-import { codeOf } from "../console/describe-failure.js";
-import { systemReason } from "../console/system-reason.js";
-import { beginUnfinished, endUnfinished, removeLeftoversOf } from "../files/unfinished-file.js";
+import { CommandError, codeOf, systemReason } from "@concordat/system";
+import { beginUnfinished, endUnfinished, removeLeftoversOf } from "@concordat/system/files";
 
 /** Whether the file system takes no writes, like the snapshot of a lost machine's disk. */
 export const isReadOnly = (path: string): Promise<boolean> =>

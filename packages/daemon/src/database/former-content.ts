@@ -1,8 +1,8 @@
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type Replica, wasDeleted } from "@concordat/replica";
+import { leftoversIn } from "@concordat/system/files";
 import { rewriteLines } from "../files/rewrite-lines.js";
-import { leftoversIn } from "../files/unfinished-file.js";
 
 /** What `compact` has left, and a person has to decide on. */
 export interface LeftContent {

@@ -1,4 +1,5 @@
 import { mkdir, stat } from "node:fs/promises";
+import type { PartnerSet } from "@concordat/cluster/node";
 import type { Config } from "@concordat/config";
 import {
   type CertificateExchange,
@@ -8,7 +9,7 @@ import {
   type ReplicaOptions,
 } from "@concordat/replica";
 import { StorageError } from "@concordat/storage";
-import { formatEntries } from "../console/quantity.js";
+import { formatEntries } from "@concordat/system";
 import type { Logger } from "../log/logger.js";
 import { replicaLog, type TellOfLink } from "../log/replica-log.js";
 import { SOFTWARE } from "../version.js";
@@ -16,7 +17,6 @@ import { copyOfDatabase, isReadOnly } from "./database-copy.js";
 import type { DiscardedFiles } from "./discarded-files.js";
 import { liveSettings } from "./live-settings.js";
 import { nodeStorage } from "./node-storage.js";
-import type { PartnerSet } from "./partner-set.js";
 import type { StorageRoom } from "./storage-room.js";
 import { type ObserveCommit, timedStorage } from "./timed-storage.js";
 

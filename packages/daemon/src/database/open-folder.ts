@@ -1,7 +1,6 @@
 import { readdir } from "node:fs/promises";
 import { openReplica, type Replica, type StoredSchema, storedSchema } from "@concordat/replica";
-import { CommandError } from "../console/command-error.js";
-import { codeOf } from "../console/describe-failure.js";
+import { CommandError, codeOf } from "@concordat/system";
 
 /** Opens the database in the folder of a program that does not run, with the schema that it was last opened with. */
 export const openFolder = async (folder: string): Promise<Replica> => {

@@ -3,10 +3,7 @@ import { readFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { type Config, formatIssue, type ParseConfigResult, parseConfig } from "@concordat/config";
-import { CommandError } from "../console/command-error.js";
-import { codeOf } from "../console/describe-failure.js";
-import { EXIT_CODE } from "../console/exit-code.js";
-import { systemReason } from "../console/system-reason.js";
+import { CommandError, codeOf, EXIT_CODE, systemReason } from "@concordat/system";
 
 /** Throws a `CommandError` if the file cannot be read. */
 export const readConfigFile = async (file: string): Promise<ParseConfigResult> => {

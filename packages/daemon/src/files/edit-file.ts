@@ -1,6 +1,6 @@
 import { readFile, realpath, stat } from "node:fs/promises";
 import { shownEncoding } from "@concordat/config";
-import { writeWholeFile } from "./whole-file.js";
+import { writeWholeFile } from "@concordat/system/files";
 
 /**
  * Replaces the text of a file by what `change` makes of it, which sees bytes as characters: what it leaves may be in

@@ -1,4 +1,4 @@
-import { CommandError } from "../console/command-error.js";
+import { CommandError } from "@concordat/system";
 import { editFile } from "./edit-file.js";
 
 /**

@@ -2,7 +2,7 @@ import { createReadStream } from "node:fs";
 import { open, rename, rm, stat } from "node:fs/promises";
 import { createInterface } from "node:readline";
 import { syncFile } from "@concordat/storage/durable-files";
-import { beginUnfinished, endUnfinished } from "./unfinished-file.js";
+import { beginUnfinished, endUnfinished } from "@concordat/system/files";
 
 /**
  * Writes a file of lines anew, as `change` gives them: `undefined` leaves one out. Removes the file if none is left.

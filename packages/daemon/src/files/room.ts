@@ -1,7 +1,7 @@
 import { statfs } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { StorageError } from "@concordat/storage";
-import { formatBytes } from "../console/quantity.js";
+import { formatBytes } from "@concordat/system";
 
 /** What is free on the disk of `path`, of which the last parts may not exist yet; `undefined` if it does not say. */
 export const freeBytesAt = async (path: string): Promise<number | undefined> => {

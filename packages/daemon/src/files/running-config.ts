@@ -2,8 +2,8 @@ import { readFile, rm } from "node:fs/promises";
 import { connect } from "node:net";
 import { basename, dirname, join, resolve } from "node:path";
 import { type Config, parseConfig } from "@concordat/config";
+import { writeWholeFile } from "@concordat/system/files";
 import { homeFor } from "./config-file.js";
-import { writeWholeFile } from "./whole-file.js";
 
 /**
  * Keeps a copy of `file` while a node runs with it. Commands find the node by this copy, whatever the file says by now.

@@ -1,11 +1,11 @@
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { learnedCertificatesPath } from "@concordat/cluster/files";
+import { readLearnedCertificates } from "@concordat/cluster/stored";
+import { type Migration, migrated } from "@concordat/system/files";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { readLearnedCertificates } from "../renewal/learned-certificates-file.js";
 import { TokenDirectory } from "../token/token-directory.js";
-import { learnedCertificatesPath } from "./learned-certificates-path.js";
-import { type Migration, migrated } from "./stored-format.js";
 
 describe("a stored file", () => {
   const migrations: readonly Migration[] = [

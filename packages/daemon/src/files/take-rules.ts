@@ -1,6 +1,6 @@
 import { dirname, resolve } from "node:path";
 import { formatIssue, parseConfig, withAttributes } from "@concordat/config";
-import { CommandError } from "../console/command-error.js";
+import { CommandError } from "@concordat/system";
 import { editFile } from "./edit-file.js";
 
 /**

@@ -1,6 +1,6 @@
-import type { ImportedRows } from "@concordat/http-api/imports";
-import { allPlaces, changesOf, listImports, printsOfColumn, textOf } from "@concordat/http-api/imports";
 import { attributesToJson, type Json, type JsonObject } from "@concordat/http-api/json";
+import type { ImportedRows } from "@concordat/import/write";
+import { allPlaces, changesOf, listImports, printsOfColumn, textOf } from "@concordat/import/write";
 import { channelPair } from "@concordat/protocol";
 import { openReplica, type Replica, type Schema, type Uuid } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { mkdir, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { importRows, listImports, RowSearch, undoImport } from "@concordat/http-api/imports";
+import { importRows, listImports, RowSearch, undoImport } from "@concordat/import/write";
 import { notesIn, openReplica, type Replica, type Uuid } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { expect, it, onTestFinished, vi } from "vitest";

@@ -1,9 +1,9 @@
 import { readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { forgetImports, type ImportSummary, noteReleasedWrite, withNotes } from "@concordat/http-api/imports";
 import type { JsonObject } from "@concordat/http-api/json";
+import { forgetImports, type ImportSummary, noteReleasedWrite, withNotes } from "@concordat/import/write";
 import type { Replica, Uuid } from "@concordat/replica";
-import { readableContent } from "../files/stored-format.js";
+import { readableContent } from "@concordat/system/files";
 
 /** As long as deletions are kept by default: what an import replaced must not outlive its own deletion for long. */
 const KEPT_MS = 7 * 24 * 3_600_000;

@@ -1,9 +1,7 @@
 import { chmod, mkdir, stat, unlink } from "node:fs/promises";
 import { connect } from "node:net";
 import { dirname } from "node:path";
-import { CommandError } from "../console/command-error.js";
-import { codeOf } from "../console/describe-failure.js";
-import { EXIT_CODE } from "../console/exit-code.js";
+import { CommandError, codeOf, EXIT_CODE } from "@concordat/system";
 
 /**
  * Prepares `path` for listening: creates its directory with mode 0700 and removes the socket of a dead daemon. Throws a

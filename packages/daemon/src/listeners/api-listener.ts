@@ -1,13 +1,13 @@
+import type { CertificateSummary } from "@concordat/cluster/certificates";
 import { type BindAddress, type Config, isLoopbackHost } from "@concordat/config";
 import { type createApi, guardApi, type KnownHost, problemOfError, problemResponse } from "@concordat/http-api";
 import type { TokenFacts } from "@concordat/http-api/json";
+import { type HttpServer, listenHttp } from "@concordat/http-api/server";
 import { TokenCheck } from "@concordat/http-api/tokens";
-import type { CertificateSummary } from "../certificates/certificate-summary.js";
 import type { Logger } from "../log/logger.js";
 import { TokenDirectory } from "../token/token-directory.js";
 import { tokensThatEnd } from "../token/tokens-that-end.js";
 import { type ApiTls, readApiTls } from "./api-tls.js";
-import { type HttpServer, listenHttp } from "./http-server.js";
 
 export interface ApiListener {
   readonly server: HttpServer;

@@ -1,6 +1,6 @@
 import { writeSync } from "node:fs";
+import { allowsColour } from "@concordat/system";
 import { type DestinationStream, type Logger, pino } from "pino";
-import { allowsColour } from "./allows-colour.js";
 import { humanLogStream } from "./human-log.js";
 import { patientOutput } from "./patient-output.js";
 

@@ -1,7 +1,7 @@
+import { NodeMembership } from "@concordat/cluster/node";
 import type { Config } from "@concordat/config";
 import type { Role } from "@concordat/membership";
 import { createLogger } from "../log/logger.js";
-import { NodeMembership } from "./node-membership.js";
 
 /** The partners in server.toml and the members, from a node's files. */
 export interface PartnersOfFiles {

@@ -8,7 +8,7 @@ import {
   type ReplicationConfig,
 } from "@concordat/config";
 import { fingerprint } from "@concordat/identity";
-import { formatAddress } from "../console/socket-address.js";
+import { formatAddress } from "@concordat/system";
 import { configAfterReload } from "./config-after-reload.js";
 
 /** The differences between two configurations, most important first. */

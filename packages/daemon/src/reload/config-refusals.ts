@@ -2,15 +2,18 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { createServer } from "node:net";
+import { learnedCertificatesPath, membershipPath } from "@concordat/cluster/files";
 import type { BindAddress, Config } from "@concordat/config";
 import { fingerprint, loadIdentity } from "@concordat/identity";
-import { cannotListen } from "../console/cannot-listen.js";
-import { CommandError } from "../console/command-error.js";
-import { codeOf, describeFailure, type Failure } from "../console/describe-failure.js";
-import { EXIT_CODE } from "../console/exit-code.js";
-import { formatAddress } from "../console/socket-address.js";
-import { learnedCertificatesPath } from "../files/learned-certificates-path.js";
-import { membershipPath } from "../files/membership-path.js";
+import {
+  CommandError,
+  cannotListen,
+  codeOf,
+  describeFailure,
+  EXIT_CODE,
+  type Failure,
+  formatAddress,
+} from "@concordat/system";
 import { checkAdminSocket } from "../listeners/admin-socket.js";
 import { refuseOtherSpelling } from "./refuse-other-spelling.js";
 
@@ -60,11 +63,11 @@ const refuseUnusableFiles = async ({ dbPath, replication }: Config): Promise<voi
   if (replication === undefined) return;
   if (replication.partners.length === 0) await loadIdentity(dbPath);
   if (existsSync(learnedCertificatesPath(dbPath))) {
-    const { readLearnedCertificates } = await import("../renewal/learned-certificates-file.js");
+    const { readLearnedCertificates } = await import("@concordat/cluster/stored");
     await readLearnedCertificates(dbPath);
   }
   if (existsSync(membershipPath(dbPath))) {
-    const { readMembership } = await import("../membership/membership-file.js");
+    const { readMembership } = await import("@concordat/cluster/stored");
     await readMembership(dbPath);
   }
 };

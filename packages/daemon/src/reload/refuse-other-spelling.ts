@@ -1,8 +1,7 @@
 import { readdir } from "node:fs/promises";
 import { dirname, join, sep } from "node:path";
 import type { Config } from "@concordat/config";
-import { CommandError } from "../console/command-error.js";
-import { EXIT_CODE } from "../console/exit-code.js";
+import { CommandError, EXIT_CODE } from "@concordat/system";
 
 /**
  * Refuses a missing directory if its name exists in another Unicode spelling: editors write é as one character or as

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { strictText } from "@concordat/config";
 import { isTokenName, isTokenScope, type TokenRecord } from "@concordat/http-api/tokens";
 import { syncDirectory, writeSynced } from "@concordat/storage/durable-files";
-import { codeOf } from "../console/describe-failure.js";
-import { readableContent } from "../files/stored-format.js";
+import { codeOf } from "@concordat/system";
+import { readableContent } from "@concordat/system/files";
 
 /**
  * The tokens of a node, one file each: `<db_path>/tokens/<name>.json`, mode 0600 in a directory of 0700. Commands

@@ -1,8 +1,6 @@
+import { attributesToJson, isoMicros, unreadMember, valueToJson } from "@concordat/json";
 import type { Conflict, ConflictPage, ConflictSide } from "@concordat/replica";
 import type * as v from "valibot";
-import { attributesToJson, unreadMember } from "../entry/entry-json.js";
-import { isoMicros } from "../json/iso-micros.js";
-import { valueToJson } from "../json/value-json.js";
 import type { conflictPageShape, conflictShape, conflictSideShape } from "./conflict-shape.js";
 
 export type ConflictJson = v.InferOutput<typeof conflictShape>;

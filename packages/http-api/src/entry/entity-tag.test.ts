@@ -1,5 +1,5 @@
+import { Problem } from "@concordat/json";
 import { describe, expect, it } from "vitest";
-import { Problem } from "../problem/problem.js";
 import { failedCondition, parseEntityTags, preconditionOf } from "./entity-tag.js";
 
 describe("entity tags", () => {

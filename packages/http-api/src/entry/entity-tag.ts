@@ -1,5 +1,5 @@
+import { Problem } from "@concordat/json";
 import type { Entry } from "@concordat/replica";
-import { Problem } from "../problem/problem.js";
 
 /** The value of `If-Match` or `If-None-Match` (RFC 9110, section 13.1): any version, or certain ones. */
 export type EntityTags = "any" | readonly EntityTag[];

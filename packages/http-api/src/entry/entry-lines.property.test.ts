@@ -1,9 +1,9 @@
 import type { Value } from "@concordat/crdt";
+import { entryToJson } from "@concordat/json";
 import { type Entry, openReplica, type Schema } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { entryToJson } from "./entry-json.js";
 import { entryLines } from "./entry-lines.js";
 
 const text = fc.oneof(

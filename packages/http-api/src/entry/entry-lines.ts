@@ -1,10 +1,8 @@
+import { entryToJson, isoMicros, valueToJson } from "@concordat/json";
 import { PlainJson } from "@concordat/protocol";
 import { attributesByKind, type Entry, type EntryVisitor, type Replica, visitEntries } from "@concordat/replica";
 import type { Filter } from "../filter/filter.js";
 import { filterPredicate } from "../filter/filter-predicate.js";
-import { isoMicros } from "../json/iso-micros.js";
-import { valueToJson } from "../json/value-json.js";
-import { entryToJson } from "./entry-json.js";
 
 /** Lines are joined up to this length, because writing each alone would cost more than the entry. */
 const CHUNK_BYTES = 64 * 1024;

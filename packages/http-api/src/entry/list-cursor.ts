@@ -1,5 +1,5 @@
 import { UUID_BYTES, type Uuid, uuidFromBytes, uuidToBytes } from "@concordat/crdt";
-import { Problem } from "../problem/problem.js";
+import { Problem } from "@concordat/json";
 
 /** The position in a list. Opaque to clients, so that it can later hold more than the last uuid. */
 export const encodeListCursor = (after: Uuid): string =>

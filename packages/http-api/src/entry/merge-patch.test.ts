@@ -1,5 +1,5 @@
+import type { Json } from "@concordat/json";
 import { describe, expect, it } from "vitest";
-import type { Json } from "../json/json.js";
 import { mergePatch } from "./write-entry.js";
 
 /** RFC 7396, appendix A: original, patch, result. */

@@ -1,6 +1,6 @@
+import { mapMembers } from "@concordat/json";
 import { type AttributeSchema, declaredKinds, type Replica } from "@concordat/replica";
 import type * as v from "valibot";
-import { mapMembers } from "../json/value-json.js";
 import type { schemaShape } from "./schema-shape.js";
 
 export type SchemaJson = v.InferOutput<typeof schemaShape>;

@@ -1,5 +1,5 @@
+import { listOf, shape } from "@concordat/json";
 import * as v from "valibot";
-import { listOf, shape } from "../json/shape.js";
 
 const rule = v.exactOptional(v.boolean());
 

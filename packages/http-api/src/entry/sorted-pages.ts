@@ -1,6 +1,6 @@
+import { Problem } from "@concordat/json";
 import { type Replica, ReplicaError, type Where } from "@concordat/replica";
 import { filterWhere } from "../filter/filter-where.js";
-import { Problem } from "../problem/problem.js";
 import type { FilterTest, ReadPage } from "./entry-pages.js";
 
 export interface Sorting {

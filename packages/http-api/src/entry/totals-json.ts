@@ -1,9 +1,8 @@
+import { Problem, valueToJson } from "@concordat/json";
 import { attributesByKind, GroupTotals, type Replica } from "@concordat/replica";
 import type * as v from "valibot";
 import type { Filter } from "../filter/filter.js";
 import { filterPredicate } from "../filter/filter-predicate.js";
-import { valueToJson } from "../json/value-json.js";
-import { Problem } from "../problem/problem.js";
 import type { totalsShape } from "./schema-shape.js";
 
 type TotalsJson = v.InferOutput<typeof totalsShape>;

@@ -1,5 +1,16 @@
 import type { Uuid, Value } from "@concordat/crdt";
 import {
+  entryToJson,
+  isJsonObject,
+  isTagged,
+  type Json,
+  type JsonObject,
+  mapMembers,
+  pointerTo,
+  valueFromJson,
+  valueToJson,
+} from "@concordat/json";
+import {
   type AttributeChange,
   type AttributeChanges,
   type Attributes,
@@ -12,11 +23,7 @@ import {
   recoverDiscarded,
   type Transaction,
 } from "@concordat/replica";
-import { isJsonObject, type Json, type JsonObject } from "../json/json.js";
-import { pointerTo } from "../json/json-pointer.js";
-import { isTagged, mapMembers, valueFromJson, valueToJson } from "../json/value-json.js";
 import { demandPrecondition, entityTag, type Precondition, versionsIn } from "./entity-tag.js";
-import { entryToJson } from "./entry-json.js";
 
 export type EntryOperation =
   | (WholeContent & { readonly op: "create"; readonly uuid: Uuid | undefined })

@@ -1,4 +1,4 @@
-import { Problem } from "../problem/problem.js";
+import { Problem } from "@concordat/json";
 import type { Filter } from "./filter.js";
 import { FilterError } from "./filter-error.js";
 import { parseFilter } from "./parse-filter.js";

@@ -1,6 +1,6 @@
 import type { Value } from "@concordat/crdt";
+import { valueToJson } from "@concordat/json";
 import { type Attributes, searchTest } from "@concordat/replica";
-import { valueToJson } from "../json/value-json.js";
 import type { Comparison, Filter, FilterOperand } from "./filter.js";
 
 /**

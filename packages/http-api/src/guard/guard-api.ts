@@ -1,5 +1,5 @@
 import { isLoopbackHost } from "@concordat/config";
-import { Problem } from "../problem/problem.js";
+import { Problem } from "@concordat/json";
 import { allows, type TokenScope } from "../token/access-token.js";
 import type { TokenCheck } from "../token/token-check.js";
 import { endWhenRevoked } from "./revocable-stream.js";

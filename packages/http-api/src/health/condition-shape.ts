@@ -1,5 +1,5 @@
+import { listOf, shape, textOf } from "@concordat/json";
 import * as v from "valibot";
-import { listOf, shape, textOf } from "../json/shape.js";
 import type { Severity } from "./condition.js";
 import type { ConditionCode } from "./condition-kinds.js";
 import type { Act } from "./remedy.js";

@@ -1,5 +1,5 @@
+import { PROBLEMS } from "@concordat/json";
 import { describe, expect, it } from "vitest";
-import { PROBLEMS } from "../problem/problem.js";
 import { openApi } from "../testing/api-under-test.js";
 import { openapiDocument } from "./openapi-document.js";
 

@@ -1,5 +1,4 @@
-import { schemaReference } from "../json/shape.js";
-import { PROBLEMS, type ProblemCode } from "../problem/problem.js";
+import { PROBLEMS, type ProblemCode, schemaReference } from "@concordat/json";
 
 export interface OpenapiObject {
   readonly [name: string]: unknown;

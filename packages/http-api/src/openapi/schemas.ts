@@ -1,3 +1,14 @@
+import {
+  attributesOf,
+  entryPageShape,
+  entryShape,
+  listOf,
+  PROBLEMS,
+  problemType,
+  schemaReference,
+  shape,
+  uuidShape,
+} from "@concordat/json";
 import { toJsonSchemaDefs } from "@valibot/to-json-schema";
 import * as v from "valibot";
 import {
@@ -7,10 +18,7 @@ import {
   conflictSideShape,
   resolvedConflictShape,
 } from "../conflict/conflict-shape.js";
-import { entryPageShape, entryShape } from "../entry/entry-shape.js";
 import { kindPageShape, schemaShape, totalsShape } from "../entry/schema-shape.js";
-import { attributesOf, listOf, schemaReference, shape, uuidShape } from "../json/shape.js";
-import { PROBLEMS, problemType } from "../problem/problem.js";
 import { HTTP_LIMITS } from "../request/http-limits.js";
 import { AGAIN, SeenShape } from "../routes/entry-body.js";
 import { OperationBody } from "../routes/transaction-body.js";

@@ -1,5 +1,5 @@
+import { Problem } from "@concordat/json";
 import type { Context } from "hono";
-import { Problem } from "../problem/problem.js";
 import { HTTP_LIMITS } from "./http-limits.js";
 
 /**

@@ -1,4 +1,4 @@
-import { Problem } from "../problem/problem.js";
+import { Problem } from "@concordat/json";
 
 /** @throws Problem if an escape stands for no text in UTF-8: what it was meant to find would not be found */
 export const expectWholeAddress = (url: string): void => {

@@ -1,11 +1,9 @@
 import { strictText, TextError } from "@concordat/config";
 import { parseUuid, type Uuid } from "@concordat/crdt";
+import type { Json } from "@concordat/json";
+import { Problem, parseJson, pointerTo } from "@concordat/json";
 import type { Context } from "hono";
 import * as v from "valibot";
-import type { Json } from "../json/json.js";
-import { pointerTo } from "../json/json-pointer.js";
-import { parseJson } from "../json/parse-json.js";
-import { Problem } from "../problem/problem.js";
 
 /**
  * Reads the request's body as JSON.

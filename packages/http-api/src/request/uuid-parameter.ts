@@ -1,5 +1,5 @@
 import { parseUuid, type Uuid } from "@concordat/crdt";
-import { Problem } from "../problem/problem.js";
+import { Problem } from "@concordat/json";
 
 /** @throws Problem `invalid_uuid` */
 export const uuidParameter = (text: string): Uuid => {

@@ -1,5 +1,5 @@
+import type { EntryJson } from "@concordat/json";
 import { describe, expect, it } from "vitest";
-import type { EntryJson } from "../entry/entry-json.js";
 import { eventStream } from "../request/event-stream.js";
 import { openApi } from "../testing/api-under-test.js";
 

@@ -1,6 +1,6 @@
+import { entryToJson } from "@concordat/json";
 import type { Change } from "@concordat/replica";
 import type { Hono } from "hono";
-import { entryToJson } from "../entry/entry-json.js";
 import { eventStream } from "../request/event-stream.js";
 import type { ApiContext } from "./api-context.js";
 

@@ -1,6 +1,6 @@
+import type { EntryJson } from "@concordat/json";
 import { ReplicaError } from "@concordat/replica";
 import { describe, expect, it, vi } from "vitest";
-import type { EntryJson } from "../entry/entry-json.js";
 import { listPage } from "../entry/list-page.js";
 import { type ApiUnderTest, openApi, problemOf } from "../testing/api-under-test.js";
 

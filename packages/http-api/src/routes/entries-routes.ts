@@ -1,6 +1,6 @@
+import { entryToJson } from "@concordat/json";
 import { declaredKinds, type Replica } from "@concordat/replica";
 import type { Hono } from "hono";
-import { entryToJson } from "../entry/entry-json.js";
 import { ofKind } from "../entry/kind-page.js";
 import { type ListPageOptions, listPage } from "../entry/list-page.js";
 import type { Sorting } from "../entry/sorted-pages.js";

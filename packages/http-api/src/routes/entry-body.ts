@@ -1,10 +1,9 @@
 import type { Uuid } from "@concordat/crdt";
+import type { JsonObject } from "@concordat/json";
+import { attributesFromJson, attributesShape, ENTRY_MEMBERS } from "@concordat/json";
 import type { Attributes } from "@concordat/replica";
 import type { Context } from "hono";
 import * as v from "valibot";
-import { attributesFromJson, ENTRY_MEMBERS } from "../entry/entry-json.js";
-import type { JsonObject } from "../json/json.js";
-import { attributesShape } from "../json/shape.js";
 import { parseShape, readJsonBody, UuidText } from "../request/request-body.js";
 
 /** The node ignores these members, so that a client may send back an entry that it has read. */

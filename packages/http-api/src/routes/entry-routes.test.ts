@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
+import type { EntryJson } from "@concordat/json";
 import { describe, expect, it } from "vitest";
-import type { EntryJson } from "../entry/entry-json.js";
 import { openApi, problemOf } from "../testing/api-under-test.js";
 
 const TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z$/;

@@ -1,4 +1,5 @@
 import type { Uuid } from "@concordat/crdt";
+import { attributesOf, changesFromJson, isJsonObject, isoMicros, type JsonObject, Problem } from "@concordat/json";
 import { type Entry, type Replica, ReplicaError } from "@concordat/replica";
 import type { Context, Hono } from "hono";
 import * as v from "valibot";
@@ -9,13 +10,8 @@ import {
   type Precondition,
   preconditionOf,
 } from "../entry/entity-tag.js";
-import { changesFromJson } from "../entry/entry-json.js";
 import { LateDeletions } from "../entry/late-deletions.js";
 import { entryResponse, writeEntry } from "../entry/write-entry.js";
-import { isoMicros } from "../json/iso-micros.js";
-import { isJsonObject, type JsonObject } from "../json/json.js";
-import { attributesOf } from "../json/shape.js";
-import { Problem } from "../problem/problem.js";
 import { invalidParameter } from "../request/query-parameters.js";
 import { parseShape, readJsonBody } from "../request/request-body.js";
 import { uuidParameter } from "../request/uuid-parameter.js";

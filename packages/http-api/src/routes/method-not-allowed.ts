@@ -1,5 +1,5 @@
+import { Problem } from "@concordat/json";
 import type { Hono } from "hono";
-import { Problem } from "../problem/problem.js";
 
 /** Answers 405 with `Allow` if a path exists, but not for this method. Call this after registering all routes. */
 export const refuseOtherMethods = (app: Hono): void => {

@@ -1,6 +1,6 @@
+import type { EntryJson } from "@concordat/json";
 import { defineKinds, type Schema } from "@concordat/replica";
 import { describe, expect, it } from "vitest";
-import type { EntryJson } from "../entry/entry-json.js";
 import type { KindPageJson } from "../entry/kind-page.js";
 import { type ApiUnderTest, openApi, problemOf } from "../testing/api-under-test.js";
 

@@ -1,12 +1,19 @@
 import { parseUuid } from "@concordat/crdt";
+import {
+  attributesFromJson,
+  attributesOf,
+  attributesShape,
+  changesFromJson,
+  hasOnlyPlainValues,
+  isJsonObject,
+  type Json,
+  type JsonObject,
+  pointerTo,
+  problemOfError,
+} from "@concordat/json";
 import * as v from "valibot";
 import { preconditionOf } from "../entry/entity-tag.js";
-import { attributesFromJson, changesFromJson, hasOnlyPlainValues } from "../entry/entry-json.js";
 import type { EntryOperation, WholeContent } from "../entry/write-entry.js";
-import { isJsonObject, type Json, type JsonObject } from "../json/json.js";
-import { pointerTo } from "../json/json-pointer.js";
-import { attributesOf, attributesShape } from "../json/shape.js";
-import { problemOfError } from "../problem/problem-of-error.js";
 import { HTTP_LIMITS } from "../request/http-limits.js";
 import { parseShape, UuidText } from "../request/request-body.js";
 import { AgainShape, SeenShape, seenFromJson } from "./entry-body.js";

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { Uuid } from "@concordat/crdt";
+import type { EntryJson } from "@concordat/json";
 import { describe, expect, it } from "vitest";
-import type { EntryJson } from "../entry/entry-json.js";
 import { openApi, problemOf } from "../testing/api-under-test.js";
 
 describe("a transaction over HTTP", () => {

@@ -1,7 +1,7 @@
+import { problemOfError } from "@concordat/json";
 import { ReplicaError, readAhead, type Transaction } from "@concordat/replica";
 import type { Hono } from "hono";
 import { applyOperation, type EntryOperation, type OperationResult, tokenHeaders } from "../entry/write-entry.js";
-import { problemOfError } from "../problem/problem-of-error.js";
 import { readJsonBody } from "../request/request-body.js";
 import type { ApiContext } from "./api-context.js";
 import { parseTransactionBody } from "./transaction-body.js";

@@ -1,9 +1,9 @@
 import type { Uuid } from "@concordat/crdt";
+import type { EntryJson } from "@concordat/json";
 import { connect, defineMergeKind, openReplica, type Replica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { ConflictPageJson } from "../conflict/conflict-json.js";
-import type { EntryJson } from "../entry/entry-json.js";
 import { entryLines } from "../entry/entry-lines.js";
 import { type ApiUnderTest, openApi, problemOf } from "../testing/api-under-test.js";
 

@@ -1,7 +1,6 @@
+import { isoMicros, Problem } from "@concordat/json";
 import type { Replica } from "@concordat/replica";
 import type { Context, Hono, Next } from "hono";
-import { isoMicros } from "../json/iso-micros.js";
-import { Problem } from "../problem/problem.js";
 import { HTTP_LIMITS } from "../request/http-limits.js";
 import type { ApiContext } from "./api-context.js";
 

@@ -1,4 +1,5 @@
 import type { Ruv, RuvRow, ServerUuid } from "@concordat/crdt";
+import { isoMicros } from "@concordat/json";
 import type {
   CatchingUp,
   Lag,
@@ -15,7 +16,6 @@ import type { conditionShape } from "../health/condition-shape.js";
 import { healthOf } from "../health/conditions.js";
 import type { NodeFacts } from "../health/health-facts.js";
 import { remedyText } from "../health/remedy.js";
-import { isoMicros } from "../json/iso-micros.js";
 import type {
   catchingUpShape,
   certificateShape,

@@ -1,7 +1,7 @@
+import { listOf, shape, textOf, timeShape, uuidShape } from "@concordat/json";
 import type { LinkState, PartnerType } from "@concordat/replica";
 import * as v from "valibot";
 import { conditionShape, remediesShape } from "../health/condition-shape.js";
-import { listOf, shape, textOf, timeShape, uuidShape } from "../json/shape.js";
 
 const count = v.pipe(v.number(), v.integer(), v.minValue(0));
 const seconds = v.pipe(v.number(), v.minValue(0));

@@ -1,3 +1,5 @@
+import type { EntryJson } from "@concordat/json";
+import { entryPageShape, entryShape } from "@concordat/json";
 import { type Log, openReplica, type Replica, type ReplicaOptions, SILENT_LOG } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import type { Hono } from "hono";
@@ -5,8 +7,6 @@ import * as v from "valibot";
 import { onTestFinished } from "vitest";
 import { createApi } from "../api.js";
 import { conflictPageShape, conflictShape, resolvedConflictShape } from "../conflict/conflict-shape.js";
-import type { EntryJson } from "../entry/entry-json.js";
-import { entryPageShape, entryShape } from "../entry/entry-shape.js";
 import { kindPageShape, schemaShape, totalsShape } from "../entry/schema-shape.js";
 import type { ApiMetrics, ApiOptions } from "../routes/api-context.js";
 

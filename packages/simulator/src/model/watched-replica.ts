@@ -1,6 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
-import { allPlaces, textOf } from "@concordat/http-api/imports";
-import { attributesToJson, type Json } from "@concordat/http-api/json";
+import { allPlaces, textOf } from "@concordat/import/write";
+import { attributesToJson, type Json } from "@concordat/json";
 import type { Lookup, Replica, Transaction } from "@concordat/replica";
 import type { RecordedWriter, RecordingTransaction } from "./recording-replica.js";
 

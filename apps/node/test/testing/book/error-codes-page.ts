@@ -6,7 +6,7 @@ import { wrapped } from "./wrapped.js";
 
 /** The unions of error codes, in which a comment explains each code. */
 const SOURCES = [
-  ["Commands", "packages/daemon", "console/command-error.ts", "CommandErrorCode"],
+  ["Commands", "packages/system", "errors/command-error.ts", "CommandErrorCode"],
   ["`server.toml`", "packages/config", "config-issue.ts", "ConfigIssueCode"],
   ["The replica", "packages/replica", "api/replica-error.ts", "ReplicaErrorCode"],
   ["The store", "packages/storage", "storage-error.ts", "StorageErrorCode"],

@@ -1,16 +1,12 @@
 import { randomUUID } from "node:crypto";
 import type { Uuid } from "@concordat/crdt";
 import { importRoutes } from "@concordat/daemon/testing";
-import type { ImportRequest, ImportSummary, UndoAnswer } from "@concordat/http-api/imports";
 import { entryLines } from "@concordat/http-api/json";
 import { type ApiUnderTest, openApi } from "@concordat/http-api/testing";
+import type { Schema, SentRows } from "@concordat/import";
+import { type OpenOptions, planBytes, rowsOf, type SendOptions, sendRows, unpacked } from "@concordat/import";
+import type { ImportRequest, ImportSummary, UndoAnswer } from "@concordat/import/write";
 import type { Replica, Schema as ReplicaSchema } from "@concordat/replica";
-import type { Schema } from "../import-options.js";
-import { unpacked } from "../open-bytes.js";
-import { type OpenOptions, planBytes } from "../open-import.js";
-import { rowsOf } from "../plan.js";
-import { type SendOptions, sendRows } from "../send.js";
-import type { SentRows } from "../sent-rows.js";
 
 /** A node that takes imports, without a process. */
 export interface NodeUnderTest extends Pick<ApiUnderTest, "send"> {

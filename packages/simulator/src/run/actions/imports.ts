@@ -10,8 +10,8 @@ import {
   RowSearch,
   textOf,
   undoImport,
-} from "@concordat/http-api/imports";
-import { attributesToJson, type Json, type JsonObject } from "@concordat/http-api/json";
+} from "@concordat/import/write";
+import { attributesToJson, type Json, type JsonObject } from "@concordat/json";
 import type { Replica } from "@concordat/replica";
 import { recordingWriter } from "../../model/recording-replica.js";
 import { type ChangedPlace, watchedReplica } from "../../model/watched-replica.js";

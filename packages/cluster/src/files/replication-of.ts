@@ -1,0 +1,18 @@
+import type { ReplicationConfig } from "@concordat/config";
+import { CommandError, EXIT_CODE } from "@concordat/system";
+
+/** Throws a `CommandError` if there is no `[replication]`. */
+export const replicationOf = <T extends Partial<ReplicationConfig>>({
+  replication,
+}: {
+  readonly replication: T | undefined;
+}): T => {
+  if (replication === undefined) {
+    throw new CommandError("this node has no identity: its configuration has no [replication]", {
+      exitCode: EXIT_CODE.badConfiguration,
+      code: "replication_not_configured",
+      remedy: "add [replication] with origin and bindaddress",
+    });
+  }
+  return replication;
+};

@@ -1,0 +1,12 @@
+export {
+  type InviteOptions,
+  type JoinMembersOptions,
+  type JoinOutcome,
+  type JoinProgress,
+  type ReplicaMembers,
+  type SeenMember,
+  type ServedPartner,
+  type ServedReplica,
+  type ServeOptions,
+  serve,
+} from "./serve/serve-replica.js";

@@ -1,0 +1,48 @@
+import { isCaller, type Origin, parseCallerName } from "@concordat/config";
+import { type Calls, type Channel, DEFAULT_LIMITS, supplierLimits } from "@concordat/protocol";
+import { connectTls } from "@concordat/protocol/tls";
+import { tlsIdentity } from "../certificates/tls-identity.js";
+import type { NodeCertificates } from "../renewal/node-certificates.js";
+import type { Dial } from "./partner-set.js";
+
+/** Uses the current certificates for each connection. Waits for one of `calls` if nobody can connect to the partner. */
+export const dialWith =
+  (certificates: NodeCertificates, calls: Calls): Dial =>
+  ({ origin }, signal) => {
+    if (isCaller(origin)) {
+      const deadline = AbortSignal.timeout(DEFAULT_LIMITS.handshakeTimeoutMs);
+      return calls.next(origin.text, AbortSignal.any([signal, deadline]));
+    }
+    const pins = [...certificates.partners.accepted(origin.text).values()];
+    return connectTo(origin, { certificates, pins, signal, supplies: false });
+  };
+
+/** Takes the connections of callers alone: a node that can be connected to has no use for another way. */
+export const takeCallsTo =
+  (calls: Calls) =>
+  (channel: Channel): void => {
+    if (parseCallerName(channel.partner).ok) calls.arrived(channel);
+    else void channel.close();
+  };
+
+export interface ConnectToOptions {
+  readonly certificates: NodeCertificates;
+  readonly pins: readonly Uint8Array[];
+  readonly signal: AbortSignal;
+  /** Whether the partner pulls over the connection, or this node. */
+  readonly supplies: boolean;
+}
+
+export const connectTo = (
+  { host, port, text: partner }: Origin,
+  { certificates, supplies, ...options }: ConnectToOptions,
+): Promise<Channel> =>
+  connectTls({
+    ...options,
+    host,
+    port,
+    partner,
+    identity: tlsIdentity(certificates.identity),
+    limits: supplies ? DEFAULT_LIMITS : supplierLimits(DEFAULT_LIMITS),
+    supplies,
+  });

@@ -1,0 +1,87 @@
+import { rm } from "node:fs/promises";
+import {
+  foundMembership,
+  type MembershipState,
+  memberKeyFromBytes,
+  memberKeyToBytes,
+  memberSecret,
+  readStatement,
+  type Statement,
+  statementsBySites,
+  takeStatements,
+  withStatements,
+} from "@concordat/membership";
+import { base64Bytes, readKeptFile, toBase64, writeKeptFile } from "@concordat/system/files";
+import * as v from "valibot";
+import { membershipPath, sitesPath } from "../files/membership-path.js";
+
+const ABOUT =
+  "Who belongs to this node's topology, signed by its members, and the key that this node signs with: keep it secret. The node writes this file.";
+
+const FILE = v.object({
+  secret: base64Bytes,
+  founder: base64Bytes,
+  statements: v.array(base64Bytes),
+  formerOrigins: v.optional(v.record(v.string(), base64Bytes)),
+  recognized: v.optional(v.array(base64Bytes)),
+  joinedWith: v.optional(v.string()),
+});
+
+const ABOUT_SITES =
+  "The sites of this node's topology and their areas, signed by its administrators. The node writes this file.";
+
+const SITES_FILE = v.object({ statements: v.array(base64Bytes) });
+
+/** `undefined` if the node has neither invited nor joined. Throws a `CommandError` if a file cannot be read. */
+export const readMembership = async (directory: string): Promise<MembershipState | undefined> => {
+  const code = "membership_unreadable";
+  const ofSites = await readKeptFile(
+    sitesPath(directory),
+    "sites",
+    (content) => v.parse(SITES_FILE, content).statements.map(readStatement),
+    {
+      code,
+      remedy: "move it away: the other members tell this node of the sites again; a site itself joins with a new token",
+    },
+  );
+  return readKeptFile(membershipPath(directory), "membership", (content) => stateOf(content, ofSites), {
+    code,
+    remedy: "restore it from a backup, or move it away and join again with a new token: no content is lost",
+  });
+};
+
+const stateOf = (content: unknown, ofSites: readonly Statement[] = []): MembershipState => {
+  const { secret, founder, statements, formerOrigins = {}, recognized = [], joinedWith } = v.parse(FILE, content);
+  const founded = foundMembership(memberKeyFromBytes(founder), recognized.map(memberKeyFromBytes));
+  return {
+    secret: memberSecret(secret),
+    membership: withStatements(takeStatements(founded, statements), ofSites),
+    joinedWith,
+    formerOrigins: new Map(Object.entries(formerOrigins).map(([origin, key]) => [origin, memberKeyFromBytes(key)])),
+  };
+};
+
+/**
+ * Durable once resolved. Sites have a file of their own, which earlier versions neither read nor rewrite. Either file
+ * may be older than the other after a crash: a site is then known with its rights, or not at all.
+ */
+export const writeMembership = async (
+  directory: string,
+  { secret, membership, formerOrigins = new Map(), joinedWith }: MembershipState,
+): Promise<void> => {
+  const { common, ofSites } = statementsBySites(membership);
+  if (ofSites.length > 0) await writeKeptFile(sitesPath(directory), ABOUT_SITES, { statements: ofSites.map(textOf) });
+  await writeKeptFile(membershipPath(directory), ABOUT, {
+    secret: toBase64(secret.seed),
+    founder: toBase64(memberKeyToBytes(membership.founder)),
+    recognized: membership.recognized.map((key) => toBase64(memberKeyToBytes(key))),
+    statements: common.map(textOf),
+    joinedWith,
+    formerOrigins: Object.fromEntries(
+      [...formerOrigins].map(([origin, key]) => [origin, toBase64(memberKeyToBytes(key))]),
+    ),
+  });
+  if (ofSites.length === 0) await rm(sitesPath(directory), { force: true });
+};
+
+const textOf = ({ bytes }: Statement): string => toBase64(bytes);

@@ -1,0 +1,398 @@
+import { randomBytes } from "node:crypto";
+import {
+  type Config,
+  isCaller,
+  type Origin,
+  type PartnerConfig,
+  parseNodeName,
+  parseOrigin,
+  type ReplicationConfig,
+} from "@concordat/config";
+import { fingerprint } from "@concordat/identity";
+import {
+  type MembershipHost,
+  MembershipService,
+  type NodeBackup,
+  type NodeReport,
+  type Renaming,
+} from "@concordat/membership";
+import { DEFAULT_LIMITS } from "@concordat/protocol";
+import { type Meeting, meetTls } from "@concordat/protocol/tls";
+import type { Replica } from "@concordat/replica";
+import { CommandError, EXIT_CODE } from "@concordat/system";
+import { summarizeCertificate } from "../certificates/certificate-summary.js";
+import { tlsIdentity } from "../certificates/tls-identity.js";
+import type { PartnerSet } from "../links/partner-set.js";
+import type { Logger } from "../log/logger.js";
+import type { NodeCertificates } from "../renewal/node-certificates.js";
+import type { MemberOrigins } from "../renewal/partner-certificates.js";
+import { VERSION } from "../version.js";
+import { readMembership, writeMembership } from "./membership-file.js";
+
+/** The parts of the configuration that partners depend on. */
+export type MembershipConfig = Pick<ReplicationConfig, "origin" | "partners" | "certificateRenewBeforeMs">;
+
+/** The parts of a running node that change with its membership. */
+export interface MembershipEffects {
+  readonly replica: Replica;
+  readonly certificates: NodeCertificates;
+  readonly partners: PartnerSet;
+}
+
+/** Stores what a node knows about its own backups and those of the other members. */
+export interface BackupReports {
+  /** Returns the backups to report to the other members, given those that they have reported. */
+  known(origin: string, reported: readonly NodeBackup[]): readonly NodeBackup[];
+  /** Remembers the newest of the reported backups. */
+  noteNewest(reported: readonly NodeBackup[]): Promise<void>;
+}
+
+/** The state of backups in the whole cluster. */
+export interface ClusterBackups {
+  /** Whether every member reports its backups. */
+  readonly isKnown: boolean;
+  /** The newest backup that any member knows of. */
+  readonly last: NodeBackup | undefined;
+}
+
+/** What a daemon tells the other members of itself. */
+export interface NodeFindings {
+  /** The code of its worst condition. */
+  readonly worst?: () => string | undefined;
+  readonly backups?: BackupReports;
+}
+
+/** Updates the listener and the configuration file when the node's origin changes. */
+export interface OriginKeeper {
+  /** Listens on the port of another origin until the returned function is called. */
+  readonly listenFor: (origin: Origin) => Promise<() => Promise<void>>;
+  /** Durable once resolved. */
+  readonly write: (from: string, to: string) => Promise<void>;
+}
+
+const EXCHANGE_INTERVAL_MS = 10_000;
+/** The members often start together, and meet each other only once all of them have. */
+const FIRST_EXCHANGE_INTERVAL_MS = 1_000;
+
+/** Short timeouts, because a silent member delays the contact with the next one. */
+const MEETING_LIMITS = { ...DEFAULT_LIMITS, handshakeTimeoutMs: 5_000, frameTimeoutMs: 15_000 };
+
+/** The inviter connects back before it answers, and both lines may be slow. */
+const JOIN_LIMITS = { ...DEFAULT_LIMITS, handshakeTimeoutMs: 20_000, frameTimeoutMs: 60_000 };
+
+/** The membership of a running node, and the partners that it adds to those of `server.toml`. */
+export class NodeMembership {
+  readonly service: MembershipService;
+  readonly #logger: Logger;
+  readonly #keeper: OriginKeeper | undefined;
+  #origin: Origin;
+  #fileConfig: MembershipConfig;
+  #effects: MembershipEffects | undefined;
+  #findings: NodeFindings = {};
+  #timer: NodeJS.Timeout | undefined;
+  #isFileReadOnly = false;
+  #occasional: ReadonlySet<string> = new Set();
+  #memberOrigins: ReadonlySet<string> = new Set();
+  #applied = "";
+  #told: ReadonlySet<string> = new Set();
+  readonly #warnedOf = new Set<string>();
+  readonly #stopping = new AbortController();
+  #running: Promise<void> = Promise.resolve();
+
+  private constructor(
+    replication: MembershipConfig,
+    logger: Logger,
+    directory: string,
+    state: Awaited<ReturnType<typeof readMembership>>,
+    keeper: OriginKeeper | undefined,
+  ) {
+    this.#keeper = keeper;
+    this.#origin = replication.origin;
+    this.#fileConfig = replication;
+    this.#logger = logger;
+    this.service = new MembershipService(this.#host(directory), state);
+  }
+
+  /** @param keeper absent if a program sets the node's origin */
+  static async open(
+    replication: MembershipConfig,
+    directory: string,
+    logger: Logger,
+    keeper?: OriginKeeper,
+  ): Promise<NodeMembership> {
+    const membership = new NodeMembership(replication, logger, directory, await readMembership(directory), keeper);
+    if (membership.service.site === undefined || isCaller(replication.origin)) return membership;
+    throw new CommandError(`this node is a site, so nobody connects to it at ${replication.origin.text}`, {
+      exitCode: EXIT_CODE.badConfiguration,
+      code: "bad_configuration",
+      remedy: "take out its origin and bindaddress; in server.toml, write its name in their place",
+    });
+  }
+
+  get origin(): string {
+    return this.#origin.text;
+  }
+
+  get occasionalPartners(): ReadonlySet<string> {
+    return this.#occasional;
+  }
+
+  /** The partners that the file does not name. */
+  get memberOrigins(): ReadonlySet<string> {
+    return this.#memberOrigins;
+  }
+
+  get origins(): MemberOrigins {
+    return { current: this.#memberOrigins, former: this.service.abandonedOrigins };
+  }
+
+  /** Only for a member with others beside it, once its node has started. */
+  get topologyBackups(): ClusterBackups | undefined {
+    const { backups: record } = this.#findings;
+    const { isMember, backups, hasOthers } = this.service;
+    if (record === undefined || !isMember || !hasOthers) return undefined;
+    return { isKnown: backups.isKnown, last: record.known(this.origin, backups.last)[0] };
+  }
+
+  /** The partners of the file, with the certificates that they report, and all members that the file does not name. */
+  partnersBeside(partners: readonly PartnerConfig[]): readonly PartnerConfig[] {
+    const { tables, members } = this.service.partners(
+      partners.map(({ origin, certificates, type }) => ({ origin: origin.text, certificates, type })),
+    );
+    const named = partners.flatMap((partner) => {
+      const certificates = tables.get(partner.origin.text);
+      this.#warnOfTable(partner, certificates === undefined);
+      return certificates ? [{ ...partner, certificates }] : [];
+    });
+    this.#occasional = new Set(members.flatMap(({ isOccasional, origin }) => (isOccasional ? [origin] : [])));
+    const others = members.flatMap(
+      ({ origin: text, certificates: claimed, type, automaticRefresh, site }): PartnerConfig[] => {
+        const parsed = parseNodeName(text);
+        const certificates = claimed.filter(isCertificate);
+        if (!parsed.ok || text === this.origin || certificates.length === 0) return [];
+        const identity = {
+          origin: parsed.origin,
+          certificates,
+          acceptRenewedCertificates: true,
+          ...(site && { site }),
+        };
+        return [type === "allow-pull" ? { ...identity, type } : { ...identity, type, automaticRefresh }];
+      },
+    );
+    this.#memberOrigins = new Set(others.map(({ origin }) => origin.text));
+    return [...named, ...others];
+  }
+
+  /** The configuration with the partners and the read-only state that result from the membership. */
+  configBeside(config: Config): Config {
+    const { replication } = config;
+    if (replication === undefined) return config;
+    const partners = this.partnersBeside(replication.partners);
+    return { ...config, readOnly: this.readOnlyBeside(config.readOnly), replication: { ...replication, partners } };
+  }
+
+  /**
+   * Whether to refuse local writes. No partner pulls from a reader, so its writes would never leave it. A site refuses
+   * them by their area.
+   */
+  readOnlyBeside(readOnly: boolean): boolean {
+    return readOnly || (this.service.role === "reader" && this.service.site === undefined);
+  }
+
+  /** Applies the membership to the running node from now on, and starts the regular exchange with other members. */
+  async attach(effects: MembershipEffects, findings: NodeFindings = {}): Promise<void> {
+    this.#effects = effects;
+    this.#told = originsOf(this.service);
+    // Only the replica knows which whole node a site follows, and it has to know the attribute before any write.
+    if (this.service.areaAttribute !== undefined) await this.#apply();
+    this.#findings = findings;
+    if (!this.#stopping.signal.aborted) this.#timer = setTimeout(() => this.#exchange(), 0);
+  }
+
+  /** Records the current settings of the configuration file. */
+  noteFile({
+    replication,
+    readOnly,
+  }: {
+    readonly replication: MembershipConfig | undefined;
+    readonly readOnly: boolean;
+  }): void {
+    this.#fileConfig = replication ?? { ...this.#fileConfig, partners: [] };
+    this.#isFileReadOnly = readOnly;
+    this.#applied = "";
+    const { origin } = this.#fileConfig;
+    if (origin.text === this.origin) return;
+    this.#origin = origin;
+    this.tellOfItself();
+  }
+
+  /** This node has another origin or certificate, and the other members should not have to wait for that. */
+  tellOfItself(): void {
+    if (this.#effects !== undefined) this.#running = this.#running.then(() => this.#exchangeOnce());
+  }
+
+  async close(): Promise<void> {
+    this.#stopping.abort();
+    clearTimeout(this.#timer);
+    await this.#running;
+  }
+
+  #exchange(intervalMs = FIRST_EXCHANGE_INTERVAL_MS): void {
+    this.#running = this.#exchangeOnce().then(() => {
+      const next = Math.min(2 * intervalMs, EXCHANGE_INTERVAL_MS);
+      if (!this.#stopping.signal.aborted) this.#timer = setTimeout(() => this.#exchange(next), intervalMs);
+    });
+  }
+
+  async #exchangeOnce(): Promise<void> {
+    try {
+      await this.service.exchange();
+      await this.#findings.backups?.noteNewest(this.service.backups.last);
+    } catch (err) {
+      const message = "what this node heard of other members could not be kept";
+      this.#logger.error({ event: "membership_not_kept", err }, message);
+    }
+  }
+
+  #host(directory: string): MembershipHost {
+    const replica = (): Replica | undefined => this.#effects?.replica;
+    return {
+      get follows() {
+        return replica() && (() => replica()?.status().site?.follows);
+      },
+      nowMs: Date.now,
+      randomBytes,
+      whereabouts: () => ({ origin: this.origin, certificates: this.#ownCertificates() }),
+      connect: (text, signal, isPatient) => this.#connect(text, signal, isPatient),
+      keep: (state) => writeMembership(directory, state),
+      onChange: () => this.#apply(),
+      report: () => this.#report(),
+      announce: () => this.#node.replica.announce(),
+      renewCertificate: () => this.#node.certificates.renewal.renew({ now: true, isAnother: true }),
+      ...((this.#keeper || isCaller(this.#origin)) && { rename: (text: string) => this.#rename(text) }),
+      onFailure: (origin, error) =>
+        this.#logger.debug({ event: "member_not_met", origin, err: error }, `${origin} does not answer`),
+    };
+  }
+
+  async #connect(text: string, signal = this.#stopping.signal, isPatient = false): Promise<Meeting> {
+    const parsed = parseOrigin(text);
+    if (!parsed.ok) throw new TypeError(`${text} is no origin: ${parsed.reason}`);
+    return meetTls({
+      host: parsed.origin.host,
+      port: parsed.origin.port,
+      partner: text,
+      identity: tlsIdentity(this.#node.certificates.identity),
+      limits: isPatient ? JOIN_LIMITS : MEETING_LIMITS,
+      signal: AbortSignal.any([signal, this.#stopping.signal]),
+    });
+  }
+
+  async #rename(text: string): Promise<Renaming> {
+    const parsed = parseNodeName(text);
+    if (!parsed.ok) throw new TypeError(`${text} is no origin: ${parsed.reason}`);
+    const stopListening = isCaller(parsed.origin) ? undefined : await this.#keeper?.listenFor(parsed.origin);
+    return {
+      keep: async () => {
+        await this.#keeper?.write(this.origin, parsed.origin.text);
+        this.#origin = parsed.origin;
+        this.#fileConfig = { ...this.#fileConfig, origin: parsed.origin };
+      },
+      undo: async () => stopListening?.(),
+    };
+  }
+
+  #ownCertificates(): readonly Uint8Array[] {
+    const { identity, renewal } = this.#node.certificates;
+    const next = renewal.announcement?.certificate;
+    return next === undefined ? [identity.certificate.der] : [identity.certificate.der, next];
+  }
+
+  /** Warns once, because the operator has to change the file. */
+  #warnOfTable({ origin: { text: origin }, certificates }: PartnerConfig, isVoid: boolean): void {
+    const isPinned = (der: Uint8Array): boolean => certificates.some((one) => Buffer.compare(one, der) === 0);
+    const site = this.service.sites.find((member) => member.certificates.some(isPinned));
+    if (this.#warnedOf.has(origin) || !(site || isVoid)) return;
+    this.#warnedOf.add(origin);
+    const remedy = "take its table out of server.toml";
+    if (site)
+      this.#logger.warn(
+        { event: "site_configured", origin },
+        `${origin} has the certificate of the site ${site.origin}, which lets neither of them in: ${remedy}`,
+      );
+    else
+      this.#logger.warn(
+        { event: "removed_partner_configured", origin },
+        `${origin} was removed from the topology and is no partner any more: ${remedy}`,
+      );
+  }
+
+  #tellOfMembers(): void {
+    const [before, after] = [this.#told, originsOf(this.service)];
+    this.#told = after;
+    const renamed = new Set([...before].map((origin) => this.service.currentOrigin(origin)));
+    for (const origin of after) {
+      if (before.has(origin) || renamed.has(origin)) continue;
+      this.#logger.info({ event: "member_joined", origin }, `${origin} is a member`);
+    }
+    for (const origin of before) {
+      const now = this.service.currentOrigin(origin);
+      if (after.has(now) && now !== origin) {
+        this.#logger.info({ event: "member_renamed", origin: now, from: origin }, `${origin} is ${now} from now on`);
+      } else if (!after.has(origin))
+        this.#logger.info({ event: "member_left", origin }, `${origin} is no member any more`);
+    }
+  }
+
+  async #apply(): Promise<void> {
+    if (this.#effects === undefined) return;
+    this.#tellOfMembers();
+    const { certificates, partners, replica } = this.#effects;
+    const all = this.partnersBeside(this.#fileConfig.partners);
+    // No write of a removed site would ever leave it.
+    const isCutOff = this.service.removal !== undefined && replica.status().site !== undefined;
+    const readOnly = this.readOnlyBeside(this.#isFileReadOnly) || isCutOff;
+    const partnersText = all.map((partner) => ({ ...partner, certificates: partner.certificates.map(fingerprint) }));
+    const { areaAttribute: area } = this.service;
+    const text = JSON.stringify([readOnly, area, partnersText]);
+    if (text === this.#applied) return;
+    await certificates.takeOver(all, this.#fileConfig.certificateRenewBeforeMs, this.origins);
+    replica.setPartners(partners.replace(all));
+    replica.adjust({ readOnly, area });
+    this.#applied = text;
+  }
+
+  #report(): Omit<NodeReport, "key" | "atMs"> {
+    const { certificates, replica } = this.#node;
+    const { backups } = this.#findings;
+    return {
+      version: VERSION,
+      domainUuid: replica.domainUuid,
+      worst: this.#findings.worst?.(),
+      ...(backups && { backups: { last: backups.known(this.origin, this.service.backups.last) } }),
+      certificateEndsMs: certificates.identity.certificate.notAfterMs,
+      links: replica
+        .status()
+        .partners.filter(({ type }) => type !== "allow-pull")
+        .map(({ origin, state, lag }) => ({ origin, state, lagSeconds: lag?.seconds })),
+    };
+  }
+
+  get #node(): MembershipEffects {
+    if (this.#effects === undefined) throw new Error("the node has not started yet");
+    return this.#effects;
+  }
+}
+
+/** A member signs whatever bytes it likes, and the listener refuses all its pins if one is no certificate. */
+const isCertificate = (der: Uint8Array): boolean => {
+  try {
+    const { notBeforeMs, notAfterMs } = summarizeCertificate(der);
+    return !Number.isNaN(notBeforeMs + notAfterMs);
+  } catch {
+    return false;
+  }
+};
+
+const originsOf = ({ members }: MembershipService): ReadonlySet<string> =>
+  new Set(members.flatMap(({ origin }) => origin ?? []));

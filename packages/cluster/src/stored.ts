@@ -1,0 +1,2 @@
+export { readMembership } from "./membership/membership-file.js";
+export { readLearnedCertificates } from "./renewal/learned-certificates-file.js";

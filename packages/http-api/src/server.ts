@@ -1,0 +1,1 @@
+export { type HttpServer, listenHttp, type ServerTls } from "./server/http-server.js";

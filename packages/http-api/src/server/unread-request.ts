@@ -1,0 +1,64 @@
+import { STATUS_CODES } from "node:http";
+import type { Duplex } from "node:stream";
+import { Problem, problemResponse } from "@concordat/json";
+import { codeOf } from "@concordat/system";
+
+/**
+ * The limit for a request's address and headers together. A filter has up to 8,192 characters, each of which takes up
+ * to nine bytes in an address.
+ */
+export const HEADER_BYTES_MAX = 96 * 1024;
+
+interface ReadFailure {
+  readonly rawPacket?: Buffer;
+  /** The number of bytes of `rawPacket` that were parsed. */
+  readonly bytesParsed?: number;
+}
+
+/** Why a request did not reach the API; `undefined` if the connection is gone. */
+export const unreadRequestProblem = (error: Error & ReadFailure): Problem | undefined => {
+  const code = codeOf(error) ?? "";
+  if (code === "HPE_HEADER_OVERFLOW") {
+    const detail = `the address and the headers of a request may have ${HEADER_BYTES_MAX} bytes together: shorten the filter`;
+    return new Problem("headers_too_large", detail);
+  }
+  if (code === "ERR_HTTP_REQUEST_TIMEOUT")
+    return new Problem("request_timeout", "the request did not arrive whole in time: send it again");
+  if (!code.startsWith("HPE_")) return undefined;
+  const header = headerAt(error);
+  if (header === undefined)
+    return new Problem("malformed_request", `this is not HTTP/1.1 (${error.message.replace(/^Parse Error: /, "")})`);
+  return new Problem(
+    "malformed_request",
+    `the header ${header} holds a line break or a control character, as a token does that was read from a file with the end of its line: remove it`,
+  );
+};
+
+/** The header at which parsing stopped, without its value, which may be secret. */
+const headerAt = ({ rawPacket, bytesParsed = 0 }: ReadFailure): string | undefined => {
+  const before = rawPacket?.toString("latin1", 0, bytesParsed + 1) ?? "";
+  return /\n([\w-]+):[^\n]*\n?$/.exec(before)?.[1];
+};
+
+/** How long the client may take to read the answer while the rest of its request stays unread. */
+const LINGER_MS = 1_000;
+
+/** Answers an unreadable request and closes the connection. */
+export const answerUnreadRequest = async (error: Error, socket: Duplex): Promise<void> => {
+  const problem = unreadRequestProblem(error);
+  if (problem === undefined || !socket.writable) {
+    socket.destroy();
+    return;
+  }
+  const timer = setTimeout(() => socket.destroy(), LINGER_MS);
+  socket.once("close", () => clearTimeout(timer));
+  const response = problemResponse(problem);
+  const body = Buffer.from(await response.arrayBuffer());
+  const head = [
+    `HTTP/1.1 ${response.status} ${STATUS_CODES[response.status]}`,
+    ...[...response.headers].map(([name, value]) => `${name}: ${value}`),
+    `content-length: ${body.length}`,
+    "connection: close",
+  ];
+  socket.end(Buffer.concat([Buffer.from(`${head.join("\r\n")}\r\n\r\n`), body]));
+};

@@ -1,0 +1,17 @@
+export { type BackupSource, backupSource } from "./read/backup-source.js";
+export { quoted, shortened, writeCell } from "./read/cell.js";
+export { type Decision, decisionOf } from "./read/decision.js";
+export { remedyOf } from "./read/file-refusal.js";
+export { presentMembers } from "./read/foreign-values.js";
+export { CORRECT, rulesOfAll, type Schema, UnclearFile } from "./read/import-options.js";
+export { jsonRow } from "./read/json-rows.js";
+export type { DecimalSign } from "./read/local-number.js";
+export { unpacked } from "./read/open-bytes.js";
+export { type OpenedImport, type OpenOptions, openImport, type PlannedBytes, planBytes } from "./read/open-import.js";
+export { rowsOf } from "./read/plan.js";
+export { typedUuid } from "./read/row.js";
+export { RowIdentity } from "./read/row-identity.js";
+export { type SendOptions, sendRows } from "./read/send.js";
+export { type Doubt, EXAMPLES_MAX, SentRows } from "./read/sent-rows.js";
+export type { ColumnPlan, TablePlan } from "./read/table-plan.js";
+export { tableOf } from "./read/write-table.js";

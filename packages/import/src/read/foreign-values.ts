@@ -1,0 +1,98 @@
+import { isJsonObject, isTagged, type Json, type JsonObject, mapMembers, parseTypedJson } from "@concordat/json";
+import { UnclearFile } from "./import-options.js";
+
+/**
+ * Removes null members, with which tables and programs express a missing value. A null in a list stays, because
+ * removing it would move the values behind it.
+ */
+export const presentMembers = (object: JsonObject): JsonObject =>
+  mapMembers(Object.fromEntries(Object.entries(object).filter(([, member]) => member !== null)), present);
+
+const present = (json: Json): Json => {
+  if (Array.isArray(json)) return (json as readonly Json[]).map(present);
+  if (!isJsonObject(json)) return json;
+  if (isTagged(json)) return isJsonObject(json.$object) ? { $object: presentMembers(json.$object) } : json;
+  const members = presentMembers(json);
+  // The remaining members may look like a tagged value, so tag the object.
+  return isTagged(members) ? { $object: members } : members;
+};
+
+/** Replaces the objects with which MongoDB (Extended JSON) and DynamoDB write a value of a type. */
+export const plainValues = (object: JsonObject): JsonObject => {
+  // An export of DynamoDB to S3 has each entry in `Item`.
+  const { Item } = object;
+  if (isJsonObject(Item) && Object.keys(object).length === 1 && isDynamo(Item)) return plainValues(Item);
+  return mapMembers(object, isDynamo(object) ? dynamoOrNull : mongoValue);
+};
+
+const isDynamo = (object: JsonObject): boolean =>
+  Object.values(object).every((value) => dynamoValue(value) !== undefined);
+
+const mongoValue = (json: Json): Json => {
+  if (Array.isArray(json)) return (json as readonly Json[]).map(mongoValue);
+  if (!isJsonObject(json)) return json;
+  const names = Object.keys(json);
+  const [type = ""] = names;
+  const isTyped = Object.hasOwn(MONGO_TYPES, type) && names.every((name) => name.startsWith("$"));
+  const value = isTyped ? MONGO_TYPES[type]?.(json[type] ?? null, json) : undefined;
+  return value === undefined ? mapMembers(json, mongoValue) : value;
+};
+
+const textIn = (json: Json): Json | undefined => (typeof json === "string" ? json : undefined);
+const number = (json: Json): Json | undefined => (typeof json === "string" ? numberIn(json) : undefined);
+const unread = (type: string, remedy = "take it out"): never => {
+  throw new UnclearFile(`has a ${type} of MongoDB, which is no value here: ${remedy}`);
+};
+
+/** All types of Extended JSON, in both of its versions: mongodb.com/docs/manual/reference/mongodb-extended-json. */
+const MONGO_TYPES: Readonly<Record<string, (value: Json, object: JsonObject) => Json | undefined>> = {
+  $numberInt: number,
+  $numberLong: number,
+  $numberDouble: number,
+  $numberDecimal: number,
+  $oid: textIn,
+  $symbol: textIn,
+  $uuid: textIn,
+  $code: (code, { $scope }) => ($scope === undefined ? textIn(code) : undefined),
+  $date: (date) => {
+    const time = mongoValue(date);
+    const isTime = typeof time === "number" && Math.abs(time) <= 8.64e15;
+    return isTime ? new Date(time).toISOString() : time;
+  },
+  $timestamp: (time) => time,
+  $regularExpression: (json) => (isJsonObject(json) ? `/${json.pattern}/${json.options}` : undefined),
+  $regex: (pattern, { $options = "" }) => `/${pattern}/${$options}`,
+  $binary: (json, { $type = null }) => {
+    const { base64, subType } = isJsonObject(json) ? json : { base64: json, subType: $type };
+    if (typeof base64 !== "string") return undefined;
+    const type = Number.parseInt(String(subType), 16);
+    if (type === 3) unread("$binary with subType 03", "it is a uuid whose order of bytes only its program knows");
+    const digits = Buffer.from(base64, "base64").toString("hex");
+    return type === 4 ? digits.replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-") : { $bytes: base64 };
+  },
+  $undefined: () => null,
+  $minKey: () => unread("$minKey"),
+  $maxKey: () => unread("$maxKey"),
+};
+
+/** Such as NaN, which JSON lacks, the text stays. */
+const numberIn = (text: string): Json =>
+  /^-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?$/.test(text) ? parseTypedJson(text) : text;
+
+const dynamoValue = (json: Json): Json | undefined => {
+  const [[type, value = null] = [], other] = isJsonObject(json) ? Object.entries(json) : [];
+  if (other) return undefined;
+  const list = Array.isArray(value) ? (value as readonly Json[]) : undefined;
+  if (type === "S" && typeof value === "string") return value;
+  if (type === "N" && typeof value === "string") return numberIn(value);
+  if (type === "BOOL" && typeof value === "boolean") return value;
+  if (type === "B" && typeof value === "string") return { $bytes: value };
+  if (type === "NULL") return null;
+  if (type === "SS" && list) return list;
+  if (type === "NS" && list) return list.map((one) => numberIn(String(one)));
+  if (type === "BS" && list) return list.map((one) => ({ $bytes: one }));
+  if (type === "L" && list) return list.map(dynamoOrNull);
+  return type === "M" && isJsonObject(value) ? mapMembers(value, dynamoOrNull) : undefined;
+};
+
+const dynamoOrNull = (json: Json): Json => dynamoValue(json) ?? null;

@@ -1,0 +1,113 @@
+import { TextError } from "@concordat/config";
+import {
+  ENTRY_MEMBERS,
+  isJsonObject,
+  type Json,
+  JsonError,
+  type JsonObject,
+  jsonDocuments,
+  parseTypedJson,
+} from "@concordat/json";
+import { textLines } from "@concordat/system";
+import { plainValues, presentMembers } from "./foreign-values.js";
+import { CORRECT, UnclearFile } from "./import-options.js";
+import { type JsonPlan, listInMember } from "./json-plan.js";
+import { ENTRY_BYTES_MAX, inLine, NO_UUID, type Row, typedUuid } from "./row.js";
+
+/** Reads `{"uuid": "…" (optional), "attributes": {…}}`, and lines of an export. @throws TextError */
+export async function* jsonRows(pieces: AsyncIterable<string>, plan: JsonPlan): AsyncGenerator<Row> {
+  if (plan.layout === "lines") {
+    let line = 0;
+    for await (const texts of textLines(pieces, ENTRY_BYTES_MAX))
+      for (const text of texts) {
+        line += 1;
+        if (text.trim() !== "") yield jsonRow(text, plan, line);
+      }
+    return;
+  }
+  const decoder = new TextDecoder();
+  const documents = jsonDocuments(listInMember(pieces, plan.rows[0]), ENTRY_BYTES_MAX);
+  for await (const { line, columnsBefore, bytes } of documents)
+    yield jsonRow(decoder.decode(bytes), plan, line, columnsBefore);
+}
+
+/** @param columnsBefore the position of the text in its line @throws TextError */
+export const jsonRow = (text: string, plan: JsonPlan, line: number, columnsBefore = 0): Row => {
+  try {
+    return inLine(line, () => rowOf(entryIn(parseTypedJson(text), plan), text, line));
+  } catch (error) {
+    if (!(error instanceof JsonError)) throw error;
+    const column = error.line === 1 ? columnsBefore + error.column : error.column;
+    const message = `is not valid JSON, at column ${column}: ${slipIn(text) ?? error.reason}`;
+    throw new TextError(message, line + error.line - 1, CORRECT);
+  }
+};
+
+const entryIn = (document: Json, { isBare, rows }: JsonPlan): JsonObject => {
+  const json = rows.slice(1).reduce((outer, member) => (isJsonObject(outer) && outer[member]) || null, document);
+  if (!isJsonObject(json)) throw new UnclearFile('is no object: write {"attributes": {…}}');
+  if (!isBare || (isJsonObject(json.attributes) && strayMember(json) === undefined)) return json;
+  const { uuid = null, ...attributes } = json;
+  const isUuid = typeof uuid !== "string" || typedUuid(uuid) !== undefined;
+  return isUuid ? { uuid, attributes: plainValues(attributes) } : { attributes: plainValues(json) };
+};
+
+const rowOf = (json: JsonObject, text: string, line: number): Row => {
+  const { attributes, hiddenValues, createdAt, modifiedAt, state, conflictOf, uuid: typed = null } = json;
+  const stray = strayMember(json);
+  if (stray !== undefined) throw new UnclearFile(strayWords(json, JSON.stringify(stray)));
+  if (!isJsonObject(attributes)) throw new UnclearFile('has no "attributes" object');
+  if (hiddenValues !== undefined && !isJsonObject(hiddenValues))
+    throw new UnclearFile('has "hiddenValues" that are no object');
+  if (typed !== null && typeof typed !== "string") throw new UnclearFile('has a "uuid" that is no string');
+  const uuid = typed === null ? undefined : typedUuid(typed);
+  if (typed !== null && !uuid) throw new UnclearFile(`has the "uuid" ${JSON.stringify(typed)}, ${NO_UUID}`);
+  if (state !== undefined && (uuid === undefined || typeof state !== "string"))
+    throw new UnclearFile('has a "state" that is no string, or no "uuid"');
+  const formerOf = state === undefined && typeof conflictOf === "string" ? typedUuid(conflictOf) : undefined;
+  const isWhole = uuid !== undefined && state === undefined && hiddenValues === undefined && !formerOf;
+  const [, seconds, micros] = (isWhole && /^(.*)\.(\d{6})Z$/.exec(String(modifiedAt))) || [];
+  // Most lines have no null, in any notation, and need no copy.
+  const present = /null|undefined/i.test(text) ? presentMembers(attributes) : attributes;
+  const isEmptied = uuid === undefined && present !== attributes;
+  return {
+    line,
+    uuid: formerOf ?? uuid,
+    isAddition: formerOf && true,
+    // In a list, null is an empty cell.
+    attributes: isEmptied ? { ...attributes, ...present } : present,
+    identity: isEmptied ? JSON.stringify(present) : undefined,
+    hiddenValues,
+    exported: createdAt !== undefined && text.length >= LARGE_CHARACTERS_MIN ? true : undefined,
+    state,
+    hasUnread: json.unread !== undefined,
+    since: micros === undefined ? undefined : Date.parse(`${seconds}Z`) * 1_000 + Number(micros),
+  };
+};
+
+/** An entry with a shorter line is never over the size limit for writes. */
+const LARGE_CHARACTERS_MIN = 1 << 20;
+
+/** All members of an exported entry. This node sets most of them itself. */
+const MEMBERS: ReadonlySet<string> = new Set([...ENTRY_MEMBERS, "deletedAt", "state"]);
+
+const strayMember = (json: JsonObject): string | undefined => Object.keys(json).find((name) => !MEMBERS.has(name));
+
+const strayWords = (json: JsonObject, name: string): string => {
+  const { modifiedAt, attributes } = json;
+  const [list] = Object.entries(json).find(([, member]) => Array.isArray(member) && isJsonObject(member[0])) ?? [];
+  const rows = list === undefined ? "" : `; if the entries are in its list, add --rows ${list} instead`;
+  if (modifiedAt !== undefined)
+    return `was exported by a newer version, which says ${name} of an entry: import it with that version, or take ${name} out of every line`;
+  return attributes === undefined
+    ? `has no "attributes", but ${name}: if its members are the attributes, run concordat import --bare FILE${rows}`
+    : `has ${name} beside "attributes": what belongs to the entry goes inside "attributes", or, if all of it does, run concordat import --bare FILE`;
+};
+
+/** What other formats allow, and JSON does not. */
+const slipIn = (text: string): string | undefined => {
+  if (/^\s*(?:#|\/\/|\/\*)/.test(text)) return "this is a comment, and JSON has none: take it out";
+  if (/\r(?!\n|$)/.test(text)) return "lines end as on an old Mac: tr '\\r' '\\n' < FILE | concordat import -";
+  if (/[:[,]\s*-?(?:NaN|Infinity)\b/.test(text)) return "NaN and Infinity are no JSON: write null";
+  return /,\s*[}\]]/.test(text) ? "nothing may follow the last comma: take it out" : undefined;
+};

@@ -1,0 +1,107 @@
+import { isUtf8 } from "node:buffer";
+import type { Json } from "@concordat/json";
+import { textLines } from "@concordat/system";
+import { type Schema, UnclearFile } from "./import-options.js";
+import { ENTRY_BYTES_MAX, inLine, type Row, typedUuid } from "./row.js";
+
+/** Entries of a directory, as LDIF (RFC 2849) has them. */
+export interface LdifPlan {
+  readonly kind: "ldif";
+  /** The attributes that are lists everywhere, since some entry has several values. */
+  readonly lists: readonly string[];
+}
+
+/** `undefined` if the text is no LDIF. */
+export const planLdif = (head: string, schema: Schema): LdifPlan | undefined => {
+  if (!/^\s*(?:[# ][^\n]*\n|\r?\n|(?:version|ref):[^\n]*\n)*dn::?\s/i.test(head)) return undefined;
+  const lists = new Set(Object.keys(schema).filter((name) => schema[name]?.merge === "set"));
+  for (const { fields } of head.split(/\r?\n/).flatMap(recordReader())) {
+    const names = fields.map((field) => field.split(":", 1)[0] ?? "");
+    for (const [index, name] of names.entries()) if (names.indexOf(name) < index) lists.add(name);
+  }
+  return { kind: "ldif", lists: [...lists] };
+};
+
+/** @throws TextError */
+export async function* ldifRows(text: AsyncIterable<string>, plan: LdifPlan): AsyncGenerator<Row> {
+  const read = recordReader();
+  const rowOf = (record: LdifRecord): Row => inLine(record.line, () => readRecord(record, plan));
+  for await (const lines of textLines(text, ENTRY_BYTES_MAX)) for (const one of lines.flatMap(read)) yield rowOf(one);
+  yield* read("").map(rowOf);
+}
+
+interface LdifRecord {
+  readonly line: number;
+  readonly fields: readonly string[];
+}
+
+/** Takes lines, and returns a record once it has ended: at an empty line, or at the next dn where files were joined. */
+const recordReader = (): ((text: string) => readonly LdifRecord[]) => {
+  let [number, line] = [0, 0];
+  let fields: string[] = [];
+  // Capitals make no other attribute.
+  const spellings = new Map<string, string>();
+  const spelling = (name: string): string => {
+    if (!spellings.has(name.toLowerCase())) spellings.set(name.toLowerCase(), name);
+    return spellings.get(name.toLowerCase()) ?? name;
+  };
+  return (text) => {
+    number += 1;
+    const isEnd = text.trim() === "" || (/^dn:/i.test(text) && line > 0);
+    const said = isEnd ? fields.filter((field) => !field.startsWith("#")) : [];
+    // The version of the format stands before the first entry of each file.
+    const isBeforeDn = (at: number): boolean => at === 0 || (at === said.length - 1 && text.trim() !== "");
+    const own = said.filter((field, at) => !(isBeforeDn(at) && /^version: *1\s*$/i.test(field)));
+    const ended = { line, fields: own.map((field) => field.replace(/^[^:]*/, spelling)) };
+    if (isEnd) [line, fields] = [0, []];
+    if (text.trim() !== "") fields.push(text.startsWith(" ") ? `${fields.pop() ?? ""}${text.slice(1)}` : text);
+    if (/^[^#]*\S/.test(text)) line ||= number;
+    // `ldapsearch` ends with what it says of its search.
+    const isRemark = /^(?:$|search:|result:|ref:)/.test(ended.fields[0] ?? "");
+    return isRemark && !ended.fields.some(isFailure) ? [] : [ended];
+  };
+};
+
+const isFailure = (field: string): boolean => /^result: [1-9]/.test(field);
+
+/** Kanidm, OpenLDAP and 389 Directory Server each have another name for the uuid of an entry. The first counts. */
+const UUID_NAMES = ["uuid", "entryuuid", "nsuniqueid"];
+
+const readRecord = ({ line, fields }: LdifRecord, { lists }: LdifPlan): Row => {
+  if (!/^dn:/i.test(fields[0] ?? "")) {
+    const failure = fields.find(isFailure);
+    if (failure)
+      throw new UnclearFile(
+        `says that entries are missing (${failure})`,
+        "search again, page by page: ldapsearch -E pr=500/noprompt",
+      );
+    throw new UnclearFile("begins an entry of LDIF without its dn");
+  }
+  const values = new Map<string, readonly Json[]>();
+  for (const field of fields) {
+    const [, name, form, value = ""] = /^([\w.;=*-]+):([:<]?) *(.*)$/s.exec(field) ?? [];
+    if (!name) throw new UnclearFile(`begins an entry with ${JSON.stringify(field.slice(0, 40))}, which is no LDIF`);
+    if (/^(?:changetype|control)$/i.test(name) && value !== "add") {
+      const message = `begins a change (${name}: ${value}), and import takes entries`;
+      throw new UnclearFile(message, "export them, as ldapsearch does");
+    }
+    if (form === "<") {
+      const message = `begins an entry whose ${name} is at ${value}, which import does not read`;
+      throw new UnclearFile(message, `write it as ${name}:: in base64`);
+    }
+    if (!/^changetype$/i.test(name))
+      values.set(name, [...(values.get(name) ?? []), form ? bytesIn(value) : value.trimEnd()]);
+  }
+  const [key = "", [named = ""] = []] =
+    UUID_NAMES.flatMap((one) => [...values].filter(([name]) => name.toLowerCase() === one))[0] ?? [];
+  const uuid = typedUuid(String(named).replaceAll("-", ""));
+  if (uuid) values.delete(key);
+  const attributes = [...values].map(([name, all]) => [name, all.length > 1 || lists.includes(name) ? all : all[0]]);
+  return { line, uuid, isComplete: uuid ? undefined : true, attributes: Object.fromEntries(attributes) };
+};
+
+/** Text in base64, or else bytes. */
+const bytesIn = (base64: string): Json => {
+  const bytes = Buffer.from(base64, "base64");
+  return isUtf8(bytes) ? bytes.toString() : { $bytes: base64 };
+};

@@ -1,0 +1,70 @@
+import { createReadStream, type ReadStream } from "node:fs";
+import { access, constants, stat } from "node:fs/promises";
+import { Readable } from "node:stream";
+import { pipeline } from "node:stream/promises";
+import { createGunzip } from "node:zlib";
+import { CommandError, codeOf, EXIT_CODE, systemReason } from "@concordat/system";
+
+/** The bytes of a file, or of stdin for `-`. */
+export const openBytes = (file: string): ReadStream | typeof process.stdin =>
+  file === "-" ? process.stdin : createReadStream(file);
+
+/** The size of a file; `undefined` for a pipe, which can be read only once. @throws CommandError. */
+export const sizeOf = async (file: string): Promise<number | undefined> => {
+  if (file === "-") return undefined;
+  const options = { exitCode: EXIT_CODE.usage, code: "unreadable" } as const;
+  const [found] = await Promise.all([stat(file), access(file, constants.R_OK)]).catch((cause: unknown) => {
+    throw new CommandError(`cannot read ${file}: ${systemReason(cause)}`, { ...options, cause });
+  });
+  if (!found.isDirectory()) return found.isFile() ? found.size : undefined;
+  throw new CommandError(`cannot read ${file}: it is a directory`, { ...options, remedy: "name a file in it" });
+};
+
+export interface StreamHead {
+  readonly first: readonly Uint8Array[];
+  /** Whether nothing follows `first`. */
+  readonly isWhole: boolean;
+  /** `first` again, and the rest. */
+  readonly all: AsyncIterable<Uint8Array>;
+}
+
+/** Reads at least the first `length` bytes of `chunks`, if there are that many. */
+export const headOf = async (chunks: AsyncIterable<Uint8Array>, length: number): Promise<StreamHead> => {
+  const iterator = chunks[Symbol.asyncIterator]();
+  const first: Uint8Array[] = [];
+  let bytes = 0;
+  while (bytes < length) {
+    const { done, value } = await iterator.next();
+    if (done) break;
+    first.push(value);
+    bytes += value.length;
+  }
+  async function* all(): AsyncGenerator<Uint8Array> {
+    try {
+      yield* first;
+      yield* { [Symbol.asyncIterator]: () => iterator };
+    } finally {
+      await iterator.return?.();
+    }
+  }
+  return { first, isWhole: bytes < length, all: all() };
+};
+
+export const isGzip = (head: Uint8Array): boolean => head[0] === 0x1f && head[1] === 0x8b;
+
+/** Decompresses gzip data, and returns other data unchanged. Throws a `CommandError` if the gzip data is damaged. */
+export async function* unpacked(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const { first, all } = await headOf(chunks, 2);
+  if (!isGzip(Buffer.concat(first, 2))) return yield* all;
+  const gunzip = createGunzip();
+  // Errors of the input also end the loop below.
+  pipeline(Readable.from(all, { objectMode: false }), gunzip).catch(() => undefined);
+  try {
+    // The data may be compressed more than once.
+    yield* unpacked(gunzip);
+  } catch (cause) {
+    if (!codeOf(cause)?.startsWith("Z_")) throw cause;
+    const remedy = "compare it with where it was copied from: gzip -t FILE checks it";
+    throw new CommandError("the gzip file is damaged or cut off", { code: "unreadable", remedy, cause });
+  }
+}

@@ -1,0 +1,116 @@
+import { setImmediate } from "node:timers/promises";
+import { TextError } from "@concordat/config";
+import type { ImportedRows, ImportRequest } from "../write/import-request.js";
+import type { Row } from "./row.js";
+import { RowIdentity } from "./row-identity.js";
+import { type ImportBatch, type RowText, SentRows } from "./sent-rows.js";
+
+export interface SendOptions {
+  readonly request: Omit<ImportRequest, "line" | "rows">;
+  /** Posts to a route below `/imports`. */
+  readonly post: <Answer>(route: string, body: unknown) => Promise<Answer>;
+  /** The uuids of the entries to import; all by default. */
+  readonly only?: ReadonlySet<string> | undefined;
+  readonly onAnswer?: (sent: SentRows) => void;
+  /** Sends no more batches after it aborts, but waits for the one in transit. */
+  readonly signal?: AbortSignal;
+}
+
+/**
+ * Many entries share the cost of a transaction. With more, the daemon holds up other requests for longer, needs more
+ * memory, and is no faster.
+ */
+const BATCH_ROWS_MAX = 500;
+/** In UTF-16 units of JSON. Far below the daemon's limit for a request, unless one entry is larger. */
+const BATCH_CHARACTERS_MAX = 1024 * 1024;
+/** Rows that follow from others, as hidden values and additions do, wait for those, up to this much JSON. */
+const HELD_CHARACTERS_MAX = 64 * 1024 * 1024;
+
+/** Sends rows in their order, and reads a batch while the one before is written. Stops at a bad row or a failure. */
+export const sendRows = async (rows: AsyncIterable<Row>, options: SendOptions): Promise<SentRows> => {
+  const { request, post, onAnswer, signal } = options;
+  const sent = new SentRows(request.key);
+  const send = async (batch: ImportBatch): Promise<void> => {
+    const line = batch.at(-1)?.line ?? 0;
+    sent.lastLineSent = Math.max(sent.lastLineSent, line);
+    const body = `${JSON.stringify({ ...request, line }).slice(0, -1)},"rows":[${batch.map(({ json }) => json).join()}]}`;
+    sent.add(batch, await post<ImportedRows>("rows", body));
+    onAnswer?.(sent);
+  };
+  let inFlight: Promise<unknown> | undefined;
+  try {
+    for await (const batch of batchesOf(rows, options, sent)) {
+      await inFlight;
+      if (sent.failure || signal?.aborted) break;
+      inFlight = send(batch).catch((error: unknown) => Object.assign(sent, { failure: { batch, error } }));
+      // The request leaves only when the event loop turns.
+      await setImmediate();
+    }
+  } finally {
+    await inFlight;
+  }
+  return sent;
+};
+
+async function* batchesOf(
+  rows: AsyncIterable<Row>,
+  { request, only }: SendOptions,
+  sent: SentRows,
+): AsyncGenerator<ImportBatch> {
+  const identity = new RowIdentity(request.file);
+  const [ready, held] = [new Batches(), new Batches()];
+  try {
+    for await (const row of rows) {
+      if (only && !only.has(row.uuid ?? "")) continue;
+      if (row.hasUnread) sent.withUnread += 1;
+      const isHeld = (row.hiddenValues || row.isAddition) && held.characters < HELD_CHARACTERS_MAX;
+      (isHeld ? held : ready).add(textOfRow(row, identity));
+      if (ready.all.length > 1) yield* ready.all.splice(0, 1);
+    }
+  } catch (error) {
+    if (!(error instanceof TextError)) throw error;
+    sent.badRow = error;
+  }
+  yield* sent.badRow ? ready.all : [...ready.all, ...held.all];
+}
+
+/** A large row is a batch by itself, so that only it fails if it is too large. */
+class Batches {
+  readonly all: RowText[][] = [];
+  characters = 0;
+  /** The characters before the last batch. */
+  #before = 0;
+
+  add(row: RowText): void {
+    const fits = this.characters - this.#before + row.json.length <= BATCH_CHARACTERS_MAX;
+    if (!fits || (this.all.at(-1)?.length ?? BATCH_ROWS_MAX) === BATCH_ROWS_MAX) {
+      this.all.push([]);
+      this.#before = this.characters;
+    }
+    this.all.at(-1)?.push(row);
+    this.characters += row.json.length;
+  }
+}
+
+const textOfRow = (row: Row, identity: RowIdentity): RowText => {
+  const { line, attributes, isPart, isComplete, base, since, isAddition, hiddenValues, exported, state } = row;
+  const { uuid, former, times } = row.uuid ? { uuid: row.uuid } : identity.of(row);
+  const isDerived = former && true;
+  // An object of one shape is written several times as fast as one that is put together.
+  const json = JSON.stringify({
+    uuid,
+    attributes,
+    isDerived,
+    former,
+    times,
+    isPart,
+    isComplete,
+    base,
+    since,
+    isAddition,
+    hiddenValues,
+    exported,
+    state,
+  });
+  return { line, json, derived: former && uuid, isExported: (base ?? since) !== undefined };
+};

@@ -1,0 +1,116 @@
+import { TextError } from "@concordat/config";
+import { isJsonObject, isTagged, type Json } from "@concordat/json";
+import { formatBytes } from "@concordat/system";
+import { type Cell, canonicalCell, quoted, readCell } from "./cell.js";
+import { type Column, cellFault } from "./column.js";
+import { CsvReader } from "./csv-reader.js";
+import { CORRECT, UnclearFile } from "./import-options.js";
+import { ENTRY_BYTES_MAX, inLine, NO_UUID, type Row, typedUuid } from "./row.js";
+import { isDrawn, isSameRow } from "./table-layout.js";
+import type { TablePlan } from "./table-plan.js";
+import { isMarkCell } from "./write-table.js";
+
+/** The rows of a table as its plan reads them. @throws TextError */
+export async function* tableRows(text: AsyncIterable<string>, plan: TablePlan): AsyncGenerator<Row> {
+  const csv = new CsvReader(plan.separator);
+  const names = plan.columns.map(({ name }) => name);
+  const readRow = rowReader(plan);
+  let lineBefore = 0;
+  const recordAt = (index: number): readonly string[] => csv.rows[index]?.record ?? [];
+  /** Where lists were joined, the table begins again: with the names, or a title like the one above them. */
+  const isAgain = (index: number): boolean =>
+    isSameRow(recordAt(index), names) ||
+    plan.titles.some(
+      ([title = ""], at) =>
+        firstWord(recordAt(index)[0] ?? "") === firstWord(title) &&
+        isSameRow(recordAt(index + plan.titles.length - at), names),
+    );
+  for await (const piece of withEnd(text)) {
+    const mistake = csv.feed(piece);
+    // A row that may be a title waits for those after it.
+    const count = Math.max(csv.rows.length - (mistake || piece === undefined ? 0 : plan.titles.length), 0);
+    for (const [index, { record, line: end }] of csv.rows.slice(0, count).entries()) {
+      const line = lineBefore + 1;
+      lineBefore = end;
+      if (line <= plan.linesAbove || record.every((cell) => cell === "")) continue;
+      if (!isAgain(index) && !isDrawn(record)) yield inLine(line, () => readRow(record, line));
+    }
+    csv.rows.splice(0, count);
+    if (mistake)
+      throw new TextError(mistake === "CSV_MAX_RECORD_SIZE" ? TOO_LARGE : OPEN_QUOTE, lineBefore + 1, CORRECT);
+  }
+}
+
+async function* withEnd(text: AsyncIterable<string>): AsyncGenerator<string | undefined> {
+  yield* text;
+  yield undefined;
+}
+
+const firstWord = (cell: string): string => cell.split(/[\s:]/, 1)[0] ?? "";
+
+const OPEN_QUOTE = "begins a value in quotes that does not end: close it, or write two quotes for one inside it";
+const TOO_LARGE = `has more than ${formatBytes(ENTRY_BYTES_MAX)}, more than an entry may have`;
+
+const rowReader = ({ columns, decimal, hasShortRows }: TablePlan) => {
+  const names = new Set(columns.map(({ name }) => name));
+  const [uuidIndex = -1, markIndex = -1] = ["uuid", "mark"].map((one) => columns.findIndex(({ use }) => use === one));
+  // Parents come before their members.
+  const ofAttributes = columns
+    .map((column, index) => ({ ...column, index, decimal }))
+    .filter(({ use }) => use === "attribute")
+    .sort((one, other) => one.path.length - other.path.length);
+  return (record: readonly string[], line: number): Row => {
+    if (record.length === 1 && columns.length > 2 && !hasShortRows)
+      throw new UnclearFile(`has 1 column, and the table has ${columns.length}`);
+    if (record.length > 1 && record.every((cell) => names.has(cell)))
+      throw new UnclearFile("has the names of the columns in another order: import what follows as a file of its own");
+    const stray = record.findIndex((cell, index) => cell !== "" && !columns[index]?.name);
+    if (stray >= 0)
+      throw new UnclearFile(`has ${quoted(record[stray] ?? "")} in column ${stray + 1}, which has no name`);
+    const given = uuidIndex >= 0 && record[uuidIndex];
+    const uuid = given ? typedUuid(given) : undefined;
+    if (given && uuid === undefined) throw new UnclearFile(`has the uuid ${quoted(given)}, ${NO_UUID}`);
+    const base = (uuid && record[markIndex]) || undefined;
+    if (base && !isMarkCell(base))
+      throw new UnclearFile(
+        `has ${quoted(base)} where the export noted what the row had: put that back, or empty the cell`,
+      );
+    const attributes: Record<string, Json> = {};
+    let [identity, name]: (string | undefined)[] = [];
+    for (const column of ofAttributes) {
+      const text = record[column.index] ?? "";
+      const cell = readCell(text, column);
+      const fault = cellFault(column, text, cell);
+      if (fault) throw new UnclearFile(`${fault[0]}, in column ${quoted(column.name)}: ${fault[1]}`);
+      if (!place(attributes, column.path, valueIn(column, text, cell)))
+        throw new UnclearFile(
+          `has a value in column ${quoted(column.name)}, and one for all of ${quoted(column.path[0] ?? "")}`,
+        );
+      if (cell.json === null || uuid) continue;
+      const canonical = canonicalCell(text, column.isText ? readCell(text, { ...column, isText: false }) : cell);
+      identity = `${identity === undefined ? "" : `${identity}\n`}${column.name}\n${canonical}`;
+      name ??= canonical;
+    }
+    return { line, uuid, attributes, isPart: true, base, name, identity: identity ?? "" };
+  };
+};
+
+/** Null for an empty cell. */
+const valueIn = (column: Column, text: string, { type, json }: Cell): Json => {
+  if (type === "empty") return null;
+  const value = column.type === "text" && type !== "text" && type !== "json" ? text : json;
+  // As a whole, not member by member.
+  return type === "json" && isJsonObject(value) && !isTagged(value) ? { $object: value } : value;
+};
+
+/** Sets the member at `path`. Returns `false` if something else is in its way. */
+const place = (object: Record<string, Json>, path: readonly string[], json: Json, depth = 0): boolean => {
+  const name = path[depth] ?? "";
+  const isLast = depth === path.length - 1;
+  const current = isLast || !Object.hasOwn(object, name) ? null : (object[name] as Json);
+  if (current !== null && (!isJsonObject(current) || isTagged(current))) return json === null;
+  const value = isLast ? json : (current ?? {});
+  if (name !== "__proto__") object[name] = value;
+  else Object.defineProperty(object, name, { value, configurable: true, enumerable: true, writable: true });
+  return isLast || place(value as Record<string, Json>, path, json, depth + 1);
+};

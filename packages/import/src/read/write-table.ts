@@ -1,0 +1,107 @@
+import { strictTexts } from "@concordat/config";
+import { isJsonObject, isTagged, type Json, type JsonObject, parseTypedJson } from "@concordat/json";
+import { textLines } from "@concordat/system";
+import { printsOfColumn } from "../write/cells.js";
+import { writeCell, writePath } from "./cell.js";
+import type { DecimalSign } from "./local-number.js";
+
+/**
+ * A table of exported lines that `import` reads back as they were, also after a spreadsheet has saved it. Reads them
+ * twice, because the first row has to name every column. Throws an error if a column came in between.
+ */
+export async function* tableOf(
+  lines: () => AsyncIterable<Uint8Array>,
+  decimal: DecimalSign,
+): AsyncGenerator<Uint8Array> {
+  const places = new Map<string, AttributeColumns>();
+  for await (const { attributes } of entriesIn(lines()))
+    for (const [name, json] of Object.entries(attributes)) {
+      const place = places.get(name) ?? new AttributeColumns(name);
+      places.set(name, place);
+      place.add(json);
+    }
+  const columns = new Map([...places.values()].flatMap(({ types }) => [...types]));
+  const separator = decimal === "comma" ? ";" : ",";
+  const encoder = new TextEncoder();
+  // What each row had, so that an import sees what was edited.
+  const mark = columns.has(MARK_COLUMN) ? [] : [MARK_COLUMN];
+  const row = (cells: Iterable<string>): string =>
+    `${[...cells].map((cell) => quotedCell(cell, separator)).join(separator)}\r\n`;
+  // Spreadsheets know UTF-8 by its mark.
+  let rows = `\ufeff${row(["uuid", ...columns.keys(), ...mark])}`;
+  for await (const { uuid, attributes } of entriesIn(lines())) {
+    const cells = new Map([...columns.keys()].map((name) => [name, ""]));
+    const prints = [MARK];
+    for (const [attribute, value] of Object.entries(attributes))
+      for (const [name, json, path] of places.get(attribute)?.leavesOf(value) ?? []) {
+        prints.push(...printsOfColumn(uuid, path, json));
+        const types = columns.get(name);
+        if (types === undefined) throw new Error(`the attribute ${name} is new since the export began: run it again`);
+        cells.set(name, writeCell(json, types, decimal));
+      }
+    rows += row([uuid, ...cells.values(), ...mark.map(() => prints.join(" "))]);
+    if (rows.length < CHUNK_CHARACTERS) continue;
+    yield encoder.encode(rows);
+    rows = "";
+  }
+  yield encoder.encode(rows);
+}
+
+export const MARK_COLUMN = "exported";
+/** Spreadsheets leave a cell alone that begins with a letter and a blank. */
+const MARK = "e";
+
+export const isMarkCell = (cell: string): boolean => /^e(?: [\da-z]{1,6}(?:=-?\d+)?)*$/.test(cell);
+
+/** Whether the mark of a row says that it had a value in a column. */
+export const hadValue = (mark: string, uuid: string, path: readonly string[]): boolean =>
+  mark.includes(` ${printsOfColumn(uuid, path, true)[0]}`);
+
+const CHUNK_CHARACTERS = 64 * 1024;
+
+interface ExportedEntry {
+  readonly uuid: string;
+  readonly attributes: JsonObject;
+}
+
+async function* entriesIn(lines: AsyncIterable<Uint8Array>): AsyncGenerator<ExportedEntry> {
+  for await (const group of textLines(strictTexts(lines, "utf-8")))
+    for (const line of group) yield parseTypedJson(line) as unknown as ExportedEntry;
+}
+
+/** Maps with more columns may have others in each entry, such as serial numbers. */
+const COLUMNS_MAX = 20;
+
+/** Where the values of an attribute go. Those in objects have a column each, unless most entries lack most of them. */
+class AttributeColumns {
+  /** The types in each column. */
+  types = new Map<string, Set<string>>();
+  #entries = 0;
+  #cells = 0;
+  #isWhole = false;
+
+  constructor(readonly name: string) {}
+
+  add(value: Json): void {
+    this.#entries += 1;
+    for (const [column, json] of this.leavesOf(value)) {
+      this.#cells += 1;
+      this.types.set(column, (this.types.get(column) ?? new Set()).add(typeof json));
+    }
+    if (this.types.size <= COLUMNS_MAX || this.#cells >= (this.types.size * this.#entries) / 2) return;
+    this.#isWhole = true;
+    this.types = new Map([[writePath([this.name]), new Set(["object"])]]);
+  }
+
+  *leavesOf(
+    json: Json,
+    path: readonly string[] = [this.name],
+  ): Generator<readonly [column: string, Json, path: readonly string[]]> {
+    if (!this.#isWhole && isJsonObject(json) && !isTagged(json) && Object.keys(json).length > 0)
+      for (const [name, member] of Object.entries(json)) yield* this.leavesOf(member, [...path, name]);
+    else yield [writePath(path), json, path];
+  }
+}
+
+const quotedCell = (cell: string, separator: string): string =>
+  cell.includes(separator) || /["\r\n]|^\s|\s$/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell;

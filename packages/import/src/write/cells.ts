@@ -1,0 +1,145 @@
+import {
+  attributesToJson,
+  isJsonObject,
+  isTagged,
+  type Json,
+  type JsonObject,
+  mapMembers,
+  valueFromJson,
+  valueToJson,
+} from "@concordat/json";
+import { type Entry, mergeKindOf, type Schema } from "@concordat/replica";
+import type { ImportRow } from "./import-request.js";
+import { placesOf, WITHIN } from "./places.js";
+import { isEqual, printOf, textOf } from "./print.js";
+
+/** A value of a file beside the one that is there. */
+export interface Cell {
+  readonly name: string;
+  readonly place: string;
+  /** The members within the value of the place, which merges as a whole. */
+  readonly path: readonly string[];
+  readonly file: Json | undefined;
+  readonly here: Json | undefined;
+}
+
+/** All that a row says, and all that the entry has there. */
+export const cellsOf = (schema: Schema, { attributes, isPart }: ImportRow, current: JsonObject): readonly Cell[] => {
+  const cells: Cell[] = [];
+  const addLeaves = ({ name, place, path, file, here }: Cell): void => {
+    if (!isTree(file)) return void cells.push({ name, place, path, file: canonical(file, name), here });
+    for (const [member, json] of Object.entries(file))
+      addLeaves({ name, place, path: [...path, member], file: json, here: memberOf(here, member) });
+  };
+  for (const name of Object.keys(attributes)) {
+    const merge = mergeKindOf(schema, name);
+    const given = attributes[name];
+    const had = Object.hasOwn(current, name) ? current[name] : undefined;
+    const hasColumns = isPart && isTree(given) && merge !== "set";
+    if (merge === "register" && !hasColumns) {
+      cells.push({ name, place: name, path: [], file: canonical(given, name), here: had });
+      continue;
+    }
+    const file = new Map(placesOf(merge, name, hasColumns ? given : canonical(given, name)));
+    const here = new Map(placesOf(merge, name, had));
+    for (const place of new Set([...file.keys(), ...(hasColumns ? [] : here.keys())])) {
+      const cell = { name, place, path: [], file: file.get(place), here: here.get(place) };
+      if (hasColumns) addLeaves(cell);
+      else cells.push(cell);
+    }
+  }
+  return cells;
+};
+
+/** Whether a row speaks of the attributes that it lacks, too. */
+export const isWhole = ({ isDerived, isAddition, isPart }: ImportRow): boolean => !isDerived && !isAddition && !isPart;
+
+/** Whether an entry is surely as a row says. Most rows have only plain values, and need no cells. */
+export const isAsRow = (schema: Schema, row: ImportRow, { attributes, hiddenValues }: Entry): boolean => {
+  if ((row.state ?? row.hiddenValues ?? hiddenValues) !== undefined) return false;
+  const isAll = isWhole(row) || row.isComplete;
+  if (isAll && Object.keys(attributes).some((name) => !Object.hasOwn(row.attributes, name))) return false;
+  if (Object.keys(row.attributes).every((name) => row.attributes[name] === (attributes[name] ?? null))) return true;
+  try {
+    return cellsOf(schema, row, attributesToJson(attributes)).every(({ file, here }) => isEqual(file, here));
+  } catch {
+    // Comparing the row in full names it with its fault.
+    return false;
+  }
+};
+
+/** The value of a column: of the attribute with its name, or of a member, as in `address.town`. */
+export const valueAt = (attributes: JsonObject, column: string): Json | undefined =>
+  memberOf(attributes, column) ?? column.split(".").reduce(memberOf, attributes) ?? undefined;
+
+export const nameOfCell = ({ place, path }: Cell): string => (path.length > 0 ? [place, ...path].join(WITHIN) : place);
+
+export const printOfCell = (uuid: string, cell: string, json?: Json): string =>
+  printOf(uuid, "\n", cell, "\n", textOf(json));
+
+/** Whether a cell had this value where its row came from; without `json`, whether it had any. */
+export type Base = (cell: string, json?: Json) => boolean;
+
+/** What the prints beside a row of an exported table say. */
+export const exportedBase = ({ uuid, base }: ImportRow): Base | undefined => {
+  const prints = base === undefined ? undefined : new Set(base.split(/(?:=-?\d+)?(?: |$)/));
+  return prints && ((cell, json) => prints.has(printOfCell(uuid, cell, json)));
+};
+
+/** What a row of a list says: each attribute that it names, and a print of each cell; of a counter, its number. */
+export const printsOf = (schema: Schema, uuid: string, row: ImportRow): Record<string, string> => {
+  const prints: Record<string, string> = {};
+  for (const name of Object.keys(row.attributes)) {
+    const [json = null, merge] = [row.attributes[name], mergeKindOf(schema, name)];
+    prints[name] = merge === "counter" && json !== null ? String(json) : "";
+    if (merge === "counter" || json === null) continue;
+    // Most values are plain, and need no cells.
+    if (merge === "register" && typeof json !== "object") prints[name] = printOfCell(uuid, name, json);
+    else
+      for (const cell of cellsOf(schema, { ...row, attributes: { [name]: json } }, {}))
+        if (cell.file !== undefined) prints[nameOfCell(cell)] = printOfCell(uuid, nameOfCell(cell), cell.file);
+  }
+  return prints;
+};
+
+/**
+ * What `export --csv` writes beside a row for one column: that it has a value, and which. An array may be a set, and an
+ * object a map. A whole number may be a counter, and is written out.
+ */
+export const printsOfColumn = (uuid: string, path: readonly string[], json: Json): readonly string[] => {
+  const name = path.join(WITHIN);
+  const parts = path.length === 1 ? placesOf(Array.isArray(json) ? "set" : "map", name, json) : [];
+  const cells = new Map([[name, json], ...parts]);
+  const filled = (Array.isArray(json) ? [name] : [...cells.keys()]).map((cell) => printOfCell(uuid, cell));
+  if (path.length === 1 && Number.isSafeInteger(json)) filled[0] += `=${json}`;
+  return [...filled, ...[...cells].map(([cell, value]) => printOfCell(uuid, cell, value))];
+};
+
+/** `tree` with `json` at `path`, or with nothing there. */
+export const withMember = (
+  tree: Json | undefined,
+  [name, ...rest]: readonly string[],
+  json: Json | undefined,
+): Json | undefined => {
+  if (name === undefined) return json;
+  const { [name]: before, ...others } = isTree(tree) ? tree : ({} as JsonObject);
+  const member = withMember(before, rest, json);
+  return member === undefined ? others : { ...others, [name]: member };
+};
+
+/** What a row gives a new entry: no empty cell, and of a table no object that has only such. */
+export const filledColumns = (tree: JsonObject, isTable = false): JsonObject => {
+  const isColumns = (json: Json): json is JsonObject => isTable && isTree(json);
+  if (!Object.values(tree).some((json) => json === null || isColumns(json))) return tree;
+  const members = Object.entries(mapMembers(tree, (json) => (isColumns(json) ? filledColumns(json, true) : json)));
+  return Object.fromEntries(members.filter(([, json]) => (isColumns(json) ? textOf(json) !== "{}" : json !== null)));
+};
+
+export const isTree = (json: Json | undefined): json is JsonObject => isJsonObject(json) && !isTagged(json);
+
+export const memberOf = (tree: Json | undefined, name: string): Json | undefined =>
+  isJsonObject(tree) && Object.hasOwn(tree, name) ? tree[name] : undefined;
+
+/** As an entry would show it. */
+const canonical = (json: Json | undefined, name: string): Json | undefined =>
+  json && typeof json === "object" ? valueToJson(valueFromJson(json, `/attributes/${name}`)) : (json ?? undefined);

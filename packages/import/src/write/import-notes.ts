@@ -1,0 +1,291 @@
+import type { JsonObject } from "@concordat/json";
+import { attributesToJson } from "@concordat/json";
+import {
+  lastChangesIn,
+  notesIn,
+  type Replica,
+  type ReplicaStatus,
+  readAhead,
+  type ServerUuid,
+  type Transaction,
+  type Uuid,
+} from "@concordat/replica";
+import type { CounterEdit } from "./counter-edit.js";
+import { blankNote, EntryLife, type EntryNote, type OfChange } from "./entry-life.js";
+import { EntryRules } from "./entry-rules.js";
+import { WITHIN } from "./places.js";
+import { isEqual, printOf } from "./print.js";
+
+export interface ImportSummary {
+  readonly id: Uuid;
+  /** The absolute path of the file, or `-`. */
+  readonly file: string;
+  readonly startedAt: string;
+  /** When it last wrote an entry. */
+  readonly wroteAt?: string;
+  /** The last line that was imported. */
+  readonly line: number;
+  readonly isComplete: boolean;
+  readonly undoneAt?: string;
+  /** The same for the same rows. */
+  readonly print?: string | undefined;
+}
+
+/** Runs `work` in a transaction, and commits the notes with what it writes; of a plan, none. */
+export const withNotes = async <T>(
+  replica: Replica,
+  work: (notes: ImportNotes) => T | Promise<T>,
+  isPlan = false,
+): Promise<T> => {
+  const { result } = await replica.transact(async (transaction) => {
+    const notes = new ImportNotes(replica, transaction);
+    for await (const [name, text] of notesIn(transaction).list(RUN))
+      notes.runs.set(name.slice(RUN.length), JSON.parse(text));
+    const one = await work(notes);
+    if (!isPlan) notes.save();
+    return one;
+  });
+  return result;
+};
+
+const RUN = "import ";
+const KEYLESS = "keyless ";
+const KEYED = "keyed ";
+const UUID_CHARACTERS = 36;
+
+/**
+ * What a node keeps of imports, in notes of its database: `import <id>` for each, `wrote <id> <time>` with the uuids of
+ * a transaction, `keyed <print>` or `keyless <print>` for the columns of a list, and an `EntryNote` under each uuid.
+ */
+export class ImportNotes {
+  readonly rules: EntryRules;
+  readonly runs = new Map<string, ImportSummary>();
+  readonly #entries = new Map<Uuid, { readonly text: string; note?: EntryNote }>();
+  #hadKeyless: Promise<boolean> | undefined;
+  #ruv: ReplicaStatus["ruv"] | undefined;
+
+  constructor(
+    private readonly replica: Replica,
+    readonly transaction: Transaction,
+  ) {
+    this.rules = new EntryRules(replica);
+  }
+
+  get now(): string {
+    return new Date(this.transaction.changeId.ts / 1_000).toISOString();
+  }
+
+  isUndone(run: string): boolean {
+    return this.runs.get(run)?.undoneAt !== undefined;
+  }
+
+  /** Notes an import, and the entries that this transaction wrote for it. */
+  noteRun(
+    run: Pick<ImportSummary, "id"> & Partial<ImportSummary>,
+    wrote: readonly Uuid[] = [],
+    micros = this.transaction.changeId.ts,
+  ): void {
+    const summary = { file: "-", startedAt: this.now, line: 0, isComplete: false, ...this.runs.get(run.id), ...run };
+    notesIn(this.transaction).write(RUN + run.id, JSON.stringify(summary));
+    if (wrote.length > 0) notesIn(this.transaction).write(`wrote ${run.id} ${micros}`, wrote.join(" "));
+  }
+
+  async writtenBy(id: Uuid): Promise<ReadonlySet<Uuid>> {
+    const uuids = new Set<Uuid>();
+    for await (const [, text] of notesIn(this.transaction).list(`wrote ${id} `))
+      for (const uuid of text.split(" ")) uuids.add(uuid as Uuid);
+    return uuids;
+  }
+
+  async forgetRun(id: Uuid): Promise<void> {
+    const notes = notesIn(this.transaction);
+    for await (const [name] of notes.list(`wrote ${id} `)) notes.write(name, undefined);
+    notes.write(RUN + id, undefined);
+  }
+
+  /** Notes by which key a list with these columns came first, or that it has none any more. */
+  async noteList(columns: readonly string[], run: string, key: string | undefined): Promise<void> {
+    const [notes, name] = [notesIn(this.transaction), nameOfList(columns, KEYED)];
+    if (key === undefined) {
+      notes.write(nameOfList(columns, KEYLESS), run);
+      return notes.write(name, undefined);
+    }
+    const text = key + WITHIN + firstLineOf(columns);
+    const [known] = await notes.read([name]);
+    if (known?.slice(UUID_CHARACTERS) !== text) notes.write(name, run + text);
+  }
+
+  /** That of the last list with these columns that had one, or else of one with more or fewer. */
+  async keyOfList(columns: readonly string[]): Promise<string | undefined> {
+    let similar: string | undefined;
+    for await (const [name, text] of notesIn(this.transaction).list(KEYED)) {
+      const [key = "", firstLine] = text.slice(UUID_CHARACTERS).split(WITHIN);
+      if (name === nameOfList(columns, KEYED)) return key;
+      if (isOfList(firstLine, columns) && columns.some((one) => `${key}.`.startsWith(`${one}.`))) similar = key;
+    }
+    return similar;
+  }
+
+  /** The key of an import that is taken back may have been the mistake. */
+  async forgetKeyOf(run: string): Promise<void> {
+    const notes = notesIn(this.transaction);
+    for await (const [name, text] of notes.list(KEYED)) if (text.startsWith(run)) notes.write(name, undefined);
+  }
+
+  /** Whether a table with these columns came without a key. All rows of a transaction have the same. */
+  hadKeyless(columns: readonly string[]): Promise<boolean> {
+    this.#hadKeyless ??= notesIn(this.transaction)
+      .read([nameOfList(columns, KEYLESS)])
+      .then(([text]) => text !== undefined);
+    return this.#hadKeyless;
+  }
+
+  /** The uuids with notes that begin with `prefix`. */
+  async uuidsFrom(prefix: string): Promise<readonly Uuid[]> {
+    const uuids: Uuid[] = [];
+    for await (const [name] of notesIn(this.transaction).list(prefix)) uuids.push(name as Uuid);
+    return uuids;
+  }
+
+  /** Reads entries and their notes at once, which saves time. @param names of the notes, if they are others */
+  async load(uuids: readonly Uuid[], names = uuids): Promise<void> {
+    await readAhead(this.transaction, [...new Set(uuids)]);
+    const missing = [...new Set(names)].filter((uuid) => !this.#entries.has(uuid));
+    const texts = await notesIn(this.transaction).read(missing);
+    for (const [at, uuid] of missing.entries()) this.#entries.set(uuid, { text: texts[at] ?? "" });
+  }
+
+  /** @param next attributes that it is to get, by whose kind it then goes */
+  async lifeOf(uuid: Uuid, next?: JsonObject): Promise<EntryLife | undefined> {
+    const entry = await this.transaction.get(uuid);
+    if (entry === undefined) return undefined;
+    const attributes = attributesToJson(entry.attributes);
+    const schema = this.rules.of(next?.kind ? next : attributes);
+    return new EntryLife(schema, attributes, entry, await lastChangesIn(this.transaction, uuid));
+  }
+
+  /** Whether the entry is there, or deleted, or purged after a list had named it. */
+  async wasThere(uuid: Uuid): Promise<boolean> {
+    const { kind } = await this.transaction.lookup(uuid);
+    return kind !== "absent" || (this.#entries.get(uuid)?.text !== "" && (await this.listedAs(uuid)) !== undefined);
+  }
+
+  /** The entry that lists meant by `name`. In 0.3.0, an entry had the name of its key as its uuid. */
+  async meantBy(name: Uuid): Promise<Uuid | undefined> {
+    const isNoted = this.#entries.get(name)?.note !== undefined || this.#entries.get(name)?.text !== "";
+    return isNoted ? ((await this.of(name)).means ?? name) : undefined;
+  }
+
+  /**
+   * What the caller changes in it is saved.
+   *
+   * @param recovery the import that brings back what a restore has removed, and with it what lists had said
+   */
+  async of(uuid: Uuid, recovery?: string): Promise<EntryNote> {
+    if (!this.#entries.has(uuid)) await this.load([uuid]);
+    const known = this.#entries.get(uuid) as { readonly text: string; note?: EntryNote };
+    known.note ??= this.#noteIn(known.text, recovery);
+    return known.note;
+  }
+
+  #noteIn(text: string, recovery: string | undefined): EntryNote {
+    const [, json] = text.split("\n");
+    if (json === undefined) return blankNote();
+    const note: EntryNote = { ...blankNote(), ...JSON.parse(json) };
+    const held = <T extends OfChange>(all: readonly T[], heir?: string): T[] =>
+      all.flatMap((one) => {
+        if (one.change === undefined || !this.#isLost(one.change)) return one;
+        return heir === undefined ? [] : { ...one, run: heir, change: undefined };
+      });
+    const edits = note.edits && held(note.edits, recovery);
+    return { ...note, listed: held(note.listed, recovery), counted: held(note.counted), edits };
+  }
+
+  /** Whether a restore has gone back behind a change, and no partner has brought it again. */
+  #isLost(change: string): boolean {
+    const [micros, server] = change.split(" ") as [string, ServerUuid];
+    if (server === this.transaction.changeId.server) return false;
+    this.#ruv ??= this.replica.status().ruv;
+    return Number(micros) > (this.#ruv.get(server)?.seen ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** Of an entry that a list has named, also if it is purged: prints of the columns. */
+  async listedAs(uuid: Uuid): Promise<string | undefined> {
+    if (!this.#entries.has(uuid)) await this.load([uuid]);
+    return this.#entries.get(uuid)?.text.split("\n", 1)[0] || undefined;
+  }
+
+  /** The row of a list that named an attribute last; without `name`, any. */
+  lastPrints({ listed, makers }: EntryNote, name?: string): Record<string, string> | undefined {
+    // An entry that stays keeps what the import that made it wrote.
+    const counts = (run: string): boolean => !this.isUndone(run) || Object.values(makers).includes(run);
+    return listed.findLast(({ run, prints }) => counts(run) && (!name || Object.hasOwn(prints, name)))?.prints;
+  }
+
+  /** Notes a row of a list. An earlier one goes once an import that nobody can take back has said all of it anew. */
+  notePrints(note: EntryNote, by: OfChange, prints: Record<string, string>): void {
+    if (isEqual(this.lastPrints(note), prints)) return;
+    const final = note.listed.findLastIndex((one) => !this.runs.has(one.run));
+    const isSaidAnew = (cell: string): boolean => cell.includes(WITHIN) || cell in (note.listed[final]?.prints ?? {});
+    const kept = note.listed.filter((one, at) => at >= final || !Object.keys(one.prints).every(isSaidAnew));
+    note.listed = [...kept, { ...by, prints }];
+  }
+
+  /** The number that an import last found in this cell of an export. */
+  lastEdit({ edits }: EntryNote, { cell }: CounterEdit): number | undefined {
+    return edits?.findLast((one) => one.cell === cell && !this.isUndone(one.run))?.to;
+  }
+
+  noteEdits(note: EntryNote, by: OfChange, edits: readonly CounterEdit[]): void {
+    for (const { cell, to } of edits.filter((one) => one.to !== one.from && one.to !== this.lastEdit(note, one)))
+      note.edits = [...(note.edits ?? []), { ...by, cell, to }];
+  }
+
+  save(): void {
+    let [columns, first] = ["", ""];
+    for (const [uuid, { note, text: before }] of this.#entries) {
+      if (note === undefined) continue;
+      const names = Object.keys(note.listed.at(-1)?.prints ?? {}).filter((cell) => !cell.includes(WITHIN));
+      // Most rows have the columns of the one before.
+      if (names.join() !== columns) [columns, first] = [names.join(), names.length === 0 ? "" : firstLineOf(names)];
+      const json = jsonOf(note);
+      const text = json === "{}" ? undefined : `${first}\n${json}`;
+      if (text === undefined ? before.includes("\n") : text !== before) notesIn(this.transaction).write(uuid, text);
+    }
+  }
+}
+
+/** Without its empty members. */
+const jsonOf = (note: EntryNote): string => {
+  const filled = <T extends object>(member: T): T | undefined => (Object.keys(member).length > 0 ? member : undefined);
+  const { makers, places, counted, listed, edits, lines, files, isTakenBack, wasDeleted, means } = note;
+  return JSON.stringify({
+    makers: filled(makers),
+    places: filled(places),
+    counted: filled(counted),
+    listed: filled(listed),
+    edits,
+    lines: lines && filled(lines),
+    files,
+    isTakenBack,
+    wasDeleted,
+    means,
+  } satisfies Record<keyof EntryNote, unknown>);
+};
+
+const printOfNames = (names: readonly string[]): string => printOf(names.toSorted().join("\n"));
+
+const nameOfList = (columns: readonly string[], prefix: string): string => prefix + printOfNames(columns);
+
+const shortPrints = (names: readonly string[]): readonly string[] => names.map((name) => printOf(name).slice(-2));
+
+/** Stays once the entry is purged, so that its list does not bring it back. It has nothing of any value. */
+const firstLineOf = (columns: readonly string[]): string => [printOfNames(columns), ...shortPrints(columns)].join(" ");
+
+/** Whether the first line of a note is of a list that has since got more columns or fewer, or has the same. */
+export const isOfList = (firstLine: string | undefined, columns: readonly string[]): boolean => {
+  const [[all, ...had], has] = [firstLine?.split(" ") ?? [], shortPrints(columns)];
+  const isWithin = (some: readonly string[], others: readonly string[]): boolean =>
+    some.length > 1 && some.every((one) => others.includes(one));
+  return all === printOfNames(columns) || isWithin(had, has) || isWithin(has, had);
+};

@@ -1,0 +1,240 @@
+import { attributesFromJson, problemOfError } from "@concordat/json";
+import { type Entry, type Replica, recoverDiscarded, type Uuid } from "@concordat/replica";
+import { isSpoilt } from "./cell-verdict.js";
+import { type Cell, filledColumns, isAsRow, nameOfCell, printsOf } from "./cells.js";
+import { compareRow, isEditedRow } from "./compare-row.js";
+import { counterEdits } from "./counter-edit.js";
+import { type EntryLife, nameOfChange, noteDifference } from "./entry-life.js";
+import { EntryRules } from "./entry-rules.js";
+import { type ImportNotes, withNotes } from "./import-notes.js";
+import type { DifferentValue, ImportedRows, ImportRequest, ImportRow, RowOutcome } from "./import-request.js";
+import { changesOf, isCounter, WITHIN } from "./places.js";
+import { printOf } from "./print.js";
+import type { RowSearch } from "./row-search.js";
+import { RowUuid } from "./row-uuid.js";
+import { typedRow } from "./typed-row.js";
+
+const EXAMPLES_MAX = 10;
+
+/**
+ * Compares the rows with what is there, and writes what the file has changed, in one transaction.
+ *
+ * @param search the same for all steps of an import
+ * @throws Problem with the index of the row in `operation`
+ */
+export const importRows = async (
+  replica: Replica,
+  request: ImportRequest,
+  search: RowSearch,
+): Promise<ImportedRows> => {
+  const step = new ImportStep(replica, request, search);
+  const { answer, recovered } = step;
+  try {
+    await step.run();
+  } catch (error) {
+    const at = answer.uuids.lastIndexOf(Object(error).entry);
+    const operation = at < 0 ? step.at : at;
+    throw operation === undefined ? problemOfError(error) : problemOfError(error).with({ operation });
+  }
+  if (recovered.size > 0) await withNotes(replica, (notes) => step.noteRecovered(notes));
+  return answer;
+};
+
+class ImportStep {
+  readonly answer: ImportedRows = {
+    outcomes: [],
+    uuids: [],
+    contested: [],
+    edits: [],
+    similar: [],
+    givenAgain: [],
+    keyed: 0,
+    unlike: 0,
+    isEdited: false,
+  };
+  /** What was there before a recovery, whose result shows after the commit. */
+  readonly recovered = new Map<Uuid, EntryLife | undefined>();
+  /** The index of the row that is being compared. */
+  at: number | undefined;
+  readonly #written: Uuid[] = [];
+
+  constructor(
+    private readonly replica: Replica,
+    private readonly request: ImportRequest,
+    private readonly search: RowSearch,
+  ) {}
+
+  async run(): Promise<void> {
+    const { answer, replica, search } = this;
+    const { isPlan, texts } = this.request;
+    const rules = new EntryRules(replica);
+    const key = await search.keyFor(this.request.rows);
+    [answer.key, answer.isKeyRemembered] = [key.column, key.isRemembered];
+    const rows = this.request.rows.map((row, at) => {
+      this.at = at;
+      return key.atSite(typedRow(rules.of(row.attributes), row, undefined, texts));
+    });
+    this.at = undefined;
+    // Writing reads the entries that rows name by itself.
+    const found = await search.entriesOf(isPlan ? rows : rows.filter(({ isDerived }) => isDerived));
+    const open = new Map<number, RowUuid>();
+    for (const [at, row] of rows.entries()) {
+      this.at = at;
+      const entries = found && (found.get(row) ?? []);
+      if (isPlan) answer.isEdited ||= isEditedRow(this.request.rows[at] as ImportRow);
+      const hasKey = key.valueIn(row) !== undefined;
+      answer.keyed += Number(hasKey);
+      const same =
+        entries?.length === 1 && this.#isSettled(rules, row, hasKey, entries[0] as Entry) ? entries[0] : undefined;
+      const named = same ? undefined : new RowUuid(key, row, entries);
+      answer.uuids.push(same?.uuid ?? (named as RowUuid).first);
+      answer.outcomes.push(same ? "same" : "created");
+      if (named && (found || !isPlan)) open.set(at, named);
+    }
+    this.at = undefined;
+    if (open.size > 0) await withNotes(replica, (notes) => this.#write(notes, open), isPlan);
+    if (!isPlan || !found) return;
+    const isNew = ([at, { row, first }]: [number, RowUuid]): boolean =>
+      row.isDerived === true && answer.outcomes[at] === "created" && answer.uuids[at] === first;
+    const created = new Map([...open].filter(isNew).map(([at, { row }]) => [at, row]));
+    if (created.size === rows.length) search.noteNew(rows);
+    answer.similar.push(...(await search.similarTo(created)));
+  }
+
+  /** Most rows are as their entries, and need neither notes nor the writer. */
+  #isSettled(rules: EntryRules, row: ImportRow, hasKey: boolean, entry: Entry): boolean {
+    const { isPlan, restarts } = this.request;
+    // In writing, an earlier row may change an entry that a row names, and what a list says by a key is noted.
+    const needsNotes = row.isDerived && !hasKey ? row.uuid !== entry.uuid || restarts : !isPlan;
+    if (needsNotes || entry.modifiedAt.ts > (row.since ?? Number.POSITIVE_INFINITY)) return false;
+    return isAsRow(rules.of(row.attributes), row, entry);
+  }
+
+  async #write(notes: ImportNotes, rows: ReadonlyMap<number, RowUuid>): Promise<void> {
+    const { answer, request } = this;
+    const [all, file] = [[...rows.values()], printOf(request.file)];
+    await RowUuid.load(notes, all);
+    for (const [at, named] of rows) {
+      this.at = at;
+      const { row, name } = named;
+      let uuid = await named.uuid(notes);
+      if (request.restarts === "all" && row.isDerived) uuid = await named.besideOthers(notes, uuid, request.file);
+      answer.uuids[at] = uuid;
+      answer.outcomes[at] = await this.#writeRow(notes, uuid, row);
+      const outcome = answer.outcomes[at];
+      if (outcome === "created" && named.isGivenAgain) answer.givenAgain.push(at);
+      if (request.isPlan) continue;
+      if (row.since !== undefined && (outcome === "created" || outcome === "changed")) {
+        const [note, isEdit] = [await notes.of(uuid), outcome === "changed" && !request.replaces];
+        note.lines = { ...note.lines, [request.id]: { since: row.since, isEdit } };
+      }
+      if (!row.isDerived) continue;
+      if (uuid !== name) (await notes.of(name)).means = uuid;
+      const note = name === row.uuid && outcome !== "deleted" && (await notes.of(uuid));
+      if (note && !note.files?.includes(file)) note.files = [...(note.files ?? []), file];
+    }
+    this.at = undefined;
+    const listed = request.isPlan ? undefined : all.find(({ row }) => row.isDerived)?.row;
+    // A key that nobody has named follows from the rules, or is noted already.
+    if (listed && answer.key === request.key)
+      await notes.noteList(Object.keys(listed.attributes), request.id, request.key);
+    this.#noteRun(notes);
+  }
+
+  async noteRecovered(notes: ImportNotes): Promise<void> {
+    for (const [uuid, before] of this.recovered) {
+      await this.#noteChange(notes, uuid, before);
+      // The version vector does not show the changes that came back.
+      const note = await notes.of(uuid);
+      note.counted = note.counted.map((one) => (one.run === this.request.id ? { ...one, change: undefined } : one));
+    }
+    this.#noteRun(notes);
+  }
+
+  async #writeRow(notes: ImportNotes, uuid: Uuid, row: ImportRow): Promise<RowOutcome> {
+    const { answer, request } = this;
+    const { id, replaces, isPlan } = request;
+    if (!(await notes.wasThere(uuid))) return isPlan ? "created" : this.#put(notes, uuid, row, undefined);
+    const [life, note] = [await notes.lifeOf(uuid, row.attributes), await notes.of(uuid, row.state && id)];
+    const hasBase = row.isDerived || row.base !== undefined || row.since !== undefined;
+    if (life === undefined) {
+      const isDeleted = !note.isTakenBack;
+      if (isDeleted && hasBase && !replaces) return "deleted";
+      if (isPlan) return "created";
+      // What lists said of it before is not in what returns.
+      Object.assign(note, { listed: [], wasDeleted: isDeleted || undefined });
+      return this.#put(notes, uuid, row, undefined);
+    }
+    const { key, isKeyRemembered } = answer;
+    const compared = compareRow(notes, { ...request, key, isKeyRemembered }, row, { uuid, life, note });
+    if (compared.isUnlike) answer.unlike += 1;
+    answer.isEdited ||= compared.isEdited;
+    this.#show(answer.edits, compared.taken);
+    this.#show(answer.contested, compared.contested);
+    const by = { run: id, change: compared.writes.size > 0 ? nameOfChange(notes.transaction.changeId) : undefined };
+    if (compared.prints && !isPlan) notes.notePrints(note, by, compared.prints);
+    if (!isPlan) notes.noteEdits(note, by, compared.edits);
+    const isReplaced = !hasBase && !row.isPart && !row.isAddition;
+    const hasMore = isReplaced && (row.state ?? row.hiddenValues) !== undefined;
+    if (compared.writes.size === 0 && !hasMore)
+      return compared.kept.length + compared.contested.length > 0 ? "kept" : "same";
+    answer.isEdited ||= hasMore;
+    if (isPlan) return "changed";
+    if (isReplaced) return this.#put(notes, uuid, row, life);
+    await notes.transaction.modify(uuid, changesOf(life.schema, compared.writes));
+    return this.#noteChange(notes, uuid, life);
+  }
+
+  /** Writes the whole entry. */
+  async #put(notes: ImportNotes, uuid: Uuid, row: ImportRow, before: EntryLife | undefined): Promise<RowOutcome> {
+    const { transaction } = notes;
+    const { state, hiddenValues, exported = false } = row;
+    if (state !== undefined) {
+      this.recovered.set(uuid, before);
+      return (await recoverDiscarded(transaction, state)) === "unchanged" ? "same" : before ? "changed" : "created";
+    }
+    const attributes = row.isPart || row.isDerived ? filledColumns(row.attributes, row.isPart) : row.attributes;
+    const hidden = hiddenValues && attributesFromJson(hiddenValues, "/hiddenValues");
+    await transaction.put(uuid, attributesFromJson(attributes, "/attributes"), {
+      hiddenValues: hidden,
+      exported,
+      again: true,
+    });
+    if (before) return this.#noteChange(notes, uuid, before);
+    // As `noteDifference` does, without the time to read the new entry.
+    const [note, run, life] = [await notes.of(uuid), this.request.id, nameOfChange(transaction.changeId)];
+    const schema = notes.rules.of(attributes);
+    note.makers[life] = run;
+    for (const name of Object.keys(attributes))
+      if (isCounter(schema, name)) note.counted.push({ run, name, by: Number(attributes[name]), life });
+    if (row.isDerived) notes.notePrints(note, { run }, printsOf(schema, uuid, row));
+    if (row.base !== undefined) notes.noteEdits(note, { run }, counterEdits(schema, row));
+    note.isTakenBack = undefined;
+    this.#written.push(uuid);
+    return "created";
+  }
+
+  async #noteChange(notes: ImportNotes, uuid: Uuid, before: EntryLife | undefined): Promise<RowOutcome> {
+    const [after, note] = [await notes.lifeOf(uuid), await notes.of(uuid)];
+    if (after === undefined || !noteDifference(this.request.id, note, before, after)) return "same";
+    note.isTakenBack = undefined;
+    this.#written.push(uuid);
+    return "changed";
+  }
+
+  #noteRun(notes: ImportNotes): void {
+    const { id, file, line } = this.request;
+    if (this.#written.length > 0) notes.noteRun({ id, file, line, wroteAt: notes.now }, this.#written.splice(0));
+  }
+
+  #show(examples: DifferentValue[], cells: readonly Cell[]): void {
+    for (const cell of cells.slice(0, EXAMPLES_MAX - examples.length)) {
+      const { here = null, file = null } = cell;
+      // The value of an element is in the plan already.
+      const name = nameOfCell(cell)
+        .replace(`${WITHIN}${JSON.stringify(here ?? file)}`, "")
+        .replaceAll(WITHIN, ".");
+      examples.push({ operation: this.at ?? 0, name, here, file, isSpoilt: isSpoilt(cell) || undefined });
+    }
+  }
+}

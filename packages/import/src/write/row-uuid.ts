@@ -1,0 +1,124 @@
+import { mapMembers, Problem } from "@concordat/json";
+import type { Entry, Uuid } from "@concordat/replica";
+import { printsOf } from "./cells.js";
+import { derivedUuid } from "./derived-uuid.js";
+import { type ImportNotes, isOfList } from "./import-notes.js";
+import type { ImportRow } from "./import-request.js";
+import { WITHIN } from "./places.js";
+import { looseText, printOf } from "./print.js";
+import type { RowKey } from "./row-key.js";
+
+/** Says which entry a row is, also if that was deleted, and which uuid a new one gets. */
+export class RowUuid {
+  /** Under this, the node notes which entry a list meant last. */
+  readonly name: Uuid;
+  /** That of a new entry, unless another has it. */
+  readonly first: Uuid;
+  /** Whether `uuid` has passed over an entry that had the key. */
+  isGivenAgain = false;
+  readonly #hasKey: boolean;
+
+  /** @param found the entries that have the values of the row; `undefined` if the row is known to be new */
+  constructor(
+    private readonly key: RowKey,
+    readonly row: ImportRow,
+    private readonly found: readonly Entry[] | undefined,
+  ) {
+    this.#hasKey = key.valueIn(row) !== undefined;
+    this.name = key.nameOf(row);
+    this.first = found?.[0]?.uuid ?? key.uuidOf(row);
+  }
+
+  /** Reads at once what `uuid` will probably read for each of them. */
+  static load(notes: ImportNotes, all: readonly RowUuid[]): Promise<void> {
+    const [uuids, names]: [Uuid[], Uuid[]] = [[], []];
+    for (const one of all) {
+      const { first, found, name, row } = one;
+      uuids.push(first);
+      names.push(first, name);
+      if (found === undefined || (one.#hasKey && found.length > 0)) continue;
+      uuids.push(row.uuid, ...(row.former ?? []));
+      names.push(row.uuid);
+    }
+    return notes.load(uuids, names);
+  }
+
+  /** @throws Problem `invalid_body` if several entries have the key of the row */
+  async uuid(notes: ImportNotes): Promise<Uuid> {
+    const { row, key, name, found } = this;
+    if (!row.isDerived) return renamed(notes, row.uuid);
+    const live: Uuid[] = [];
+    // An earlier row may have changed them.
+    for (const { uuid } of (this.#hasKey && found) || [])
+      if (key.finds(row, await notes.transaction.get(uuid))) live.push(uuid);
+    const [only, other] = live;
+    if (other) {
+      const message = `${key.column} ${looseText(key.valueIn(row))} is in several entries: it is no key`;
+      throw new Problem("invalid_body", message);
+    }
+    if (only) return only;
+    // What any version made of this very row.
+    for (const uuid of (found && row.former) ?? [])
+      if ((await notes.transaction.lookup(uuid)).kind !== "absent") return renamed(notes, uuid);
+    if (found && (await notes.wasThere(row.uuid))) return row.uuid;
+    const meant = await notes.meantBy(name);
+    if (!this.#hasKey) return meant && (await notes.wasThere(meant)) ? meant : this.first;
+    for (const uuid of [meant ?? [], await this.#withoutKey(notes)].flat())
+      if ((await notes.wasThere(uuid)) && (await this.#isSame(notes, uuid))) return uuid;
+    for (let times = 0; ; times += 1) {
+      const uuid = times === 0 && !found?.length ? this.first : key.uuidOf(row, times);
+      if (!(await notes.wasThere(uuid)) || (await this.#isSame(notes, uuid))) return uuid;
+      this.isGivenAgain = true;
+    }
+  }
+
+  /** What earlier lists without a key made of rows that began with this value: their uuids begin alike. */
+  async #withoutKey(notes: ImportNotes): Promise<readonly Uuid[]> {
+    const names = Object.keys(this.row.attributes);
+    const isFirst = this.row.isPart && names[0] === this.key.column && this.found !== undefined;
+    return isFirst && (await notes.hadKeyless(names)) ? notes.uuidsFrom(this.row.uuid.slice(0, 13)) : [];
+  }
+
+  /**
+   * Numbers are given again: a deleted entry that was unlike the row is somebody else. So is one that has another
+   * number now, unless its list had this very row for it.
+   */
+  async #isSame(notes: ImportNotes, uuid: Uuid): Promise<boolean> {
+    const { row, key } = this;
+    const [found, names] = [await notes.transaction.lookup(uuid), Object.keys(row.attributes)];
+    if (found.kind === "live" && key.finds(row, found.entry)) return true;
+    const listedAs = await notes.listedAs(uuid);
+    if (found.kind === "absent") return isOfList(listedAs, names);
+    const [note, schema] = [await notes.of(uuid), notes.rules.of(row.attributes)];
+    const known = names.filter((name) => name !== key.column && notes.lastPrints(note, name) !== undefined);
+    if (known.length === 0 && found.kind === "live") return false;
+    if (known.length === 0) return listedAs === undefined || names.length === 1 || isOfList(listedAs, names);
+    // LDIF has a single value as a list once another entry has several.
+    const single = mapMembers(row.attributes, (json) => (Array.isArray(json) && json.length === 1 ? json[0] : json));
+    const own = [row.attributes, single].map((attributes) => printsOf(schema, uuid, { ...row, attributes }));
+    const differs = (name: string): boolean =>
+      own.every((prints) => printsAt(prints, name) !== printsAt(notes.lastPrints(note, name), name));
+    if (found.kind === "live") return !names.some(differs);
+    const unlike = known.filter(differs);
+    return !unlike.includes("kind") && unlike.length * 2 < known.length;
+  }
+
+  /** With `--restart`, a row that other files have brought is one more entry, under the uuid that its path gives it. */
+  async besideOthers(notes: ImportNotes, uuid: Uuid, file: string): Promise<Uuid> {
+    const { files } = await notes.of(uuid);
+    return this.#hasKey || !files || files.includes(printOf(file)) ? uuid : (this.row.former?.[0] ?? uuid);
+  }
+}
+
+/** Those of an attribute, with its elements and members. */
+const printsAt = (prints: Readonly<Record<string, string>> | undefined, name: string): string =>
+  Object.entries(prints ?? {})
+    .flatMap(([cell, print]) => (cell.split(WITHIN, 1)[0] === name ? print || [] : []))
+    .sort()
+    .join();
+
+/** Up to 0.2.0, what had been deleted returned under another uuid. */
+const renamed = async ({ transaction }: ImportNotes, uuid: Uuid): Promise<Uuid> => {
+  if ((await transaction.lookup(uuid)).kind !== "tombstone") return uuid;
+  return (await transaction.get(derivedUuid(uuid, "deleted")))?.uuid ?? uuid;
+};

@@ -1,0 +1,117 @@
+import type { JsonObject } from "@concordat/json";
+import { attributesToJson } from "@concordat/json";
+import type { Entry, Replica } from "@concordat/replica";
+import { filledColumns, memberOf } from "./cells.js";
+import { EntryTable } from "./entry-table.js";
+import type { ImportRow, SimilarRow } from "./import-request.js";
+import { looseText } from "./print.js";
+import type { RowKey } from "./row-key.js";
+
+/** Objects of JSON may have other members in each row. */
+const NAMES_MAX = 100;
+/** So many entries show whether a column repeats its values. Some may be there twice by mistake. */
+const [SAMPLE_MAX, REPEATED_MAX] = [1_000, 0.25];
+
+/** For the rows of a list without a key: the entries that equal them, and those that they may be changes of. */
+export class SimilarEntries {
+  /** @param names the attributes of the first rows @param keys those whose values all differ there */
+  private constructor(
+    private readonly replica: Replica,
+    private readonly table: EntryTable,
+    private readonly names: readonly string[],
+    private readonly keys: readonly string[],
+    private readonly rowKey: RowKey,
+  ) {}
+
+  /** Reads all entries once. */
+  static async read(replica: Replica, rows: readonly ImportRow[], rowKey: RowKey): Promise<SimilarEntries> {
+    const names = [...new Set(rows.flatMap(({ attributes }) => Object.keys(attributes)))].slice(0, NAMES_MAX);
+    const textsIn = (all: readonly JsonObject[], name: string) => all.flatMap((values) => textAt(values, [name]) ?? []);
+    const listed = rows.map(valuesOf);
+    const keys = names.filter((name) => names.length > 1 && repeatedShare(textsIn(listed, name)) === 0);
+    const columns = [names, ...keys.map((key) => [key])];
+    const sample: JsonObject[] = [];
+    let hasSimilar = false;
+    const table = await EntryTable.of(replica.entries(), (entry) => {
+      const values = attributesToJson(entry.attributes);
+      const shared = names.filter((name) => name in values).length;
+      const isOfList = sample.length < SAMPLE_MAX && 2 * shared > names.length;
+      if (isOfList && rowKey.isNear(rows[0] as ImportRow, entry)) sample.push(values);
+      hasSimilar ||= shared > 1;
+      // An entry of another list has a name, at the most.
+      return (shared > 1 ? columns : [names]).map((some) => textAt(values, some));
+    });
+    const unrepeated = keys.filter((key) => hasSimilar && !(repeatedShare(textsIn(sample, key)) > REPEATED_MAX));
+    return new SimilarEntries(replica, table, names, unrepeated, rowKey);
+  }
+
+  /** The second of two equal rows is the second such entry. A table says nothing of what it has no column for. */
+  async equalTo(rows: readonly ImportRow[]): Promise<(readonly [ImportRow, Entry])[]> {
+    const found = await this.#entriesOf(rows, this.names, true);
+    return rows.flatMap((row, at) => {
+      const equal = found[at]?.find((entry) => differences(row, entry).length === 0);
+      return equal ? [[row, equal] as const] : [];
+    });
+  }
+
+  /** @param rows the new ones, by their index */
+  async similarTo(rows: ReadonlyMap<number, ImportRow>): Promise<SimilarRow[]> {
+    const similar: SimilarRow[] = [];
+    for (const key of this.keys) {
+      const found = await this.#entriesOf([...rows.values()], [key], false);
+      for (const [at, [operation, row]] of [...rows].entries()) {
+        const [entry, other] = found[at] ?? [];
+        if (entry === undefined || other) continue;
+        const likeness = likenessOf(row, entry);
+        if (likeness) similar.push({ operation, uuid: entry.uuid, key, isFirst: key === this.keys[0], ...likeness });
+      }
+    }
+    return similar;
+  }
+
+  async #entriesOf(rows: readonly ImportRow[], names: readonly string[], skips: boolean): Promise<Entry[][]> {
+    const texts = rows.map((row) => textAt(valuesOf(row), names));
+    const uuids = texts.map((text, at) =>
+      text === undefined ? [] : this.table.get(text, skips ? rows[at]?.times : 0),
+    );
+    const entries = new Map((await this.replica.getMany([...new Set(uuids.flat())])).map((one) => [one?.uuid, one]));
+    const isFound = (entry: Entry, at: number): boolean =>
+      textAt(attributesToJson(entry.attributes), names) === texts[at] &&
+      this.rowKey.isNear(rows[at] as ImportRow, entry);
+    return uuids.map((some, at) => some.flatMap((uuid) => entries.get(uuid) ?? []).filter((one) => isFound(one, at)));
+  }
+}
+
+/** NaN of no texts. */
+const repeatedShare = (texts: readonly string[]): number => 1 - new Set(texts).size / texts.length;
+
+const valuesOf = ({ attributes, isPart }: ImportRow): JsonObject => filledColumns(attributes, isPart);
+
+/** `undefined` if none of these attributes has a value. */
+const textAt = (values: JsonObject, names: readonly string[]): string | undefined => {
+  let text: string | undefined;
+  for (const name of names) {
+    const one = looseText(memberOf(values, name));
+    if (one !== undefined) text = `${text ?? ""}${name}\n${one}\n`;
+  }
+  return text;
+};
+
+const differences = (row: ImportRow, entry: Entry): readonly string[] => {
+  const [values, here] = [valuesOf(row), attributesToJson(entry.attributes)];
+  const names = Object.keys(row.isPart ? row.attributes : { ...row.attributes, ...here });
+  return names.filter((name) => looseText(memberOf(values, name)) !== looseText(memberOf(here, name)));
+};
+
+/** `undefined` if the two are equal, or have only one attribute in common. */
+const likenessOf = (row: ImportRow, entry: Entry): Pick<SimilarRow, "differs" | "isAlike" | "isNext"> | undefined => {
+  const [values, all] = [valuesOf(row), differences(row, entry)];
+  const shared = Object.keys(values).filter((name) => Object.hasOwn(entry.attributes, name));
+  const differing = all.filter((name) => shared.includes(name));
+  const differs = differing[0] ?? all[0];
+  if (differs === undefined || shared.length < 2) return undefined;
+  const isNumber = (name: string): boolean => typeof values[name] === "number";
+  const hasSameWords = differing.every(isNumber) && shared.length - differing.length > 1;
+  const isNext = differing.includes(Object.keys(values)[0] ?? "") && /\dZ?$/.test(String(values[differs]));
+  return { differs, isAlike: 2 * differing.length < shared.length || hasSameWords, isNext };
+};

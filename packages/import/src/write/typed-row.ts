@@ -1,0 +1,85 @@
+import { attributesToJson, isJsonObject, type Json, type JsonObject, mapMembers, Problem } from "@concordat/json";
+import { type AttributeSchema, type Replica, type Schema, storedChange } from "@concordat/replica";
+import { exportedBase, isTree, memberOf, valueAt } from "./cells.js";
+import { EntryRules } from "./entry-rules.js";
+import type { ImportRow } from "./import-request.js";
+import { WITHIN } from "./places.js";
+
+/**
+ * A row with its values as an entry would store them. A cell of a table has no type of its own: it takes the one that
+ * it was exported with, else that of its rule, else that of the value that it would replace. Pure.
+ *
+ * @param texts the attributes whose cells stay as they are, unless they are as they were exported
+ */
+export const typedRow = (
+  schema: Schema,
+  row: ImportRow,
+  current?: JsonObject,
+  texts: readonly string[] = [],
+): ImportRow => {
+  const base = exportedBase(row);
+  if (!base && !current && !Object.keys(row.attributes).some((name) => schema[name]?.type ?? schema[name]?.merge))
+    return row;
+  const typedCell = (json: Json, cell: string, here: Json | undefined, rules: AttributeSchema | undefined): Json => {
+    if (isTree(json))
+      return mapMembers(json, (one, member) => typedCell(one, cell + WITHIN + member, memberOf(here, member), rules));
+    const other = otherReading(json, here);
+    if (other === undefined || base?.(cell, json)) return json;
+    const type = rules?.type === "integer" ? "number" : (rules?.type ?? typeof here);
+    return (typeof other === type && !texts.includes(cell.split(WITHIN, 1)[0] ?? "")) || base?.(cell, other)
+      ? other
+      : json;
+  };
+  const attributes = mapMembers(row.attributes, (given, name) => {
+    const rules = Object.hasOwn(schema, name) ? schema[name] : undefined;
+    const isOpen = row.isPart && (base ?? current ?? rules) !== undefined;
+    const json = isOpen ? typedCell(given, name, memberOf(current, name), rules) : given;
+    const isElement = row.isPart && rules?.merge === "set" && json !== null && !Array.isArray(json);
+    if (isElement && base && /^\[|[;,|\n]/.test(String(json)) && !base(name, json))
+      throw new Problem("invalid_body", `${name} is a set: write its elements as a list in the cell, ["a","b"]`);
+    const whole = isElement ? [json] : json;
+    return rules?.type === "date" || rules?.type === "uuid" ? storedTexts(whole, rules.type) : whole;
+  });
+  return { ...row, attributes };
+};
+
+/** A text for a number or a truth value, and the reverse. */
+export const otherReading = (json: Json, here?: Json): Json | undefined => {
+  if (typeof json === "object") return undefined;
+  if (typeof json === "string") return PLAIN.test(json) ? JSON.parse(json) : undefined;
+  // A spreadsheet drops the zeros of 007 and 1.10.
+  return typeof here === "string" && /\d/.test(here) && Number(here) === json ? here : String(json);
+};
+
+const PLAIN = /^(?:true|false|-?(?:0|[1-9]\d{0,14})(?:\.\d+)?)$/;
+
+const storedTexts = (json: Json, type: "date" | "uuid"): Json => {
+  if (typeof json === "string") return storedChange(json, { type }) as string;
+  if (isJsonObject(json)) return mapMembers(json, (member) => storedTexts(member, type));
+  return Array.isArray(json) ? json.map((element) => storedTexts(element, type)) : json;
+};
+
+const ENTRIES_MAX = 10_000;
+const VALUES_MAX = 100;
+
+/** Which of these columns have texts, as their rules say, or else most of their first values. */
+export const textsAmong = async (replica: Replica, names: readonly string[]): Promise<readonly string[]> => {
+  const schemas = new EntryRules(replica).all();
+  const columns = names.map((name) => {
+    const [type, other] = new Set(schemas.flatMap(([schema]) => schema[name]?.type ?? []));
+    const isRuled = type !== undefined && other === undefined;
+    return { name, values: isRuled ? VALUES_MAX : 0, texts: isRuled && type === "string" ? VALUES_MAX : 0 };
+  });
+  let entries = 0;
+  for await (const entry of replica.entries()) {
+    const open = columns.filter(({ values }) => values < VALUES_MAX);
+    if (open.length === 0 || ++entries > ENTRIES_MAX) break;
+    const attributes = attributesToJson(entry.attributes);
+    for (const column of open) {
+      const json = valueAt(attributes, column.name);
+      column.values += Number(json !== undefined);
+      column.texts += Number(typeof json === "string");
+    }
+  }
+  return columns.filter(({ values, texts }) => texts > 0 && 2 * texts >= values).map(({ name }) => name);
+};

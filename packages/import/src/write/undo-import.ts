@@ -1,0 +1,152 @@
+import type { Json } from "@concordat/json";
+import type { Replica, Uuid } from "@concordat/replica";
+import { blankNote, type EntryLife, type EntryNote, nameOfChange, standingAt } from "./entry-life.js";
+import { EntryRules } from "./entry-rules.js";
+import { type ImportNotes, withNotes } from "./import-notes.js";
+import { forEachNote, STEP_ENTRIES } from "./import-runs.js";
+import { changesOf, isCounter, placeOf } from "./places.js";
+import { isEqual } from "./print.js";
+
+export interface UndoAnswer {
+  /** Entries that the import had created. */
+  readonly removed: number;
+  /** Entries that have former values again. */
+  readonly restored: number;
+  /** Entries in which something stays, because somebody has changed or deleted it since, or the rules demand it. */
+  readonly left: number;
+  /** The first of them. */
+  readonly examples: readonly Uuid[];
+}
+
+const EXAMPLES_MAX = 10;
+
+type IsUndone = (run: string) => boolean;
+
+/**
+ * Takes back what an import wrote: each place gets what would stand there without it, unless a later change does. An
+ * entry that it made goes, unless others have written into it, or refer to it. May be run again after a cut.
+ */
+export const undoImport = async (replica: Replica, id: Uuid): Promise<UndoAnswer> => {
+  const { written, undo } = await withNotes(replica, async (notes) => {
+    const written = await notes.writtenBy(id);
+    return { written, undo: new Undo((run) => run === id || notes.isUndone(run), written) };
+  });
+  const referrers = await referrersOf(replica, [...written]);
+  for (let known = -1; known < undo.meant.size; ) {
+    known = undo.meant.size;
+    await forEachNote(replica, referrers, (...entry) => undo.findMeant(...entry));
+  }
+  const { removed, restored, left } = undo;
+  const leave = (uuid: Uuid): void => {
+    for (const done of [removed, restored]) done.delete(uuid);
+    left.add(uuid);
+  };
+  await forEachNote(replica, written, (...entry) => undo.takeBack(...entry), leave);
+  await withNotes(replica, async (notes) => {
+    await notes.forgetKeyOf(id);
+    notes.noteRun({ id, undoneAt: notes.now });
+  });
+  return {
+    removed: removed.size,
+    restored: restored.size,
+    left: left.size,
+    examples: [...left].slice(0, EXAMPLES_MAX),
+  };
+};
+
+/** The entries that refer to any of `uuids`, by the rules of any kind. */
+const referrersOf = async (replica: Replica, uuids: readonly Uuid[]): Promise<ReadonlySet<Uuid>> => {
+  const [rules, referrers] = [new EntryRules(replica), new Set<Uuid>()];
+  for (const [schema, kind] of rules.all())
+    for (const name of Object.keys(schema).filter((one) => schema[one]?.reference))
+      for (let at = 0; at < uuids.length; at += STEP_ENTRIES)
+        for (const { uuid } of await rules.entriesWith(name, uuids.slice(at, at + STEP_ENTRIES), kind))
+          referrers.add(uuid);
+  return referrers;
+};
+
+class Undo {
+  /** Entries that the import wrote, and that others will still refer to. */
+  readonly meant = new Set<Uuid>();
+  readonly removed = new Set<Uuid>();
+  readonly restored = new Set<Uuid>();
+  readonly left = new Set<Uuid>();
+
+  constructor(
+    private readonly isUndone: IsUndone,
+    private readonly written: ReadonlySet<Uuid>,
+  ) {}
+
+  async findMeant(notes: ImportNotes, from: Uuid, note: EntryNote): Promise<void> {
+    const life = await notes.lifeOf(from);
+    if (life === undefined) return;
+    const isUndone = this.#stays(from, life, note) ? this.#undoneIn(life, note) : this.isUndone;
+    for (const [place, json] of life.here) {
+      const refers = json !== from && life.schema[placeOf(life.schema, place).name]?.reference;
+      if (refers && this.written.has(json as Uuid) && standingAt(life, note, place, isUndone).value === json)
+        this.meant.add(json as Uuid);
+    }
+  }
+
+  async takeBack(notes: ImportNotes, uuid: Uuid, note: EntryNote): Promise<void> {
+    const { transaction } = notes;
+    const life = await notes.lifeOf(uuid);
+    if (life === undefined && !note.isTakenBack) this.left.add(uuid);
+    if (life === undefined) return;
+    if (!this.#stays(uuid, life, note)) {
+      await transaction.delete(uuid);
+      // Whom somebody had deleted stays away from lists, as before.
+      Object.assign(note, blankNote(), note.wasDeleted ? { listed: note.listed } : { isTakenBack: true });
+      this.removed.add(uuid);
+      return;
+    }
+    const maker = note.makers[life.created];
+    const writes = new Map<string, Json | undefined>();
+    // Another node may have made it, too, and earlier.
+    let isLeft = Object.values(note.makers).some(this.isUndone);
+    for (const [place, changes] of Object.entries(note.places)) {
+      const { value, change } = standingAt(life, note, place, this.#undoneIn(life, note));
+      isLeft ||= change === life.changeAt(place) && !(change in changes);
+      if (isEqual(value, life.here.get(place))) continue;
+      writes.set(place, value);
+      changes[nameOfChange(transaction.changeId)] = { value, change };
+    }
+    for (const one of this.#owed(life, note)) {
+      if (one.run === maker) continue;
+      writes.set(one.name, Number(writes.get(one.name) ?? 0) - one.by);
+      one.isBack = true;
+    }
+    if (isLeft) this.left.add(uuid);
+    if (writes.size === 0) return;
+    await transaction.modify(uuid, changesOf(life.schema, writes));
+    this.restored.add(uuid);
+  }
+
+  /** An entry that stays keeps what the import that made it wrote. */
+  #undoneIn({ created }: EntryLife, { makers }: EntryNote): IsUndone {
+    return (run) => this.isUndone(run) && run !== makers[created];
+  }
+
+  /** What imports that are taken back have added to counters, but for a number that a later list has corrected. */
+  #owed({ created }: EntryLife, { counted, listed, makers }: EntryNote): EntryNote["counted"] {
+    const open = counted.filter((one) => one.life === created && !one.isBack);
+    const ofLists = open.filter(({ run }) => run !== makers[created] && listed.some((one) => one.run === run));
+    const corrected = ofLists.filter(({ name }, at) =>
+      ofLists.slice(at).some((later) => later.name === name && !this.isUndone(later.run)),
+    );
+    return open.filter((one) => this.isUndone(one.run) && !corrected.includes(one));
+  }
+
+  #stays(uuid: Uuid, life: EntryLife, note: EntryNote): boolean {
+    const { here, created, hasUnread } = life;
+    const maker = note.makers[created];
+    if (!this.written.has(uuid) || maker === undefined || !this.isUndone(maker) || hasUnread || this.meant.has(uuid))
+      return true;
+    const owed = this.#owed(life, note);
+    const isOthers = (place: string): boolean =>
+      isCounter(life.schema, place)
+        ? Number(here.get(place) ?? 0) !== owed.reduce((sum, { name, by }) => (name === place ? sum + by : sum), 0)
+        : standingAt(life, note, place, this.isUndone).value !== undefined;
+    return [...Object.keys(note.places), ...here.keys(), ...owed.map(({ name }) => name)].some(isOthers);
+  }
+}

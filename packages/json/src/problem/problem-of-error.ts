@@ -1,0 +1,61 @@
+import { ReplicaError, type ReplicaErrorCode } from "@concordat/replica";
+import { StorageError, type StorageErrorCode } from "@concordat/storage";
+import { JsonError } from "../value/json-error.js";
+import { InvalidValue } from "../value/value-json.js";
+import { PROBLEMS, Problem, type ProblemCode } from "./problem.js";
+
+/** Omits messages of unknown errors, which may hold secrets. */
+export const problemOfError = (error: unknown): Problem => {
+  if (error instanceof Problem) return error;
+  if (error instanceof InvalidValue) return ofValue(error);
+  if (error instanceof JsonError) return ofJson(error);
+  const code = codeOf(error);
+  const { detail, retryAfterS } = OWN_FAILURES[code] ?? { detail: (error as Error).message };
+  const headers = retryAfterS ? { "Retry-After": String(retryAfterS) } : {};
+  return new Problem(code, detail, { cause: error, headers });
+};
+
+/** Errors of the replica and the storage that are no failure of the node have a problem of the same name. */
+const codeOf = (error: unknown): ProblemCode => {
+  if (NO_ROOM.has(Object(error).code)) return "storage_full";
+  if (!(error instanceof ReplicaError || error instanceof StorageError)) return "internal_error";
+  const { code } = error;
+  if (Object.hasOwn(PROBLEMS, code)) return code as ProblemCode;
+  return RENAMED[code] ?? (error instanceof StorageError ? "storage_failed" : "internal_error");
+};
+
+/** What the system says of a full disk, a used-up quota, and a file that may not grow. */
+const NO_ROOM: ReadonlySet<unknown> = new Set(["ENOSPC", "EDQUOT", "EFBIG"]);
+
+const RENAMED: Readonly<Partial<Record<ReplicaErrorCode | StorageErrorCode, ProblemCode>>> = {
+  version_mismatch: "precondition_failed",
+  unknown_partner: "partner_not_found",
+  closed: "shutting_down",
+  store_closed: "shutting_down",
+  store_full: "storage_full",
+  store_corrupt: "database_corrupt",
+};
+
+/** What clients learn about the node's own failures. The log has the original error. */
+const OWN_FAILURES: Partial<Record<ProblemCode, { readonly detail: string; readonly retryAfterS?: number }>> = {
+  internal_error: { detail: "something went wrong inside the node: its log says what" },
+  database_corrupt: {
+    detail: "the node's log names the damage: run `concordat verify`, then restore a backup or refresh from a partner",
+  },
+  storage_failed: {
+    detail: "the storage did not do what was asked, and the request may not be assumed done: the node's log says why",
+  },
+  storage_full: { detail: "nothing was written; free or add space, then send the request again", retryAfterS: 60 },
+  shutting_down: { detail: "send the request again when the node is back, or to another node", retryAfterS: 5 },
+};
+
+const ofValue = (error: InvalidValue): Problem =>
+  new Problem("invalid_body", `${error.pointer}: ${error.message}`, {
+    cause: error,
+    members: { pointer: error.pointer },
+  });
+
+const ofJson = (error: JsonError): Problem => {
+  const { offset, line, column } = error;
+  return new Problem(error.code, error.message, { cause: error, members: { offset, line, column } });
+};

@@ -1,0 +1,51 @@
+import { readFile } from "node:fs/promises";
+import { strictText } from "@concordat/config";
+import * as v from "valibot";
+import { CommandError, type CommandErrorCode } from "../errors/command-error.js";
+import { codeOf } from "../errors/describe-failure.js";
+import { EXIT_CODE } from "../errors/exit-code.js";
+import { readableContent, type StoredKind } from "./stored-format.js";
+import { writeWholeFile } from "./whole-file.js";
+
+export interface Unreadable {
+  readonly code: CommandErrorCode;
+  readonly remedy: string;
+}
+
+/**
+ * Reads a JSON file that the node keeps beside its database, by `read`, which throws where it makes no sense.
+ * `undefined` if there is no file. Throws a `CommandError` if it cannot be read.
+ */
+export const readKeptFile = async <T>(
+  path: string,
+  kind: StoredKind,
+  read: (content: unknown) => T,
+  unreadable: Unreadable,
+): Promise<T | undefined> => {
+  try {
+    return read(readableContent(JSON.parse(strictText(await readFile(path))), kind, path));
+  } catch (cause) {
+    if (codeOf(cause) === "ENOENT") return undefined;
+    if (cause instanceof CommandError) throw cause;
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    throw new CommandError(`cannot read ${path}: ${reason}`, {
+      ...unreadable,
+      exitCode: EXIT_CODE.badConfiguration,
+      cause,
+    });
+  }
+};
+
+/** Durable once resolved. @param about tells whoever opens the file what it is. */
+export const writeKeptFile = (path: string, about: string, content: object): Promise<void> =>
+  writeWholeFile(path, { force: true }, (append) =>
+    append(new TextEncoder().encode(`${JSON.stringify({ about, ...content }, undefined, 2)}\n`)),
+  );
+
+export const base64Bytes = v.pipe(
+  v.string(),
+  v.base64(),
+  v.transform((text) => new Uint8Array(Buffer.from(text, "base64"))),
+);
+
+export const toBase64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString("base64");

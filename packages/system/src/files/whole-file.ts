@@ -1,0 +1,84 @@
+import { link, open, rename, stat, unlink } from "node:fs/promises";
+import { dirname } from "node:path";
+import { syncDirectory, syncFile } from "@concordat/storage/durable-files";
+import { CommandError } from "../errors/command-error.js";
+import { codeOf } from "../errors/describe-failure.js";
+import { systemReason } from "../errors/system-reason.js";
+import { beginUnfinished, endUnfinished, removeLeftoversOf } from "./unfinished-file.js";
+
+export interface WholeFileOptions {
+  /** Replace an existing file. */
+  readonly force: boolean;
+  /** The rights of the file; 0600 by default. */
+  readonly mode?: number;
+  /** Reads what was written, before the file has its name. An error leaves nothing behind. */
+  readonly check?: (path: string) => Promise<unknown>;
+}
+
+/**
+ * Writes a file completely or not at all: to a temporary file beside it, synced and then renamed. An
+ * error of `write` leaves nothing behind, and what a killed process has left of this file goes. Throws a `CommandError`
+ * `file_exists` if the file exists and `force` is false.
+ */
+export const writeWholeFile = async <T>(
+  file: string,
+  { force, mode, check }: WholeFileOptions,
+  write: (append: (bytes: Uint8Array) => Promise<void>) => Promise<T>,
+): Promise<T> => {
+  const found = await stat(file).catch(() => undefined);
+  if (found?.isDirectory()) throw isDirectory(file);
+  if (found && !force) throw exists(file);
+  await removeLeftoversOf(file);
+  const unfinished = beginUnfinished(file);
+  const handle = await open(unfinished, "wx", 0o600).catch((cause: unknown) => {
+    endUnfinished(unfinished);
+    throw cannotWrite(file, cause);
+  });
+  try {
+    // Root may change a file that the node reads as another user.
+    if (found && process.getuid?.() === 0) await handle.chown(found.uid, found.gid);
+    if (mode !== undefined) await handle.chmod(mode);
+    const result = await write(async (bytes) => {
+      await handle.writeFile(bytes).catch((cause: unknown) => {
+        throw cannotWrite(file, cause);
+      });
+    });
+    await syncFile(handle);
+    await handle.close();
+    await check?.(unfinished);
+    if (force) await rename(unfinished, file);
+    else await renameToNew(unfinished, file);
+    await syncDirectory(dirname(file));
+    return result;
+  } catch (error) {
+    await handle.close().catch(() => undefined);
+    await unlink(unfinished).catch(() => undefined);
+    throw error;
+  } finally {
+    endUnfinished(unfinished);
+  }
+};
+
+/** Creates a link, because a rename would replace a file that another process created meanwhile. */
+const renameToNew = async (from: string, to: string): Promise<void> => {
+  try {
+    await link(from, to);
+  } catch (error) {
+    if (codeOf(error) === "EEXIST") throw exists(to);
+    // The file system has no links.
+    return rename(from, to);
+  }
+  await unlink(from);
+};
+
+const exists = (file: string): CommandError =>
+  new CommandError(`${file} is there already, and was not touched`, {
+    code: "file_exists",
+    remedy: "choose another name, or pass --force to replace it",
+  });
+
+const isDirectory = (file: string): CommandError =>
+  new CommandError(`cannot write ${file}: it is a directory`, { code: "unwritable", remedy: "name a file in it" });
+
+const cannotWrite = (file: string, cause: unknown): CommandError =>
+  new CommandError(`cannot write ${file}: ${systemReason(cause)}`, { code: "unwritable", cause });

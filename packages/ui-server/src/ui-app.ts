@@ -1,0 +1,151 @@
+import { isLoopbackName, refuseWebPages } from "@concordat/http-api";
+import { Problem, problemResponse } from "@concordat/json";
+import { describeFailure } from "@concordat/system";
+import { Hono, type MiddlewareHandler } from "hono";
+import { bodyLimit } from "hono/body-limit";
+import { getCookie, setCookie } from "hono/cookie";
+import { HTTPException } from "hono/http-exception";
+import { sameOriginOnly } from "./same-origin.js";
+import type { UiFiles } from "./ui-files.js";
+import { uiHeaders } from "./ui-headers.js";
+import { isSame, type UiSessions } from "./ui-session.js";
+import type { UiSource } from "./ui-source.js";
+import { tableResponse } from "./ui-table.js";
+
+export interface UiAppOptions {
+  /**
+   * The secret first part of every path. No other server has this path, so the browser never sends the cookie
+   * elsewhere.
+   */
+  readonly folder: string;
+  /** Gives another `concordat ui` of the same user a new link. */
+  readonly key: string;
+  readonly session: UiSessions;
+  readonly files: UiFiles;
+  readonly source: UiSource;
+  readonly nowMs: () => number;
+  /** The time of the session, which stands still while the machine sleeps. */
+  readonly awakeMs: () => number;
+  /** Called when the link is opened or refused. */
+  readonly onEntry: (entry: "entered" | "refused") => void;
+}
+
+const COOKIE = "concordat_ui";
+
+/**
+ * Serves the page and its requests: the files, the exchange of the token, and, with a session, an overview, the data
+ * API, a table of entries, and for a node a reload and some routes of its admin API. Errors are problem+json.
+ */
+export const createUiApp = (options: UiAppOptions): Hono => {
+  const { folder, key, session, files, source, nowMs, awakeMs, onEntry } = options;
+  const app = new Hono();
+  app.use(uiHeaders);
+  app.use(async (context, next) => {
+    await next();
+    context.res.headers.set("Cache-Control", "no-store");
+  });
+  app.use(async ({ req }, next) => {
+    refuseWebPages(req.raw, isLoopbackName);
+    await next();
+  });
+  const page = new Hono();
+
+  page.post("/session", sameOriginOnly, bodyLimit({ maxSize: 1_024 }), async (context) => {
+    const secret = session.exchange(await context.req.text(), awakeMs());
+    onEntry(secret === undefined ? "refused" : "entered");
+    if (secret === undefined) throw new HTTPException(403, { message: "this link was used before, or is too old" });
+    setCookie(context, COOKIE, secret, { path: `/${folder}/`, httpOnly: true, sameSite: "Strict" });
+    return context.body(null, 204);
+  });
+
+  page.post("/link", sameOriginOnly, bodyLimit({ maxSize: 1_024 }), async (context) => {
+    if (!isSame(await context.req.text(), key)) throw new HTTPException(403, { message: "this is not the key" });
+    return context.text(session.newLink(awakeMs()));
+  });
+
+  /** The request as the data API gets it. */
+  const below = (request: Request): Request => {
+    const url = new URL(request.url);
+    url.pathname = url.pathname.slice(`/${folder}/api`.length);
+    return new Request(url, request);
+  };
+
+  const api = new Hono();
+  api.use(sameOriginOnly, async (context, next) => {
+    if (!session.accepts(getCookie(context, COOKIE) ?? "", awakeMs())) {
+      throw new HTTPException(401, { message: "the session has ended, or never began" });
+    }
+    await next();
+  });
+  if (source.isReadOnly) api.use(refuseWrites);
+  api.get("/overview", async (context) => context.json(await source.overview(nowMs())));
+  api.get("/table", ({ req }) => tableResponse(source, new URL(req.url).searchParams));
+  for (const path of DATA)
+    api.all(path, bodyLimit({ maxSize: DATA_BYTES_MAX }), ({ req }) => source.data(below(req.raw)));
+  const { reload } = source;
+  if (reload !== undefined) {
+    api.post("/reload", async (context) =>
+      context.json(await reload({ dryRun: context.req.query("dry-run") === "true" })),
+    );
+    for (const [method, path] of ADMIN)
+      api.on(method, `/v1/admin${path}`, bodyLimit({ maxSize: 65_536 }), ({ req }) => source.data(below(req.raw)));
+  }
+
+  page.route("/api", api);
+
+  page.get("*", ({ req }) => {
+    const file = files.get(req.path.slice(folder.length + 2) || "index.html");
+    if (file === undefined) throw new HTTPException(404, { message: "there is nothing at this path" });
+    return new Response(file.bytes, { headers: { "Content-Type": file.contentType } });
+  });
+  app.route(`/${folder}`, page);
+  app.notFound(() => problem(404, "not_found", "there is nothing at this path"));
+  app.onError((error) => {
+    if (error instanceof Problem) return problemResponse(error);
+    if (error instanceof HTTPException) return problem(error.status, "refused", error.message);
+    const { code, message, remedy } = describeFailure(error);
+    return problem(code === "daemon_not_running" || code === "daemon_gone" ? 503 : 502, code, message, remedy);
+  });
+  return app;
+};
+
+/** The data API, without what the page does not need. */
+const DATA = [
+  "/v1/entries",
+  "/v1/entries/*",
+  "/v1/transactions",
+  "/v1/changes",
+  "/v1/conflicts",
+  "/v1/conflicts/*",
+  "/v1/schema",
+  "/v1/kinds",
+  "/v1/export",
+];
+
+/** As the data API itself. */
+const DATA_BYTES_MAX = 16 * 1024 * 1024;
+
+const ADMIN: readonly (readonly ["POST" | "DELETE", string])[] = [
+  ["POST", "/refresh"],
+  ["POST", "/renew-certificate"],
+  ["POST", "/pause"],
+  ["POST", "/resume"],
+  ["POST", "/invitations"],
+  ["DELETE", "/invitations/:id"],
+  ["POST", "/rules"],
+  ["POST", "/members/approve"],
+  ["POST", "/members/promote"],
+  ["POST", "/members/remove"],
+  ["POST", "/members/rename"],
+];
+
+const refuseWrites: MiddlewareHandler = async ({ req }, next) => {
+  if (req.method !== "GET") throw new Problem("read_only", "this page was opened to read only");
+  await next();
+};
+
+const problem = (status: number, code: string, detail: string, remedy?: string): Response =>
+  new Response(JSON.stringify({ type: `urn:concordat:error:${code}`, status, detail, remedy }), {
+    status,
+    headers: { "Content-Type": "application/problem+json" },
+  });

@@ -1,0 +1,19 @@
+import type { NodeStatusJson } from "@concordat/http-api/json";
+
+/** The answer to the web UI's `GET api/overview`. A source for a daemon adds its members, invitations and schema. */
+export interface UiOverview {
+  /** The current time on the node's machine, in ISO 8601. */
+  readonly at: string;
+  readonly status: NodeStatusJson;
+}
+
+/** Provides the data that the web UI displays, from a daemon or from a replica in this process. */
+export interface UiSource {
+  overview(nowMs: number): Promise<UiOverview>;
+  /** Answers a request of the data API; its path begins with `/v1/`. */
+  data(request: Request): Promise<Response>;
+  /** Reloads the daemon's configuration. The admin routes are served only if the source has this method. */
+  readonly reload?: (options: { readonly dryRun: boolean }) => Promise<object>;
+  /** Whether the page may only read. */
+  readonly isReadOnly: boolean;
+}
