@@ -2,7 +2,7 @@ import { parseArgs } from "node:util";
 import { pnpm } from "./pnpm.mjs";
 
 /**
- * Kills daemons at random moments while they write: docs/reliability.md, "Real processes".
+ * Kills daemons at random moments while they write: docs/internals/testing.md, "Real processes".
  *
  *     npm run chaos -- --cycles 500      this many times; 3 by default
  *     npm run chaos -- --seed 7          with other random choices

@@ -2,7 +2,7 @@ import { parseArgs } from "node:util";
 import { pnpm } from "./pnpm.mjs";
 
 /**
- * Feeds damaged samples to the readers of untrusted input: docs/security.md.
+ * Feeds damaged samples to the readers of untrusted input: docs/internals/security.md.
  *
  *     npm run fuzz -- --cases 10000000                   this many cases; 20,000 by default
  *     npm run fuzz -- --seed 7 --first 123 --cases 1     repeats one case

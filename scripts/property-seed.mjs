@@ -2,7 +2,7 @@ import fc from "fast-check";
 
 /**
  * Random tests always draw the same cases, so a failure is due to the latest change. `FC_SEED=random` explores other
- * cases, and `FC_SEED=7` repeats those of one seed (`docs/reliability.md`).
+ * cases, and `FC_SEED=7` repeats those of one seed (`docs/internals/testing.md`).
  *
  * A property that sets no number of its own draws 100 cases, or `CONCORDAT_PROPERTY_RUNS`: `npm run test:long` draws
  * more.

@@ -1,5 +1,5 @@
 /**
- * Two deliberate mistakes for each promise of `docs/model.md`, section 8, and the test that must find them. `find`
+ * Two deliberate mistakes for each promise of `docs/internals/guarantees.md` and the test that must find them. `find`
  * occurs exactly once in `file`.
  */
 

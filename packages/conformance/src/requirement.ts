@@ -6,7 +6,7 @@ export interface Requirement {
   readonly role: "supplier" | "consumer" | "both";
   /** What the peer does, as a sentence without a subject. */
   readonly sentence: string;
-  /** The section of `docs/protocol.md` that states it. */
+  /** The section of `docs/internals/protocol.md` that states it. */
   readonly section: string;
   /**
    * Takes the trial that `runConformance` makes. @throws Violation if the peer breaks the requirement, NotTested if the
@@ -17,7 +17,7 @@ export interface Requirement {
 
 export type Test = (trial: Trial) => Promise<void>;
 
-/** Makes requirements that one section of `docs/protocol.md` states, of a peer in one role. */
+/** Makes requirements that one section of `docs/internals/protocol.md` states, of a peer in one role. */
 export const requirementsOf =
   (role: Requirement["role"], section: string) =>
   (id: string, sentence: string, run: Test): Requirement => ({

@@ -21,7 +21,7 @@ const plain = (value: unknown): unknown =>
 const path = new URL("../../protocol/vectors/membership.json", import.meta.url);
 const vectors = JSON.parse(readFileSync(path, "utf8"));
 
-describe("the vectors of docs/protocol-membership.md", () => {
+describe("the vectors of docs/internals/membership-protocol.md", () => {
   it.each<[string, { hex: string; content?: unknown; id?: string; error?: string }]>(
     vectors.statements.map((one: { name: string }) => [one.name, one]),
   )("statement: %s", (_, { hex, content, id, error }) => {

@@ -86,7 +86,7 @@ const STEPS_DEFAULT = 1_000;
 
 /**
  * Runs many replicas on simulated networks, disks and clocks with the faults of `seed`, ends all faults, and checks
- * every promise of the model (docs/model.md). Two runs with the same options do exactly the same. Returns violations
+ * every promise of the model (docs/internals/data-model.md). Two runs with the same options do exactly the same. Returns violations
  * and never rejects because of one. Concurrent runs must not share state through `workload` or `check`.
  */
 export const simulate = async (options: SimulationOptions): Promise<SimulationOutcome> => {

@@ -56,7 +56,7 @@ const logStopSignal = (logger: Logger, signal: NodeJS.Signals): ExitCode => {
 
 /**
  * The supervisor starts the node again, and meanwhile other nodes serve the same content:
- * docs/design/write-ahead-log.md.
+ * docs/internals/design/write-ahead-log.md.
  */
 const logStorageLost = (logger: Logger, { code, message }: StorageError): ExitCode => {
   logger.fatal(

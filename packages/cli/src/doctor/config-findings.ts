@@ -32,7 +32,7 @@ export const configFindings = ({ config, role }: PartnersOfFiles): Found[] => {
 
   const { origin, bindAddress, partners } = replication;
   if (partners.length === 0) {
-    const words = 'add a table [replication."repl://host:port"] for each partner, as docs/deployment.md shows';
+    const words = 'add a table [replication."repl://host:port"] for each partner, as docs/guides/deployment.md shows';
     const added = [
       { when: "to add a node with a token", steps: [run("invite"), runOn("the new node", "join", "TOKEN")] },
       { when: "to add it by hand", steps: [doing("edit-configuration", words), run("reload")] },

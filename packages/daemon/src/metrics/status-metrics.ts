@@ -54,7 +54,7 @@ const lastExpiry = (certificates: readonly CertificateJson[]): number | undefine
 
 const STATE: StatusMetric = {
   name: "concordat_partner_state",
-  help: "1 for the state that the link to the partner is in; docs/operations.md lists the states.",
+  help: "1 for the state that the link to the partner is in; docs/guides/monitoring.md lists the states.",
   kind: "gauge",
   labels: ["partner", "state"],
   read: ({ partners }) => partners.map(({ origin, state }) => ({ labels: { partner: origin, state }, value: 1 })),

@@ -65,7 +65,7 @@ it("answers HTTP/1.0 without a host, as load balancers send it", async () => {
   expect((await answerTo("GET /readyz HTTP/1.0\r\n\r\n")).status).toBe(200);
 });
 
-it("keeps idle connections for longer than the proxies that docs/deployment.md names", async () => {
+it("keeps idle connections for longer than the proxies that docs/guides/deployment.md names", async () => {
   const { head } = await answerTo("GET / HTTP/1.1\r\nHost: localhost\r\n\r\nGET / HTTP/1.0\r\n\r\n");
   expect(Number(/^keep-alive: timeout=(\d+)/im.exec(head)?.[1])).toBeGreaterThan(600);
 });

@@ -6,7 +6,7 @@ export type Readiness = { readonly ready: true } | { readonly ready: false; read
 /**
  * Whether clients should be sent to this node. It is not ready while it has no content, while its content is being
  * replaced, or while it knows that it is stale. An unreachable partner does not make it unready
- * (docs/design/node-health.md).
+ * (docs/internals/design/node-health.md).
  */
 export const readinessOf = (status: ReplicaStatus): Readiness => readinessFrom(statusJson(status, ""));
 

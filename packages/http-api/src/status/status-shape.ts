@@ -74,7 +74,7 @@ const partnerEntries = {
     v.picklist(["both", "pull", "supply"]),
     v.description("The direction of changes on this link: `pull` is to this node."),
   ),
-  state: v.pipe(textOf<LinkState>(), v.description("docs/operations.md tells what each means.")),
+  state: v.pipe(textOf<LinkState>(), v.description("docs/guides/monitoring.md tells what each means.")),
   message: v.string(),
   remedy: optional(v.string()),
   remedies: optional(remediesShape),

@@ -20,7 +20,7 @@ const IS_ARRAY = -2;
 const float = new DataView(new ArrayBuffer(8));
 
 /**
- * Checks one value in full, in canonical encoding, without decoding, allocation or recursion. `docs/protocol.md`,
+ * Checks one value in full, in canonical encoding, without decoding, allocation or recursion. `docs/internals/protocol.md`,
  * "Values".
  *
  * Throws `Malformed`.

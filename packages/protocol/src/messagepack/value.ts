@@ -10,7 +10,7 @@ import { WireReader } from "./wire-reader.js";
 /**
  * Encodes `value` canonically: equal values have equal bytes. A bigint in the range of safe integers is encoded as that
  * number, and null, which `Value` does not name, as some bytes. A property that is undefined is left out, as in JSON.
- * `docs/protocol.md`, "Values".
+ * `docs/internals/protocol.md`, "Values".
  *
  * @param where names the value in errors, followed by the path inside it: `attributes.tags[3]`.
  * @throws ProtocolError `shape`, blame `caller`: any other undefined, a number that is not finite, a bigint beyond

@@ -24,7 +24,7 @@ import { ProtocolError } from "../protocol-error.js";
  *
  * Uuids are bin 16. Names, kinds and keys are sorted by their UTF-8 bytes, without duplicates. Only two things may be
  * empty: the attributes of a live entry, and the first context of a register with siblings.
- * For a given server table, a state has exactly one record. `docs/protocol.md`, "Entry records".
+ * For a given server table, a state has exactly one record. `docs/internals/protocol.md`, "Entry records".
  */
 
 /** What a record must satisfy, and which changes to report. */

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { ProtocolError } from "../protocol-error.js";
 
-/* The vectors ship with docs/protocol.md. Those of a released version are never edited. */
+/* The vectors ship with docs/internals/protocol.md. Those of a released version are never edited. */
 
 export const vectorFile = <T>(name: string): T =>
   JSON.parse(readFileSync(new URL(`../../vectors/${name}.json`, import.meta.url), "utf8")) as T;

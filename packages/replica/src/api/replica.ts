@@ -217,7 +217,7 @@ export interface Replica<
 
   /**
    * A consistent backup of the moment when its first bytes are read, in bounded memory, while writes continue:
-   * `docs/design/refresh-and-backup.md`. Incomplete if the reader stops early. Throws `read_expired` like `entries`.
+   * `docs/internals/design/refresh-and-backup.md`. Incomplete if the reader stops early. Throws `read_expired` like `entries`.
    */
   backup(options?: BackupOptions): AsyncIterable<Uint8Array>;
 

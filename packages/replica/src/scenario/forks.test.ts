@@ -116,7 +116,7 @@ describe("a disk that went back in time", () => {
     }
   });
 
-  test("moves version vectors as the timeline in docs/model.md shows", async () => {
+  test("moves version vectors as the timeline in docs/internals/data-model.md shows", async () => {
     const seen = ({ replica }: TestNode, server: ServerUuid) => replica.status().ruv.get(server)?.seen ?? 0;
     const parting = seen(a, former);
     await forgetAfter(() => a.replica.create({ title: "b" }));
@@ -453,7 +453,7 @@ describe("a disk that went back in time", () => {
 
   test("does not reuse the ids of forgotten changes, though its clock is behind", async () => {
     const leaping = (fraction: number) => ({ random: { ...seededRandom(nextSeed()), fraction: () => fraction } });
-    // The shorter leap comes first: ids below forgotten ones are a known limit (docs/model.md, "What this cannot do").
+    // The shorter leap comes first: ids below forgotten ones are a known limit (docs/internals/guarantees.md, "Known limitations").
     await restart(a, leaping(0.1));
     pass(-60_000);
     const forgotten = await createEntries(a, 3, "forgotten");

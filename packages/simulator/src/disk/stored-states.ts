@@ -3,7 +3,7 @@ import { readEntry } from "@concordat/protocol";
 import type { OrderedTree } from "@concordat/storage";
 import type { Disk } from "./disk.js";
 
-/** First bytes of database keys; backups use the same ones (docs/design/refresh-and-backup.md). */
+/** First bytes of database keys; backups use the same ones (docs/internals/design/refresh-and-backup.md). */
 const ENTRY = "e".charCodeAt(0);
 const AGREED = "a".charCodeAt(0);
 const VECTOR_ROW = "r".charCodeAt(0);

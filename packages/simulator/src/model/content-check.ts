@@ -79,7 +79,7 @@ const whyNotOf = (
   for (const name of names) {
     if (entry.hidden.includes(name)) continue;
     const operations = left.flatMap(({ attributes }) => attributes.get(name) ?? []);
-    // Increments of a forked server may count twice (docs/model.md, section 6).
+    // Increments of a forked server may count twice (docs/internals/data-model.md, section 6).
     if (history.hasForks && operations.some(({ effect }) => effect.kind === "counter")) continue;
     const why = whyNotShown(entry.attributes[name], operations, { ...claimed, hasSeveral: left.length > 1 });
     if (why) return `attribute ${name} ${why}`;

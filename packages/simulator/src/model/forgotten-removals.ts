@@ -11,7 +11,7 @@ export interface HealedFork {
 
 /**
  * The changes that a healed fork may undo. The witness has purged them, with what they had removed, and the node
- * cannot tell that from what only it has (docs/model.md, section 6, "What this cannot do").
+ * cannot tell that from what only it has (docs/internals/guarantees.md, "Known limitations").
  */
 export const forgottenRemovals = (history: History, { server, knownMicros, witness }: HealedFork): RecordedChange[] => {
   const unconfirmed = history.changes.filter(

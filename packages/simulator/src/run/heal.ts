@@ -175,7 +175,7 @@ const linkBothWays = (world: World, node: SimulatedNode, origin: string): void =
 
 /**
  * If several nodes have withdrawn changes, a refreshed node pulls them again from the next one. So refresh all nodes
- * while every other link is down (docs/model.md, section 6).
+ * while every other link is down (docs/internals/data-model.md, section 6).
  */
 const refreshTogether = async (world: World): Promise<void> => {
   const [asked] = world.nodes.flatMap(({ replica }) => replica?.status().partners ?? []).filter(needsRefresh);

@@ -2,12 +2,12 @@ import { isOfFork } from "./observer.js";
 import type { World } from "./world.js";
 
 /**
- * A known gap (docs/reliability.md): contents may differ in this run, or lack changes that version vectors cover.
+ * A known gap (docs/internals/testing.md): contents may differ in this run, or lack changes that version vectors cover.
  *
  * Whether a node may continue under the server uuid of a fork that no partner can show. Either no other node has
  * changes of the lost history, or that node was refreshed, restored, or away for longer than `changelog_max_age`. Or
  * the forked node was refreshed first, gave changes of a wrong clock the right time first, reused times of the lost
- * history, or took writes although it reported the fork (docs/model.md, section 6).
+ * history, or took writes although it reported the fork (docs/internals/data-model.md, section 6).
  */
 export const isForkHidden = (world: World): boolean => {
   const { nodes, history, counts, forkedAtMs = 0, rightSinceMs, time } = world;

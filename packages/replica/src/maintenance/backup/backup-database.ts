@@ -7,7 +7,7 @@ import { writeBackup } from "./backup-blocks.js";
 import { encodeHeader } from "./backup-header.js";
 
 /**
- * Yields a backup of one moment, a page of rows at a time, as `docs/design/refresh-and-backup.md` describes. The moment
+ * Yields a backup of one moment, a page of rows at a time, as `docs/internals/design/refresh-and-backup.md` describes. The moment
  * lies between two commits, when the reader first asks for bytes; writes continue meanwhile.
  */
 export async function* backupDatabase(
