@@ -48,7 +48,7 @@ describe("configtest refuses what a start refuses", () => {
     await node.editConfig((text) => text.replace(/"\.\/data"/, "“./data”"));
     // The built command reads its own patterns, too.
     const { stderr } = await startCommand(["configtest"], node.directory).exited;
-    expect(stderr).toContain('text stands in straight quotes: "./data"');
+    expect(stderr).toContain('put the string in straight quotes: "./data"');
   });
 
   it("a missing certificate of the data API", async () => {

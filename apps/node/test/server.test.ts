@@ -182,7 +182,7 @@ describe("concordat server", () => {
     await withApi(node, "0.0.0.0:8443");
     const { exitCode, stderr } = await node.run("server");
     expect(exitCode).toBe(78);
-    expect(stderr).toContain("add [api] with tls_cert and tls_key, or write 127.0.0.1:8443");
+    expect(stderr).toContain("add [api] with tls_cert and tls_key, or use 127.0.0.1:8443");
   });
 
   it("enforces the constraints of its file, and names the line of an import that breaks one", async () => {

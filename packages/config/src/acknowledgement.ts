@@ -1,4 +1,4 @@
 export const acknowledgementKey = "i_acknowledge_that_replication_is_in_development";
 
-/** The line to add above the first table. */
+/** The acknowledgement as a line of `server.toml`. It belongs above the first table. */
 export const acknowledgementLine = `${acknowledgementKey} = true`;

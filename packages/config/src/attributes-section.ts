@@ -2,7 +2,7 @@ import { type AttributeConfig, type MergeKind, mergeKinds } from "./config.js";
 import type { TableReader } from "./table-reader.js";
 
 export const readAttributes = (table: TableReader | undefined): Readonly<Record<string, AttributeConfig>> => {
-  // No prototype, so that "__proto__" and "constructor" are ordinary names.
+  // The object has no prototype, so that "__proto__" and "constructor" are ordinary attribute names.
   const attributes: Record<string, AttributeConfig> = Object.create(null);
   for (const name of table?.keys ?? []) {
     const attribute = table?.table(name);
@@ -11,10 +11,10 @@ export const readAttributes = (table: TableReader | undefined): Readonly<Record<
   return attributes;
 };
 
-const FOUND = "entries are found by the value of a register or an element of a set";
-const SUMMED = "its value is a sum that changes on its own";
+const FOUND = "only registers and sets can be indexed";
+const SUMMED = "a counter's value is the sum of increments from all nodes";
 
-/** What some merge kinds cannot be, and why. */
+/** The options that some merge types do not support, each with the reason. */
 const IMPOSSIBLE: readonly (readonly [key: string, what: string, kinds: readonly MergeKind[], why: string])[] = [
   ["index", "indexed", ["counter", "map"], FOUND],
   ["ordered", "ordered", ["counter", "map"], FOUND],
@@ -24,7 +24,9 @@ const IMPOSSIBLE: readonly (readonly [key: string, what: string, kinds: readonly
 
 const readAttribute = (name: string, table: TableReader): AttributeConfig => {
   if (name === "")
-    table.wrongKey(undefined, "invalid_value", "an attribute's name is not empty", { help: "write [attributes.name]" });
+    table.wrongKey(undefined, "invalid_value", "an attribute name must not be empty", {
+      help: "write [attributes.name]",
+    });
   table.rejectUnknownKeys("attribute");
   const merge = table.choice("merge", mergeKinds) ?? "register";
   const is = (key: string): boolean => table.boolean(key) ?? false;
@@ -40,7 +42,7 @@ const readAttribute = (name: string, table: TableReader): AttributeConfig => {
   for (const [key, what, kinds, why] of IMPOSSIBLE)
     if (kinds.includes(merge) && table.any(key) === true)
       table.wrong(key, "invalid_value", `a ${merge} cannot be ${what}`, {
-        help: `${why}: leave ${key} out, or take another merge`,
+        help: `${why}; remove ${key}, or choose a different merge type`,
       });
   return attribute;
 };

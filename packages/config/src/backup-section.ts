@@ -6,14 +6,14 @@ import type { TableReader } from "./table-reader.js";
 
 const KEEP_MAX = 1_000;
 
-/** Reads `[backup]`, without which the node makes no backups by itself. */
+/** Reads the `[backup]` table. Without this table, the node makes no automatic backups. */
 export const readBackup = (table: TableReader, base: PathBase): BackupConfig => {
   table.rejectUnknownKeys("backup");
-  const every = table.parsed("every", parseEvery, "invalid_duration", "no time between backups", EVERY_HELP);
+  const every = table.parsed("every", parseEvery, "invalid_duration", "not a valid backup interval", EVERY_HELP);
   const keepCount = table.number("keep") ?? 7;
   if (!Number.isInteger(keepCount) || keepCount < 1 || keepCount > KEEP_MAX)
-    table.wrong("keep", "invalid_value", `keep is a whole number from 1 to ${KEEP_MAX}`, {
-      help: "write keep = 7 for the last seven",
+    table.wrong("keep", "invalid_value", `keep must be an integer from 1 to ${KEEP_MAX}, but got ${keepCount}`, {
+      help: "for example, keep = 7 keeps the seven most recent backups",
     });
   return {
     everyMs: every?.ms ?? 86_400_000,
@@ -22,9 +22,9 @@ export const readBackup = (table: TableReader, base: PathBase): BackupConfig => 
   };
 };
 
-const EVERY_HELP = 'write every = "1d", or "6h"';
+const EVERY_HELP = 'write an interval such as every = "1d" or every = "6h"';
 
 const parseEvery = (text: string): DurationResult => {
   const parsed = parseDuration(text);
-  return parsed.ok && parsed.ms < 60_000 ? { ok: false, reason: "the shortest is 1m" } : parsed;
+  return parsed.ok && parsed.ms < 60_000 ? { ok: false, reason: "the minimum is 1m" } : parsed;
 };

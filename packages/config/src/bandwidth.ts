@@ -1,21 +1,20 @@
 const BITS: Readonly<Record<string, number>> = { kbit: 1e3, Mbit: 1e6, Gbit: 1e9 };
 
-/** With less, replication would take longer for one of its messages than partners wait. */
+/** At a lower bandwidth, sending a single replication message would take longer than the partner's timeout. */
 const BITS_PER_SECOND_MIN = 256e3;
 
 export type BandwidthResult =
   | { readonly ok: true; readonly bytesPerSecond: number }
   | { readonly ok: false; readonly reason: string };
 
-/** Parses a bandwidth as lines are sold by, such as `"10 Mbit/s"`: kbit/s, Mbit/s or Gbit/s. */
+/** Parses a bandwidth such as `"10 Mbit/s"` into bytes per second. The unit is kbit/s, Mbit/s or Gbit/s. */
 export const parseBandwidth = (text: string): BandwidthResult => {
   const [, digits, unit = ""] = /^(\d{1,9}(?:\.\d{1,6})?) ?([kMG]bit)\/s$/.exec(text) ?? [];
-  if (digits === undefined)
-    return { ok: false, reason: "a bandwidth is a number and a unit: kbit/s, Mbit/s or Gbit/s" };
+  if (digits === undefined) return { ok: false, reason: "expected a number and a unit (kbit/s, Mbit/s or Gbit/s)" };
   const bitsPerSecond = Number(digits) * (BITS[unit] as number);
   if (bitsPerSecond < BITS_PER_SECOND_MIN) return { ok: false, reason: "replication needs at least 256 kbit/s" };
   return { ok: true, bytesPerSecond: Math.round(bitsPerSecond / 8) };
 };
 
-/** For `parseBandwidth`, in Mbit/s. */
+/** Formats a bandwidth in Mbit/s, in the form that `parseBandwidth` accepts. */
 export const formatBandwidth = (bytesPerSecond: number): string => `${(bytesPerSecond * 8) / 1e6} Mbit/s`;

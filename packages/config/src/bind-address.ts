@@ -1,8 +1,8 @@
 import { type HostPort, parseHostPort } from "./host-port.js";
 
 /**
- * The address of a listener. `host` is a name or an address, IPv6 without brackets; with port 0, the system chooses
- * one.
+ * The address that a listener binds to. `host` is a host name or an IP address (IPv6 without brackets). If `port` is 0,
+ * the operating system chooses a free port.
  */
 export type BindAddress = HostPort;
 
@@ -10,17 +10,17 @@ export type BindAddressResult =
   | { readonly ok: true; readonly address: BindAddress }
   | { readonly ok: false; readonly reason: string };
 
-/** Parses `127.0.0.1:8443`, `[::1]:8443`, `localhost:8443`. */
+/** Parses a bind address such as `127.0.0.1:8443`, `[::1]:8443` or `localhost:8443`. */
 export const parseBindAddress = (text: string): BindAddressResult => {
   const parsed = parseHostPort(text);
   return parsed.ok ? { ok: true, address: parsed.value } : parsed;
 };
 
-/** Whether two listeners conflict: same port, and the same host or one that listens on all addresses. */
+/** Returns whether two listeners conflict: they use the same port, and their hosts are equal or include a wildcard. */
 export const addressesOverlap = (one: BindAddress, other: BindAddress): boolean =>
   one.port !== 0 && one.port === other.port && (one.host === other.host || isEveryHost(one) || isEveryHost(other));
 
-/** Whether only programs on this machine can connect to `host`. */
+/** Returns whether `host` is a loopback address, which only processes on this machine can connect to. */
 export const isLoopbackHost = (host: string): boolean =>
   host === "localhost" || host === "::1" || /^127(\.\d{1,3}){3}$/.test(host);
 

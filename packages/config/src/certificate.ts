@@ -7,33 +7,35 @@ export type CertificateResult =
   | { readonly ok: false; readonly code: ConfigIssueCode; readonly reason: string; readonly remedy: Remedy };
 
 /**
- * Decodes one DER certificate with an Ed25519 key from base64 or base64url, with or without padding. Accepts text as
- * people paste it: with line breaks, as PEM, or with the label and quotes of `show-replication-certificate`. Refuses
- * other characters, and extra bytes around the certificate, which OpenSSL ignores. Does not check the validity period:
- * that is up to the connection.
+ * Decodes one DER certificate with an Ed25519 key from base64 or base64url, with or without padding.
+ *
+ * Pasted text is accepted with line breaks, as PEM, or with the label and quotes that `show-replication-certificate`
+ * prints. Any other character is rejected, and so are extra bytes around the certificate, which OpenSSL would ignore.
+ * The validity period is not checked until a connection is made.
  */
 export const parseCertificate = (text: string): CertificateResult => {
   const bare = withoutWrapping(text);
   const blocks = [...bare.matchAll(/-----BEGIN([A-Z0-9]+)-----/g)].map(([, label]) => label);
   if (blocks.some((label) => label?.endsWith("PRIVATEKEY"))) {
-    return invalid("this has a private key, which must never leave its node", {
-      help: `make a new identity on that node, and paste its certificate alone: ${whereToGetIt}`,
+    return invalid("the value contains a private key, which must never leave its node", {
+      help: `create a new identity on that node, then ${whereToGetIt}`,
     });
   }
-  if (blocks.length > 1)
-    return invalid(`these are ${blocks.length} certificates, and a node has one`, { help: whereToGetIt });
+  if (blocks.length > 1) return invalid(`expected one certificate, but found ${blocks.length}`, { help: whereToGetIt });
   const der = decodeBase64(/-----BEGINCERTIFICATE-----(.*)-----ENDCERTIFICATE-----/.exec(bare)?.[1] ?? bare);
-  if (der === undefined) return invalid("this is not base64", { help: whereToGetIt });
+  if (der === undefined) return invalid("the value is not valid base64", { help: whereToGetIt });
   const certificate = tryCertificate(der);
   if (typeof certificate === "string") return invalid(certificate, { help: whereToGetIt });
   if (Buffer.from(der).includes(KANIDM_SUBJECT)) {
-    return invalid("this is the certificate of a kanidmd, and nodes replicate only with each other", {
-      help: `run a node in its place, and make this entry for it: ${whereToGetIt}`,
+    return invalid("this is the certificate of a kanidmd server, and Concordat cannot replicate with Kanidm", {
+      help: `use a Concordat node as the partner: ${whereToGetIt}`,
     });
   }
   const { keyType } = certificate;
   if (keyType !== "ed25519") {
-    return invalid(`its key is ${keyType ?? "unreadable"}, nodes have Ed25519 keys`, { help: whereToGetIt });
+    return invalid(`expected an Ed25519 key, but the certificate's key is ${keyType ?? "unreadable"}`, {
+      help: whereToGetIt,
+    });
   }
   return { ok: true, der };
 };
@@ -41,8 +43,7 @@ export const parseCertificate = (text: string): CertificateResult => {
 /** The organization in the certificates that `kanidmd show-replication-certificate` prints. */
 const KANIDM_SUBJECT = "Kanidm Replication";
 
-export const whereToGetIt =
-  "on the partner, `concordat show-replication-certificate` prints it: paste what is in quotes";
+export const whereToGetIt = "run `concordat show-replication-certificate` on the partner and paste the quoted value";
 
 const invalid = (reason: string, remedy: Remedy): CertificateResult => ({
   ok: false,
@@ -51,7 +52,7 @@ const invalid = (reason: string, remedy: Remedy): CertificateResult => ({
   remedy,
 });
 
-/** White space, and invisible characters that mails and web pages insert to break long words. */
+/** Matches white space, and the invisible characters that email clients and web pages insert to break long words. */
 const invisible = /[\s\u00ad\u200b-\u200f\u2060]+/g;
 
 const withoutWrapping = (text: string): string => {
@@ -72,6 +73,8 @@ const tryCertificate = (der: Uint8Array): ParsedCertificate | string => {
     return parseDer(der);
   } catch (error) {
     const isLonger = error instanceof IdentityError && error.code === "certificate_trailing_bytes";
-    return isLonger ? "this is more than one DER certificate" : "this base64 is not a certificate";
+    return isLonger
+      ? "the certificate is followed by extra data"
+      : "the value is valid base64, but does not contain a certificate";
   }
 };

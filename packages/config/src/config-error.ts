@@ -1,9 +1,9 @@
-/** The caller passed an invalid argument. Never thrown for the content of a file. */
+/** Thrown when a function of this package gets an invalid argument. Errors in a file are returned as issues instead. */
 export class ConfigError extends Error {
   override readonly name = "ConfigError";
 
   constructor(
-    /** `invalid_option`: an argument of `renderConfig` that `parseConfig` would refuse. */
+    /** `invalid_option` means that an option of `renderConfig` would produce a file that `parseConfig` rejects. */
     readonly code: "invalid_option",
     message: string,
   ) {

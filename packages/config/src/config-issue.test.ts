@@ -8,7 +8,7 @@ const errorsOf = (text: string, environment: Record<string, string> = {}) => {
   return result.ok ? [] : result.errors;
 };
 
-/** `line:column code text -> suggestion`. */
+/** Formats each error as `line:column code text -> suggestion`. */
 const briefly = (text: string, environment: Record<string, string> = {}): readonly string[] =>
   errorsOf(text, environment).map(
     (issue) =>
@@ -20,15 +20,15 @@ const node = `${acknowledgementLine}
 origin = "repl://own:8444"
 bindaddress = "127.0.0.1:8444"
 `;
-/** The partner's table header is on line 5. */
+/** Returns a configuration with one partner, whose table header is on line 5. */
 const withPartner = (lines: string, name = "repl://b:1") => `${node}[replication."${name}"]\n${lines}`;
 const trailing = Buffer.concat([Buffer.from(certificateA, "base64"), Buffer.from([0])]).toString("base64");
 
-describe("each mistake gives one error at its place", () => {
+describe("a single mistake", () => {
   test.each<[what: string, text: string, expected: string]>([
     ["unknown key", 'log_levle = "info"', "1:1 unknown_key log_levle -> log_level"],
     ["unknown key, swapped letters", 'db_paht = "x"', "1:1 unknown_key db_paht -> db_path"],
-    ["unknown key, nothing near", "\n  colour = 1", "2:3 unknown_key colour"],
+    ["unknown key, no similar key", "\n  colour = 1", "2:3 unknown_key colour"],
     ["unknown table", "[storag]\ntype = 1", "1:2 unknown_key storag -> storage"],
     ["unknown key in an inline table", 'storage = { tpye = "lmdb" }', "1:13 unknown_key tpye -> type"],
     ["unknown dotted key", 'storage.typ = "lmdb"', "1:9 unknown_key typ -> type"],
@@ -42,7 +42,7 @@ describe("each mistake gives one error at its place", () => {
     ["boolean: string", `[attributes.a]\nunique = "true"`, '2:10 wrong_type "true" -> true'],
     ["boolean at the top", 'read_only = "yes"', '1:13 wrong_type "yes"'],
     ["unknown key, a hyphen", "read-only = true", "1:1 unknown_key read-only -> read_only"],
-    ["a key of Kanidm alone", 'domain = "idm.example.com"', "1:1 unknown_key domain"],
+    ["a key that only Kanidm has", 'domain = "idm.example.com"', "1:1 unknown_key domain"],
     ["number: string", `${node}task_poll_interval = "15"`, '5:22 wrong_type "15" -> 15'],
     ["duration: number", `${node}changelog_max_age = 7`, "5:21 wrong_type 7"],
     ["string: date", "log_level = 2020-01-01T00:00:00Z", "1:13 wrong_type 2020-01-01T00:00:00Z"],
@@ -86,7 +86,7 @@ describe("each mistake gives one error at its place", () => {
     ["poll interval nan", `${node}task_poll_interval = nan`, "5:22 invalid_value nan -> 15"],
     ["duration", `${node}max_clock_skew = "5 min"`, '5:18 invalid_duration "5 min"'],
     ["duration without unit", `${node}max_clock_skew = "5"`, '5:18 invalid_duration "5"'],
-    ["duration of nothing", `${node}max_clock_skew = "0s"`, '5:18 invalid_duration "0s"'],
+    ["zero duration", `${node}max_clock_skew = "0s"`, '5:18 invalid_duration "0s"'],
     ["renewal, too early", `${node}certificate_renew_before = "4000d"`, '5:28 invalid_value "4000d"'],
     ["renewal, no duration", `${node}certificate_renew_before = "nevr"`, '5:28 invalid_duration "nevr"'],
     [
@@ -94,7 +94,7 @@ describe("each mistake gives one error at its place", () => {
       withPartner(`type = "pull"\nsupplier_cert = "${certificateA}"\naccept_renewed_certificate = false`),
       "8:1 unknown_key accept_renewed_certificate -> accept_renewed_certificates",
     ],
-    ["duration for ever", `${node}changelog_max_age = "40000d"`, '5:21 invalid_duration "40000d"'],
+    ["duration too long", `${node}changelog_max_age = "40000d"`, '5:21 invalid_duration "40000d"'],
     ["duration, a prototype's name", `${node}max_clock_skew = "5constructor"`, '5:18 invalid_duration "5constructor"'],
     [
       "origin of another scheme",
@@ -104,7 +104,7 @@ describe("each mistake gives one error at its place", () => {
     ["origin without scheme", node.replace("repl://", ""), '3:10 invalid_origin "own:8444" -> repl://own:8444'],
     ["origin without port", node.replace("own:8444", "own"), '3:10 invalid_origin "repl://own"'],
     ["origin with a path", node.replace("own:8444", "own:8444/x"), '3:10 invalid_origin "repl://own:8444/x"'],
-    ["origin everywhere", node.replace("own:", "0.0.0.0:"), '3:10 invalid_origin "repl://0.0.0.0:8444"'],
+    ["wildcard origin", node.replace("own:", "0.0.0.0:"), '3:10 invalid_origin "repl://0.0.0.0:8444"'],
     ["origin at port 0", node.replace("own:8444", "own:0"), '3:10 invalid_origin "repl://own:0"'],
     ["no origin", node.replace(/origin.*\n/, ""), "2:2 missing_key replication -> origin"],
     ["name and addresses", `${node}name = "a"`, '3:10 invalid_value "repl://own:8444"'],
@@ -115,9 +115,9 @@ describe("each mistake gives one error at its place", () => {
       node.replace("true", "false"),
       `1:52 replication_not_acknowledged false -> ${acknowledgementLine}`,
     ],
-    ["acknowledged in text", node.replace("true", '"true"'), '1:52 wrong_type "true" -> true'],
+    ["acknowledgement as a string", node.replace("true", '"true"'), '1:52 wrong_type "true" -> true'],
     [
-      "acknowledged too low",
+      "acknowledgement inside a table",
       `${node.replace(acknowledgementLine, "")}${acknowledgementLine}`,
       "5:1 unknown_key i_acknowledge_that_replication_is_in_development -> i_acknowledge_that_replication_is_in_development",
     ],
@@ -208,7 +208,7 @@ describe("each mistake gives one error at its place", () => {
       `7:17 invalid_value ["${certificateA.slice(0, 57)}…`,
     ],
     [
-      "certificate with label that is none",
+      "invalid certificate with a label",
       withPartner(`type = "pull"\nsupplier_cert = 'certificate: "MIIa"'`),
       `7:17 invalid_certificate 'certificate: "MIIa"'`,
     ],
@@ -241,8 +241,8 @@ describe("each mistake gives one error at its place", () => {
     ],
     ["key twice in an inline table", 'storage = { type = "lmdb", type = "memory" }', "1:28 duplicate_key type"],
     ["inline table extended", 'storage = { type = "lmdb" }\nstorage.url = "x"', "2:1 duplicate_key storage.url"],
-    ["text without quotes", "log_level = info # x", '1:13 toml_syntax info -> "info"'],
-    ["text in other quotes", "log_level = “info”", '1:13 toml_syntax “info” -> "info"'],
+    ["string without quotes", "log_level = info # x", '1:13 toml_syntax info -> "info"'],
+    ["string in curly quotes", "log_level = “info”", '1:13 toml_syntax “info” -> "info"'],
     ["boolean in capitals", "[attributes.a]\nunique = True", "2:10 toml_syntax True -> true"],
     ["no value", "db_path =  # none", "1:1 toml_syntax db_path ="],
     ["no equals sign", 'db_path: "x"', '1:1 toml_syntax db_path: "x"'],
@@ -258,12 +258,12 @@ describe("each mistake gives one error at its place", () => {
     ["escape", 'db_path = "C:\\dir"', '1:14 toml_syntax \\dir"'],
     ["no date", "x = 2020-13-01", "1:5 toml_syntax 2020-13-01"],
     ["control character", "# a \u0001", "1:5 toml_syntax \u0001"],
-  ])("%s", (_, text, expected) => {
+  ])("reports one error at the right position: %s", (_, text, expected) => {
     expect(briefly(text)).toEqual([expected]);
   });
 });
 
-test("reports all errors at once, sorted by place, with those of the environment last", () => {
+test("reports all errors at once, sorted by position, with environment variables last", () => {
   const text = `log_levle = "info"
 db_path = data
 bindaddress = 8443
@@ -291,7 +291,7 @@ type = "lmbd"
   ]);
 });
 
-test("errors of the environment name the variable", () => {
+test("names the environment variable that holds an invalid value", () => {
   const name = "CONCORDAT_I_ACKNOWLEDGE_THAT_REPLICATION_IS_IN_DEVELOPMENT";
   expect(errorsOf("", { CONCORDAT_BINDADDRESS: "nowhere", [name]: "yes" })).toMatchObject([
     { file: "$CONCORDAT_BINDADDRESS", line: 1, column: 1, code: "invalid_address", text: "nowhere" },
@@ -299,18 +299,18 @@ test("errors of the environment name the variable", () => {
   ]);
 });
 
-test("a duplicate names the line of the first", () => {
-  expect(errorsOf('db_path = "a"\n\ndb_path = "b"')[0]?.message).toBe('key "db_path" is already written on line 1');
-  expect(errorsOf("x.y = 1\nx.y.z = 2")[1]?.message).toBe('"x.y", written on line 1, cannot be extended here');
+test("reports the line of the first definition of a duplicate key", () => {
+  expect(errorsOf('db_path = "a"\n\ndb_path = "b"')[0]?.message).toBe('key "db_path" is already defined on line 1');
+  expect(errorsOf("x.y = 1\nx.y.z = 2")[1]?.message).toBe('"x.y" is defined on line 1 and cannot be extended here');
 });
 
-test("a setting on a broken line is not also reported as missing", () => {
+test("does not report a setting as missing if its line has a syntax error", () => {
   expect(briefly(node.replace('"repl://own:8444"', "repl://own:8444"))).toEqual([
     '3:10 toml_syntax repl://own:8444 -> "repl://own:8444"',
   ]);
 });
 
-test("issues never contain the password of a URL", () => {
+test("redacts the password of a URL in every configuration error", () => {
   const url = "postgres://me:hunter2@host/db";
   const texts = [
     `[storage]\nurl = "${url}"`,
@@ -327,15 +327,15 @@ test("issues never contain the password of a URL", () => {
   }
 });
 
-test("advice that shows a url is not taken for a secret", () => {
+test("does not redact the example URL in a help text", () => {
   for (const url of ["jdbc:postgresql://db.example/shop", "mysql://me:hunter2@db.example/shop", "db.example"]) {
     const [issue] = errorsOf(`[storage]\ntype = "postgres"\nurl = "${url}"`);
-    expect(issue?.help).toBe('it begins with postgres://, as in url = "postgres://user@host/database"');
+    expect(issue?.help).toBe('begin the URL with postgres://, as in url = "postgres://user@host/database"');
   }
   const [issue] = errorsOf(`[storage]\ntype = "postgre"\nurl = "host=db.example password='hunter 2' user=me"`);
   expect(JSON.stringify(issue)).not.toContain("hunter");
 });
 
-test("a text full of duplicates is handled in reasonable time", { timeout: 240_000 }, () => {
+test("parses a file with 1,000 duplicate keys without timing out", { timeout: 240_000 }, () => {
   expect(errorsOf("a = 1\n".repeat(1000)).length).toBeGreaterThan(90);
 });

@@ -1,6 +1,6 @@
-/** What is wrong; callers branch on this, never on the message. */
+/** Identifies the type of a configuration error. Branch on this code, because messages may change. */
 export type ConfigIssueCode =
-  /** The text is not valid TOML at this place. */
+  /** The text is not valid TOML at this position. */
   | "toml_syntax"
   /** A key or table occurs twice. */
   | "duplicate_key"
@@ -8,7 +8,7 @@ export type ConfigIssueCode =
   | "unknown_key"
   /** A required key is missing. */
   | "missing_key"
-  /** The value has the wrong type, such as text instead of a boolean. */
+  /** The value has the wrong type, such as a string instead of a boolean. */
   | "wrong_type"
   /** The key does not allow this value. */
   | "invalid_value"
@@ -22,39 +22,39 @@ export type ConfigIssueCode =
   | "invalid_certificate"
   /** The line `certificate: "MII…"` was pasted with its label. */
   | "certificate_label"
-  /** `i_acknowledge_that_replication_is_in_development` is `false` or still `ACK_HERE`, beside `[replication]`. */
+  /** The file has a `[replication]` table with the acknowledgement set to `false`, or still contains `ACK_HERE`. */
   | "replication_not_acknowledged"
   /** A partner has this node's own origin. */
   | "own_origin"
   /** Two partners have the same origin. */
   | "duplicate_origin"
-  /** The key belongs to another type of partner or storage. */
+  /** The key applies only to a different type of partner or storage. */
   | "key_of_another_type"
   /** The data API and replication have the same address. */
   | "address_conflict"
-  /** The data API listens beyond loopback addresses, and has no certificate. */
+  /** The data API listens on a non-loopback address without a TLS certificate. */
   | "tls_required"
-  /** The path is longer than a unix socket allows. */
+  /** The path is too long for a Unix socket. */
   | "path_too_long";
 
-/** An error in the configuration, with its place. Users and passwords in URLs are replaced by stars. */
+/** An error in the configuration, with its position. User names and passwords in URLs are replaced with asterisks. */
 export interface ConfigIssue {
   /** The file name passed to `parseConfig`, or `$CONCORDAT_…` for an environment variable. */
   readonly file: string;
-  /** Starts at 1. */
+  /** The line number, starting at 1. */
   readonly line: number;
-  /** Starts at 1; counts UTF-16 units, as editors do. */
+  /** The column, starting at 1. Columns are counted in UTF-16 code units, as in most editors. */
   readonly column: number;
   readonly code: ConfigIssueCode;
-  /** One sentence, without the place. */
+  /** Describes the error in one sentence, without its position. */
   readonly message: string;
-  /** The first line of the wrong text, truncated with "…" to {@link issueTextMax} UTF-16 units. */
+  /** The first line of the invalid text, truncated with "…" to {@link issueTextMax} UTF-16 code units. */
   readonly text: string;
-  /** A replacement: the nearest valid key, a valid value, or the line to add. */
+  /** A suggested replacement, such as the most similar valid key, a valid value or a line to add. */
   readonly suggestion?: string;
   readonly help?: string;
   readonly sourceLine: string;
 }
 
-/** Long enough to recognise a certificate, short enough for a line of a terminal. */
+/** The maximum length of `ConfigIssue.text`. It is enough to recognize a certificate, and fits on a terminal line. */
 export const issueTextMax = 60;

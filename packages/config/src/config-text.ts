@@ -3,58 +3,60 @@ import type { Fault } from "./issue-log.js";
 import { lostLetter } from "./plain-text.js";
 import { shownEncoding, strictText } from "./strict-text.js";
 
-/** A decoded file, or an error if its encoding is not certain. */
+/** The decoded text of a file, with an error if its encoding could not be determined. */
 export interface ConfigText {
   readonly text: string;
   readonly fault?: Fault;
 }
 
 /**
- * Decodes UTF-8, or UTF-16 with a byte order mark. Bytes of another encoding are harmless in comments, but an error
- * elsewhere: a misread path would name another directory. `file` appears in the command that converts the file.
+ * Decodes a configuration file as UTF-8, or as UTF-16 if it has a byte order mark.
+ *
+ * Bytes in another encoding are ignored in comments. Anywhere else they are an error, because a misread path would
+ * point to a different directory. `file` is used in the suggested command that converts the file.
  */
 export const decodeConfigText = (bytes: Uint8Array, file: string): ConfigText => {
   try {
     return { text: withNewlines(strictText(bytes)) };
   } catch {
-    // What follows says more of a configuration, and lets comments be.
+    // The checks below give more specific errors, and tolerate invalid bytes in comments.
   }
   const damage = damageOf(bytes, shellWord(file));
   if (damage !== undefined) return { text: "", fault: wholeText(...damage) };
   const text = withNewlines(new TextDecoder(shownEncoding(bytes)).decode(bytes));
   const at = lostLetter(text);
   if (at === undefined) return { text };
-  const help = `save the file as UTF-8, or, if it is WINDOWS-1252, ${converted("WINDOWS-1252", shellWord(file))}`;
-  const message = "this letter is not UTF-8, the encoding of TOML";
+  const help = `save the file as UTF-8; if it is in WINDOWS-1252, ${converted("WINDOWS-1252", shellWord(file))}`;
+  const message = "this character is not valid UTF-8, which TOML requires";
   return { text, fault: { span: { start: at, end: at + 1 }, code: "toml_syntax", message, remedy: { help } } };
 };
 
-/** Other line ends count where there are no line feeds. Offsets do not change. */
+/** Converts other line endings to line feeds if the text has no line feed at all. Offsets do not change. */
 const withNewlines = (text: string): string =>
   text.includes("\n") ? text : text.replace(/[\r\u0085\u2028\u2029]/g, "\n");
 
 const converted = (encoding: string, file: string): string =>
-  `convert it: iconv -f ${encoding} -t UTF-8 ${file} > utf8.toml`;
+  `convert it with: iconv -f ${encoding} -t UTF-8 ${file} > utf8.toml`;
 
-/** What keeps a file from being a text at all, and how to mend that. */
+/** Detects a file that is compressed, corrupt or in an unsupported encoding, and returns a message and a remedy. */
 const damageOf = (bytes: Uint8Array, file: string): readonly [message: string, help: string] | undefined => {
   const [first, second, third, fourth] = bytes;
   if (first === 0x1f && second === 0x8b)
-    return ["this file is packed by gzip", `unpack it: gzip -dc ${file} > plain.toml`];
+    return ["this file is compressed with gzip", `decompress it with: gzip -dc ${file} > plain.toml`];
   if (first === 0xff && second === 0xfe && third === 0 && fourth === 0)
-    return ["this file is UTF-32", converted("UTF-32", file)];
+    return ["this file is encoded in UTF-32, but TOML requires UTF-8", converted("UTF-32", file)];
   const end = bytes.findLastIndex((byte) => byte !== 0) + 1;
-  const left = "zero bytes, as a crash or a full disk leaves them";
+  const left = "NUL bytes, possibly because of a crash or a full disk";
   if (end === 0 && bytes.length > 0)
-    return [`this file has nothing but ${left}`, "take it from a backup, or make a new one"];
+    return [`this file contains only ${left}`, "restore the file from a backup, or create a new one"];
   const isText = !bytes.subarray(0, end).includes(0);
   // A single zero byte may be half of a UTF-16 character.
   if (isText && bytes.length - end > 1)
     return [
       `this file ends with ${bytes.length - end} ${left}`,
-      `see that nothing is missing, and take them away: tr -d '\\000' < ${file} > mended.toml`,
+      `check that no settings are missing, then remove the NUL bytes with: tr -d '\\000' < ${file} > fixed.toml`,
     ];
   if (shownEncoding(bytes) !== "utf-8" || !bytes.includes(0)) return undefined;
   const encoding = first === 0 ? "UTF-16BE" : "UTF-16LE";
-  return [`this file is not UTF-8, but probably ${encoding}`, converted(encoding, file)];
+  return [`this file appears to be encoded in ${encoding}, but TOML requires UTF-8`, converted(encoding, file)];
 };

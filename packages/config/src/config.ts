@@ -1,121 +1,128 @@
 import type { BindAddress } from "./bind-address.js";
 import type { Origin } from "./origin.js";
 
-/** In increasing order of severity; default `info`. */
+/** The log levels, in increasing order of severity. The default is `info`. */
 export const logLevels = ["trace", "debug", "info", "warn", "error", "fatal"] as const;
 export type LogLevel = (typeof logLevels)[number];
 
-/** Model, section 2. */
+/** The built-in merge types, which determine how concurrent writes to an attribute are combined. */
 export const mergeKinds = ["register", "set", "map", "counter"] as const;
 export type MergeKind = (typeof mergeKinds)[number];
 
-/** A valid `server.toml` with all defaults. Paths are absolute, durations in milliseconds. */
+/** A valid `server.toml` with all defaults applied. Paths are absolute, and durations are in milliseconds. */
 export interface Config {
-  /** `db_path`: the directory of the embedded storage; default `./data` beside the file. */
+  /** The directory of the embedded database (`db_path`). Defaults to `./data` next to the configuration file. */
   readonly dbPath: string;
-  /** `adminbindpath`: the admin socket; default `concordat.sock` in `dbPath`. */
+  /** The path of the admin socket (`adminbindpath`). Defaults to `concordat.sock` in `dbPath`. */
   readonly adminBindPath: string;
-  /** `bindaddress`: the address of the data API; `undefined` if only the admin socket serves it. */
+  /** The TCP address of the data API (`bindaddress`), or `undefined` if only the admin socket serves the API. */
   readonly bindAddress: BindAddress | undefined;
   readonly logLevel: LogLevel;
-  /** `read_only`: refuses local writes, while replication goes on; default `false`. */
+  /** Whether the node rejects local writes while it continues to replicate (`read_only`). Defaults to `false`. */
   readonly readOnly: boolean;
   readonly storage: StorageConfig;
   readonly api: ApiConfig;
-  /** Only with `[backup]`. */
+  /** The settings for automatic backups. Absent if the file has no `[backup]` table. */
   readonly backup?: BackupConfig;
-  /** `undefined` without `[replication]`. */
+  /** The replication settings, or `undefined` if the file has no `[replication]` table. */
   readonly replication: ReplicationConfig | undefined;
-  /** `[attributes.<name>]` by name; has no prototype, so that every name is valid. */
+  /** The `[attributes.<name>]` tables by name. The object has no prototype, so that any name is safe as a key. */
   readonly attributes: Readonly<Record<string, AttributeConfig>>;
 }
 
-/** The backups that a node makes by itself. */
+/** The settings for automatic backups. */
 export interface BackupConfig {
-  /** `every`: the time from one to the next; default one day. */
+  /** The interval between backups (`every`). Defaults to one day. */
   readonly everyMs: number;
-  /** `directory`: absolute; default `./backups` beside the file. */
+  /** The absolute path of the backup directory. Defaults to `./backups` next to the configuration file. */
   readonly directory: string;
-  /** `keep`: how many stay, the newest; default 7. */
+  /** The number of most recent backups to keep (`keep`). Defaults to 7. */
   readonly keepCount: number;
 }
 
 export interface ApiConfig {
-  /** `tls_cert` and `tls_key`: absolute paths of PEM files. Always set if `bindAddress` is no loopback address. */
+  /**
+   * The absolute paths of the PEM files `tls_cert` and `tls_key`. They are required if `bindAddress` is not a loopback
+   * address, unless `proxyHost` is set.
+   */
   readonly tls: { readonly certificateFile: string; readonly keyFile: string } | undefined;
-  /** `proxy_host` in lower case: the host name of a proxy that forwards requests. */
+  /** The host name of a reverse proxy that forwards requests to the API (`proxy_host`), in lower case. */
   readonly proxyHost?: string;
 }
 
-/** `url` may contain a password: do not log it. */
+/** The storage backend. Do not log `url`, because it may contain a password. */
 export type StorageConfig =
   | { readonly type: "lmdb" }
   | { readonly type: "memory" }
-  /** `sqlEntries`: also stores entries as JSON for SQL queries; default `false`. */
+  /** If `sqlEntries` is set, entries are also stored as JSON for SQL queries. It defaults to `false`. */
   | { readonly type: "postgres"; readonly url: string; readonly sqlEntries: boolean };
 
 export const uniqueConflicts = ["earliest", "all"] as const;
 
 /**
- * `earliest`: the earliest entry shows the value; `all`: none does. Must be the same on all nodes, or they show
- * different entries.
+ * Determines which entry keeps a unique value when several entries have it after a merge. With `earliest`, the value is
+ * visible in the earliest entry. With `all`, it is hidden in all of them. Every node must use the same setting, or the
+ * nodes return different results.
  */
 export type UniqueConflict = (typeof uniqueConflicts)[number];
 
 export interface ReplicationConfig {
-  /** Where partners connect to this node, or the `name` of one that calls them; its certificate names the host. */
+  /**
+   * The address that partners connect to, or the `name` of an outbound-only node. The host appears in the node's
+   * certificate.
+   */
   readonly origin: Origin;
-  /** A caller listens nowhere, and has port 0 of this machine here. */
+  /** The address of the replication listener. For an outbound-only node, this is `127.0.0.1` with port 0. */
   readonly bindAddress: BindAddress;
-  /** The longest time between pulls without a notification; default 15 s. */
+  /** The maximum time between pulls if no change notification arrives. Defaults to 15 seconds. */
   readonly taskPollIntervalMs: number;
-  /** The age at which tombstones are purged; default 7 days (model, section 7). */
+  /** The age at which tombstones are purged. Defaults to 7 days. */
   readonly changelogMaxAgeMs: number;
-  /** How far a change may be ahead of the local clock; default 5 minutes (model, section 1). */
+  /** How far the timestamp of a change may be ahead of the local clock. Defaults to 5 minutes. */
   readonly maxClockSkewMs: number;
-  /** Which entry shows a unique value that several have after a merge; default `earliest` (model, section 3). */
+  /** Determines which entry keeps a unique value that several entries have after a merge. Defaults to `earliest`. */
   readonly uniqueConflict: UniqueConflict;
-  /** How long before expiry the node renews its certificate; default 30 days, `undefined` for `"never"`. */
+  /** How long before expiry the node renews its certificate. Defaults to 30 days, and is `undefined` for `"never"`. */
   readonly certificateRenewBeforeMs: number | undefined;
-  /** `switch_after`, if the file has it: how long a site waits for its whole node before it goes to another. */
+  /** How long a site (a partial replica) waits for its full node before it switches to another (`switch_after`). */
   readonly switchAfterMs?: number;
-  /** In the order of the file. Origins are unique, and differ from this node's. */
+  /** The partners in the order of the file. Their origins are unique, and differ from this node's origin. */
   readonly partners: readonly PartnerConfig[];
 }
 
 export type PartnerConfig = MutualPullPartner | PullPartner | AllowPullPartner;
 
-/** Both nodes pull from each other. */
+/** A partner that this node pulls from, and that also pulls from this node. */
 export interface MutualPullPartner extends PartnerIdentity {
   readonly type: "mutual-pull";
-  /** Default `false`. */
+  /** Whether this node may replace its database with the partner's automatically. Defaults to `false`. */
   readonly automaticRefresh: boolean;
 }
 
-/** This node pulls from the partner. */
+/** A partner that this node pulls from. */
 export interface PullPartner extends PartnerIdentity {
   readonly type: "pull";
-  /** Default `false`. */
+  /** Whether this node may replace its database with the partner's automatically. Defaults to `false`. */
   readonly automaticRefresh: boolean;
 }
 
-/** The partner pulls from this node. */
+/** A partner that is allowed to pull from this node. */
 export interface AllowPullPartner extends PartnerIdentity {
   readonly type: "allow-pull";
 }
 
 export interface PartnerIdentity {
   readonly origin: Origin;
-  /** The partner's certificate (DER), or two while it renews. */
+  /** The partner's certificate in DER. There can be two while the partner renews its certificate. */
   readonly certificates: readonly Uint8Array[];
   /**
-   * Whether to accept a new certificate that the partner announces with the signature of an accepted one; default
-   * `true`.
+   * Whether to accept a renewed certificate that the partner has signed with the key of an already trusted certificate.
+   * Defaults to `true`.
    */
   readonly acceptRenewedCertificates: boolean;
-  /** In bytes per second, in each direction; unlimited by default. */
+  /** The bandwidth limit in bytes per second, for each direction. There is no limit by default. */
   readonly bandwidthMax?: number;
-  /** Of a member that is a site, by its signed rights. No table has it. */
+  /** The signed access rights of a member that is a site (a partial replica). They cannot be set in `server.toml`. */
   readonly site?: {
     readonly attribute: string;
     readonly reads: readonly string[];
@@ -124,17 +131,17 @@ export interface PartnerIdentity {
   };
 }
 
-/** `[attributes.<name>]`; defaults are `register` and `false`. */
+/** An `[attributes.<name>]` table. `merge` defaults to `register`, and the other options default to `false`. */
 export interface AttributeConfig {
   readonly merge: MergeKind;
-  /** Filters by value read only matching entries. */
+  /** Adds an index, so that a filter by value reads only the matching entries. */
   readonly index: boolean;
   /** Allows sorting and range filters. */
   readonly ordered?: boolean;
-  /** Only one live entry may show a value. */
+  /** Ensures that each value is visible in at most one live entry. */
   readonly unique: boolean;
-  /** Values are uuids of other entries. */
+  /** Declares that the values are the UUIDs of other entries. */
   readonly reference: boolean;
-  /** Entries without it are listed as conflicts. */
+  /** Reports entries that lack this attribute as conflicts. */
   readonly required: boolean;
 }

@@ -3,16 +3,16 @@ import { recognisePastedLine } from "./pasted-line.js";
 import { quote } from "./quote.js";
 import { keysAt, type Span } from "./toml-outline.js";
 
-/** What the parser does not accept, by its offset in the text. */
+/** An error from the TOML parser, with its offset in the text. */
 export interface Complaint {
   readonly at: number;
-  /** Only if a rule beyond the grammar is broken, such as an invalid date. */
+  /** The parser's message. It is set only for semantic errors, such as an invalid date. */
   readonly message?: string;
-  /** Some of what could stand there instead. */
+  /** Some of the tokens that the parser expected at this offset. */
   readonly expected?: readonly (string | undefined)[];
 }
 
-/** Explains to users why the parser does not accept the statement at `broken`. */
+/** Converts a parser error in the statement at `broken` into a message and a remedy for users. */
 export const describeFault = (text: string, broken: Span, complaint: Complaint): Fault => {
   const { start, end } = broken;
   const { at, message, expected = [] } = complaint;
@@ -22,15 +22,15 @@ export const describeFault = (text: string, broken: Span, complaint: Complaint):
   if (message !== undefined) return describeRule(text, at, message);
   if (isComment) return unexpected(text, at);
   if (text[start] === "[")
-    return syntax({ start, end: lineEnd(text, start) }, "this is not a table header", {
-      help: 'a header stands alone on its line: [table], or [table."name in quotes"]',
+    return syntax({ start, end: lineEnd(text, start) }, "this is not a valid table header", {
+      help: 'write the header on a line of its own, as [table] or [table."name in quotes"]',
     });
   const key = keysAt(text, start).at(-1);
   if (key === undefined) return unexpected(text, start, "a key");
   const equals = skipBlanks(text, key.end);
   if (text[equals] !== "=")
     return syntax(restOfLine(text, start), `expected "=" after ${quote(text.slice(start, key.end))}`, {
-      help: "a setting is written key = value",
+      help: "write each setting as key = value",
     });
   const value = skipBlanks(text, equals + 1);
   if (isLineRest(text, value)) return syntax({ start, end: equals + 1 }, "this key has no value");
@@ -47,7 +47,7 @@ const notClosed = (span: Span, { what, help }: typeof STRING): Fault =>
 const STRING = {
   what: "string",
   close: "",
-  help: 'close it with the same quotes on the same line; text of several lines stands between """ and """',
+  help: 'add the closing quote on the same line, or enclose a multi-line string in """',
 };
 const OPENED: Readonly<Record<string, typeof STRING>> = {
   '"': STRING,
@@ -63,14 +63,14 @@ const syntax = (span: Span, message: string, remedy: Remedy = {}): Fault => ({
   remedy,
 });
 
-/** Uses the parser's own message, which is clear: "Invalid date: month 13 out of range." */
+/** Describes a semantic error, mostly in the parser's own words, such as "Invalid date: month 13 out of range." */
 const describeRule = (text: string, at: number, message = ""): Fault => {
   const [key] = message.startsWith("Cannot") ? keysAt(text, at) : [];
   if (key) {
     const name = quote(text.slice(key.start, key.end));
     return { span: key, code: "duplicate_key", message: `key ${name} is set twice`, remedy: {} };
   }
-  const help = "write \\\\ for \\, or single quotes around the text, which leave \\ as it is";
+  const help = "write each backslash as \\\\, or put the string in single quotes";
   return syntax(
     restOfLine(text, at),
     `${message.charAt(0).toLowerCase()}${message.slice(1).replace(/\.$/, "")}`,
@@ -78,15 +78,15 @@ const describeRule = (text: string, at: number, message = ""): Fault => {
   );
 };
 
-/** `undefined` if the value is sound, and something else follows it. */
+/** Describes an unquoted value. Returns `undefined` if the value is valid and the error is in the text after it. */
 const bareWord = (text: string, start: number, at: number): Fault | undefined => {
   const word = /^[^,\]}#\r\n]*/.exec(text.slice(start, lineEnd(text, start)))?.[0].trimEnd() ?? "";
   const end = start + word.length;
   if (at >= end && !isLineRest(text, end)) return undefined;
   const boolean = booleanMeant(word);
   const suggestion = boolean ?? JSON.stringify(word.replace(/^[“”‘’„«]+|[“”‘’»]+$/g, ""));
-  const help = boolean === undefined ? `text stands in straight quotes: ${suggestion}` : `write ${suggestion}`;
-  return syntax({ start, end }, `${quote(word)} is not a TOML value`, { suggestion, help });
+  const help = boolean === undefined ? `put the string in straight quotes: ${suggestion}` : `write ${suggestion}`;
+  return syntax({ start, end }, `${quote(word)} is not a valid TOML value`, { suggestion, help });
 };
 
 const booleanMeant = (word: string): string | undefined => {
@@ -100,7 +100,7 @@ const unexpected = (text: string, offset: number, expected?: string): Fault => {
   const what = atEnd ? "end of line" : quote(String.fromCodePoint(text.codePointAt(offset) ?? 0));
   const message = expected === undefined ? `unexpected ${what}` : `expected ${expected}, found ${what}`;
   const isLastOfLine = /^[,;]\s*$/.test(text.slice(offset, lineEnd(text, offset)));
-  const remedy = isLastOfLine ? { help: "take it out: a setting ends with its line" } : {};
+  const remedy = isLastOfLine ? { help: "remove this character, because TOML settings need no separator" } : {};
   return syntax(atEnd ? { start: offset, end: offset } : restOfLine(text, offset), message, remedy);
 };
 

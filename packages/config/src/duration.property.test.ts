@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { formatDuration, parseDuration } from "./duration.js";
 
-test("a formatted duration parses to the same milliseconds", () => {
+test("round-trips any duration through formatDuration and parseDuration", () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 36_500 }),
@@ -19,6 +19,6 @@ test.each([
   [300_000, "5m"],
   [90_000, "90s"],
   [1_500, "1500ms"],
-])("%i ms is formatted as %s", (ms, text) => {
+])("formats %i ms as %s", (ms, text) => {
   expect(formatDuration(ms)).toBe(text);
 });

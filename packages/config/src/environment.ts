@@ -9,7 +9,10 @@ export interface Override {
 
 const overridable = ["db_path", "bindaddress", "adminbindpath", "log_level", "read_only", acknowledgementKey] as const;
 
-/** Returns overrides by key: `CONCORDAT_LOG_LEVEL` for `log_level`. Ignores empty and other variables. */
+/**
+ * Returns the settings that environment variables override, such as `CONCORDAT_LOG_LEVEL` for `log_level`. Empty
+ * variables are ignored.
+ */
 export const overridesFrom = (environment: Environment): ReadonlyMap<string, Override> => {
   const overrides = new Map<string, Override>();
   for (const key of overridable) {

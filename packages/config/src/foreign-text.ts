@@ -1,15 +1,15 @@
 import type { Fault } from "./issue-log.js";
 
 /**
- * Recognizes a text that is not TOML at all, and returns one error instead of one for each line. `file` appears in the
- * command that repairs it. Pure.
+ * Detects a file that is not TOML at all, and returns a single error instead of one per line. `file` is used in the
+ * suggested command that repairs the file.
  */
 export const recogniseForeignText = (text: string, file: string): Fault | undefined =>
   linesBehindPrefix(text, file) ?? otherFormat(text) ?? lostLineEnds(text);
 
-/** Prefixes that mails, diffs and editors add to each line, with the `sed` expression that removes them. */
+/** The prefixes that emails, diffs and editors add to each line, with the `sed` expression that removes them. */
 const PREFIXES: readonly (readonly [what: string, pattern: RegExp, expression: string])[] = [
-  ['">", as in a quoted mail', /^> ?/, "s/^> \\{0,1\\}//"],
+  ['">", as in a quoted email', /^> ?/, "s/^> \\{0,1\\}//"],
   ['"+", as in a diff', /^\+/, "s/^+//"],
   ["a line number", /^ *\d+(?:[:|\t] ?| +|$)/, "s/^ *[0-9]*[:|[:space:]]\\{0,1\\} \\{0,1\\}//"],
 ];
@@ -22,13 +22,13 @@ const linesBehindPrefix = (text: string, file: string): Fault | undefined => {
   const [what, , expression] = found;
   return wholeText(
     `every line begins with ${what}`,
-    `take that away: sed '${expression}' ${shellWord(file)} > mended.toml`,
+    `remove the prefix with: sed '${expression}' ${shellWord(file)} > fixed.toml`,
   );
 };
 
 const FORMATS: readonly (readonly [name: string, pattern: RegExp])[] = [
   ["JSON", /^\s*\{\s*(?:"|\})/],
-  ["rich text, as a word processor saves it", /^\{\\rtf/],
+  ["rich text (RTF)", /^\{\\rtf/],
   ["XML or HTML", /^\s*<[!?a-z]/i],
   ["YAML", /^(?:\s*(?:#.*)?\n)*(?:---\s*\n|[\w-]+:(?:[^\S\n]+[^\n]*)?\n(?:\s*(?:#.*)?\n)*\s*(?:- |[\w-]+:(?:\s|$)))/],
 ];
@@ -36,17 +36,17 @@ const FORMATS: readonly (readonly [name: string, pattern: RegExp])[] = [
 const otherFormat = (text: string): Fault | undefined => {
   const format = FORMATS.find(([, pattern]) => pattern.test(text))?.[0];
   if (format === undefined) return undefined;
-  return wholeText(`this is ${format}, not TOML`, "`concordat init` writes a file to begin with");
+  return wholeText(`this is ${format}, not TOML`, "run `concordat init` to generate a valid file");
 };
 
-/** Recognizes settings on one line, where the first `#` would turn all that follow into a comment. */
+/** Detects a file whose line breaks were lost, so that the first `#` turns all later settings into a comment. */
 const lostLineEnds = (text: string): Fault | undefined => {
   const line = text.trim().replace(/\{[^}]*\}/g, "");
   const settings = line.match(/(?:^|\s)(?:\[[\w."':/-]+\](?=\s)|[a-z_]+ *= *["'\dtf])/g) ?? [];
   if (line.includes("\n") || settings.length < 2) return undefined;
   return wholeText(
-    "the line ends of this file are lost: all of it stands on one line",
-    'write it again; a shell keeps the lines of a variable in quotes: printf "%s\\n" "$CONFIG" > server.toml',
+    "the whole file is on one line, so its line breaks were probably lost",
+    'write the file again; in a shell, quote the variable to keep its line breaks: printf "%s\\n" "$CONFIG" > server.toml',
   );
 };
 

@@ -9,7 +9,7 @@ const formatted = (text: string, environment: Record<string, string> = {}): stri
   return result.ok ? "" : result.errors.map(formatIssue).join("\n");
 };
 
-test("shows the place, the line with a caret, and the nearest key", () => {
+test("prints the position, the source line with carets, and the most similar key", () => {
   expect(formatted('# é\n\tlog_levle = "info"')).toBe(
     `server.toml:2:2: unknown key "log_levle"
   2 |  log_levle = "info"
@@ -18,13 +18,13 @@ test("shows the place, the line with a caret, and the nearest key", () => {
   );
 });
 
-test("a line with two digits has a wider margin", () => {
+test("widens the margin for a two-digit line number", () => {
   const text = '\n\n\n\n\n\n\n\n\n[replication]\norigin = "repl://a:1"';
   expect(formatted(text)).toBe(
-    `server.toml:10:2: [replication] has no bindaddress
+    `server.toml:10:2: [replication] is missing the required key bindaddress
   10 | [replication]
      |  ^^^^^^^^^^^
-     = add bindaddress = "127.0.0.1:8444", or another address and the port of the origin`,
+     = add bindaddress = "127.0.0.1:8444", adjusted to the address and port that this node should listen on`,
   );
 });
 
@@ -37,19 +37,19 @@ bindaddress = "127.0.0.1:1"
 type = "pull"
 partner_cert = "${certificateA}"`;
   expect(formatted(text)).toBe(
-    `server.toml:7:1: a partner of type "pull" has no partner_cert
+    `server.toml:7:1: partner_cert does not apply to a partner of type "pull"
   7 | ${text.split("\n")[6]?.slice(0, 100)}…
     | ^^^^^^^^^^^^
-    = type "pull" wants supplier_cert`,
+    = type "pull" requires supplier_cert`,
   );
 });
 
-test("shows an environment variable's value under its name", () => {
+test("prints an invalid environment variable with its name and value", () => {
   expect(formatted("", { CONCORDAT_LOG_LEVEL: "inof" })).toBe(
     `$CONCORDAT_LOG_LEVEL:1:1: log_level cannot be "inof"
   1 | inof
     | ^^^^
-    = did you mean "info"? one of "trace", "debug", "info", "warn", "error", "fatal"`,
+    = did you mean "info"? expected one of "trace", "debug", "info", "warn", "error", "fatal"`,
   );
 });
 
@@ -62,12 +62,12 @@ test("truncates a long line around the caret, even with wide characters", () => 
   expect(caret.match(/\^+/)?.[0]).toBe("^^");
 });
 
-test("shows a caret at the end of a line", () => {
+test("places the carets correctly at the end of a line", () => {
   expect(formatted('db_path = "a" +')).toContain('unexpected "+"');
   expect(formatted("x = 1_")).toContain("\n  1 | x = 1_\n    |     ^^\n");
 });
 
-test("replaces control characters", () => {
+test("replaces control characters in a formatted error", () => {
   const hostile = '"\u001b[2J\u202e" = 1\r\n# \u0007\u0085';
   const text = formatted(hostile, { CONCORDAT_LOG_LEVEL: "\u001b[31m\nfake" });
   expect(text).not.toMatch(/[\p{Cf}\p{Zl}\p{Zp}]|(?!\n)\p{Cc}/u);

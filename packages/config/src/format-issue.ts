@@ -1,12 +1,13 @@
 import type { ConfigIssue } from "./config-issue.js";
 
-/** The width of the shown source line; certificates have longer ones. */
+/** The maximum width of the printed source line. Lines that contain a certificate are longer. */
 const windowColumns = 100;
 const columnsBeforeCaret = 40;
 
 /**
- * Formats an issue for people: `file:line:column: message`, the source line with a caret, and the remedy. Several lines
- * without a final newline. Replaces control characters, so that a file cannot manipulate the terminal.
+ * Formats an issue for a terminal as `file:line:column: message`, followed by the source line with carets and the
+ * remedy. The result has no trailing newline. Control characters are replaced, so that a file cannot manipulate the
+ * terminal.
  */
 export const formatIssue = (issue: ConfigIssue): string => {
   const number = String(issue.line);

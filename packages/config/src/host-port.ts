@@ -1,4 +1,4 @@
-/** IPv6 addresses have no brackets and their canonical short form; names are in lower case. */
+/** A normalized host and port. Host names are in lower case, and IPv6 addresses are canonical and have no brackets. */
 export interface HostPort {
   readonly host: string;
   readonly port: number;
@@ -11,16 +11,17 @@ export type HostPortResult =
 /** Parses `name:port`, `1.2.3.4:port` or `[IPv6]:port`. Names may contain "_", as container names do. */
 export const parseHostPort = (text: string): HostPortResult => {
   if (/^[0-9a-f.]*:[0-9a-f.]*:[0-9a-f:.]*$/i.test(text))
-    return { ok: false, reason: "an IPv6 address stands in brackets" };
+    return { ok: false, reason: "an IPv6 address must be in brackets" };
   const [, hostText = "", portText] = /^(\[[^\]]*\]|[^:]*)(?::(.*))?$/s.exec(text) ?? [];
   const host = normaliseHost(hostText);
   if (host === undefined) {
-    const reason = hostText === "" ? "the host is missing" : `${JSON.stringify(hostText)} is not a host`;
+    const reason =
+      hostText === "" ? "the host is missing" : `${JSON.stringify(hostText)} is not a valid host name or IP address`;
     return { ok: false, reason };
   }
   if (portText === undefined || portText === "") return { ok: false, reason: "the port is missing" };
   const port = /^\d{1,5}$/.test(portText) ? Number(portText) : Number.NaN;
-  if (!(port <= 65535)) return { ok: false, reason: `${JSON.stringify(portText)} is not a port` };
+  if (!(port <= 65535)) return { ok: false, reason: `${JSON.stringify(portText)} is not a valid port` };
   return { ok: true, value: { host, port } };
 };
 
@@ -42,7 +43,7 @@ const isIpv4 = (labels: readonly string[]): boolean =>
 
 const isLabel = (label: string): boolean => /^[a-z0-9_](?:[a-z0-9_-]{0,61}[a-z0-9_])?$/.test(label);
 
-/** The URL parser accepts all forms of an IPv6 address, and returns the short one. */
+/** Normalizes an IPv6 address with the URL parser, which accepts every notation and returns the short form. */
 const canonicalIpv6 = (bracketed: string): string | undefined => {
   if (!/^\[[0-9a-f:.]+\]$/i.test(bracketed)) return undefined;
   const url = `http://${bracketed}/`;

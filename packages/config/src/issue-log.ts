@@ -3,7 +3,7 @@ import { starPasswords, starSecrets } from "./quote.js";
 import type { Span } from "./toml-outline.js";
 import type { SettingPath, TomlPlaces } from "./toml-places.js";
 
-/** The place of an issue: a setting's key or value, a part of the text, or an environment variable. */
+/** The location of an issue: the key or value of a setting, a range of the text, or an environment variable. */
 export type Place =
   | { readonly kind: "key" | "value"; readonly path: SettingPath }
   | { readonly kind: "span"; readonly span: Span }
@@ -14,7 +14,7 @@ export interface Remedy {
   readonly help?: string;
 }
 
-/** What is wrong with a part of the text. */
+/** An error in a range of the source text. */
 export interface Fault {
   readonly span: Span;
   readonly code: ConfigIssueCode;
@@ -24,9 +24,9 @@ export interface Fault {
 
 export interface IssueLog {
   readonly report: (place: Place, code: ConfigIssueCode, message: string, remedy?: Remedy) => void;
-  /** From 1. */
+  /** Returns the line number of a setting, starting at 1. */
   readonly lineOf: (path: SettingPath) => number;
-  /** Sorted by place, with those of the environment last. */
+  /** Returns the issues sorted by position, with issues in environment variables last. */
   readonly issues: () => readonly ConfigIssue[];
 }
 

@@ -19,24 +19,24 @@ const errorsOf = (text: string) => {
   return result.ok ? [] : result.errors;
 };
 
-test("Kanidm's file is reported as such, followed by each key that Concordat lacks", () => {
+test("recognizes a Kanidm configuration file and lists each unsupported key", () => {
   const errors = errorsOf(kanidm);
   expect(errors[0]).toMatchObject({
     line: 1,
-    message: expect.stringMatching(/server\.toml of Kanidm: \[replication\]/),
+    message: expect.stringMatching(/Kanidm configuration file.*\[replication\]/),
   });
   expect(errors.slice(1).map(({ line }) => line)).toEqual([2, 4, 5, 6, 7, 8, 9, 10]);
   expect(errors.slice(1).every(({ help }) => help !== undefined)).toBe(true);
 });
 
-test("one or two misplaced keys do not make it Kanidm's file", () => {
+test("does not mistake a file with two misplaced keys for a Kanidm configuration", () => {
   expect(errorsOf('origin = "repl://a:1"\ntls_key = "a"')).toMatchObject([
     { help: expect.stringContaining("[replication]") },
     { help: expect.stringContaining("[api]") },
   ]);
 });
 
-test("Kanidm's whole file is valid after following every message", () => {
+test("accepts a complete Kanidm configuration after every suggested fix is applied", () => {
   const whole = `version = "2"
 domain = "idm.example.com"
 origin = "https://idm.example.com"
@@ -65,7 +65,7 @@ bindaddress = "127.0.0.1:8444"
   for (const { line, help = "" } of errorsOf(whole).slice(1)) {
     const [, setting] = /^name a directory[^:]*: (.*)$/.exec(help) ?? [];
     if (setting !== undefined) lines[line - 1] = setting;
-    else if (/^(?:leave it out|write it as tls_cert|move it into \[api\])/.test(help)) lines[line - 1] = "";
+    else if (/^(?:remove this key|rename it to tls_cert|move it into \[api\])/.test(help)) lines[line - 1] = "";
   }
   lines.push('[api]\ntls_cert = "/data/chain.pem"\ntls_key = "/data/key.pem"');
   expect(errorsOf(lines.join("\n"))).toEqual([]);
@@ -77,11 +77,11 @@ test.each([
   ["0 */6 * * *", "6h"],
   ["0 3 * * 0", "7d"],
   ["@weekly", "7d"],
-])("Kanidm's backups go on with [backup], also those at %s", (schedule, every) => {
+])("suggests an equivalent [backup] table for the Kanidm backup schedule %s", (schedule, every) => {
   const table = `[online_backup]\npath = "/data/backups/"\nschedule = "${schedule}"\nversions = 5\n`;
   for (const before of ["", 'domain = "idm.example.com"\n']) {
     const help = errorsOf(before + table).at(-1)?.help ?? "";
-    const [, settings = ""] = /^write it as \[backup\], with (.*)$/.exec(help) ?? [];
+    const [, settings = ""] = /^replace it with a \[backup\] table that has (.*)$/.exec(help) ?? [];
     const read = parseConfig(`[backup]\n${settings.replaceAll(", ", "\n")}\n`, { file: "", directory: "/srv/a" });
     expect(read).toMatchObject({
       config: {

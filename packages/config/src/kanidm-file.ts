@@ -1,26 +1,26 @@
-/** Top-level keys of Kanidm's `server.toml` that Concordat lacks, each with a remedy. */
+/** The top-level keys of Kanidm's `server.toml` that Concordat does not support, each with a remedy. */
 export const kanidmKeys: Readonly<Record<string, string>> = {
-  version: "leave it out",
-  domain: "leave it out: a node has no domain name of its own",
-  origin: "leave it out: only [replication] has an origin here",
-  role: "leave it out: read_only = true makes a node that takes no writes",
-  tls_chain: "write it as tls_cert in [api]",
+  version: "remove this key",
+  domain: "remove this key, because a Concordat node has no domain name",
+  origin: "remove this key, because Concordat has an origin only in [replication]",
+  role: "remove this key; to make the node reject writes, set read_only = true",
+  tls_chain: "rename it to tls_cert and move it into [api]",
   tls_key: "move it into [api]",
-  tls_client_ca: "leave it out: programs bring tokens here, not certificates",
-  migration_path: "leave it out",
-  thread_count: "leave it out",
-  maximum_request_size_bytes: "leave it out",
-  otel_grpc_endpoint: "leave it out: the data API has /metrics",
-  ldap_client_address_info: "leave it out: there is no LDAP here",
-  ldapbindaddress: "leave it out: there is no LDAP here",
-  online_backup: "write it as [backup], with every, directory and keep",
-  db_fs_type: "leave it out",
-  db_arc_size: "leave it out",
-  trust_x_forward_for: "leave it out",
-  http_client_address_info: "leave it out",
+  tls_client_ca: "remove this key, because clients authenticate with tokens instead of certificates",
+  migration_path: "remove this key",
+  thread_count: "remove this key",
+  maximum_request_size_bytes: "remove this key",
+  otel_grpc_endpoint: "remove this key; the data API serves metrics at /metrics",
+  ldap_client_address_info: "remove this key, because Concordat has no LDAP server",
+  ldapbindaddress: "remove this key, because Concordat has no LDAP server",
+  online_backup: "replace it with a [backup] table that sets every, directory and keep",
+  db_fs_type: "remove this key",
+  db_arc_size: "remove this key",
+  trust_x_forward_for: "remove this key",
+  http_client_address_info: "remove this key",
 };
 
-/** Keys that also occur in Concordat files by mistake, so they prove nothing alone. */
+/** These keys also end up in Concordat files by mistake, so they alone do not identify a Kanidm file. */
 const commonKeys = ["version", "domain", "origin", "role", "tls_key"];
 
 export const isKanidmFile = (keys: readonly string[]): boolean => {
@@ -28,7 +28,7 @@ export const isKanidmFile = (keys: readonly string[]): boolean => {
   return found.length > 1 && found.some((key) => !commonKeys.includes(key));
 };
 
-/** What to write instead of `key`, with the values that the file has. */
+/** Returns the remedy for a Kanidm key. For `online_backup`, the remedy includes the values from the file. */
 export const kanidmRemedy = (key: string, value: unknown): string => {
   const remedy = kanidmKeys[key] ?? "";
   if (key !== "online_backup" || !isTable(value)) return remedy;
@@ -38,13 +38,13 @@ export const kanidmRemedy = (key: string, value: unknown): string => {
     ...(typeof path === "string" ? [`directory = ${JSON.stringify(path)}`] : []),
     ...(typeof versions === "number" && versions > 0 ? [`keep = ${versions}`] : []),
   ];
-  return `write it as [backup], with ${lines.join(", ")}`;
+  return `replace it with a [backup] table that has ${lines.join(", ")}`;
 };
 
 const isTable = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null;
 
-/** The time between two runs of a schedule, as cron has it: minute, hour, day of the month, month, day of the week. */
+/** Estimates the interval of a cron schedule, whose fields are minute, hour, day of month, month and day of week. */
 const intervalOf = (schedule: unknown): string => {
   const text = typeof schedule === "string" ? schedule.trim() : "";
   const [minute = "0", hour = "0", day = "*", month = "*", weekday = "*"] = text.split(/\s+/);

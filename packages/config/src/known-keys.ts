@@ -14,7 +14,7 @@ export const knownKeys = {
     "attributes",
   ],
   storage: ["type", "url", "sql_entries"],
-  // Programs may use the released type, and a tuple cannot grow.
+  // The cast keeps the released tuple type, because a longer tuple could break applications that use it.
   api: ["tls_cert", "tls_key", "proxy_host"] as unknown as readonly ["tls_cert", "tls_key"],
   replication: [
     "origin",
@@ -39,7 +39,7 @@ export const knownKeys = {
 
 export type TableKind = keyof typeof knownKeys;
 
-/** Newer keys. The type of `knownKeys` lists those that programs were compiled with. */
+/** Keys that were added after the first release. They are separate so that the public type of `knownKeys` is stable. */
 const laterKeys: Readonly<Partial<Record<TableKind, readonly string[]>>> = {
   top: ["backup"],
   attribute: ["ordered"],
@@ -49,7 +49,7 @@ const laterKeys: Readonly<Partial<Record<TableKind, readonly string[]>>> = {
 
 export const keysOf = (kind: TableKind): readonly string[] => [...knownKeys[kind], ...(laterKeys[kind] ?? [])];
 
-/** Where a misplaced key belongs, if only one kind of table has it. */
+/** Describes the table in which a misplaced key belongs. Returns `undefined` unless exactly one table has that key. */
 export const homeOfKey = (key: string, notIn: TableKind): string | undefined => {
   const homes = tables.filter(({ kind }) => kind !== notIn && keysOf(kind).includes(key));
   return homes.length === 1 ? homes[0]?.home : undefined;
@@ -65,7 +65,7 @@ const tables: readonly { readonly kind: TableKind; readonly home: string }[] = [
   { kind: "attribute", home: "in an attribute's table, [attributes.name]" },
 ];
 
-/** A valid value of each key whose text has a form of its own, for messages. */
+/** Example values for error messages, for the keys whose values have a special format. */
 export const exampleOfKey: Readonly<Record<string, string>> = {
   bindaddress: '"127.0.0.1:8443"',
   name: '"anna-laptop"',

@@ -14,10 +14,10 @@ test.each([
   ["colour", undefined],
   ["", undefined],
   ["x".repeat(10_000), undefined],
-])("%s -> %s", (typed, expected) => {
+])("given the typed key %s, suggests %s", (typed, expected) => {
   expect(nearestKey(typed, keys)).toBe(expected);
 });
 
-test("returns the nearer of two", () => {
+test("suggests the more similar of two candidate keys", () => {
   expect(nearestKey("partner_crt", ["supplier_cert", "partner_cert"])).toBe("partner_cert");
 });

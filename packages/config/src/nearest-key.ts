@@ -1,6 +1,6 @@
 /**
- * Returns the candidate nearest to `typed`, ignoring case; `undefined` if none is similar. At most a third of its
- * letters may be inserted, missing, replaced or swapped with a neighbour (Damerau-Levenshtein).
+ * Returns the candidate that is most similar to `typed`, ignoring case, or `undefined` if no candidate is similar. The
+ * Damerau-Levenshtein distance may be up to a third of the candidate's length.
  */
 export const nearestKey = (typed: string, candidates: readonly string[]): string | undefined => {
   const plain = typed.toLowerCase().replaceAll("-", "_");
@@ -11,9 +11,9 @@ export const nearestKey = (typed: string, candidates: readonly string[]): string
   return ranked[0]?.candidate;
 };
 
-/** Optimal string alignment distance, with three rows of the table in memory. */
+/** Computes the optimal string alignment distance, keeping only three rows of the table in memory. */
 const editDistance = (from: string, to: string): number => {
-  // Skips the table for very long keys.
+  // A very long key cannot match, so there is no need to compute the table.
   if (Math.abs(from.length - to.length) > to.length) return to.length + 1;
   let beforePrevious: readonly number[] = [];
   let previous: readonly number[] = Array.from({ length: to.length + 1 }, (_, column) => column);

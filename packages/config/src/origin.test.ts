@@ -8,7 +8,7 @@ test.each([
   ["repl://[0:0:0:0:0:0:0:1]:8444", "repl://[::1]:8444"],
   ["repl://[2001:DB8::0:A]:8444", "repl://[2001:db8::a]:8444"],
   ["repl://[::ffff:10.0.0.1]:08444", "repl://[::ffff:a00:1]:8444"],
-])("%s is normalized to %s", (text, normal) => {
+])("normalizes the origin %s to %s", (text, normal) => {
   const result = parseOrigin(text);
   expect(result.ok && result.origin.text).toBe(normal);
   expect(parseOrigin(normal)).toEqual(result);
@@ -44,6 +44,6 @@ test.each([
     " repl://a:1",
     `repl://${"a".repeat(64)}:1`,
   ],
-])("%j is refused", (text) => {
+])("rejects the invalid origin %j", (text) => {
   expect(parseOrigin(text).ok).toBe(false);
 });

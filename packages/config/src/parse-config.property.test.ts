@@ -65,7 +65,7 @@ const token = fc.constantFrom(
   ...['"repl://a:1"', "certificate: ", '"postgres"', "a", "\ud800", "😀"],
 );
 
-/** Replaces a part of a valid file by random tokens. */
+/** Generates a valid file in which one range is replaced with random tokens. */
 const mutant = fc
   .tuple(fc.nat(whole.length), fc.nat(60), fc.array(token, { maxLength: 4 }))
   .map(([at, length, tokens]) => whole.slice(0, at) + tokens.join("") + whole.slice(at + length));
@@ -94,7 +94,7 @@ const expectValidResult = (text: string, environment: Record<string, string>): v
   expect(Object.keys(Object.prototype)).toEqual([]);
 };
 
-test("any text gives a configuration, or errors with a place in it", { timeout: 240_000 }, () => {
+test("returns either a configuration or errors with valid positions for any input", { timeout: 240_000 }, () => {
   fc.assert(
     fc.property(
       anyText,
@@ -104,12 +104,15 @@ test("any text gives a configuration, or errors with a place in it", { timeout: 
   );
 });
 
-test.each(["[", "{a=", "[[", "a=[", '"', "a.", "x={a={"])("%j repeated a thousand times is handled", (piece) => {
-  expectValidResult(piece.repeat(1000), {});
-  expectValidResult(`a = ${piece.repeat(1000)}`, {});
-});
+test.each(["[", "{a=", "[[", "a=[", '"', "a.", "x={a={"])(
+  "parses %j repeated 1,000 times without throwing",
+  (piece) => {
+    expectValidResult(piece.repeat(1000), {});
+    expectValidResult(`a = ${piece.repeat(1000)}`, {});
+  },
+);
 
-test("a broken line does not hide errors elsewhere", { timeout: 240_000 }, () => {
+test("reports errors on other lines even if one line has a syntax error", { timeout: 240_000 }, () => {
   fc.assert(
     fc.property(
       fc.nat(whole.split("\n").length - 2),

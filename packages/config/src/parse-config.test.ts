@@ -63,7 +63,7 @@ reference = true
 hits.merge = "counter"
 `;
 
-test("all keys are read", () => {
+test("reads every configuration key", () => {
   expect(configOf(everyKey)).toEqual({
     dbPath: "/srv/node/db",
     adminBindPath: "/srv/node/run/c.sock",
@@ -111,7 +111,7 @@ test("all keys are read", () => {
   });
 });
 
-test("an empty file is a node without replication", () => {
+test("parses an empty file as a node without replication", () => {
   expect(configOf("")).toEqual({
     dbPath: "/srv/node/data",
     adminBindPath: "/srv/node/data/concordat.sock",
@@ -125,7 +125,7 @@ test("an empty file is a node without replication", () => {
   });
 });
 
-test("replication has defaults", () => {
+test("applies the defaults for omitted replication settings", () => {
   const text = `i_acknowledge_that_replication_is_in_development = true
 [replication]
 origin = "repl://a:1"
@@ -140,7 +140,7 @@ bindaddress = "0.0.0.0:1"`;
   expect(configOf(`${text}\ncertificate_renew_before = "never"`).replication?.certificateRenewBeforeMs).toBeUndefined();
 });
 
-test("the admin socket follows db_path, and absolute paths stay", () => {
+test("puts the admin socket in db_path by default, and leaves absolute paths unchanged", () => {
   expect(configOf('db_path = "/var/lib/concordat"').adminBindPath).toBe("/var/lib/concordat/concordat.sock");
   expect(configOf('db_path = "../x"\nadminbindpath = "/run/c"')).toMatchObject({
     dbPath: "/srv/x",
@@ -148,7 +148,7 @@ test("the admin socket follows db_path, and absolute paths stay", () => {
   });
 });
 
-test("a byte order mark, CRLF and tabs change nothing", () => {
+test("ignores a byte order mark, CRLF line endings and tabs", () => {
   const config = configOf(everyKey);
   expect(configOf(`\ufeff${everyKey.replaceAll("\n", "\r\n").replaceAll(" = ", "\t=\t")}`)).toEqual(config);
 });
@@ -178,11 +178,11 @@ test("environment variables override top-level keys only", () => {
   });
 });
 
-test("an empty variable overrides nothing", () => {
+test("ignores an empty environment variable", () => {
   expect(configOf('log_level = "warn"', { CONCORDAT_LOG_LEVEL: "" }).logLevel).toBe("warn");
 });
 
-test("__proto__ is an ordinary name", () => {
+test("treats __proto__ as an ordinary attribute name", () => {
   const config = configOf('[attributes.__proto__]\nmerge = "set"\n[attributes.constructor]\nmerge = "map"');
   expect(Object.keys(config.attributes)).toEqual(["__proto__", "constructor"]);
   expect(Object.getPrototypeOf(config.attributes)).toBeNull();
@@ -194,7 +194,7 @@ test("__proto__ is an ordinary name", () => {
   expect(Reflect.get({}, "unique")).toBeUndefined();
 });
 
-test("a table in place of a boolean is a wrong type", () => {
+test("reports wrong_type for a table where a boolean is expected", () => {
   const result = parseConfig("read_only = {}\n", { file: "server.toml", directory: "/srv" });
   expect(result.ok ? [] : result.errors.map(({ code }) => code)).toEqual(["wrong_type"]);
 });

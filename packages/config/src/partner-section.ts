@@ -18,19 +18,22 @@ const certificateKeys = {
 
 const certificatesMax = 2;
 
-/** Reads `[replication."repl://host:port"]`. Returns `undefined`, with an issue, if origin or type is missing. */
+/**
+ * Reads a `[replication."repl://host:port"]` table. If its origin or type is missing or invalid, reports an issue and
+ * returns `undefined`.
+ */
 export const readPartner = (name: string, table: TableReader): PartnerConfig | undefined => {
   table.rejectUnknownKeys("partner");
   const origin = readOrigin(name, (...issue) => table.wrongKey(undefined, ...issue));
   const type = table.choice("type", partnerTypes);
   table.require("type", 'add type = "mutual-pull", "pull" or "allow-pull"');
   if (type !== undefined) rejectKeysOfOtherTypes(type, table);
-  // Checks all certificate keys, because a misplaced certificate may be invalid, too.
+  // Check every certificate key, because a certificate under the wrong key may also be invalid.
   const certificates = Object.values(certificateKeys).flatMap((key) => readCertificates(key, table));
   const acceptRenewedCertificates = table.boolean("accept_renewed_certificates") ?? true;
   const automaticRefresh = table.boolean("automatic_refresh") ?? false;
-  const help = 'write it as in "10 Mbit/s"';
-  const bandwidth = table.parsed("bandwidth_max", parseBandwidth, "invalid_value", "no bandwidth", help);
+  const help = 'write a value such as "10 Mbit/s"';
+  const bandwidth = table.parsed("bandwidth_max", parseBandwidth, "invalid_value", "not a valid bandwidth", help);
   if (origin === undefined || type === undefined) return undefined;
   const partner = {
     origin,
@@ -48,7 +51,7 @@ export const readOrigin = (
   const parsed = parseOrigin(text);
   if (parsed.ok) return parsed.origin;
   const { reason, suggestion } = parsed;
-  return report("invalid_origin", `${quote(text)} is not an origin: ${reason}`, {
+  return report("invalid_origin", `${quote(text)} is not a valid origin: ${reason}`, {
     ...(suggestion !== undefined && { suggestion }),
     help: suggestion === undefined ? "write repl://host:port" : `write ${quote(suggestion)}`,
   });
@@ -58,16 +61,16 @@ const rejectKeysOfOtherTypes = (type: PartnerType, table: TableReader): void => 
   const wanted = certificateKeys[type];
   const others = Object.values(certificateKeys).filter((key) => key !== wanted && table.has(key));
   for (const key of others)
-    table.wrongKey(key, "key_of_another_type", `a partner of type "${type}" has no ${key}`, {
+    table.wrongKey(key, "key_of_another_type", `${key} does not apply to a partner of type "${type}"`, {
       suggestion: wanted,
-      help: `type "${type}" wants ${wanted}`,
+      help: `type "${type}" requires ${wanted}`,
     });
   if (others.length === 0 && !table.wasAttempted("certificate"))
     table.require(wanted, `add ${wanted} = "MII…"; ${whereToGetIt}`);
   const key = "automatic_refresh";
   if (type === "allow-pull" && table.has(key))
-    table.wrongKey(key, "key_of_another_type", `a partner of type "allow-pull" has no ${key}`, {
-      help: "this node never pulls from such a partner: leave the line out",
+    table.wrongKey(key, "key_of_another_type", `${key} does not apply to a partner of type "allow-pull"`, {
+      help: "remove this line, because this node never pulls from an allow-pull partner",
     });
 };
 
@@ -76,17 +79,17 @@ const readCertificates = (key: string, table: TableReader): readonly Uint8Array[
   if (value === undefined) return [];
   const items: readonly unknown[] = Array.isArray(value) ? value : [value];
   if (items.length === 0 || items.length > certificatesMax)
-    table.wrong(key, "invalid_value", `${key} holds ${items.length} certificates, it may hold one or two`, {
-      help: "two while the partner renews its certificate, the old and the new",
+    table.wrong(key, "invalid_value", `${key} must contain one or two certificates, but contains ${items.length}`, {
+      help: "list the partner's current certificate, and also the new one during a renewal",
     });
   return items.flatMap((item, index) => {
     const place = Array.isArray(value) ? ([key, index] as const) : key;
     if (typeof item !== "string") {
-      const message = `${quote(key)} must be a string, or a list of up to two`;
+      const message = `${quote(key)} must be a string, or an array of up to two strings`;
       return table.wrong(place, "wrong_type", message, { help: whereToGetIt }) ?? [];
     }
     const parsed = parseCertificate(item);
     if (parsed.ok) return [parsed.der];
-    return table.wrong(place, parsed.code, `bad ${key}: ${parsed.reason}`, parsed.remedy) ?? [];
+    return table.wrong(place, parsed.code, `invalid ${key}: ${parsed.reason}`, parsed.remedy) ?? [];
   });
 };

@@ -2,8 +2,8 @@ import { acknowledgementLine } from "./acknowledgement.js";
 import type { Fault } from "./issue-log.js";
 
 /**
- * Recognises invalid lines that were copied from the deployment guide or a command's output. `source` is the statement
- * as written, `start` its offset in the text.
+ * Recognizes invalid lines that were pasted from the deployment guide or from the output of a command. `source` is the
+ * statement as written, and `start` is its offset in the file.
  */
 export const recognisePastedLine = (source: string, start: number): Fault | undefined =>
   unfilledAcknowledgement(source, start) ??
@@ -20,8 +20,8 @@ const unfilledAcknowledgement = (source: string, start: number): Fault | undefin
   return {
     span: { start, end: start + word.length },
     code: "replication_not_acknowledged",
-    message: "ACK_HERE stands for the line that acknowledges that replication is in development",
-    remedy: { suggestion: acknowledgementLine, help: `take it out, or replace it by: ${acknowledgementLine}` },
+    message: "ACK_HERE is a placeholder for the acknowledgement that replication is in development",
+    remedy: { suggestion: acknowledgementLine, help: `remove this line, or replace it with: ${acknowledgementLine}` },
   };
 };
 
@@ -33,7 +33,7 @@ const certificateLabel = (source: string, start: number): Fault | undefined => {
   return {
     span: { start: at, end: at + line.trimEnd().length },
     code: "certificate_label",
-    message: 'this is what show-replication-certificate prints, with its label "certificate:"',
+    message: 'the output of show-replication-certificate was pasted with its "certificate:" label',
     remedy: {
       help: 'keep only the text in quotes: partner_cert = "MII…" (supplier_cert for "pull", consumer_cert for "allow-pull")',
     },
@@ -48,22 +48,22 @@ const unquotedOrigin = (source: string, start: number): Fault | undefined => {
   return {
     span: { start, end: start + header.length },
     code: "toml_syntax",
-    message: "a partner's origin stands in quotes",
+    message: "a partner's origin must be in quotes",
     remedy: { suggestion, help: `write ${suggestion}` },
   };
 };
 
-/** Lines that were copied by mistake together with a configuration. */
+/** Patterns for lines that people often paste by mistake along with a configuration. */
 const strayLines: readonly (readonly [pattern: RegExp, message: string, help: string])[] = [
-  [/^(?:```|~~~)/, "this is the fence of a code block in Markdown", "take the line out"],
+  [/^(?:```|~~~)/, "this line is a Markdown code fence", "remove this line"],
   [
     /^(?:<{7}|\|{7}|={7}|>{7})(?: |\s*$)/,
-    "git has left a merge conflict here",
-    "keep one of both versions, and take out the lines that begin with <<<<<<<, ======= and >>>>>>>",
+    "this line is a Git merge conflict marker",
+    "keep one of the two versions, and remove the lines that begin with <<<<<<<, ======= and >>>>>>>",
   ],
-  [/^(?:[$%] \S|(?:sudo|cat|tee|echo|export) )/, "this is a command, not a setting", "take the line out"],
-  [/^(?:EOF|EOT|END)\s*$/, "this line ends a text in a shell script", "take the line out"],
-  [/^(?:;|\/\/|--)/, "a comment begins with #", "write # at the front of the line"],
+  [/^(?:[$%] \S|(?:sudo|cat|tee|echo|export) )/, "this line is a shell command, not a setting", "remove this line"],
+  [/^(?:EOF|EOT|END)\s*$/, "this line is the end marker of a shell here-document", "remove this line"],
+  [/^(?:;|\/\/|--)/, "TOML comments must begin with #", "add # at the start of the line"],
 ];
 
 const strayLine = (source: string, start: number): Fault | undefined => {

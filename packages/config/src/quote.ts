@@ -1,21 +1,23 @@
 const quotedMax = 60;
 
-/** Quotes text for a message: one line, truncated with "…", and without the secrets of URLs. */
+/** Quotes a string for an error message. The result is a single line, truncated with "…", with secrets redacted. */
 export const quote = (text: string): string => {
   const shown = starSecrets(text);
   return JSON.stringify(shown.length > quotedMax ? `${shown.slice(0, quotedMax - 1)}…` : shown);
 };
 
 /**
- * Replaces private keys, passwords, and users in URLs, by as many stars, so that columns stay the same. For text of the
- * file.
+ * Redacts private keys, passwords and the user names of URLs in text from the file. Each character is replaced with one
+ * asterisk, so that column numbers stay correct.
  */
 export const starSecrets = (text: string): string => starred(starPasswords(text), /(?<=:\/\/).*(?=@)/g);
 
-/** The same in our own words, which may show how an address is written: `postgres://user@host/database`. */
+/**
+ * Redacts passwords and private keys but not user names, so that a help text can show `postgres://user@host/database`.
+ */
 export const starPasswords = (text: string): string =>
   [
-    // A password may have any character, also @.
+    // A password may contain any character, including @.
     /(?<=\/\/)[^\s/"']*:.*(?=@)/g,
     /(?<=\bpassword\s*=\s*)(?:\\?'(?:[^'\\]|\\.)*'?|[^\s&"']+)/g,
     /(?<=PRIVATE KEY-----).*?(?=-----END|$)/g,

@@ -17,7 +17,7 @@ test.each([
   ["repl://node-a.example:8444", "0.0.0.0"],
   ["repl://10.0.0.1:8444", "0.0.0.0"],
   ["repl://[2001:db8::1]:8444", "::"],
-])("origin %s binds to %s", (origin, host) => {
+])("binds a node with the origin %s to %s", (origin, host) => {
   expect(rendered({ origin })).toMatchObject({
     dbPath: "/srv/data",
     bindAddress: undefined,
@@ -26,7 +26,7 @@ test.each([
   });
 });
 
-test("a node without an open port has a name in place of both addresses", () => {
+test("writes a name instead of origin and bindaddress for an outbound-only node", () => {
   const edited = renderConfig({ name: "Anna-Laptop" });
   expect(rendered({ name: "Anna-Laptop" })).toMatchObject({
     replication: { origin: { text: "anna-laptop", port: 0 }, bindAddress: { host: "127.0.0.1", port: 0 } },
@@ -34,7 +34,7 @@ test("a node without an open port has a name in place of both addresses", () => 
   expect(edited).not.toMatch(/^(origin|bindaddress)/m);
 });
 
-test("all options are written", () => {
+test("writes every option to the generated configuration", () => {
   const dbPath = 'a "b" \\ \u007f\u0001é';
   expect(rendered({ origin: "repl://a:1", bindAddress: "[::1]:8443", dbPath, logLevel: "debug" })).toMatchObject({
     dbPath: `/srv/${dbPath}`,
@@ -62,7 +62,7 @@ test.each([
   [{ name: "anna's laptop" }],
   [{ origin: "repl://a:1", bindAddress: "8443" }],
   [{ origin: "repl://a:1", bindAddress: "127.0.0.1:1" }],
-])("%j is refused", (options) => {
+])("rejects the invalid options %j", (options) => {
   expect(() => renderConfig(options)).toThrow(ConfigError);
   expect(() => renderConfig(options)).toThrow(expect.objectContaining({ code: "invalid_option" }));
 });

@@ -6,23 +6,30 @@ import { formatHostPort } from "./host-port.js";
 import { type Origin, parseCallerName, parseOrigin } from "./origin.js";
 
 export interface RenderConfigOptions {
-  /** `repl://host:port`, where other nodes connect. Replication listens on its port. */
+  /** The `repl://host:port` that other nodes connect to. The replication listener uses the same port. */
   readonly origin?: string;
-  /** In place of the origin, of a node without an open port: it calls the others. */
+  /** The name of an outbound-only node, which has no open port. It replaces `origin`. */
   readonly name?: string;
-  /** The address of the data API over TCP; default: only the admin socket serves it. */
+  /** The TCP address of the data API. By default, only the admin socket serves the API. */
   readonly bindAddress?: string;
-  /** Default `./data`. */
+  /** The database directory. Defaults to `./data`. */
   readonly dbPath?: string;
-  /** Default `info`. */
+  /** The log level. Defaults to `info`. */
   readonly logLevel?: LogLevel;
 }
 
 /**
- * Writes a commented `server.toml` for a new node, which `parseConfig` accepts. Replication listens on the loopback
- * address if the origin is one, and otherwise on all addresses.
+ * Returns the text of a commented `server.toml` for a new node. If the origin is a loopback address, replication
+ * listens only on loopback. Otherwise it listens on all addresses.
  *
- * @throws ConfigError `invalid_option` for an invalid `origin` or `bindAddress`, or if they conflict.
+ * @throws ConfigError `invalid_option` if `origin`, `name` or `bindAddress` is invalid, or if the addresses conflict.
+ *
+ * @example
+ * ```ts
+ * import { renderConfig } from "@concordat/config";
+ *
+ * const toml = renderConfig({ origin: "repl://node-a.example.com:8444" });
+ * ```
  */
 export const renderConfig = (options: RenderConfigOptions): string => {
   const address = options.bindAddress === undefined ? undefined : parseBindAddress(options.bindAddress);
@@ -34,13 +41,14 @@ export const renderConfig = (options: RenderConfigOptions): string => {
       : setting("bindaddress", options.bindAddress);
   return `# server.toml
 
-# The directory of the database; relative paths are relative to this file.
+# The database directory. Relative paths are resolved from this file's directory.
 ${setting("db_path", options.dbPath ?? "./data")}
-# The data API over TCP, for clients with a token (concordat token create). Otherwise only the unix socket serves.
+# Serve the data API over TCP to clients that have a token (concordat token create).
+# Without this setting, the API is available only on the Unix socket.
 ${api}
-# trace, debug, info, warn, error or fatal.
+# The log level: trace, debug, info, warn, error or fatal.
 ${setting("log_level", options.logLevel ?? "info")}
-# Refuse local writes; replication goes on.
+# Reject local writes. Replication continues.
 # read_only = true
 
 # Replication is a newly developed feature: take regular backups.
@@ -49,13 +57,13 @@ ${acknowledgementLine}
 [replication]
 ${replication}
 
-# For every node to replicate with, its origin, and its certificate: what
-# \`concordat show-replication-certificate\` prints there, the part in quotes.
+# Add a table for each partner, with its origin and certificate. To get the certificate,
+# run \`concordat show-replication-certificate\` on the partner and copy the quoted value.
 #
 # [replication."repl://origin_of_B:port"]
 # type = "mutual-pull"
 # partner_cert = "MII... <as output from B show-replication-certificate>"
-# On the secondary only, never on the primary:
+# Set this only on the secondary, never on the primary:
 # automatic_refresh = true
 `;
 };
@@ -68,7 +76,7 @@ const addressLines = (
   if (!parsed.ok) throw invalidOption("origin", origin, parsed.reason, "repl://host:port");
   const address = bindAddressFor(parsed.origin);
   if (api?.ok && addressesOverlap(api.address, address))
-    throw invalidOption("bind address", bindAddress, "replication listens there", "another port");
+    throw invalidOption("bind address", bindAddress, "replication already uses that address", "a different port");
   return `# The hostname and port of the server that other nodes will connect to.
 ${setting("origin", parsed.origin.text)}
 # The bind address of the replication port.
@@ -77,21 +85,21 @@ ${setting("bindaddress", formatHostPort(address))}`;
 
 const callerLines = (name: string): string => {
   const parsed = parseCallerName(name);
-  if (!parsed.ok) throw invalidOption("name", name, parsed.reason, "anna-laptop");
-  return `# This node has no open port: it calls the others, which know it by this name.
+  if (!parsed.ok) throw invalidOption("name", name, parsed.reason, 'a name such as "anna-laptop"');
+  return `# This node is outbound-only: it has no open port, and other nodes know it by this name.
 ${setting("name", parsed.origin.text)}`;
 };
 
-/** Partners connect to the origin's host, so an IPv6 address needs an IPv6 listener. */
+/** Returns the address to listen on for an origin. An IPv6 origin needs an IPv6 listener. */
 const bindAddressFor = ({ host, port }: Origin): BindAddress => {
   if (host === "localhost" || host.startsWith("127.")) return { host: "127.0.0.1", port };
   if (host === "::1") return { host, port };
   return { host: host.includes(":") ? "::" : "0.0.0.0", port };
 };
 
-/** JSON's escapes are valid in TOML, but JSON does not escape DEL. */
+/** Formats a TOML setting. JSON string escapes are valid in TOML, but TOML also requires DEL to be escaped. */
 const setting = (key: string, value: string): string =>
   `${key} = ${JSON.stringify(value).replaceAll("\u007f", "\\u007f")}`;
 
 const invalidOption = (what: string, value: string | undefined, reason: string, form: string): ConfigError =>
-  new ConfigError("invalid_option", `${JSON.stringify(value)} is not a valid ${what}: ${reason}. Write ${form}.`);
+  new ConfigError("invalid_option", `${JSON.stringify(value)} is not a valid ${what}: ${reason}. Use ${form}.`);

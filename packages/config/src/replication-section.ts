@@ -9,14 +9,14 @@ import { isTable, type TableReader } from "./table-reader.js";
 
 const DAY_MS = 86_400_000;
 const taskPollIntervalSecondsDefault = 15;
-/** A shorter interval would be a busy loop; a longer one is useless as a fallback. */
+/** A shorter poll interval would be a busy loop, and a longer one would be useless as a fallback. */
 const taskPollIntervalSeconds = { min: 0.1, max: 86_400 };
 /** Certificates are valid for four years, and must not be renewed as soon as they are created. */
 const certificateRenewBeforeMsMax = 3 * 365 * DAY_MS;
 
 /**
- * Reads `[replication]` with its partners. Returns `undefined`, with an issue, if origin or address is missing or
- * invalid.
+ * Reads the `[replication]` table and its partners. If the origin or bind address is missing or invalid, reports an
+ * issue and returns `undefined`.
  */
 export const readReplication = (table: TableReader): ReplicationConfig | undefined => {
   const isPartnerKey = (key: string) => isPartner(table, key);
@@ -38,8 +38,11 @@ export const readReplication = (table: TableReader): ReplicationConfig | undefin
 type Addresses = Partial<Pick<ReplicationConfig, "origin" | "bindAddress">>;
 
 const readAddresses = (table: TableReader): Addresses => {
-  table.require("origin", 'add origin = "repl://host:port", where the other nodes connect to');
-  table.require("bindaddress", 'add bindaddress = "127.0.0.1:8444", or another address and the port of the origin');
+  table.require("origin", 'add origin = "repl://host:port" with the address that other nodes connect to');
+  table.require(
+    "bindaddress",
+    'add bindaddress = "127.0.0.1:8444", adjusted to the address and port that this node should listen on',
+  );
   const text = table.string("origin");
   const origin = text === undefined ? undefined : readOrigin(text, (...issue) => table.wrong("origin", ...issue));
   const bindAddress = readBindAddress(table);
@@ -49,19 +52,27 @@ const readAddresses = (table: TableReader): Addresses => {
 const readCaller = (table: TableReader): Addresses => {
   const key = ["origin", "bindaddress"].find((one) => table.has(one));
   if (key !== undefined)
-    table.wrong(key, "invalid_value", `a node with a name has no ${key}: it calls the others`, {
-      help: `take out ${key}, or the name if others can connect to this node`,
+    table.wrong(key, "invalid_value", `${key} cannot be combined with name, which makes the node outbound-only`, {
+      help: `remove ${key}, or remove name if other nodes can connect to this node`,
     });
-  const parsed = table.parsed("name", parseCallerName, "invalid_value", "no name", 'write it as in "anna-laptop"');
+  const parsed = table.parsed(
+    "name",
+    parseCallerName,
+    "invalid_value",
+    "not a valid node name",
+    'write a name such as "anna-laptop"',
+  );
   return parsed ? { origin: parsed.origin, bindAddress: { host: "127.0.0.1", port: 0 } } : {};
 };
 
 export const readBindAddress = (table: TableReader): BindAddress | undefined => {
-  const help = "write host:port, as 127.0.0.1:8443 or [::1]:8443";
-  return table.parsed("bindaddress", parseBindAddress, "invalid_address", "not an address", help)?.address;
+  const help = "write host:port, such as 127.0.0.1:8443 or [::1]:8443";
+  return table.parsed("bindaddress", parseBindAddress, "invalid_address", "not a valid address", help)?.address;
 };
 
-/** Tables and keys named like an origin are partners. */
+/**
+ * Returns whether a key of `[replication]` declares a partner: it is not a setting, and is a table or looks like a URL.
+ */
 const isPartner = (table: TableReader, key: string): boolean =>
   !(knownKeys.replication as readonly string[]).includes(key) && (isTable(table.any(key)) || key.includes("://"));
 
@@ -72,7 +83,7 @@ const readPollInterval = (table: TableReader): number => {
     table.wrong(
       "task_poll_interval",
       "invalid_value",
-      `task_poll_interval is a number of seconds from ${min} to ${max}`,
+      `task_poll_interval must be from ${min} to ${max} seconds, but got ${seconds}`,
       {
         suggestion: String(taskPollIntervalSecondsDefault),
         help: `the default is ${taskPollIntervalSecondsDefault}`,
@@ -82,15 +93,16 @@ const readPollInterval = (table: TableReader): number => {
 };
 
 const readDuration = (table: TableReader, key: string): number | undefined =>
-  table.parsed(key, parseDuration, "invalid_duration", "not a duration", 'as in "7d" or "5m"')?.ms;
+  table.parsed(key, parseDuration, "invalid_duration", "not a valid duration", 'write a duration such as "7d" or "5m"')
+    ?.ms;
 
 const readRenewBefore = (table: TableReader): number | undefined => {
   const key = "certificate_renew_before";
   if (table.any(key) === "never") return undefined;
   const ms = readDuration(table, key) ?? 30 * DAY_MS;
   if (ms > certificateRenewBeforeMsMax)
-    table.wrong(key, "invalid_value", "certificate_renew_before is three years at the most", {
-      help: 'a certificate is valid for four years: write "30d", the default, or "never"',
+    table.wrong(key, "invalid_value", "certificate_renew_before must be at most three years", {
+      help: 'certificates are valid for four years; write "30d" (the default) or "never"',
     });
   return ms;
 };
@@ -109,13 +121,13 @@ const readPartners = (
     const earlier = namesByOrigin.get(text);
     if (text === own?.text) {
       table.wrongKey(name, "own_origin", `${quote(name)} is this node's own origin`, {
-        help: "a node is no partner of itself: write the other node's origin",
+        help: "a node cannot be its own partner; write the origin of the other node",
       });
     } else if (earlier !== undefined) {
       const line = table.log.lineOf([...table.path, earlier]);
       const message = `${quote(name)} is the same origin as ${quote(earlier)} on line ${line}`;
       table.wrongKey(name, "duplicate_origin", message, {
-        help: "leave one of the two tables; a certificate key may hold a list of two",
+        help: "remove one of the two tables; to trust two certificates, list both in one array",
       });
     }
     namesByOrigin.set(text, earlier ?? name);

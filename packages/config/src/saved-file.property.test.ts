@@ -24,27 +24,27 @@ const parse = (bytes: Uint8Array) =>
 const withMark = (text: string): string => `\ufeff${text}`;
 const ENCODINGS: Readonly<Record<string, (text: string) => Uint8Array>> = {
   "UTF-8": (text) => Buffer.from(text),
-  "UTF-8 with a mark": (text) => Buffer.from(withMark(text)),
-  "UTF-16, little end first": (text) => Buffer.from(withMark(text), "utf16le"),
-  "UTF-16, big end first": (text) => Buffer.from(withMark(text), "utf16le").swap16(),
+  "UTF-8 with a byte order mark": (text) => Buffer.from(withMark(text)),
+  "UTF-16, little-endian": (text) => Buffer.from(withMark(text), "utf16le"),
+  "UTF-16, big-endian": (text) => Buffer.from(withMark(text), "utf16le").swap16(),
 };
 
 /** Changes to a line that do not affect its meaning in TOML. */
 const EDITS: Readonly<Record<string, (line: string) => string>> = {
   nothing: (line) => line,
-  "spaces behind": (line) => `${line}  `,
+  "trailing spaces": (line) => `${line}  `,
   "a tab before": (line) => `\t${line}`,
   "a comment": (line) => `${line} # für später`,
   "no spaces around the sign": (line) => line.replace(" = ", "="),
   "other quotes": (line) => line.replace(/"([^"]*)"/, "'$1'"),
-  "an empty line behind": (line) => `${line}\n`,
+  "a trailing empty line": (line) => `${line}\n`,
   "spaces of a web page": (line) => line.replace(" = ", "\u00a0= "),
   "a page break before": (line) => `\f${line}`,
 };
 
 const expected = parse(Buffer.from(LINES.join("\n")));
 
-it("a server.toml has the same meaning however it was saved", () => {
+it("parses server.toml identically regardless of encoding, line endings and spacing", () => {
   expect(expected).toMatchObject({ ok: true });
   const edits = fc.array(fc.constantFrom(...Object.keys(EDITS)), { minLength: LINES.length, maxLength: LINES.length });
   const encoding = fc.constantFrom(...Object.keys(ENCODINGS));
@@ -63,30 +63,30 @@ it("a server.toml has the same meaning however it was saved", () => {
   );
 });
 
-/** Damage that cannot be undone with certainty. Each kind is reported once, with a remedy. */
+/** Types of damage that the parser cannot safely undo. Each must be reported once, with a remedy. */
 const ACCIDENTS: Readonly<Record<string, (lines: readonly string[], at: number) => string | Uint8Array>> = {
-  "quoted in a mail": (lines) => lines.map((line) => `> ${line}`).join("\n"),
+  "quoted in an email": (lines) => lines.map((line) => `> ${line}`).join("\n"),
   "copied out of a diff": (lines) => lines.map((line) => `+${line}`).join("\n"),
   "copied with line numbers": (lines) =>
     lines.map((line, index) => `${String(index + 1).padStart(6)}\t${line}`).join("\n"),
-  "without line ends": (lines) => lines.join(" "),
-  "commented out by lost line ends": (lines) => `# ${lines.join(" ")}`,
-  "with a comma behind a line": (lines, at) => lines.with(at, `${lines[at]},`).join("\n"),
-  "with a semicolon behind a line": (lines, at) => lines.with(at, `${lines[at]};`).join("\n"),
-  "with the prompt of a shell": (lines, at) => lines.toSpliced(at, 0, "$ cat server.toml").join("\n"),
+  "without line endings": (lines) => lines.join(" "),
+  "commented out by lost line endings": (lines) => `# ${lines.join(" ")}`,
+  "with a comma after a line": (lines, at) => lines.with(at, `${lines[at]},`).join("\n"),
+  "with a semicolon after a line": (lines, at) => lines.with(at, `${lines[at]};`).join("\n"),
+  "with a shell prompt": (lines, at) => lines.toSpliced(at, 0, "$ cat server.toml").join("\n"),
   "with the fence of a code block": (lines, at) => lines.toSpliced(at, 0, "```").join("\n"),
   "with the comment of another format": (lines, at) => lines.toSpliced(at, 0, "// for later").join("\n"),
-  "with a conflict of git": (lines, at) => lines.toSpliced(at, 0, "<<<<<<< HEAD").join("\n"),
-  "packed by gzip": (lines) => gzipSync(lines.join("\n")),
+  "with a Git conflict marker": (lines, at) => lines.toSpliced(at, 0, "<<<<<<< HEAD").join("\n"),
+  "compressed with gzip": (lines) => gzipSync(lines.join("\n")),
   "in UTF-32": (lines) => Buffer.from(new Uint32Array([0xfeff, ...codePoints(lines.join("\n"))]).buffer),
-  "with zeros behind, after a crash": (lines, at) => Buffer.from(lines.join("\n") + "\0".repeat(at + 2)),
+  "with trailing NUL bytes": (lines, at) => Buffer.from(lines.join("\n") + "\0".repeat(at + 2)),
   "with nothing but zeros": (_, at) => new Uint8Array(at + 1),
-  "in a code page of Windows": (lines) => Buffer.from(lines.join("\n"), "latin1"),
+  "in a Windows code page": (lines) => Buffer.from(lines.join("\n"), "latin1"),
 };
 
 const codePoints = (text: string): number[] => [...text].map((letter) => letter.codePointAt(0) ?? 0);
 
-it.each(Object.entries(ACCIDENTS))("a server.toml %s is reported once, with a remedy", (_, accident) => {
+it.each(Object.entries(ACCIDENTS))("reports one error with a remedy for a server.toml %s", (_, accident) => {
   const places = LINES.flatMap((line, index) => (line.includes(" = ") ? [index] : []));
   fc.assert(
     fc.property(fc.constantFrom(...places), (at) => {

@@ -17,14 +17,14 @@ const outcomeOf = (written: string | Uint8Array) => {
   return result.ok ? "valid" : result.errors.map(formatIssue).join("\n");
 };
 
-describe("a file has the same meaning however it was saved", () => {
+describe("encodings and spacing", () => {
   test.each([
     ["UTF-8", Buffer.from(text)],
-    ["UTF-8 with a mark", Buffer.from(`\ufeff${text}`)],
+    ["UTF-8 with a byte order mark", Buffer.from(`\ufeff${text}`)],
     ["UTF-16 of Windows", Buffer.from(`\ufeff${text}`, "utf16le")],
     ["UTF-16, big-endian", bigEndian(`\ufeff${text}`)],
-    ["Windows line ends", Buffer.from(text.replaceAll("\n", "\r\n"))],
-  ])("%s", (_, bytes) => {
+    ["Windows line endings", Buffer.from(text.replaceAll("\n", "\r\n"))],
+  ])("parses a file saved with %s", (_, bytes) => {
     expect(meant).toMatchObject({ ok: true, config: { dbPath: "/srv/a/données", logLevel: "warn" } });
     expect(parseConfig(bytes, options)).toEqual(meant);
   });
@@ -34,53 +34,56 @@ describe("a file has the same meaning however it was saved", () => {
     'log_level =\u202f"warn"',
     '\u00a0log_level = "warn"\u200b',
     "\u3000\n[api]\n#",
-  ])("with special spaces from a web page: %j", (line) => {
+  ])("treats special spaces from a web page as ordinary spaces in %j", (line) => {
     expect(outcomeOf(line)).toBe(outcomeOf(line.replace(/[^ -~\n]/g, " ")));
   });
 
-  test("special spaces in a string belong to it", () => {
+  test("preserves special spaces inside a string", () => {
     expect(parseConfig('db_path\u00a0= "a\u00a0b"', options)).toMatchObject({ config: { dbPath: "/srv/a/a\u00a0b" } });
   });
 });
 
 describe("an undeclared encoding", () => {
-  test("gives one error with its place and the command that converts the file", () => {
+  test("reports invalid UTF-8 once, with its position and a command that converts the file", () => {
     const message = outcomeOf(Buffer.from(`# é\n${text}x = "é"`, "latin1"));
-    expect(message).toMatch(/^server\.toml:2:18: this letter is not UTF-8/);
+    expect(message).toMatch(/^server\.toml:2:18: this character is not valid UTF-8/);
     expect(message).toContain("iconv -f WINDOWS-1252 -t UTF-8 'server.toml' > utf8.toml");
     expect(message.match(/^server\.toml:/gm)).toHaveLength(1);
   });
 
   test.each(["# é", 'log_level = "info" # é', '[attributes.a] # é\nmerge = "set"'])(
-    "is ignored in the comment of %j",
+    "ignores invalid UTF-8 in the comment of %j",
     (line) => {
       expect(outcomeOf(Buffer.from(line, "latin1"))).toBe("valid");
     },
   );
 
-  test.each(['[attributes."é"]', 'log_level\u00a0= "info"', 'db_path = "a" é'])("is reported in %j", (line) => {
-    expect(outcomeOf(Buffer.from(line, "latin1"))).toContain("not UTF-8");
-  });
+  test.each(['[attributes."é"]', 'log_level\u00a0= "info"', 'db_path = "a" é'])(
+    "reports invalid UTF-8 in %j",
+    (line) => {
+      expect(outcomeOf(Buffer.from(line, "latin1"))).toContain("not valid UTF-8");
+    },
+  );
 
   test.each([
     ["UTF-16LE", Buffer.from(text, "utf16le")],
     ["UTF-16BE", bigEndian(text)],
-  ])("%s without a byte order mark is reported", (encoding, bytes) => {
+  ])("reports a file in %s that has no byte order mark", (encoding, bytes) => {
     expect(outcomeOf(bytes)).toContain(`iconv -f ${encoding} `);
   });
 });
 
-describe("a file in another format is named", () => {
+describe("a file that is not TOML", () => {
   test.each([
     ["this is JSON", '{\n  "log_level": "warn"\n}'],
     ["this is YAML", "# node\nlog_level: warn\ndb_path: data\n"],
     ["this is XML or HTML", "<!DOCTYPE html>\n<pre>"],
     ["this is rich text", "{\\rtf1\\ansi\nlog_level = warn}"],
-  ])("%s", (message, written) => {
+  ])("names the format of a non-TOML file in the error: %s", (message, written) => {
     expect(outcomeOf(written)).toMatch(new RegExp(`^server\\.toml:1:1: ${message}[^\\n]*, not TOML\\n`));
   });
 
-  test("the suggested commands restore the configuration", async () => {
+  test("suggests commands that repair a damaged configuration file", async () => {
     const directory = await mkdtemp(join(tmpdir(), "concordat-config-"));
     const lines = text.trimEnd().split("\n");
     const spoiled = [
@@ -104,7 +107,7 @@ describe("a file in another format is named", () => {
   });
 });
 
-test("a path that lost its backslashes is refused", () => {
+test("rejects a Windows path whose backslashes were read as escape sequences", () => {
   expect(outcomeOf('db_path = "C:\\temp"')).toContain("\\t is a tab");
 });
 
@@ -113,11 +116,11 @@ test.each([
   ["~", "/home/ada"],
   ["./~/data", "/srv/a/~/data"],
   ["~ada", "/srv/a/~ada"],
-])("db_path = %j", (written, dbPath) => {
+])("resolves db_path = %j to %s", (written, dbPath) => {
   expect(parseConfig(`db_path = "${written}"`, options)).toMatchObject({ config: { dbPath } });
 });
 
-test("thousands of duplicate tables are all reported quickly", () => {
+test("reports every one of 1,000 duplicate tables", () => {
   const tables = Array.from({ length: 1000 }, (_, index) => `[attributes.a${index}]\nindex = true\n`).join("");
   const result = parseConfig(tables + tables, options);
   expect(result.ok ? [] : result.errors).toHaveLength(1000);

@@ -14,12 +14,12 @@ it.each([
   ["UTF-8", Buffer.from("Größe")],
   ["UTF-8 with a byte order mark", Buffer.from("\ufeffGröße")],
   ["UTF-16", Buffer.from("\ufeffGröße", "utf16le")],
-  ["UTF-16, the high byte first", Buffer.from("\ufeffGröße", "utf16le").swap16()],
-])("reads %s", (_, bytes) => {
+  ["UTF-16, big-endian", Buffer.from("\ufeffGröße", "utf16le").swap16()],
+])("decodes text in %s", (_, bytes) => {
   expect(strictText(bytes)).toBe("Größe");
 });
 
-it("names the line of a letter in another encoding, and how it may be meant", () => {
+it("reports the line of invalid UTF-8 and suggests likely encodings", () => {
   const { line, readings } = refusal(Buffer.from("a: 1\nb: Größe\n", "latin1"));
   expect(line).toBe(2);
   expect(readings).toContainEqual(["windows-1252", "Größe"]);
@@ -31,12 +31,12 @@ it.each([
   ["21 °C", "windows-1252", Buffer.from("21 °C", "latin1")],
   ["5 €", "macintosh", Buffer.from("5 \xdb", "latin1")],
   ["Привет", "windows-1251", Buffer.from("\xcf\xf0\xe8\xe2\xe5\xf2", "latin1")],
-])("offers the encoding in which a text says %s", (text, encoding, bytes) => {
+])("suggests the encoding in which the bytes decode to %s", (text, encoding, bytes) => {
   const { readings } = refusal(bytes);
   expect(readings).toContainEqual([encoding, text.split(" ").find((word) => /[^ -~]/.test(word))]);
 });
 
-it("reads lines in UTF-8 among those of a named code page, in pieces of any size", async () => {
+it("decodes a mix of UTF-8 lines and code page lines, for any chunk size", async () => {
   const lines = [Buffer.from("Müller, “Köln”\n"), Buffer.from("NESTLÉ®\n5 \x80 für Sch\xe4fer\n", "latin1")];
   const bytes = Buffer.concat([...lines, ...lines]);
   for (const size of [1, 2, 3, 7, 1_000]) {
@@ -49,7 +49,7 @@ it("reads lines in UTF-8 among those of a named code page, in pieces of any size
   }
 });
 
-it("refuses a zero byte wherever it stands", () => {
+it("rejects text that contains a NUL byte", () => {
   expect(refusal(Buffer.from("a\nb\0\n"))).toMatchObject({ line: 2, message: expect.stringContaining("NUL") });
   expect(refusal(Buffer.from("hello", "utf16le")).readings).toEqual([["UTF-16LE", ""]]);
 });
@@ -60,7 +60,7 @@ it.each([
   ["euc-kr", "c0ccb8a7", "이름"],
   ["windows-1257", "52ee6761", "Rīga"],
   ["windows-1250", "4a6f73e90a44766ff8e16b0a", "Dvořák"],
-])("offers %s for a word in it", (encoding, hex, word) => {
+])("suggests the encoding %s for a word that is encoded in it", (encoding, hex, word) => {
   const readings = expect.arrayContaining([[encoding, word]]);
   expect(() => strictText(Buffer.from(hex, "hex"))).toThrow(expect.objectContaining({ readings }));
 });

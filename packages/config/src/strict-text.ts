@@ -1,33 +1,36 @@
-/** Where a text cannot be read as it was meant. No letter is ever replaced to read it anyway. */
+/**
+ * Thrown when bytes cannot be decoded as text. Invalid characters are never silently replaced. The message has no
+ * subject ("is not valid UTF-8"), so that the caller can prefix it with the name of the input.
+ */
 export class TextError extends Error {
   override readonly name = "TextError";
 
   constructor(
     message: string,
-    /** Starts at 1. */
+    /** The line that contains the invalid bytes, starting at 1. */
     readonly line: number,
     readonly remedy: string,
-    /** How the text may be meant: encodings, each with a word of it. */
+    /** The likely encodings, each with a sample word from the input as decoded in that encoding. */
     readonly readings: readonly (readonly [encoding: string, word: string])[] = [],
   ) {
     super(message);
   }
 }
 
-/** The encodings that a text shows by itself. Others have to be named. */
+/** The encodings that can be detected automatically. Any other encoding must be specified by the user. */
 export type ShownEncoding = "utf-8" | "utf-16le" | "utf-16be";
 
-/** The encoding that a byte order mark shows; else UTF-8. */
+/** Returns the encoding that the byte order mark indicates, or UTF-8 if there is no byte order mark. */
 export const shownEncoding = ([first, second]: Uint8Array): ShownEncoding => {
   if (first === 0xff && second === 0xfe) return "utf-16le";
   return first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
 };
 
 /**
- * The one way in which texts of people and programs are read: from files, pipes, request bodies. UTF-8, or UTF-16 with
- * a byte order mark, which is left out.
+ * Decodes UTF-8, or UTF-16 with a byte order mark, and strips the byte order mark. Use this function for all external
+ * text, such as files, pipes and request bodies.
  *
- * @throws TextError with the first line that is in another encoding, or has a zero byte
+ * @throws TextError for the first line that is in another encoding or contains a NUL byte.
  */
 export const strictText = (bytes: Uint8Array): string => {
   const encoding = shownEncoding(bytes);
@@ -35,8 +38,8 @@ export const strictText = (bytes: Uint8Array): string => {
 };
 
 /**
- * Like `strictText`, piece by piece as the bytes come, in an encoding that the text shows or its author names. Lines in
- * UTF-8 among those of a named code page are read as such: people join files of several programs.
+ * Decodes a stream of chunks in the given encoding, as strictly as `strictText`. If the encoding is a single-byte code
+ * page, lines in UTF-8 are still decoded as UTF-8, because people concatenate files from different applications.
  */
 export async function* strictTexts(chunks: AsyncIterable<Uint8Array>, encoding: string): AsyncGenerator<string> {
   const decoder = new TextDecoder(encoding, { fatal: true });
@@ -52,18 +55,18 @@ export async function* strictTexts(chunks: AsyncIterable<Uint8Array>, encoding: 
   yield decoded(new Uint8Array(0), decoder.encoding, linesBefore, () => decoder.decode());
 }
 
-/** The letters for the bytes from 128 on, if each byte has one. */
+/** Returns the characters for the bytes 128 to 255, or `undefined` if `encoding` is not a single-byte code page. */
 const codePageOf = (encoding: string): string | undefined => {
   const decoder = new TextDecoder(encoding);
   const letters = decoder.decode(Uint8Array.from({ length: 128 }, (_, index) => 128 + index));
   if (letters.length !== 128 || /^\ufffd+$/.test(letters)) return undefined;
-  // Many versions of Node.js take it for Latin-1: https://github.com/nodejs/node/issues/60888
+  // Many Node.js versions decode windows-1252 as Latin-1: https://github.com/nodejs/node/issues/60888
   return decoder.encoding === "windows-1252" ? WINDOWS_1252 + letters.slice(WINDOWS_1252.length) : letters;
 };
 
 const WINDOWS_1252 = "€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”•–—˜™š›œ\x9džŸ";
 
-/** Cuts no letter of UTF-8 apart. */
+/** Regroups chunks so that each ends with an ASCII byte, which ensures that no UTF-8 character is split. */
 async function* endingInAscii(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let rest: Uint8Array = new Uint8Array(0);
   for await (const chunk of chunks) {
@@ -74,14 +77,17 @@ async function* endingInAscii(chunks: AsyncIterable<Uint8Array>): AsyncGenerator
   yield rest;
 }
 
-/** A line is in UTF-8 if it can be, and then has only letters that the page has, too: not the É® of NESTLÉ®. */
+/**
+ * Decodes each line as UTF-8 if that yields only characters of the code page, and with the code page otherwise. The
+ * condition matters for text such as "NESTLÉ®", whose last two bytes also happen to be valid UTF-8.
+ */
 const joinedText = (bytes: Uint8Array, page: string): string =>
   latin1Of(bytes).replace(/[^\r\n]+/g, (line) => {
     if (!/[\x80-\xff]/.test(line)) return line;
     const text = new TextDecoder().decode(Buffer.from(line, "latin1"));
     if ([...text].every((letter) => letter < "\x80" || page.includes(letter))) return text;
     const own = inCodePage(line, page);
-    if (own.includes("\ufffd")) throw new TypeError("the code page has no such letter");
+    if (own.includes("\ufffd")) throw new TypeError("The input contains a byte that the code page does not define.");
     return own;
   });
 
@@ -102,22 +108,22 @@ const decoded = (bytes: Uint8Array, encoding: string, linesBefore: number, decod
   return text;
 };
 
-/** As `strictText` refuses an argument of the command line, where Node.js has replaced the letters already. */
+/** Returns whether a string contains U+FFFD, which Node.js substitutes for invalid bytes in command-line arguments. */
 export const isDamagedText = (text: string): boolean => text.includes("\ufffd");
 
 const NEWLINE = 0x0a;
 
-/** Explains bytes that are not in `encoding`. */
+/** Creates the error for bytes that are not valid in `encoding`. */
 const foreignText = (bytes: Uint8Array, encoding: string, linesBefore: number): TextError => {
   const name = encoding.toUpperCase();
-  // The first bytes may end a letter of the piece before.
+  // The first bytes may complete a character that began in the previous chunk.
   const begun = linesBefore === 0 ? 0 : bytes.findIndex((byte) => byte >> 6 !== 2);
   const lines = encoding === "utf-8" ? foreignLines(bytes.subarray(begun)) : [];
   const [first] = lines;
   if (first === undefined) {
-    return new TextError(`is not valid ${name}`, linesBefore + 1, "save it again, as UTF-8");
+    return new TextError(`is not valid ${name}`, linesBefore + 1, "save it as UTF-8");
   }
-  // Many code pages agree on é, and few on ř.
+  // Use the line that best distinguishes the encodings. Many code pages agree on é, but few agree on ř.
   const [readings] = lines.map((line) => possibleReadings(line.bytes)).sort((one, other) => other.length - one.length);
   return new TextError("is not valid UTF-8", linesBefore + first.number, "save it as UTF-8", readings);
 };
@@ -128,7 +134,7 @@ const zeroByte = (line: number, bytes: Uint8Array): TextError => {
   const encoding = ["UTF-16BE", "UTF-16LE"][zeros.findIndex((count) => count > bytes.length / 4)];
   return encoding
     ? new TextError(`is probably ${encoding} without a byte order mark`, line, "save it as UTF-8", [[encoding, ""]])
-    : new TextError("has a zero byte (NUL), which no text has", line, "take them out: tr -d '\\000' < FILE > NEW");
+    : new TextError("contains a NUL byte", line, "remove the NUL bytes with: tr -d '\\000' < FILE > NEW");
 };
 
 interface ForeignLine {
@@ -138,7 +144,7 @@ interface ForeignLine {
 
 const FOREIGN_LINES_MAX = 50;
 
-/** The first lines that are not in UTF-8. */
+/** Returns the first lines that are not valid UTF-8, up to `FOREIGN_LINES_MAX`. */
 const foreignLines = (bytes: Uint8Array): readonly ForeignLine[] => {
   const [decoder, lines] = [new TextDecoder("utf-8", { fatal: true }), [] as ForeignLine[]];
   for (let [from, number] = [0, 1]; from < bytes.length && lines.length < FOREIGN_LINES_MAX; number += 1) {
@@ -155,7 +161,7 @@ const foreignLines = (bytes: Uint8Array): readonly ForeignLine[] => {
   return lines;
 };
 
-/** The code pages of Europe, and of old Macs. */
+/** The European Windows code pages, and the classic Mac OS code page. */
 const CODE_PAGES = [
   "windows-1252",
   "windows-1250",
@@ -165,10 +171,12 @@ const CODE_PAGES = [
   "windows-1257",
   "macintosh",
 ];
-/** Those of Japan, China, Korea and Taiwan, in which a letter has two bytes. */
+/** The double-byte encodings for Japanese, Chinese and Korean. */
 const WIDE_ENCODINGS = ["shift_jis", "gbk", "euc-kr", "big5"];
 
-/** How the first word with a foreign letter or sign reads in other encodings, each reading once. */
+/**
+ * Decodes the first non-ASCII word of a line in each candidate encoding, and returns the distinct plausible results.
+ */
 const possibleReadings = (line: Uint8Array): readonly (readonly [encoding: string, word: string])[] => {
   const words = new Map<string, string>();
   for (const encoding of [...CODE_PAGES, ...WIDE_ENCODINGS]) {
@@ -180,7 +188,7 @@ const possibleReadings = (line: Uint8Array): readonly (readonly [encoding: strin
   return [...words].map(([word, encoding]) => [encoding, word]);
 };
 
-/** Whether its letters are of one script, without a sign such as ¼ between them. */
+/** Returns whether a word is plausible: its letters are from one script, with no symbol such as ¼ between them. */
 const isWord = (word: string): boolean =>
   !/\p{L}[^\p{L}\p{M}\p{ASCII}’‘–·]+\p{L}|[\p{C}\ufffd]/u.test(word) &&
   [/\p{Script=Latin}/u, /\p{Script=Cyrillic}/u, /\p{Script=Greek}/u, /[\u3000-\uffef]/].filter((script) =>

@@ -9,18 +9,20 @@ import type { SettingPath } from "./toml-places.js";
 
 type TypeName = "string" | "boolean" | "number" | "table";
 
-/** A function that parses a text, and returns a reason if it cannot. */
+/** A function that parses a string, and returns the reason if the string is invalid. */
 type Parse<Parsed> = (
   text: string,
 ) => (Parsed & { readonly ok: true }) | { readonly ok: false; readonly reason: string };
 
-/** Typed access to one table. Reports a value that is wrong, and then returns `undefined`, as for a missing one. */
+/**
+ * Provides typed access to one TOML table. For an invalid value, its methods report an issue and return `undefined`.
+ */
 export class TableReader {
   readonly keys: readonly string[];
 
   constructor(
     readonly log: IssueLog,
-    /** Settings on invalid lines. */
+    /** The paths of settings whose lines have a syntax error. */
     private readonly attempted: readonly SettingPath[],
     readonly path: SettingPath,
     private readonly values: Readonly<Record<string, unknown>>,
@@ -37,7 +39,7 @@ export class TableReader {
     return this.any(key) !== undefined;
   }
 
-  /** Whether an invalid line tried to set this key. */
+  /** Returns whether a line with a syntax error tried to set this key. */
   wasAttempted(key: string): boolean {
     const path = [...this.path, key];
     return this.attempted.some((tried) => tried.every((step, index) => step === path[index]));
@@ -47,7 +49,7 @@ export class TableReader {
     return this.#typed(key, "string", (value) => typeof value === "string", remedy);
   }
 
-  /** Environment variables contain only text. */
+  /** Reads a boolean. An environment variable can only hold a string, so "true" and "false" are accepted there. */
   boolean(key: string): boolean | undefined {
     const text = this.overrides.get(key)?.value;
     if (text === "true" || text === "false") return text === "true";
@@ -63,7 +65,7 @@ export class TableReader {
     return values && new TableReader(this.log, this.attempted, [...this.path, key], values);
   }
 
-  /** Accepts one of `values`; otherwise reports the nearest. */
+  /** Reads a string that must be one of `values`. For any other string, the error suggests the most similar value. */
   choice<T extends string>(key: string, values: readonly T[]): T | undefined {
     const text = this.string(key, choiceRemedy("", values));
     if (text === undefined) return undefined;
@@ -71,7 +73,11 @@ export class TableReader {
     return value ?? this.wrong(key, "invalid_value", `${key} cannot be ${quote(text)}`, choiceRemedy(text, values));
   }
 
-  /** Parses a text. @param what a text is not that `parse` refuses */
+  /**
+   * Reads a string and parses it with `parse`.
+   *
+   * @param what Describes an invalid value in the error message, such as "not a valid duration".
+   */
   parsed<Parsed>(
     key: string,
     parse: Parse<Parsed>,
@@ -85,7 +91,7 @@ export class TableReader {
     return this.wrong(key, code, `${quote(text ?? "")} is ${what}: ${result.reason}`, { help });
   }
 
-  /** Reports the value of `key`, or one item of it. */
+  /** Reports an issue at the value of `key`, or at one item of an array value. */
   wrong(key: string | readonly [string, number], code: ConfigIssueCode, message: string, remedy?: Remedy): undefined {
     const override = typeof key === "string" ? this.overrides.get(key) : undefined;
     const place: Place = override
@@ -94,7 +100,7 @@ export class TableReader {
     this.log.report(place, code, message, remedy);
   }
 
-  /** Reports `key` itself, or the name of this table. */
+  /** Reports an issue at `key` itself, or at the name of this table if `key` is `undefined`. */
   wrongKey(key: string | undefined, code: ConfigIssueCode, message: string, remedy?: Remedy): undefined {
     this.log.report({ kind: "key", path: [...this.path, ...(key === undefined ? [] : [key])] }, code, message, remedy);
   }
@@ -102,7 +108,10 @@ export class TableReader {
   /** Reports `key` if it is missing. */
   require(key: string, help: string): void {
     if (this.has(key) || this.wasAttempted(key)) return;
-    this.wrongKey(undefined, "missing_key", `${headerOf(this.path)} has no ${key}`, { suggestion: key, help });
+    this.wrongKey(undefined, "missing_key", `${headerOf(this.path)} is missing the required key ${key}`, {
+      suggestion: key,
+      help,
+    });
   }
 
   /** Reports every key that is unknown in this kind of table, unless `isKnown` accepts it. */
@@ -121,7 +130,7 @@ export class TableReader {
   }
 }
 
-/** Excludes dates and arrays, which are objects, too. */
+/** Returns whether a parsed value is a TOML table, as opposed to a date or an array. */
 export const isTable = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null && Object.getPrototypeOf(value) === null;
 
@@ -136,7 +145,7 @@ const typeRemedy = (value: unknown, isVariable: boolean, path: SettingPath, type
   if (isVariable) return { help: "set it to true or false" };
   if (type === "table") {
     const header = headerOf(path);
-    return { suggestion: header, help: `write ${header} alone on a line, and its keys below it` };
+    return { suggestion: header, help: `write ${header} on a line of its own, with its keys below it` };
   }
   if (type === "boolean") {
     const suggestion = typeof value === "object" ? "" : String(value).toLowerCase();
@@ -149,13 +158,13 @@ const typeRemedy = (value: unknown, isVariable: boolean, path: SettingPath, type
     return isNumeric ? { suggestion: value, help: `write ${key} = ${value}, without quotes` } : {};
   }
   const example = exampleOfKey[key];
-  if (example !== undefined) return { help: `as in ${key} = ${example}` };
+  if (example !== undefined) return { help: `write a value such as ${key} = ${example}` };
   if (typeof value !== "number" && typeof value !== "boolean") return {};
   const suggestion = JSON.stringify(String(value));
   return { suggestion, help: `write ${key} = ${suggestion}, with quotes` };
 };
 
-/** The table's header as written in the file; the top-level table has none. */
+/** Returns the table's header as it is written in TOML, or "the file" for the top-level table. */
 const headerOf = (path: SettingPath): string => {
   const names = path.map((step) => (/^[A-Za-z0-9_-]+$/.test(String(step)) ? step : JSON.stringify(step)));
   return names.length === 0 ? "the file" : `[${names.join(".")}]`;
@@ -163,7 +172,7 @@ const headerOf = (path: SettingPath): string => {
 
 const choiceRemedy = (written: string, values: readonly string[]): Remedy => {
   const nearest = nearestKey(written, values);
-  const list = `one of ${values.map((value) => JSON.stringify(value)).join(", ")}`;
+  const list = `expected one of ${values.map((value) => JSON.stringify(value)).join(", ")}`;
   return nearest === undefined
     ? { help: list }
     : { suggestion: nearest, help: `did you mean ${JSON.stringify(nearest)}? ${list}` };
@@ -175,5 +184,5 @@ const unknownRemedy = (key: string, kind: TableKind, value: unknown): Remedy => 
   if (kind === "top" && Object.hasOwn(kanidmKeys, key)) return { help: kanidmRemedy(key, value) };
   const nearest = nearestKey(key, keysOf(kind));
   if (nearest !== undefined) return { suggestion: nearest, help: `did you mean ${nearest}?` };
-  return { help: `the keys here are ${keysOf(kind).join(", ")}` };
+  return { help: `the valid keys here are ${keysOf(kind).join(", ")}` };
 };

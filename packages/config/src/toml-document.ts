@@ -7,20 +7,20 @@ import { DEPTH_MAX, type Outline, outlineAt, skip } from "./toml-outline.js";
 import { namesOf, type SettingPath, type Statement, TomlPlaces } from "./toml-places.js";
 
 export interface TomlDocument {
-  /** From the valid statements. */
+  /** The values of all valid statements. */
   readonly root: Readonly<Record<string, unknown>>;
   readonly places: TomlPlaces;
   readonly faults: readonly Fault[];
-  /** Settings on invalid lines, which are not also reported as missing. */
+  /** The settings whose lines have a syntax error. They must not also be reported as missing. */
   readonly attempted: readonly SettingPath[];
 }
 
-/** Of those for which the parser has to begin anew. */
+/** Limits the number of conflicting statements to report, because each one requires parsing the whole file again. */
 const CONFLICTS_MAX = 100;
 
 /**
- * Reads all valid statements. Reports and skips invalid ones, and with an invalid or duplicate table header also its
- * keys. Never throws.
+ * Reads all valid TOML statements, and reports and skips the invalid ones. The keys under an invalid or duplicate table
+ * header are skipped too. Never throws.
  */
 export const readToml = (written: string): TomlDocument => {
   const text = withPlainSpaces(written);
@@ -30,19 +30,19 @@ export const readToml = (written: string): TomlDocument => {
   for (let conflicts = 0; conflicts <= CONFLICTS_MAX; conflicts += 1) {
     const { root, complaint } = tryToParse(statements.map(({ source }) => source).join(""), 0);
     if (root) return { root, places, faults, attempted };
-    // Each statement is valid alone, so the one at fault conflicts with one before it.
+    // Every statement is valid on its own, so the failing statement must conflict with an earlier one.
     const index = indexAt(statements, complaint.at);
     const culprit = statements[index];
     if (culprit === undefined) break;
     faults.push(describeRepetition(text, places, culprit));
-    // The keys below a header would otherwise belong to the table before it.
+    // Remove a header together with its keys, which would otherwise end up in the previous table.
     const next = statements.findIndex(({ source }, later) => later > index && isHeader(source));
     statements.splice(index, isHeader(culprit.source) ? (next < 0 ? statements.length : next) - index : 1);
   }
   return { root: {}, places, faults, attempted: [[]] };
 };
 
-/** The index of the statement at `offset` of their joined sources. */
+/** Returns the index of the statement that contains `offset` in the concatenated source of all statements. */
 const indexAt = (statements: readonly Statement[], offset: number): number => {
   let end = 0;
   return statements.findIndex(({ source }) => {
@@ -53,10 +53,12 @@ const indexAt = (statements: readonly Statement[], offset: number): number => {
 
 const isHeader = (source: string): boolean => source.startsWith("[");
 
-/** The parser stops at its first error, so it gets one statement at a time. */
+/** Parses each statement separately, because the parser stops at its first error. */
 const readStatements = (text: string) => {
-  const [statements, repeated]: [Statement[], Statement[]] = [[], []];
-  const [faults, attempted]: [Fault[], SettingPath[]] = [[], []];
+  const statements: Statement[] = [];
+  const repeated: Statement[] = [];
+  const faults: Fault[] = [];
+  const attempted: SettingPath[] = [];
   const written = new Set<string>();
   let section: readonly string[] | undefined = [];
   for (let start = skip(BLANK, text, 0), end = 0; start < text.length; start = skip(BLANK, text, end)) {
@@ -92,7 +94,8 @@ const attemptedNames = (text: string, { keys }: Outline): string[] =>
   keys.map(({ start, end }) => text.slice(start, end).replace(/^(["'])(.*)\1$/, "$2"));
 
 /**
- * Where an error is, from 1. The parser documents that for all errors, and has it in `location` for those of grammar.
+ * The position of a parser error, starting at 1. Syntax errors carry it in `location`, and other errors carry it
+ * directly.
  */
 interface Position {
   readonly line?: number;
@@ -108,7 +111,7 @@ type Parsed =
   | { readonly root: TomlDocument["root"]; readonly complaint?: undefined }
   | { readonly root?: undefined; readonly complaint: Complaint };
 
-/** @param offset of `source` in the text that the complaint refers to */
+/** Parses `source`. `offset` is its position in the whole file, and is added to the position of an error. */
 const tryToParse = (source: string, offset: number): Parsed => {
   try {
     return { root: parse(source, { maxDepth: DEPTH_MAX }) };
@@ -123,7 +126,9 @@ const tryToParse = (source: string, offset: number): Parsed => {
 
 const NEXT_STATEMENT = /\n(?=[ \t]*(?:\[[^\]\n]*\]{1,2}[ \t]*(?:#[^\n]*)?\r?$|[A-Za-z0-9_."'-]+[ \t]*=))/gm;
 
-/** A value that the parser has followed beyond its line ends before the next line that looks like a statement. */
+/**
+ * Returns the end of an invalid statement. A multi-line value ends before the next line that looks like a statement.
+ */
 const endOfBroken = (text: string, start: number, at: number): number => {
   const end = lineEnd(text, start);
   if (at <= end) return end;
@@ -131,7 +136,7 @@ const endOfBroken = (text: string, start: number, at: number): number => {
   return NEXT_STATEMENT.exec(text)?.index ?? text.length;
 };
 
-/** A statement that is valid alone but not with those before it: a duplicate, or it extends a closed table. */
+/** Describes a statement that conflicts with an earlier one, because it is a duplicate or extends a closed table. */
 const describeRepetition = (text: string, places: TomlPlaces, { outline, source, path }: Statement): Fault => {
   const { keys, start } = outline;
   const span = { start: keys[0]?.start ?? start, end: keys.at(-1)?.end ?? start };
@@ -141,7 +146,7 @@ const describeRepetition = (text: string, places: TomlPlaces, { outline, source,
   const name = quote(known.join("."));
   const message =
     known === path
-      ? `${isHeader(source) ? "table" : "key"} ${name} is already written on line ${line}`
-      : `${name}, written on line ${line}, cannot be extended here`;
+      ? `${isHeader(source) ? "table" : "key"} ${name} is already defined on line ${line}`
+      : `${name} is defined on line ${line} and cannot be extended here`;
   return { span, code: "duplicate_key", message, remedy: {} };
 };

@@ -1,28 +1,28 @@
 /**
- * Finds where the parts of a TOML text stand, which the parser does not tell. It is lenient and decides nothing: what
- * is valid, and what a value is, says the parser.
+ * Locates the keys and values in TOML source, because the parser does not report their positions. This scanner is
+ * lenient. Only the parser decides whether the source is valid and what its values are.
  */
 
-/** A range of the source text in UTF-16 units; excludes `end`. */
+/** A range of the source text in UTF-16 code units. `end` is exclusive. */
 export interface Span {
   readonly start: number;
   readonly end: number;
 }
 
-/** A statement, a member of an inline table, or an item of an array. In broken text it ends at the fault. */
+/** The position of a statement, an inline table member or an array item. In invalid source, it ends at the error. */
 export interface Outline extends Span {
-  /** Those of a dotted key or a header, with their quotes. An item of an array and a comment have none. */
+  /** The parts of a dotted key or table header, including quotes. The list is empty for array items and comments. */
   readonly keys: readonly Span[];
-  /** Where the value begins, or the header. */
+  /** The offset at which the value or the table header begins. */
   readonly valueStart: number;
   /** The members of an inline table, or the items of an array. */
   readonly parts: readonly Outline[];
 }
 
-/** The parser refuses deeper values, and the outline need not follow them. */
+/** The maximum nesting depth. The parser rejects deeper values, so the scanner does not descend into them. */
 export const DEPTH_MAX = 500;
 
-/** The header, setting or comment that begins at `start`. */
+/** Scans the table header, setting or comment that begins at `start`. */
 export const outlineAt = (text: string, start: number): Outline =>
   text[start] === "["
     ? { start, end: start, keys: keysAt(text, start), valueStart: start, parts: [] }
@@ -30,7 +30,7 @@ export const outlineAt = (text: string, start: number): Outline =>
 
 const KEY = /(?:\[{1,2})?[ \t]*("(?:\\.|[^"\\\n])*"|'[^'\n]*'|[\w-]+)[ \t]*(\.?)/y;
 
-/** The parts of a dotted key, or of that in a header, with their quotes. */
+/** Returns the ranges of the parts of a dotted key or table header, including quotes. */
 export const keysAt = (text: string, offset: number): readonly Span[] => {
   const keys: Span[] = [];
   KEY.lastIndex = offset;
@@ -71,7 +71,7 @@ const valueAt = (text: string, start: number, depth: number): Outline => {
   return endingAt(text[at] === close ? at + 1 : at);
 };
 
-/** Where the match of a sticky pattern ends; `from` if there is none. */
+/** Returns the offset after the match of a sticky pattern, or `from` if the pattern does not match. */
 export const skip = (pattern: RegExp, text: string, from: number): number => {
   pattern.lastIndex = from;
   return pattern.test(text) ? pattern.lastIndex : from;

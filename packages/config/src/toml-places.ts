@@ -6,23 +6,25 @@ export type SettingPath = readonly (string | number)[];
 
 export interface Statement {
   readonly outline: Outline;
-  /** As written, up to the end of its last line. */
+  /** The statement as written, up to the end of its last line. */
   readonly source: string;
-  /** Of the table or the key. */
+  /** The full path of the table or key that the statement defines. */
   readonly path: readonly string[];
 }
 
-/** The place of a setting: its key (for an array's item, the item) and its value (for a table, the header). */
+/**
+ * The positions of a setting's key and value. An array item serves as its own key, and a table's value is its header.
+ */
 export interface TomlPlace {
   readonly key: Span;
   readonly value: Span;
 }
 
-/** The places of all tables, keys and items of arrays. Where one is written twice, that of the first. */
+/** Records the positions of all tables, keys and array items. For a duplicate, the first position is kept. */
 export class TomlPlaces {
   readonly #text: string;
   readonly #places = new Map<string, TomlPlace>();
-  /** Tables that only a longer header or key has named so far. */
+  /** The tables that have so far appeared only as a prefix of a longer header or key. */
   readonly #implied = new Set<string>();
 
   constructor(text: string, statements: readonly Statement[]) {
@@ -34,12 +36,14 @@ export class TomlPlaces {
     return this.#places.get(JSON.stringify(path));
   }
 
-  /** The place of this setting, or else of the nearest table around it, or the start of the text. */
+  /**
+   * Returns the position of a setting, falling back to its nearest enclosing table and then to the start of the file.
+   */
   nearest(path: SettingPath): TomlPlace {
     return this.find(path) ?? (path.length === 0 ? TEXT_START : this.nearest(path.slice(0, -1)));
   }
 
-  /** @param path of a table, a key or an item. Its last parts are the keys of the outline. */
+  /** Records the position of a table, key or array item. The last parts of `path` correspond to the outline's keys. */
   #add(path: SettingPath, { keys, valueStart, parts }: Outline): void {
     const value = tokenAt(this.#text, valueStart);
     if (keys.length === 0) this.#places.set(JSON.stringify(path), { key: value, value });
@@ -56,11 +60,11 @@ export class TomlPlaces {
 
 const TEXT_START: TomlPlace = { key: { start: 0, end: 0 }, value: { start: 0, end: 0 } };
 
-/** The keys of a valid statement or member, without their quotes and escapes. */
+/** Returns the key names of a valid statement or member, with quotes removed and escapes resolved. */
 export const namesOf = (text: string, { keys }: Outline): string[] =>
   keys.map(({ start, end }) => text.slice(start, end)).map((key) => (/^["']/.test(key) ? parse(`k=${key}`).k : key));
 
-/** A string or a word. Of an array, a table, a header and a long string, what is on the first line. */
+/** Matches a string or a bare word, or the first line of an array, table, header or multi-line string. */
 const TOKEN =
   /"""[^\n]*|'''[^\n]*|"(?:\\.|[^"\\\n])*"|'[^'\n]*'|[[{](?:"(?:\\.|[^"\\\n])*"|'[^'\n]*'|[^"'#\n])*|[^\s,\]}#]*/y;
 

@@ -19,7 +19,7 @@ const issueOf = (text: string, key: string) => {
 
 const textOf = (kind: TableKind, key: string, value: string): string => `${HEADERS[kind]}\n${key} = ${value}\n`;
 
-/** Each suggestion for a value of a wrong type. The header of a table is no value. */
+/** Every value that the parser suggests for a value of the wrong type, excluding table headers. */
 const suggested = (Object.keys(HEADERS) as TableKind[]).flatMap((kind) =>
   keysOf(kind).flatMap((key) =>
     ["604800", "true", '"5"'].flatMap((value) => {
@@ -29,6 +29,6 @@ const suggested = (Object.keys(HEADERS) as TableKind[]).flatMap((kind) =>
   ),
 );
 
-it.each(suggested)("accepts $key = $suggestion, which it suggests for $value", ({ kind, key, suggestion }) => {
+it.each(suggested)("accepts $key = $suggestion, which the error for $value suggests", ({ kind, key, suggestion }) => {
   expect(issueOf(textOf(kind, key, suggestion), key)).toBeUndefined();
 });

@@ -10,7 +10,7 @@ const attributesIn = (text: string) => {
 
 const PLAIN = { merge: "register", index: false, unique: false, reference: false, required: false };
 
-test("the rules of another node take the place of the attributes, and of nothing else", () => {
+test("replaces the attribute tables with another node's schema and leaves all other lines unchanged", () => {
   const before = `${renderConfig({ origin: "repl://a.example:8444" })}
 [attributes.name] # ours
 unique = true

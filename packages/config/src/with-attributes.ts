@@ -2,10 +2,10 @@ import type { BackupConfig } from "./config.js";
 import { formatDuration } from "./duration.js";
 
 /**
- * The text of a `server.toml` with the tables `[attributes.…]` of another node in place of its own. Every other line
- * stays. Writes ASCII alone, whatever the file's encoding is.
+ * Returns the text of a `server.toml` with its `[attributes.…]` tables replaced by another node's schema. All other
+ * lines are kept. The added text is ASCII, so it does not depend on the file's encoding.
  *
- * @param rules by attribute: `unique`, `merge=set`, ….
+ * @param rules The options of each attribute by name, such as `unique` or `merge=set`.
  */
 export const withAttributes = (text: string, rules: Readonly<Record<string, readonly string[]>>): string => {
   let isOwn = false;
@@ -26,7 +26,7 @@ const lineOf = (rule: string): string => {
   return `${key} = ${value === undefined ? true : quoted(value)}\n`;
 };
 
-/** The text of a `server.toml` that has no `[backup]`, with one. Writes ASCII alone. */
+/** Appends a `[backup]` table to the text of a `server.toml` that has none. The added text is ASCII. */
 export const withBackup = (text: string, { everyMs, directory, keepCount }: Partial<BackupConfig>): string => {
   const lines = [
     ...(everyMs === undefined ? [] : [`every = "${formatDuration(everyMs)}"`]),
@@ -36,6 +36,6 @@ export const withBackup = (text: string, { everyMs, directory, keepCount }: Part
   return `${text.trimEnd()}\n\n[backup]\n${lines.map((line) => `${line}\n`).join("")}`;
 };
 
-/** JSON's escapes are those of TOML, but for what it leaves as it is. */
+/** Formats a TOML string in ASCII. It uses JSON escapes, and also escapes every non-ASCII character. */
 const quoted = (text: string): string =>
   JSON.stringify(text).replace(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);

@@ -14,7 +14,7 @@ origin = "repl://localhost:8444"
 bindaddress = "127.0.0.1:8444"
 `;
 
-/** "Now on node B": an addition to the existing `[replication]`, for which "# ..." stands. */
+/** The snippet under "Now on node B" in the guide. "# ..." represents the existing `[replication]` settings. */
 export const manualPartner = `[replication]
 # ...
 

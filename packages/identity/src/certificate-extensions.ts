@@ -5,13 +5,15 @@ import { formatAddress } from "./host.js";
 import { IdentityError } from "./identity-error.js";
 
 export interface CertificateExtensions {
-  /** DNS names and addresses, in the certificate's order. */
+  /** The DNS names and IP addresses, in the order in which the certificate lists them. */
   readonly hosts: readonly string[];
 }
 
 /**
- * Throws `certificate_is_authority` if the certificate could issue others, `certificate_purpose` if OpenSSL would
- * refuse it as client or server, and decoder errors for invalid content.
+ * Validates a certificate's extensions and returns the hosts that they name.
+ *
+ * Throws `certificate_is_authority` if the certificate could issue other certificates, and `certificate_purpose` if
+ * OpenSSL would reject it for a client or a server. Invalid content causes a plain decoding error.
  */
 export const readCertificateExtensions = (extensions: readonly DerElement[]): CertificateExtensions => {
   const contents = new Map(extensions.map(readExtension));
@@ -19,7 +21,7 @@ export const readCertificateExtensions = (extensions: readonly DerElement[]): Ce
     const content = contents.get(identifier);
     return content && readAlone(content);
   };
-  if (contents.size !== extensions.length) throw new Error("an extension occurs twice");
+  if (contents.size !== extensions.length) throw new Error("The certificate has a duplicate extension.");
   const basicConstraints = contentOfKind(EXTENSION.basicConstraints);
   const keyUsage = contentOfKind(EXTENSION.keyUsage);
   const extendedKeyUsage = contentOfKind(EXTENSION.extendedKeyUsage);
@@ -31,20 +33,22 @@ export const readCertificateExtensions = (extensions: readonly DerElement[]): Ce
   return { hosts: subjectAltName ? elementsOf(subjectAltName, TAG.sequence).flatMap(hostOf) : [] };
 };
 
-/** An extension is its identifier, perhaps a mark that it is critical, and its content as DER within a string. */
+/**
+ * Reads an extension, which consists of an identifier, an optional critical flag, and DER content in an octet string.
+ */
 const readExtension = (extension: DerElement): readonly [string, Uint8Array] => {
   const fields = elementsOf(extension, TAG.sequence);
   const [identifier, critical] = fields;
   if (fields.length === 3 && contentOf(critical, TAG.boolean)[0] !== 0xff) {
-    throw new Error("an extension is marked in another way than DER does it");
+    throw new Error("The critical flag of an extension is not valid DER.");
   }
-  if (fields.length > 3) throw new Error("an extension has more than three fields");
+  if (fields.length > 3) throw new Error("An extension has more than three fields.");
   return [objectIdentifierOf(identifier), contentOf(fields.at(-1), TAG.octetString)];
 };
 
 const readAlone = (content: Uint8Array): DerElement => {
   const element = readElement(content);
-  if (element.bytes.length !== content.length) throw new Error("bytes follow the content of an extension");
+  if (element.bytes.length !== content.length) throw new Error("An extension has trailing bytes after its content.");
   return element;
 };
 
@@ -55,7 +59,7 @@ const isAuthorityBy = (basicConstraints: DerElement): boolean => {
 
 const checkKeyUsage = (content: DerElement): void => {
   const bits = bitsOf(content).bits[0] ?? 0;
-  // Bit 0 is the highest: digitalSignature. Bit 5 is keyCertSign. RFC 5280, section 4.2.1.3.
+  // Bit 0 (the most significant) is digitalSignature, and bit 5 is keyCertSign (RFC 5280, section 4.2.1.3).
   if ((bits & 0x04) !== 0) throw isAuthority("keyCertSign");
   if ((bits & 0x80) === 0) throw wrongPurpose("its key usage lacks digitalSignature");
 };
@@ -66,7 +70,7 @@ const checkKeyPurposes = (purposes: readonly string[]): void => {
   }
 };
 
-/** The kinds of names that matter here; RFC 5280, section 4.2.1.6. */
+/** The tags of the two supported types of subject alternative name (RFC 5280, section 4.2.1.6). */
 const DNS_NAME = 0x82;
 const IP_ADDRESS = 0x87;
 
@@ -74,23 +78,23 @@ const hostOf = ({ tag, content }: DerElement): string[] => {
   if (tag === DNS_NAME) return [printable(Buffer.from(content).toString("latin1"))];
   if (tag !== IP_ADDRESS) return [];
   const address = formatAddress(content.slice());
-  if (address === undefined) throw new Error("an address has neither 4 nor 16 octets");
+  if (address === undefined) throw new Error(`An IP address must have 4 or 16 bytes, but has ${content.length}.`);
   return [address];
 };
 
 const printable = (name: string): string => {
-  if (!/^[\x21-\x7e]+$/.test(name)) throw new Error("a DNS name is not of printable ASCII");
+  if (!/^[\x21-\x7e]+$/.test(name)) throw new Error("A DNS name contains characters that are not printable ASCII.");
   return name;
 };
 
 const isAuthority = (mark: string): IdentityError =>
   new IdentityError(
     "certificate_is_authority",
-    `the certificate could issue others (${mark}): a partner's certificate must be CA:FALSE and without keyCertSign`,
+    `The certificate is a CA certificate (${mark}). A partner's certificate must have CA:FALSE and must not have keyCertSign.`,
   );
 
 const wrongPurpose = (reason: string): IdentityError =>
   new IdentityError(
     "certificate_purpose",
-    `the certificate cannot serve both sides of a connection: ${reason}; have it issued with digitalSignature, serverAuth and clientAuth`,
+    `The certificate cannot be used by both a TLS client and a TLS server, because ${reason}. Reissue it with digitalSignature, serverAuth and clientAuth.`,
   );

@@ -9,7 +9,7 @@ import { certificateValidity } from "./certificate-validity.js";
 const { certificate } = identityOf("validity");
 const { notBeforeMs, notAfterMs } = certificate;
 
-test("a certificate is valid from its first millisecond until just before its end", () => {
+test("treats a certificate as valid from notBefore (inclusive) to notAfter (exclusive)", () => {
   expect(certificateValidity(certificate, notBeforeMs - 1)).toEqual({ kind: "not-yet-valid", startsInMs: 1 });
   expect(certificateValidity(certificate, notBeforeMs)).toEqual({
     kind: "valid",
@@ -20,7 +20,7 @@ test("a certificate is valid from its first millisecond until just before its en
   expect(certificateValidity(certificate, notAfterMs + 1000)).toEqual({ kind: "expired", expiredForMs: 1000 });
 });
 
-test("openssl agrees on both ends of the validity", (context) => {
+test("agrees with openssl on the start and end of a certificate's validity period", (context) => {
   needOpenssl(context);
   const directory = mkdtempSync(join(tmpdir(), "concordat-identity-"));
   const file = join(directory, "certificate.pem");

@@ -1,14 +1,20 @@
 import type { Certificate } from "./certificate.js";
 
-/** Whether a certificate is valid, with the time to or since the nearest change. */
+/**
+ * The validity of a certificate at a given time. `remainingMs` is the time until it expires, and `startsInMs` is the
+ * time until it becomes valid. Both are positive. `expiredForMs` is the time since it expired, and is 0 at
+ * `notAfterMs`.
+ */
 export type CertificateValidity =
-  | { readonly kind: "valid" /** Until it expires; above 0. */; readonly remainingMs: number }
-  | { readonly kind: "expired" /** Since it expired; 0 at `notAfterMs` itself. */; readonly expiredForMs: number }
-  | { readonly kind: "not-yet-valid" /** Until it becomes valid; above 0. */; readonly startsInMs: number };
+  | { readonly kind: "valid"; readonly remainingMs: number }
+  | { readonly kind: "expired"; readonly expiredForMs: number }
+  | { readonly kind: "not-yet-valid"; readonly startsInMs: number };
 
 /**
- * Valid means `notBeforeMs <= nowMs < notAfterMs`, as in OpenSSL's handshake, although RFC 5280 includes the last
- * second. So a certificate reported as valid is never refused in a handshake. Pure.
+ * Returns whether a certificate is valid at `nowMs`, which means `notBeforeMs <= nowMs < notAfterMs`.
+ *
+ * RFC 5280 includes the last second, but OpenSSL does not. This function follows OpenSSL, so that a certificate that it
+ * reports as valid never fails a handshake as expired.
  */
 export const certificateValidity = (
   certificate: Pick<Certificate, "notBeforeMs" | "notAfterMs">,

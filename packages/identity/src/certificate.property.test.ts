@@ -11,7 +11,7 @@ const { certificate, privateKeyPem } = identityOf("a", "repl://[2001:db8::1]:844
 const { der } = certificate;
 const seed = decodePrivateKey(privateKeyPem);
 
-/** Sets, inserts or deletes bytes at a random place. */
+/** Generates an edit that overwrites, inserts or deletes bytes at a random offset. */
 const mutation = fc.record({
   kind: fc.constantFrom("set", "insert", "delete"),
   at: fc.nat(),
@@ -24,7 +24,7 @@ const mutate = (input: Uint8Array, { kind, at, bytes }: { kind: string; at: numb
   return Uint8Array.of(...input.subarray(0, index), ...(kind === "delete" ? [] : bytes), ...input.subarray(rest));
 };
 
-test("a certificate with a flipped bit in any byte is refused", () => {
+test("rejects a certificate with a flipped bit in any byte", () => {
   for (const [index, byte] of der.entries()) {
     const flipped = der.slice();
     flipped[index] = byte ^ (1 << (index & 7));
@@ -32,7 +32,7 @@ test("a certificate with a flipped bit in any byte is refused", () => {
   }
 });
 
-test("a certificate with changed bytes is refused with an IdentityError", () => {
+test("rejects a certificate with randomly modified bytes", () => {
   fc.assert(
     fc.property(fc.array(mutation, { minLength: 1, maxLength: 3 }), (mutations) => {
       const changed = mutations.reduce(mutate, der);
@@ -42,7 +42,7 @@ test("a certificate with changed bytes is refused with an IdentityError", () => 
   );
 }, 240_000);
 
-test("random bytes and texts are refused with an IdentityError", () => {
+test("rejects random bytes and strings as certificates with an IdentityError", () => {
   fc.assert(
     fc.property(fc.oneof(fc.uint8Array(), fc.string({ unit: anyCharacter }), fc.base64String()), (input) => {
       expect(codeOf(() => readCertificate(input))).toMatch(/^certificate_/);
@@ -59,7 +59,7 @@ const sequence = (...parts: readonly Uint8Array[]): Uint8Array => {
   return Uint8Array.of(0x30, 0x82, length >> 8, length & 0xff, ...parts.flatMap((part) => [...part]));
 };
 
-test("OpenSSL accepts and reads alike whatever is accepted from a hostile signer", () => {
+test("accepts a maliciously signed certificate only if OpenSSL accepts it and reads the same fields", () => {
   const contentBytes = der.length - 4 - 7 - 67;
   const content = der.subarray(4, 4 + contentBytes);
   expect(signed(content)).toEqual(der);

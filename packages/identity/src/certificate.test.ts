@@ -24,7 +24,7 @@ import { fingerprint } from "./fingerprint.js";
 const { certificate, privateKeyPem } = identityOf("a", "repl://node-a.example:8444");
 const { der, base64, pem } = certificate;
 
-test("Node.js reads a certificate alike", () => {
+test("issues certificates from which Node.js reads the same fields", () => {
   const node = new X509Certificate(der);
   expect(node.raw).toEqual(Buffer.from(der));
   expect(node.toString()).toBe(pem);
@@ -45,7 +45,7 @@ test("Node.js reads a certificate alike", () => {
   expect(node.checkHost("node-a.example")).toBe("node-a.example");
 });
 
-test("a certificate is read from DER, base64, base64url and PEM with extra white space", () => {
+test("reads a certificate from DER, base64, base64url and PEM with extra white space", () => {
   const base64url = base64.replaceAll("+", "-").replaceAll("/", "_");
   const texts = [base64, base64url, base64url.replace(/=+$/, ""), ` ${base64}\n`, base64.replace(/.{64}/g, "$&\r\n")];
   for (const input of [der, Buffer.from(der), ...texts, pem, `\n${pem.replaceAll("\n", "\r\n")}  `]) {
@@ -53,7 +53,7 @@ test("a certificate is read from DER, base64, base64url and PEM with extra white
   }
 });
 
-test("a certificate does not keep the input's bytes", () => {
+test("copies the input bytes when it reads a certificate", () => {
   const input = der.slice();
   const read = readCertificate(input);
   input.fill(0);
@@ -78,17 +78,17 @@ test.each([
   ],
   ["one byte more", Uint8Array.of(...der, 0), "certificate_trailing_bytes"],
   ["the certificate twice", Uint8Array.of(...der, ...der), "certificate_trailing_bytes"],
-])("%s is refused", (_, input, code) => {
+])("rejects invalid certificate input: %s", (_, input, code) => {
   expect(codeOf(() => readCertificate(input))).toBe(code);
 });
 
-test("a pasted private key is refused with a warning that does not contain it", () => {
+test("rejects a pasted private key without including the key in the error", () => {
   expect(codeOf(() => readCertificate(pem + privateKeyPem))).toBe("certificate_malformed");
   expect(() => readCertificate(pem + privateKeyPem)).toThrow(/private key, which must never leave/);
   expect(() => readCertificate(pem + privateKeyPem)).not.toThrow(new RegExp(privateKeyPem.split("\n")[1] ?? "never"));
 });
 
-test("certificates are compared by public key and DER only", () => {
+test("compares certificates only by public key and DER", () => {
   const other = identityOf("b").certificate;
   expect(sameCertificate(certificate, readCertificate(pem))).toBe(true);
   expect(sameCertificate(certificate, other)).toBe(false);
@@ -96,7 +96,7 @@ test("certificates are compared by public key and DER only", () => {
   expect(sameCertificate(certificate, { ...certificate, der: der.slice(0, -1) })).toBe(false);
 });
 
-test("a certificate by openssl is read as Node.js reads it", (context) => {
+test("reads the same fields as Node.js from a certificate that openssl generated", (context) => {
   needOpenssl(context);
   const made = opensslCertificate("ed25519", [
     "basicConstraints = critical, CA:FALSE",
@@ -109,7 +109,7 @@ test("a certificate by openssl is read as Node.js reads it", (context) => {
   expect(read.hosts).toEqual(["*.example.com", "2001:db8::1", "192.0.2.7"]);
 });
 
-test("openssl's default certificates are refused with the specific reason", (context) => {
+test("rejects openssl's default certificates with a specific error code", (context) => {
   needOpenssl(context);
   const leaf = ["basicConstraints = critical, CA:FALSE"];
   expect(codeOf(() => readCertificate(opensslCertificate("rsa:2048", leaf)))).toBe("certificate_not_ed25519");
@@ -248,15 +248,15 @@ test.each<[string, string, (parsed: Pkijs) => void]>([
       extensionOf(parsed, EXTENSION.subjectAltName, new AltName({ altNames: [name] }).toSchema().toBER(false));
     },
   ],
-])("a certificate with %s is refused as %s, though signed by its own key", (_, code, edit) => {
+])("rejects a correctly self-signed certificate with %s as %s", (_, code, edit) => {
   expect(codeOf(() => readCertificate(reissue(der, privateKeyPem, edit)))).toBe(code);
 });
 
-test("the same certificate signed again without an edit is accepted", () => {
+test("accepts a certificate that is signed again without modification", () => {
   expect(readCertificate(reissue(der, privateKeyPem, () => {}))).toEqual(certificate);
 });
 
-test("control characters in a subject are escaped", () => {
+test("escapes control characters in a certificate's subject", () => {
   const edited = reissue(der, privateKeyPem, (parsed) => {
     const value = new Utf8String({ value: " a,\u001b[31m\u202eß" });
     const typesAndValues = [new AttributeTypeAndValue({ type: "2.5.4.3", value })];
@@ -265,6 +265,6 @@ test("control characters in a subject are escaped", () => {
   expect(readCertificate(edited).subject).toBe("CN=\\ a\\,\\1b[31m\\e2\\80\\aeß");
 });
 
-test("expired and future certificates are read", () => {
+test("reads a certificate even if it is outside its validity period", () => {
   expect(readCertificate(identityOf("a", "localhost", 300_000).certificate.der).notAfterMs).toBeLessThan(NOW_MS);
 });

@@ -18,49 +18,57 @@ import { IdentityError } from "./identity-error.js";
 import { encodeBase64, encodePem } from "./pem.js";
 import { parseCertificate } from "./x509.js";
 
-/** A verified self-signed certificate. Do not change its bytes. */
+/** A verified self-signed certificate. Do not modify its byte arrays. */
 export interface Certificate {
   readonly der: Uint8Array;
-  /** The DER as base64 on one line, as `show-replication-certificate` prints it and `partner_cert` takes it. */
+  /** The DER as one line of base64. `show-replication-certificate` prints this form, and `partner_cert` accepts it. */
   readonly base64: string;
   readonly pem: string;
-  /** SHA-256 of the DER: upper-case hex pairs with colons. */
+  /** The SHA-256 hash of the DER, as upper-case hexadecimal pairs separated by colons. */
   readonly fingerprintSha256: string;
-  /** 32 bytes; RFC 8032. */
+  /** The 32-byte Ed25519 public key (RFC 8032). */
   readonly publicKey: Uint8Array;
-  /** Text form of RFC 4514: `CN=…`. */
+  /** The subject in the string form of RFC 4514, such as `CN=…`. */
   readonly subject: string;
-  /** Upper-case hexadecimal digits. */
+  /** The serial number in upper-case hexadecimal. */
   readonly serialNumber: string;
-  /** Start of the validity, in milliseconds since the Unix epoch. */
+  /** The start of the validity period, in milliseconds since the Unix epoch. */
   readonly notBeforeMs: number;
-  /** End of the validity, in milliseconds since the Unix epoch. */
+  /** The end of the validity period, in milliseconds since the Unix epoch. */
   readonly notAfterMs: number;
-  /** DNS names and addresses, in the certificate's order; IPv6 in the form of RFC 5952, without brackets. */
+  /** The DNS names and IP addresses, in certificate order. IPv6 addresses follow RFC 5952 and have no brackets. */
   readonly hosts: readonly string[];
 }
 
-/** Limits the work on untrusted bytes; certificates made here have about 500. */
+/** Limits the work spent on untrusted input. The certificates that this package issues are about 500 bytes long. */
 const CERTIFICATE_BYTES_MAX = 16 * 1024;
 
 /**
- * Reads one certificate from DER, base64, base64url or PEM, and verifies that a partner may pin it: X.509 v3 in DER,
- * Ed25519, self-signed, unable to issue others. Does not check the validity period (`certificateValidity`). Pure;
- * copies its input.
+ * Reads one certificate from DER, base64, base64url or PEM, and verifies that a partner can safely pin it. It must be a
+ * self-signed X.509 v3 certificate with an Ed25519 key, and must not be a CA certificate (RFC 5280, RFC 8410). The
+ * input is copied. To check the validity period, call `certificateValidity`.
  *
- * Throws `IdentityError`: `certificate_malformed`, `certificate_trailing_bytes`, `certificate_not_ed25519`,
- * `certificate_is_authority`, `certificate_purpose`, `certificate_signature`. RFC 5280, RFC 8410; docs/protocol.md,
- * "Transport".
+ * Throws an `IdentityError` with the code `certificate_malformed`, `certificate_trailing_bytes`,
+ * `certificate_not_ed25519`, `certificate_is_authority`, `certificate_purpose` or `certificate_signature`.
+ *
+ * @example
+ * ```ts
+ * import { readFileSync } from "node:fs";
+ * import { readCertificate } from "@concordat/identity";
+ *
+ * const certificate = readCertificate(readFileSync("partner.pem", "utf8"));
+ * console.log(certificate.fingerprintSha256, certificate.hosts);
+ * ```
  */
 export const readCertificate = (input: Uint8Array | string): Certificate => {
-  if (input.length > 4 * CERTIFICATE_BYTES_MAX) throw malformed("it is too long for a certificate");
+  if (input.length > 4 * CERTIFICATE_BYTES_MAX) throw malformed("the input is too long");
   const der = typeof input === "string" ? decodeCertificateText(input) : Uint8Array.from(input);
-  if (der.length > CERTIFICATE_BYTES_MAX) throw malformed("it is too long for a certificate");
+  if (der.length > CERTIFICATE_BYTES_MAX) throw malformed("the input is too long");
   const fields = attempt(() => readFields(der));
   const { hosts } = attempt(() => readCertificateExtensions(fields.extensions));
   const publicKey = selfSignedKey(fields);
   const { fingerprintSha256, notBeforeMs, notAfterMs } = parseCertificate(der);
-  if (Number.isNaN(notBeforeMs + notAfterMs)) throw malformed("a date of its validity period does not exist");
+  if (Number.isNaN(notBeforeMs + notAfterMs)) throw malformed("the validity period contains an invalid date");
   return {
     der,
     base64: encodeBase64(der),
@@ -77,19 +85,22 @@ export const readCertificate = (input: Uint8Array | string): Certificate => {
   };
 };
 
-/** Compares public keys and DER. Not constant-time: both are public. */
+/**
+ * Returns whether two certificates have the same public key and DER. Both are public, so the comparison does not need
+ * to run in constant time.
+ */
 export const sameCertificate = (
   a: Pick<Certificate, "publicKey" | "der">,
   b: Pick<Certificate, "publicKey" | "der">,
 ): boolean => equalBytes(a.publicKey, b.publicKey) && equalBytes(a.der, b.der);
 
-/** The fields of a certificate as they were signed; RFC 5280, section 4.1. */
+/** The fields of a certificate, exactly as they were signed (RFC 5280, section 4.1). */
 interface Fields {
   readonly signed: Uint8Array;
   readonly serialNumber: Uint8Array;
   readonly issuer: DerElement;
   readonly subject: DerElement;
-  /** Of the key, and of the signature in both places. */
+  /** The algorithm of the key, followed by the two copies of the signature algorithm. */
   readonly algorithms: readonly (DerElement | undefined)[];
   readonly publicKey: DerElement | undefined;
   readonly extensions: readonly DerElement[];
@@ -100,14 +111,18 @@ const readFields = (der: Uint8Array): Fields => {
   const certificate = readElement(der);
   const excess = der.length - certificate.bytes.length;
   if (excess > 0) {
-    throw new IdentityError("certificate_trailing_bytes", `${excess} bytes follow the certificate; give it alone`);
+    throw new IdentityError(
+      "certificate_trailing_bytes",
+      `The certificate is followed by ${excess} extra bytes. Provide only the certificate.`,
+    );
   }
   const [content, signatureAlgorithm, signature, ...others] = elementsOf(certificate, TAG.sequence);
   const [version, serialNumber, algorithm, issuer, , subject, key, ...optional] = elementsOf(content, TAG.sequence);
   if (version?.tag !== contextTag(0) || contentOf(elementsOf(version, contextTag(0))[0], TAG.integer)[0] !== 2) {
-    throw malformed("it is not of X.509 version 3");
+    throw malformed("only X.509 version 3 is supported");
   }
-  if (!content || !issuer || !subject || others.length > 0) throw new Error("a field is missing or unknown");
+  if (!content || !issuer || !subject || others.length > 0)
+    throw new Error("The certificate has a missing or unknown field.");
   const [keyAlgorithm, publicKey] = elementsOf(key, TAG.sequence);
   const extensions = optional.find(({ tag }) => tag === contextTag(3));
   return {
@@ -126,47 +141,47 @@ const selfSignedKey = ({ algorithms, issuer, subject, signed, ...fields }: Field
   if (!attempt(() => algorithms.every(isEd25519))) {
     throw new IdentityError(
       "certificate_not_ed25519",
-      "the certificate's key or signature is not of Ed25519, the only kind in use",
+      "The certificate's key or signature does not use Ed25519, which is the only supported algorithm.",
     );
   }
   const publicKey = attempt(() => bitsOf(fields.publicKey));
   const signature = attempt(() => bitsOf(fields.signature));
   const hasUnusedBits = publicKey.unused + signature.unused > 0;
   if (publicKey.bits.length !== ED25519_KEY_BYTES || signature.bits.length !== 64 || hasUnusedBits) {
-    throw malformed("its key or its signature has the wrong length");
+    throw malformed("the key or signature has the wrong length");
   }
   if (!equalBytes(issuer.bytes, subject.bytes)) {
     throw new IdentityError(
       "certificate_signature",
-      "the certificate was issued by another name than its own; only self-signed ones are in use",
+      "The certificate's issuer differs from its subject. Only self-signed certificates are supported.",
     );
   }
   if (!ed25519Verify(signature.bits, signed, publicKey.bits)) {
     throw new IdentityError(
       "certificate_signature",
-      "the certificate's signature does not verify: it was altered, or copied wrongly; ask the partner for it again",
+      "The certificate's signature is invalid, so it was modified or copied incorrectly. Get the certificate from the partner again.",
     );
   }
   return publicKey.bits;
 };
 
-/** The algorithm has no parameters; RFC 8410, section 3. */
+/** Returns whether an algorithm identifier is Ed25519, which must have no parameters (RFC 8410, section 3). */
 const isEd25519 = (algorithm: DerElement | undefined): boolean => {
   const [identifier, ...parameters] = elementsOf(algorithm, TAG.sequence);
   return objectIdentifierOf(identifier) === ED25519_OBJECT_IDENTIFIER && parameters.length === 0;
 };
 
-/** Reports what cannot be decoded as a malformed certificate. */
+/** Runs `decode`, and converts any decoding error to `certificate_malformed`. */
 const attempt = <T>(decode: () => T): T => {
   try {
     return decode();
   } catch (cause) {
     if (cause instanceof IdentityError) throw cause;
-    throw malformed("it cannot be decoded; it may have been cut off or copied wrongly", { cause });
+    throw malformed("the data cannot be decoded, and may have been truncated or copied incorrectly", { cause });
   }
 };
 
 const equalBytes = (a: Uint8Array, b: Uint8Array): boolean => a.length === b.length && Buffer.compare(a, b) === 0;
 
 const malformed = (reason: string, options?: ErrorOptions): IdentityError =>
-  new IdentityError("certificate_malformed", `not a certificate in DER, base64, base64url or PEM: ${reason}`, options);
+  new IdentityError("certificate_malformed", `Invalid certificate: ${reason}.`, options);

@@ -5,10 +5,10 @@ import { elementsOf, objectIdentifierOf, readElement, TAG } from "./der.js";
 
 const bytesOf = (block: { toBER(): ArrayBuffer }): Uint8Array => new Uint8Array(block.toBER());
 
-/** Lengths on both sides of where their encoding grows. */
+/** Generates lengths around the boundaries at which the DER length encoding grows by a byte. */
 const anyLength = fc.oneof(fc.nat(3), fc.integer({ min: 126, max: 130 }), fc.integer({ min: 254, max: 258 }));
 
-test("elements of any length are read as another encoder wrote them", () => {
+test("reads DER elements of any length from an independent encoder", () => {
   fc.assert(
     fc.property(fc.array(anyLength, { maxLength: 5 }), (lengths) => {
       const value = lengths.map((length) => new OctetString({ valueHex: new Uint8Array(length).fill(length) }));
@@ -20,7 +20,7 @@ test("elements of any length are read as another encoder wrote them", () => {
   );
 });
 
-test("object identifiers are read as another encoder wrote them", () => {
+test("reads object identifiers from an independent encoder", () => {
   const any = fc.tuple(fc.nat(2), fc.nat(39), fc.array(fc.nat(2 ** 31 - 1), { maxLength: 6 }));
   fc.assert(
     fc.property(any, ([first, second, others]) => {
@@ -28,12 +28,12 @@ test("object identifiers are read as another encoder wrote them", () => {
       expect(objectIdentifierOf(readElement(bytesOf(new ObjectIdentifier({ value }))))).toBe(value);
     }),
   );
-  // 2.25 precedes UUIDs, which are longer than a number of JavaScript holds.
+  // Identifiers under 2.25 contain a UUID, which is too large for a JavaScript number.
   const uuid = "2.25.329800735698586629295641978511506172918";
   expect(objectIdentifierOf(readElement(bytesOf(new ObjectIdentifier({ value: uuid }))))).toBe(uuid);
 });
 
-test("whatever is read is in the one encoding that DER allows", () => {
+test("accepts only the canonical DER encoding of an element", () => {
   const any = fc.tuple(
     fc.constantFrom(0x04, 0x30),
     fc.constantFrom(0, 1, 0x7f, 0x80, 0x81, 0x82, 0x84),

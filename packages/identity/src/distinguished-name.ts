@@ -22,8 +22,8 @@ export const formatDistinguishedName = (name: DerElement | undefined): string =>
 
 const formatPart = (part: DerElement): string => {
   const [type, value] = elementsOf(part, TAG.sequence);
-  if (value === undefined) throw new Error("a part of the name has no value");
-  // Values of an untrusted name may not be strings, whatever their declared type.
+  if (value === undefined) throw new Error("A component of the distinguished name has no value.");
+  // The name is untrusted, so a value may be something other than a string.
   const text = decodeText(value);
   const objectIdentifier = objectIdentifierOf(type);
   const formatted = text === undefined ? `#${hex(value.bytes)}` : escapeValue(text);
@@ -32,7 +32,7 @@ const formatPart = (part: DerElement): string => {
 
 const UTF8_STRING = 0x0c;
 const BMP_STRING = 0x1e;
-/** NumericString, PrintableString, TeletexString, IA5String and VisibleString. */
+/** The tags of NumericString, PrintableString, TeletexString, IA5String and VisibleString. */
 const STRINGS_OF_BYTES: ReadonlySet<number> = new Set([0x12, 0x13, 0x14, 0x16, 0x1a]);
 
 const decodeText = ({ tag, content }: DerElement): string | undefined => {

@@ -7,8 +7,8 @@ import { createPublicKey as createKey, ed25519Sign, verifyNewSignature } from ".
 
 const bytes = (hex: string) => Uint8Array.from(Buffer.from(hex, "hex"));
 
-test("keys and signatures match RFC 8032", () => {
-  // Section 7.1, test 3.
+test("produces the keys and signatures of the RFC 8032 test vector", () => {
+  // This is test 3 from section 7.1 of RFC 8032.
   const seed = bytes("c5aa8df43f9f837bedb7442f31dcb7b166d38535076f094b85ce3a2e0b4458f7");
   const publicKey = bytes("fc51cd8e6218a1a38da47ed00230f0580816ed13ba3303ac5deb911548908025");
   const message = bytes("af82");
@@ -24,7 +24,7 @@ test("keys and signatures match RFC 8032", () => {
   }
 });
 
-test("both implementations agree on keys, signatures and verification", () => {
+test("produces the same keys, signatures and verification results with OpenSSL and noble", () => {
   const anySeed = fc.uint8Array({ minLength: 32, maxLength: 32 });
   fc.assert(
     fc.property(anySeed, fc.uint8Array(), fc.nat(63), fc.nat(7), (seed, message, at, bit) => {
@@ -48,14 +48,14 @@ const opensslSign = (message: Uint8Array, seed: Uint8Array): Uint8Array => {
 };
 
 /**
- * The eight points whose order divides 8: adding any point `n` times, for the subgroup's order `n`, leaves one of them.
+ * Returns the eight curve points whose order divides 8. Multiplying any point by the subgroup order gives one of them.
  */
 const smallOrderKeys = (): Uint8Array[] => {
   const found = new Map<string, Uint8Array>();
   for (let y = 2n; found.size < 8; y += 1n) {
     try {
       const point = noble.Point.fromBytes(littleEndian(y), true);
-      // The library only multiplies by less than the order.
+      // The library accepts only scalars below the subgroup order, so multiply by n - 1 and add the point once more.
       const left = point.multiply(noble.Point.CURVE().n - 1n, false).add(point);
       found.set(left.toHex(), left.toBytes());
     } catch {}
@@ -68,7 +68,7 @@ const littleEndian = (value: bigint): Uint8Array => bytes(value.toString(16).pad
 const smallOrder = smallOrderKeys();
 const message = bytes("af82");
 
-/** A signature that keys of small order may accept for any message. */
+/** Returns a forged signature that a key of small order could accept for any message. */
 const forgery = (start: Uint8Array): Uint8Array => Uint8Array.of(...start, ...new Uint8Array(32));
 
 const expectForged = (signature: Uint8Array, key: Uint8Array): void => {
@@ -76,7 +76,7 @@ const expectForged = (signature: Uint8Array, key: Uint8Array): void => {
   expect(verifyNewSignature(signature, message, key)).toBe(false);
 };
 
-test("a key of small order verifies no signature", () => {
+test("rejects every signature for a public key of small order", () => {
   for (const key of smallOrder) {
     expect(noble.Point.fromBytes(key).isSmallOrder()).toBe(true);
     for (const start of smallOrder) expectForged(forgery(start), key);
@@ -88,19 +88,19 @@ test("a key of small order verifies no signature", () => {
   expect(verify(null, message, key, forgery(neutral))).toBe(true);
 });
 
-test("a key that RFC 8032 does not decode verifies no signature", () => {
+test("rejects every signature for a public key that is invalid under RFC 8032", () => {
   for (let excess = 0n; excess < 19n; excess += 1n) {
     const y = littleEndian(2n ** 255n - 19n + excess);
     for (const sign of [0, 0x80]) {
       const key = y.map((byte, index) => (index === 31 ? byte | sign : byte));
       expect(() => noble.Point.fromBytes(key)).toThrow();
-      // Includes another encoding of the neutral element, for which OpenSSL accepts any message.
+      // These keys include a non-canonical neutral element, for which OpenSSL accepts any message.
       for (const start of smallOrder) expectForged(forgery(start), key);
     }
   }
 });
 
-test("keys and signatures of wrong length are refused", () => {
+test("throws for a key or signature of the wrong length", () => {
   const key = ed25519PublicKey(bytes("07".repeat(32)));
   expect(() => ed25519Verify(new Uint8Array(63), message, key)).toThrow(RangeError);
   expect(() => ed25519Verify(new Uint8Array(64), message, key.subarray(1))).toThrow(RangeError);

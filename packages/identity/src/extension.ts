@@ -1,4 +1,4 @@
-/** Certificate extensions; RFC 5280, section 4.2.1. */
+/** The object identifiers of certificate extensions (RFC 5280, section 4.2.1). */
 export const EXTENSION = {
   subjectKeyIdentifier: "2.5.29.14",
   keyUsage: "2.5.29.15",
@@ -8,7 +8,7 @@ export const EXTENSION = {
   extendedKeyUsage: "2.5.29.37",
 } as const;
 
-/** Extended key usages; RFC 5280, section 4.2.1.12. */
+/** The object identifiers of extended key usages (RFC 5280, section 4.2.1.12). */
 export const KEY_PURPOSE = {
   serverAuth: "1.3.6.1.5.5.7.3.1",
   clientAuth: "1.3.6.1.5.5.7.3.2",

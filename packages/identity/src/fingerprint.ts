@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 
 /**
- * SHA-256 of a certificate's DER in the format of `openssl x509 -fingerprint -sha256`: upper-case hex pairs with
- * colons.
+ * Returns the SHA-256 fingerprint of a DER certificate as upper-case hexadecimal pairs separated by colons, like
+ * `openssl x509 -fingerprint -sha256`.
  */
 export const fingerprint = (der: Uint8Array): string =>
   createHash("sha256")
@@ -11,6 +11,6 @@ export const fingerprint = (der: Uint8Array): string =>
     .toUpperCase()
     .replace(/..(?=.)/g, "$&:");
 
-/** SHA-256 of a public key; its first 20 bytes identify the key (RFC 7093, section 2, method 1). */
+/** Returns the SHA-256 hash of a public key. Its first 20 bytes are the key identifier (RFC 7093, section 2). */
 export const publicKeyDigest = (publicKey: Uint8Array): Uint8Array =>
   Uint8Array.from(createHash("sha256").update(publicKey).digest());

@@ -26,7 +26,9 @@ const tls = ({ own, pins }: Side) =>
 const certificateOf = (socket: TLSSocket): Certificate =>
   readCertificate(socket.getPeerX509Certificate()?.raw ?? new Uint8Array());
 
-/** Connects two sides over loopback. Returns the certificates that they saw, or why one refused. */
+/**
+ * Runs a TLS handshake over loopback. Returns the certificate that each side received, or the reason for the failure.
+ */
 const handshake = async (
   server: Side,
   client: Side,
@@ -35,7 +37,7 @@ const handshake = async (
   await once(listener.listen(0, "127.0.0.1"), "listening");
   const address = listener.address();
   const port = typeof address === "object" ? (address?.port ?? 0) : 0;
-  // Keep Node.js's own check of the address against the certificate.
+  // Leave Node.js's default check of the host against the certificate enabled.
   const socket = connect({ ...tls(client), host: "127.0.0.1", port });
   try {
     return await new Promise((resolve) => {
@@ -59,7 +61,7 @@ const handshake = async (
   }
 };
 
-test("identities that pin each other connect with TLS 1.3, and see each other's certificate", async () => {
+test("completes a TLS 1.3 handshake between identities that pin each other", async () => {
   const [a, b] = [identity("a"), identity("b")];
   const seen = await handshake({ own: a, pins: [b] }, { own: b, pins: [a] });
   if (typeof seen === "string") throw new Error(seen);
@@ -67,7 +69,7 @@ test("identities that pin each other connect with TLS 1.3, and see each other's 
   expect(sameCertificate(seen.server, b.certificate)).toBe(true);
 });
 
-test("both certificates of a renewing partner are accepted", async () => {
+test("accepts both the old and the new certificate of a partner during renewal", async () => {
   const [a, old] = [identity("a"), identity("b")];
   const renewed = renewIdentity(old, { nowMs, randomBytes: seededBytes("renewed") });
   for (const pins of [
@@ -81,7 +83,7 @@ test("both certificates of a renewing partner are accepted", async () => {
   }
 });
 
-test("an identity without a pin is refused by both sides", async () => {
+test("rejects an unpinned certificate on both the client and the server", async () => {
   const [a, b, stranger] = [identity("a"), identity("b"), identity("stranger")];
   expect(await handshake({ own: a, pins: [b] }, { own: stranger, pins: [a] })).toBe(
     "server: DEPTH_ZERO_SELF_SIGNED_CERT",
@@ -91,7 +93,7 @@ test("an identity without a pin is refused by both sides", async () => {
   );
 });
 
-test("an expired identity is refused even if it is pinned", async () => {
+test("rejects an expired certificate even if it is pinned", async () => {
   const expired = identityOf("expired", "repl://127.0.0.1:8444", nowMs - 5 * 366 * 24 * 60 * 60 * 1000);
   const b = identity("b");
   expect(await handshake({ own: expired, pins: [b] }, { own: b, pins: [expired] })).toBe("client: CERT_HAS_EXPIRED");

@@ -12,7 +12,7 @@ test.each([
   ["repl://example.com.:8444", "example.com"],
   ["repl://bücher.example:8444", "xn--bcher-kva.example"],
   ["example.com", "example.com"],
-])("%s has the name %s", (origin, text) => {
+])("parses %s as the DNS name %s", (origin, text) => {
   expect(parseHost(origin)).toEqual({ kind: "dns", text });
 });
 
@@ -24,7 +24,7 @@ test.each([
   ["[::]", "::", "00000000000000000000000000000000"],
   ["fe80::1", "fe80::1", "fe800000000000000000000000000001"],
   ["::ffff:1.2.3.4", "::ffff:102:304", "00000000000000000000ffff01020304"],
-])("%s has the address %s", (origin, text, hex) => {
+])("parses %s as the IP address %s", (origin, text, hex) => {
   expect(parseHost(origin)).toEqual({ kind: "address", text, octets: Uint8Array.from(Buffer.from(hex, "hex")) });
 });
 
@@ -51,12 +51,12 @@ test.each([
   "repl://[1:2:3]:8444",
   `repl://${"a".repeat(64)}:8444`,
   `repl://${"a.".repeat(127)}a:8444`,
-])("%j is refused with a hint at the right form", (origin) => {
+])("rejects the origin %j and shows the expected format", (origin) => {
   expect(codeOf(() => parseHost(origin))).toBe("origin_invalid");
   expect(() => parseHost(origin)).toThrow(/repl:\/\/host:port/);
 });
 
-test("formatted addresses of 4 or 16 octets parse to the same octets", () => {
+test("round-trips IPv4 and IPv6 addresses through formatAddress and parseHost", () => {
   const octets = fc.oneof(
     fc.uint8Array({ minLength: 4, maxLength: 4 }),
     fc.uint8Array({ minLength: 16, maxLength: 16 }),
@@ -71,7 +71,7 @@ test("formatted addresses of 4 or 16 octets parse to the same octets", () => {
   expect(formatAddress(new Uint8Array(5))).toBeUndefined();
 });
 
-test("any text is a host or origin_invalid", () => {
+test("either returns a host or throws origin_invalid for any string", () => {
   fc.assert(
     fc.property(fc.oneof(fc.string({ unit: anyCharacter }), fc.webAuthority(), fc.ipV6(), fc.domain()), (text) => {
       expect([undefined, "origin_invalid"]).toContain(codeOf(() => parseHost(`repl://${text}:1`)));

@@ -1,16 +1,19 @@
 import { IdentityError } from "./identity-error.js";
 
 /**
- * A host that a certificate can name: a DNS name in lower case, or an address in canonical text with its 4 or 16
- * octets.
+ * A host that a certificate can name: a lower-case DNS name, or an IP address as a canonical string and as 4 or 16
+ * bytes.
  */
 export type Host =
   | { readonly kind: "dns"; readonly text: string }
   | { readonly kind: "address"; readonly text: string; readonly octets: Uint8Array };
 
 /**
- * Parses the host of `repl://host:port`, or a host alone. Converts international names to ASCII, and IPv6 addresses to
- * the form of RFC 5952. IPv6 addresses need brackets only in an origin. Ignores the port. Throws `origin_invalid`.
+ * Parses the host from `repl://host:port` or from a bare host. The port is ignored. Throws `origin_invalid` for invalid
+ * input.
+ *
+ * Internationalized names are converted to ASCII, and IPv6 addresses to the form of RFC 5952. An IPv6 address needs
+ * brackets only inside an origin.
  */
 export const parseHost = (origin: string): Host => {
   const text = /^repl:\/\/(\[[^\]]*\]|[^:]+)(?::\d{1,5})?\/?$/i.exec(origin)?.[1] ?? origin;
@@ -18,13 +21,13 @@ export const parseHost = (origin: string): Host => {
   if (host === undefined) {
     throw new IdentityError(
       "origin_invalid",
-      `${JSON.stringify(origin)} is not an origin: write repl://host:port, where host is a DNS name, an IPv4 address, or an IPv6 address in brackets and without a zone`,
+      `Invalid origin ${JSON.stringify(origin)}. Use repl://host:port, where host is a DNS name, an IPv4 address, or an IPv6 address in brackets and without a zone.`,
     );
   }
   return host;
 };
 
-/** Formats an address of 4 or 16 octets; returns undefined for other lengths. */
+/** Formats an IP address of 4 or 16 bytes. Returns `undefined` for any other length. */
 export const formatAddress = (octets: Uint8Array): string | undefined => {
   if (octets.length === 4) return octets.join(".");
   if (octets.length !== 16) return undefined;
@@ -49,15 +52,17 @@ const parseNameOrAddress4 = (host: string): Host | undefined => {
   return text === host ? { kind: "address", text, octets: Uint8Array.from(text.split("."), Number) } : undefined;
 };
 
-/** Normalizes `host` by the URL standard. */
+/** Normalizes `host` according to the URL standard. */
 const canonicalHostname = (host: string): string | undefined =>
   URL.canParse(`http://${host}/`) ? new URL(`http://${host}/`).hostname : undefined;
 
-/** Letters, digits, hyphens (RFC 1123, section 2.1), and underscores, which container networks use. */
+/**
+ * Checks a DNS name against RFC 1123, section 2.1. Underscores are also allowed, because container networks use them.
+ */
 const isDnsName = (name: string): boolean =>
   name.length <= 253 && name.split(".").every((label) => /^(?!-)[a-z0-9_-]{1,63}(?<!-)$/.test(label));
 
-/** Parses a canonical address: hexadecimal groups and at most one "::". */
+/** Converts a canonical IPv6 address, which has hexadecimal groups and at most one "::", to its 16 bytes. */
 const address6Octets = (text: string): Uint8Array => {
   const [before = [], after = []] = text.split("::").map((half) => (half === "" ? [] : half.split(":")));
   const zeros = Array.from({ length: 8 - before.length - after.length }, () => "0");

@@ -1,21 +1,20 @@
 /**
- * What went wrong, by code. Callers branch on it; the message is for people and names the remedy.
+ * Identifies the cause of an `IdentityError`. Branch on this code, because messages may change.
  *
- * - `argument_invalid`: A seed, a time or random bytes have the wrong shape.
- * - `origin_invalid`: The text is neither `repl://host:port` nor a host that a certificate can name.
- * - `certificate_malformed`: The input is not one X.509 v3 certificate in strict DER, as bytes, base64, base64url or
- *   PEM.
- * - `certificate_trailing_bytes`: More bytes follow the certificate.
- * - `certificate_not_ed25519`: The certificate has another kind of key or signature than Ed25519.
- * - `certificate_is_authority`: The certificate could issue others (CA:TRUE, or keyCertSign).
- * - `certificate_purpose`: The certificate's extensions forbid its use for replication.
+ * - `argument_invalid`: A seed, a time or the random bytes have an invalid length or value.
+ * - `origin_invalid`: The string is neither `repl://host:port` nor a host that a certificate can name.
+ * - `certificate_malformed`: The input is not a single X.509 v3 certificate in strict DER, base64, base64url or PEM.
+ * - `certificate_trailing_bytes`: Extra bytes follow the certificate.
+ * - `certificate_not_ed25519`: The certificate's key or signature does not use Ed25519.
+ * - `certificate_is_authority`: The certificate could issue other certificates (CA:TRUE or keyCertSign).
+ * - `certificate_purpose`: The certificate's extensions do not allow it to be used for replication.
  * - `certificate_signature`: The certificate is not signed by its own key.
- * - `successor_signature`: An announced certificate is not signed by the key of the one before it.
- * - `key_malformed`: The text is not the PKCS#8 PEM of an Ed25519 key.
- * - `key_mismatch`: Key and certificate do not belong together.
- * - `key_file_permissions`: Everybody on the machine may read or write the key file.
- * - `identity_file_malformed`: The identity file does not have exactly one private key and one certificate.
- * - `identity_file_io`: The operating system refused access to a file. `cause` is its error.
+ * - `successor_signature`: A renewed certificate is not signed by the key of the previous certificate.
+ * - `key_malformed`: The string is not an Ed25519 private key in PKCS#8 PEM format.
+ * - `key_mismatch`: The private key does not match the certificate.
+ * - `key_file_permissions`: Any user on the machine can read or replace the key file.
+ * - `identity_file_malformed`: The identity file does not contain exactly one private key and one certificate.
+ * - `identity_file_io`: A file operation failed. `cause` holds the operating system's error.
  */
 export type IdentityErrorCode =
   | "argument_invalid"
@@ -33,7 +32,9 @@ export type IdentityErrorCode =
   | "identity_file_malformed"
   | "identity_file_io";
 
-/** Who has to act: the calling program, the certificate's issuer, this node's operator, or the operating system. */
+/**
+ * The party responsible for an error: the calling code, the certificate's issuer, the operator or the operating system.
+ */
 export type IdentityErrorBlame = "caller" | "certificate" | "operator" | "system";
 
 const blameByCode: Readonly<Record<IdentityErrorCode, IdentityErrorBlame>> = {
@@ -53,7 +54,7 @@ const blameByCode: Readonly<Record<IdentityErrorCode, IdentityErrorBlame>> = {
   identity_file_io: "system",
 };
 
-/** The only error of this package. Messages never contain key material. */
+/** The error class of this package. Its messages never contain key material. */
 export class IdentityError extends Error {
   override readonly name = "IdentityError";
   readonly code: IdentityErrorCode;

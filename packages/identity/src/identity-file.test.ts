@@ -57,7 +57,7 @@ const write = (text: string, mode = 0o600): void => {
 };
 
 test.each<[string, (text: string) => string]>([
-  ["with the line ends of Windows", (text) => text.replaceAll("\n", "\r\n")],
+  ["with Windows line endings", (text) => text.replaceAll("\n", "\r\n")],
   ["with a byte order mark", (text) => `\ufeff${text}`],
   ["with spaces around every line", (text) => text.replaceAll("\n", " \n  ")],
   [
@@ -68,13 +68,13 @@ test.each<[string, (text: string) => string]>([
         .reverse()
         .join(""),
   ],
-])("an identity is the same %s", async (_, save) => {
+])("loads an identity file that was saved %s", async (_, save) => {
   const identity = identityOf("a");
   write(save(encodeIdentity(identity)));
   expect(await loadIdentity(directory)).toEqual(identity);
 });
 
-test("a saved identity is loaded from one file that only its owner can read", async () => {
+test("saves an identity in a single file that only its owner can read, and loads it again", async () => {
   const identity = identityOf("a");
   await saveIdentity(directory, identity);
   expect(await loadIdentity(directory)).toEqual(identity);
@@ -83,55 +83,58 @@ test("a saved identity is loaded from one file that only its owner can read", as
   expect(readdirSync(directory)).toEqual(["identity.pem"]);
 });
 
-test("saving replaces the identity and corrects the file mode", async () => {
+test("replaces an existing identity and corrects the file mode when saving", async () => {
   write(encodeIdentity(identityOf("old")), 0o644);
   await saveIdentity(directory, identityOf("new"));
   expect(await loadIdentity(directory)).toEqual(identityOf("new"));
   expect(readdirSync(directory)).toEqual(["identity.pem"]);
 });
 
-test("loading returns undefined without a file or directory", async () => {
+test("returns undefined if the identity file or its directory does not exist", async () => {
   expect(await loadIdentity(directory)).toBeUndefined();
   mkdirSync(directory);
   expect(await loadIdentity(directory)).toBeUndefined();
 });
 
-test("loadOrCreateIdentity creates an identity once", async () => {
+test("creates an identity on the first call to loadOrCreateIdentity and reuses it afterwards", async () => {
   const created = await loadOrCreateIdentity(join(directory, "deep", "er"), options("a"));
   expect(created).toEqual(identityOf("a"));
   expect(await loadOrCreateIdentity(join(directory, "deep", "er"), options("b"))).toEqual(created);
 });
 
-test.each([0o604, 0o602, 0o601, 0o644])("file mode %o is refused with the command that corrects it", async (mode) => {
-  directory = join(root, "it's here");
-  write(encodeIdentity(identityOf("a")), mode);
-  const remedy = `chmod 600 '${root}/it'\\''s here/identity.pem'`;
-  for (const load of [() => loadIdentity(directory), () => loadOrCreateIdentity(directory, options("b"))]) {
-    await expect(load()).rejects.toMatchObject({ code: "key_file_permissions", blame: "operator" });
-    await expect(load()).rejects.toThrow(remedy);
-  }
-  expect(readFileSync(identityFilePath(directory), "utf8")).toBe(encodeIdentity(identityOf("a")));
-});
+test.each([0o604, 0o602, 0o601, 0o644])(
+  "rejects an identity file with mode %o and suggests the chmod command",
+  async (mode) => {
+    directory = join(root, "it's here");
+    write(encodeIdentity(identityOf("a")), mode);
+    const remedy = `chmod 600 '${root}/it'\\''s here/identity.pem'`;
+    for (const load of [() => loadIdentity(directory), () => loadOrCreateIdentity(directory, options("b"))]) {
+      await expect(load()).rejects.toMatchObject({ code: "key_file_permissions", blame: "operator" });
+      await expect(load()).rejects.toThrow(remedy);
+    }
+    expect(readFileSync(identityFilePath(directory), "utf8")).toBe(encodeIdentity(identityOf("a")));
+  },
+);
 
-test.each([0o777, 0o702])("directory mode %o is refused, because any user could replace the key", async (mode) => {
+test.each([0o777, 0o702])("rejects a directory with mode %o, because any user could replace the key", async (mode) => {
   write(encodeIdentity(identityOf("a")));
   chmodSync(directory, mode);
   await expect(loadIdentity(directory)).rejects.toMatchObject({ code: "key_file_permissions", blame: "operator" });
   await expect(loadIdentity(directory)).rejects.toThrow(`chmod o-w ${directory}`);
 });
 
-test.each([0o1777, 0o775, 0o755, 0o700])("directory mode %o is accepted", async (mode) => {
+test.each([0o1777, 0o775, 0o755, 0o700])("accepts an identity directory with mode %o", async (mode) => {
   write(encodeIdentity(identityOf("a")));
   chmodSync(directory, mode);
   expect(await loadIdentity(directory)).toEqual(identityOf("a"));
 });
 
-test.each([0o600, 0o400, 0o660, 0o440])("file mode %o is accepted", async (mode) => {
+test.each([0o600, 0o400, 0o660, 0o440])("accepts an identity file with mode %o", async (mode) => {
   write(encodeIdentity(identityOf("a")), mode);
   expect(await loadIdentity(directory)).toEqual(identityOf("a"));
 });
 
-test("a key with another certificate is refused, with the name of the file", async () => {
+test("rejects a key that does not match the certificate, and names the file", async () => {
   write(identityOf("a").privateKeyPem + identityOf("b").certificate.pem);
   await expect(loadIdentity(directory)).rejects.toMatchObject({ code: "key_mismatch" });
   await expect(loadIdentity(directory)).rejects.toThrow(identityFilePath(directory));
@@ -142,20 +145,20 @@ test.each([
   ["cut off", encodeIdentity(identityOf("a")).slice(0, 500), "identity_file_malformed"],
   ["too long", "\n".repeat(70_000), "identity_file_malformed"],
   ["without a key", identityOf("a").certificate.pem, "identity_file_malformed"],
-])("a file that is %s is refused and never replaced", async (_, text, code) => {
+])("rejects an identity file that is %s, and does not overwrite it", async (_, text, code) => {
   write(text);
   await expect(loadIdentity(directory)).rejects.toMatchObject({ code });
   await expect(loadOrCreateIdentity(directory, options("b"))).rejects.toMatchObject({ code });
   expect(readFileSync(identityFilePath(directory), "utf8")).toBe(text);
 });
 
-test("a key and certificate that do not match are never written", async () => {
+test("does not save a key and certificate that do not match", async () => {
   const torn = { ...identityOf("a"), privateKeyPem: identityOf("b").privateKeyPem };
   await expect(saveIdentity(directory, torn)).rejects.toMatchObject({ code: "key_mismatch" });
   expect(existsSync(directory)).toBe(false);
 });
 
-test("errors of the operating system become identity_file_io with their cause", async () => {
+test("wraps operating system errors in identity_file_io and keeps the cause", async () => {
   writeFileSync(directory, "a file where the directory should be");
   for (const action of [() => loadIdentity(directory), () => saveIdentity(directory, identityOf("a"))]) {
     await expect(action()).rejects.toMatchObject({ code: "identity_file_io", cause: { code: expect.any(String) } });
@@ -166,13 +169,13 @@ test("errors of the operating system become identity_file_io with their cause", 
   expect(readdirSync(other)).toEqual(["identity.pem"]);
 });
 
-test("a dangling symbolic link is not overwritten", async () => {
+test("does not overwrite a dangling symbolic link at the identity path", async () => {
   mkdirSync(directory);
   symlinkSync("nowhere", identityFilePath(directory));
   await expect(loadOrCreateIdentity(directory, options("a"))).rejects.toMatchObject({ code: "identity_file_io" });
 });
 
-test("the file is synced before it gets its name, and the directory before the promise resolves", async () => {
+test("syncs the identity file before renaming it, and syncs the directory before resolving", async () => {
   mkdirSync(directory);
   const { fsync } = fs;
   const synced: string[] = [];
@@ -193,12 +196,12 @@ test("the file is synced before it gets its name, and the directory before the p
     expect(synced.splice(0)).toEqual([`file of ${bytes}, unnamed`, "directory, named"]);
     rmSync(identityFilePath(directory));
   }
-  // New directories are synced in their parents, too.
+  // The parent of each newly created directory must be synced too.
   await saveIdentity(join(directory, "x", "y"), identity);
   expect(synced.filter((line) => line.startsWith("directory")).length).toBe(3);
 });
 
-test("a concurrent reader finds the old or the new identity, whole", async () => {
+test("lets a concurrent reader see either the complete old identity or the complete new one", async () => {
   const identities = [identityOf("a"), identityOf("b")];
   await saveIdentity(directory, identityOf("a"));
   let saving = true;
@@ -262,7 +265,7 @@ test("a process killed while saving leaves a valid identity", async () => {
   }
 }, 240_000);
 
-test("a successor is kept beside the identity, with the same file mode, until it replaces it", async () => {
+test("stores a successor next to the current identity, with the same file mode, until it is adopted", async () => {
   const identity = identityOf("a");
   await saveIdentity(directory, identity);
   expect(await loadSuccessor(directory)).toBeUndefined();

@@ -12,25 +12,25 @@ import {
 } from "./identity.js";
 import { IdentityError } from "./identity-error.js";
 
-/** Key and certificate share one file, so that they always match. */
+/** Returns the path of the identity file. The key and the certificate share one file, so that they always match. */
 export const identityFilePath = (directory: string): string => join(directory, "identity.pem");
 
-/** The identity that the node will change over to. */
+/** Returns the path of the file that holds the node's next identity during a certificate renewal. */
 export const successorFilePath = (directory: string): string => join(directory, "identity-successor.pem");
 
-/** Both PEM blocks have about 850 bytes; certificates made elsewhere may be larger. */
+/** The two PEM blocks normally total about 850 bytes, but certificates from other tools may be larger. */
 const FILE_BYTES_MAX = 64 * 1024;
 
 /**
- * Loads the identity in `directory`; returns undefined if there is none.
+ * Loads the identity in `directory`, or returns `undefined` if there is no identity file. Requires a POSIX system.
  *
- * Throws `key_file_permissions` if other users have access to the file or can replace it (the message contains the
- * `chmod` command), `identity_file_io`, and the errors of `decodeIdentity` with the path. Only for POSIX systems.
- * Accepts access for the file's group, because some systems grant it on every mount; the daemon removes it at startup.
+ * Throws `key_file_permissions` if any user can access or replace the file, with a `chmod` command in the message.
+ * Group access is allowed, because some systems grant it on every mount. Also throws `identity_file_io` and the errors
+ * of `decodeIdentity`, with the path in the message.
  */
 export const loadIdentity = (directory: string): Promise<Identity | undefined> => load(identityFilePath(directory));
 
-/** Like `loadIdentity`, for the successor. */
+/** Loads the successor identity in `directory`. It behaves like `loadIdentity`. */
 export const loadSuccessor = (directory: string): Promise<Identity | undefined> => load(successorFilePath(directory));
 
 const load = async (path: string): Promise<Identity | undefined> => {
@@ -46,25 +46,36 @@ const load = async (path: string): Promise<Identity | undefined> => {
 };
 
 /**
- * Saves `identity` in `directory` and replaces any other. Creates a missing directory with mode 0700, and the file with
- * mode 0600.
+ * Saves `identity` in `directory`, replacing any existing identity. The file gets mode 0600, and a missing directory is
+ * created with mode 0700.
  *
- * Atomic: a crash leaves the old file or the new one, whole. Once resolved, the file survives a loss of power. A crash
- * may leave a directory `.identity-*` (0700), which can be deleted. Throws `key_mismatch` or `key_malformed` before
- * writing anything, and `identity_file_io`.
+ * The write is atomic: a crash leaves either the complete old file or the complete new one. Once the promise resolves,
+ * the file survives a power failure. A crash may leave a temporary `.identity-*` directory, which is safe to delete.
+ *
+ * Throws `key_mismatch` or `key_malformed` before it writes anything, and `identity_file_io` if the write fails.
  */
 export const saveIdentity = async (directory: string, identity: Identity): Promise<void> => {
   await publish(identityFilePath(directory), identity, rename);
 };
 
 /**
- * Loads the identity in `directory`, or creates and saves one. Concurrent calls, even in several processes, return the
- * same identity. Durability and errors are those of `saveIdentity`, `loadIdentity` and `createIdentity`.
+ * Loads the identity in `directory`, or creates and saves one. Concurrent calls return the same identity, even across
+ * processes. See `saveIdentity`, `loadIdentity` and `createIdentity` for durability and errors.
+ *
+ * @example
+ * ```ts
+ * import { randomBytes } from "node:crypto";
+ * import { loadOrCreateIdentity } from "@concordat/identity";
+ *
+ * const origin = "repl://node-a.example.com:8444";
+ * const identity = await loadOrCreateIdentity("./data", { origin, nowMs: Date.now(), randomBytes });
+ * console.log(identity.certificate.fingerprintSha256);
+ * ```
  */
 export const loadOrCreateIdentity = (directory: string, options: CreateIdentityOptions): Promise<Identity> =>
   loadOrCreate(identityFilePath(directory), () => createIdentity(options));
 
-/** Like `loadOrCreateIdentity`, for a successor of `identity`. */
+/** Loads the successor of `identity`, or creates and saves one. It behaves like `loadOrCreateIdentity`. */
 export const loadOrCreateSuccessor = (
   directory: string,
   identity: Identity,
@@ -72,8 +83,9 @@ export const loadOrCreateSuccessor = (
 ): Promise<Identity> => loadOrCreate(successorFilePath(directory), () => renewIdentity(identity, options));
 
 /**
- * Replaces the identity in `directory` by its successor, and so deletes the old key. A crash leaves one of the two;
- * once resolved, the change survives a loss of power. Throws `identity_file_io`, also if there is no successor.
+ * Atomically replaces the identity in `directory` with its successor, which deletes the old key. Once the promise
+ * resolves, the change survives a power failure. Throws `identity_file_io` on failure, including when there is no
+ * successor.
  */
 export const adoptSuccessor = (directory: string): Promise<void> =>
   reportingFailure("replace", identityFilePath(directory), async () => {
@@ -96,7 +108,7 @@ const loadOrCreate = async (path: string, create: () => Identity): Promise<Ident
   if (await publish(path, created, link)) return created;
   const winner = await load(path);
   if (winner !== undefined) return winner;
-  throw new IdentityError("identity_file_io", `${path} was removed while it was being created; try again`);
+  throw new IdentityError("identity_file_io", `${path} was removed while it was being created. Try again.`);
 };
 
 /** Writes a temporary file and moves it into place with `place`. Returns false if another file is already there. */
@@ -130,12 +142,15 @@ const readSecret = async (path: string): Promise<string | undefined> => {
       const rights = (mode & 0o777).toString(8).padStart(4, "0");
       throw new IdentityError(
         "key_file_permissions",
-        `${path} holds a private key and has rights ${rights}, so that everybody can use it; run: chmod 600 ${shellWord(path)}`,
+        `${path} contains a private key, but its mode ${rights} gives all users access. Run: chmod 600 ${shellWord(path)}`,
       );
     }
     await refuseOpenDirectory(dirname(path));
     if (size > FILE_BYTES_MAX)
-      throw new IdentityError("identity_file_malformed", `${path} is too long for an identity`);
+      throw new IdentityError(
+        "identity_file_malformed",
+        `${path} is too large to be an identity file (${size} bytes).`,
+      );
     return await file.readFile("utf8");
   } finally {
     await file.close();
@@ -143,15 +158,15 @@ const readSecret = async (path: string): Promise<string | undefined> => {
 };
 
 /**
- * A user with write access to a directory can replace its files, whatever their modes. In a sticky directory, only a
- * file's owner can.
+ * Rejects a world-writable directory, because any user could replace the key file regardless of the file's mode. A
+ * sticky directory is accepted, because other users cannot replace files in it.
  */
 const refuseOpenDirectory = async (directory: string): Promise<void> => {
   const { mode } = await stat(directory);
   if ((mode & 0o002) === 0 || (mode & 0o1000) !== 0) return;
   throw new IdentityError(
     "key_file_permissions",
-    `${directory} holds a private key, and anybody may put another file in its place; run: chmod o-w ${shellWord(directory)}`,
+    `${directory} is writable by all users, so anyone could replace the private key in it. Run: chmod o-w ${shellWord(directory)}`,
   );
 };
 
@@ -174,7 +189,7 @@ const unlessExists = async (placed: Promise<void>): Promise<boolean> => {
   }
 };
 
-/** Converts errors of the operating system to `identity_file_io`, with the original as cause. */
+/** Runs `action`, and converts an operating system error to `identity_file_io` with the original error as its cause. */
 const reportingFailure = async <T>(verb: string, path: string, action: () => Promise<T>): Promise<T> => {
   try {
     return await action();
@@ -183,13 +198,15 @@ const reportingFailure = async <T>(verb: string, path: string, action: () => Pro
     const reason = errorCode(cause) ?? "unknown error";
     throw new IdentityError(
       "identity_file_io",
-      `cannot ${verb} ${path} (${reason}): check the directory's rights and free space, and that its file system is a local one`,
+      `Cannot ${verb} ${path} (${reason}). Check the directory's permissions and free disk space, and that it is on a local file system.`,
       { cause },
     );
   }
 };
 
-/** Under Jest, errors of the system are of another realm, and so no `Error` here. */
+/**
+ * Returns an error's code without using `instanceof Error`, because under Jest system errors come from another realm.
+ */
 const errorCode = (error: unknown): string | undefined => {
   const { code } = Object(error) as { readonly code?: unknown };
   return code === undefined ? undefined : String(code);

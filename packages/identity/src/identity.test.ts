@@ -10,12 +10,12 @@ import { createIdentity, decodeIdentity, encodeIdentity, renewIdentity } from ".
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 
-test("the same seed, serial and time give an identical identity", () => {
+test("creates an identical identity from the same seed, serial number and time", () => {
   expect(encodeIdentity(identityOf("a"))).toBe(encodeIdentity(identityOf("a")));
   expect(encodeIdentity(identityOf("a"))).not.toBe(encodeIdentity(identityOf("b")));
 });
 
-test("a given seed is used as the private key", () => {
+test("uses the given seed as the private key", () => {
   const seed = Uint8Array.from(Buffer.from("9d61b19deffd5a60ba844af492ec2cc44449c5697b326919703bac031cae7f60", "hex"));
   const { certificate } = createIdentity({
     origin: "localhost",
@@ -23,39 +23,42 @@ test("a given seed is used as the private key", () => {
     seed,
     randomBytes: seededBytes("serial"),
   });
-  // RFC 8032, section 7.1, test 1.
+  // The expected key is from test 1 in section 7.1 of RFC 8032.
   expect(Buffer.from(certificate.publicKey).toString("hex")).toBe(
     "d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a",
   );
 });
 
-test("a certificate is valid from five minutes ago for four years", () => {
+test("issues a certificate that is valid from five minutes ago until four years from now", () => {
   const { certificate } = identityOf("a");
   const second = Math.floor(NOW_MS / 1000) * 1000;
   expect(certificate.notBeforeMs).toBe(second - 5 * 60 * 1000);
   expect(certificate.notAfterMs).toBe(second + 1461 * DAY_MS);
 });
 
-test("the subject contains key and serial, and fits into a common name", () => {
+test("builds the subject from the key hash and serial number, within the length limit of a common name", () => {
   const { certificate } = identityOf("a");
   expect(certificate.subject).toMatch(/^CN=[0-9a-f]{32}-[0-9a-f]{30}$/);
   expect(certificate.subject.slice(3).length).toBeLessThanOrEqual(64);
   expect(certificate.subject.endsWith(`-${certificate.serialNumber.toLowerCase()}`)).toBe(true);
 });
 
-test.each([0x00, 0x7f, 0x80, 0xff])("a serial of bytes %i is positive and of constant length", (byte) => {
-  const randomBytes = (length: number) => new Uint8Array(length).fill(byte);
-  const { certificate } = createIdentity({ origin: "localhost", nowMs: NOW_MS, randomBytes });
-  expect(certificate.serialNumber).toMatch(/^[4-7][0-9A-F]{29}$/);
-  expect(new X509Certificate(certificate.der).serialNumber).toBe(certificate.serialNumber);
-});
+test.each([0x00, 0x7f, 0x80, 0xff])(
+  "generates a positive, fixed-length serial number when every random byte is %i",
+  (byte) => {
+    const randomBytes = (length: number) => new Uint8Array(length).fill(byte);
+    const { certificate } = createIdentity({ origin: "localhost", nowMs: NOW_MS, randomBytes });
+    expect(certificate.serialNumber).toMatch(/^[4-7][0-9A-F]{29}$/);
+    expect(new X509Certificate(certificate.der).serialNumber).toBe(certificate.serialNumber);
+  },
+);
 
 test.each([
   ["repl://localhost:8444", ["localhost"], "DNS:localhost"],
   ["repl://node-a.example.com:8444", ["node-a.example.com"], "DNS:node-a.example.com"],
   ["repl://192.0.2.7:8444", ["192.0.2.7"], "IP Address:192.0.2.7"],
   ["repl://[2001:db8::1]:8444", ["2001:db8::1"], "IP Address:2001:DB8:0:0:0:0:0:1"],
-])("%s appears in the certificate as %j", (origin, hosts, subjectAltName) => {
+])("lists the origin %s in the certificate as %j", (origin, hosts, subjectAltName) => {
   const { certificate } = identityOf("a", origin);
   const node = new X509Certificate(certificate.der);
   expect(certificate.hosts).toEqual(hosts);
@@ -69,7 +72,7 @@ test.each([
   ["the first second of GeneralizedTime", Date.UTC(2050, 0, 1)],
   ["both ends past 2049", Date.UTC(2060, 5, 1)],
   ["a distant end", Date.UTC(9995, 0, 1)],
-])("%s is encoded and decoded", (_, momentMs) => {
+])("round-trips a certificate's validity period at the boundary case: %s", (_, momentMs) => {
   for (const nowMs of [momentMs, momentMs - 1461 * DAY_MS, momentMs + 5 * 60 * 1000]) {
     const { certificate } = identityOf("a", "localhost", nowMs);
     const node = new X509Certificate(certificate.der);
@@ -79,7 +82,7 @@ test.each([
       certificate.notBeforeMs,
       certificate.notAfterMs,
     ]);
-    // UTCTime (tag 23) until 2049, GeneralizedTime (tag 24) from 2050 on, by RFC 5280.
+    // RFC 5280 requires UTCTime (tag 23) until 2049, and GeneralizedTime (tag 24) from 2050.
     const tag = (ms: number) => (ms < Date.UTC(2050, 0, 1) ? "\x17\x0d" : "\x18\x0f");
     expect(Buffer.from(certificate.der).toString("latin1")).toContain(
       `${tag(certificate.notBeforeMs)}${timeText(certificate.notBeforeMs)}${tag(certificate.notAfterMs)}${timeText(certificate.notAfterMs)}`,
@@ -92,7 +95,7 @@ const timeText = (ms: number): string => {
   return `${ms < Date.UTC(2050, 0, 1) ? digits.slice(2) : digits}Z`;
 };
 
-test("openssl verifies a certificate strictly for both purposes", (context) => {
+test("issues a certificate that passes strict openssl verification as both client and server", (context) => {
   needOpenssl(context);
   const directory = mkdtempSync(join(tmpdir(), "concordat-identity-"));
   try {
@@ -105,7 +108,7 @@ test("openssl verifies a certificate strictly for both purposes", (context) => {
           const args = ["-x509_strict", "-check_ss_sig", "-purpose", purpose, "-attime", `${Math.floor(nowMs / 1000)}`];
           expect(openssl(["verify", ...args, "-CAfile", file, file])).toBe(`${file}: OK\n`);
         }
-        // openssl finds key and certificate in one file, and they match.
+        // openssl must find the key and the certificate in the same file, and they must match.
         writeFileSync(file, encodeIdentity(identity));
         expect(openssl(["pkey", "-in", file, "-pubout"])).toBe(openssl(["x509", "-in", file, "-noout", "-pubkey"]));
       }
@@ -115,7 +118,7 @@ test("openssl verifies a certificate strictly for both purposes", (context) => {
   }
 });
 
-test("openssl shows the fields that the protocol requires", (context) => {
+test("issues a certificate in which openssl finds the fields that the protocol requires", (context) => {
   needOpenssl(context);
   const { certificate } = identityOf("a", "repl://[2001:db8::1]:8444");
   const text = openssl(["x509", "-noout", "-text", "-fingerprint", "-sha256"], certificate.pem).replace(/\s+/g, " ");
@@ -138,7 +141,7 @@ test("openssl shows the fields that the protocol requires", (context) => {
   }
 });
 
-test("renewing changes key, serial, subject and validity, and keeps the hosts", () => {
+test("changes the key, serial number, subject and validity on renewal, but keeps the hosts", () => {
   const old = identityOf("old", "repl://[2001:db8::1]:8444");
   const later = NOW_MS + 1000 * DAY_MS;
   const renewed = renewIdentity(old, { nowMs: later, randomBytes: seededBytes("new") });
@@ -152,7 +155,7 @@ test("renewing changes key, serial, subject and validity, and keeps the hosts", 
   expect(moved.certificate.hosts).toEqual(["b.example"]);
 });
 
-test("an encoded identity decodes to the same, with key and certificate in either order", () => {
+test("decodes an encoded identity with the key and certificate in either order", () => {
   const identity = identityOf("a");
   expect(decodeIdentity(encodeIdentity(identity))).toEqual(identity);
   expect(decodeIdentity(identity.certificate.pem + identity.privateKeyPem.trimEnd())).toEqual(identity);
@@ -161,13 +164,13 @@ test("an encoded identity decodes to the same, with key and certificate in eithe
   );
 });
 
-test("a key and certificate that do not match are neither encoded nor decoded", () => {
+test("refuses to encode or decode a key and certificate that do not match", () => {
   const [a, b] = [identityOf("a"), identityOf("b")];
   expect(codeOf(() => encodeIdentity({ ...a, privateKeyPem: b.privateKeyPem }))).toBe("key_mismatch");
   expect(codeOf(() => decodeIdentity(a.privateKeyPem + b.certificate.pem))).toBe("key_mismatch");
 });
 
-test("a text without exactly one key and one certificate is refused", () => {
+test("rejects an identity that does not have exactly one key and one certificate", () => {
   const { privateKeyPem, certificate } = identityOf("a");
   for (const text of [
     "",
@@ -180,12 +183,12 @@ test("a text without exactly one key and one certificate is refused", () => {
   }
 });
 
-test("an unknown block of another version is named in the error", () => {
+test("names an unknown PEM block in the error for an identity file", () => {
   const text = `${encodeIdentity(identityOf("a"))}-----BEGIN ROTATION PLAN-----\nAAAA\n-----END ROTATION PLAN-----\n`;
-  expect(() => decodeIdentity(text)).toThrow(/holds a ROTATION PLAN, which this version does not know/);
+  expect(() => decodeIdentity(text)).toThrow(/contains a ROTATION PLAN block/);
 });
 
-test("invalid seeds, random bytes and times are refused", () => {
+test("rejects invalid seeds, random bytes and times when creating an identity", () => {
   const create = (options: object) =>
     codeOf(() => createIdentity({ origin: "localhost", nowMs: NOW_MS, randomBytes: seededBytes("a"), ...options }));
   expect(create({ seed: new Uint8Array(31) })).toBe("argument_invalid");

@@ -9,21 +9,21 @@ import { decodePkcs8, decodePrivateKey, encodePrivateKey, PRIVATE_KEY_LABEL } fr
 
 export interface Identity {
   readonly certificate: Certificate;
-  /** Unencrypted PKCS#8 PEM. Secret: never log it. */
+  /** The private key as unencrypted PKCS#8 PEM. It is secret, so never log it. */
   readonly privateKeyPem: string;
 }
 
 export interface RenewIdentityOptions {
   /**
-   * The current time, in milliseconds since the Unix epoch. The certificate is valid from five minutes before it to
-   * four years after it.
+   * The current time, in milliseconds since the Unix epoch. The certificate is valid from five minutes before this time
+   * until four years after it.
    */
   readonly nowMs: number;
-  /** Must be cryptographically strong, as from `node:crypto`. */
+  /** A cryptographically secure source of random bytes, such as `randomBytes` from `node:crypto`. */
   readonly randomBytes: (length: number) => Uint8Array;
-  /** The private key (32 bytes, RFC 8032); default: `randomBytes(32)`. */
+  /** The 32-byte private key (RFC 8032). Defaults to `randomBytes(32)`. */
   readonly seed?: Uint8Array;
-  /** `repl://host:port` or a host, for the certificate. Default when renewing: the old certificate's hosts. */
+  /** The `repl://host:port` or bare host to name in the certificate. A renewal keeps the old hosts by default. */
   readonly origin?: string;
 }
 
@@ -32,18 +32,28 @@ export interface CreateIdentityOptions extends RenewIdentityOptions {
 }
 
 /**
- * Creates a key with a self-signed certificate. Pure except for `randomBytes`; takes about 4 ms. Throws
- * `origin_invalid`, `argument_invalid`. docs/protocol.md, "Transport".
+ * Creates a private key and a self-signed certificate, without writing anything to disk. This takes about 4 ms. Throws
+ * `origin_invalid` or `argument_invalid` for invalid options.
+ *
+ * @example
+ * ```ts
+ * import { randomBytes } from "node:crypto";
+ * import { createIdentity } from "@concordat/identity";
+ *
+ * const identity = createIdentity({ origin: "repl://node-a.example.com:8444", nowMs: Date.now(), randomBytes });
+ * console.log(identity.certificate.pem);
+ * ```
  */
 export const createIdentity = (options: CreateIdentityOptions): Identity => issue(options, [parseHost(options.origin)]);
 
 /**
- * Creates the successor of an identity, expired or not: new key, certificate and validity, and the same hosts unless
- * `origin` is given. The key changes because partners have to pin the new certificate anyway, and a stolen key becomes
- * worthless once the old one is no longer pinned.
+ * Creates the successor of an identity, which may already have expired. The successor has a new key, certificate and
+ * validity period, and the same hosts unless `origin` is given.
  *
- * Changes nothing on disk. Partners accept the new identity once they have pinned it. Throws `origin_invalid`,
- * `argument_invalid`.
+ * Rotating the key costs nothing, because partners must pin the new certificate anyway. It also makes a stolen key
+ * useless once the old certificate is no longer pinned.
+ *
+ * Nothing is written to disk. Throws `origin_invalid` or `argument_invalid` for invalid options.
  */
 export const renewIdentity = (identity: Identity, options: RenewIdentityOptions): Identity => {
   const hosts = options.origin === undefined ? identity.certificate.hosts : [options.origin];
@@ -51,8 +61,8 @@ export const renewIdentity = (identity: Identity, options: RenewIdentityOptions)
 };
 
 /**
- * Encodes key and certificate as one PEM text, the key first. `openssl x509` and `openssl pkey` each find their block.
- * Throws `key_mismatch`.
+ * Encodes the key followed by the certificate as one PEM string, which both `openssl pkey` and `openssl x509` can read.
+ * Throws `key_mismatch` if the key does not match the certificate.
  */
 export const encodeIdentity = (identity: Identity): string => {
   const seed = decodePrivateKey(identity.privateKeyPem);
@@ -61,8 +71,8 @@ export const encodeIdentity = (identity: Identity): string => {
 };
 
 /**
- * Decodes the text of `encodeIdentity`, in either order. Throws `identity_file_malformed`, `key_malformed`,
- * `key_mismatch`, and the errors of `readCertificate`.
+ * Decodes the output of `encodeIdentity`. The key and the certificate may be in either order. Throws
+ * `identity_file_malformed`, `key_malformed`, `key_mismatch` and the errors of `readCertificate`.
  */
 export const decodeIdentity = (text: string): Identity => {
   const blocks = decodePem(text);
@@ -72,13 +82,13 @@ export const decodeIdentity = (text: string): Identity => {
   if (unknown !== undefined) {
     throw new IdentityError(
       "identity_file_malformed",
-      `it holds a ${unknown.label}, which this version does not know: run the version that wrote it, or leave one PRIVATE KEY and one CERTIFICATE`,
+      `The identity contains a ${unknown.label} block, which this version does not support. Run the version that wrote it, or keep only one PRIVATE KEY and one CERTIFICATE.`,
     );
   }
   if (blocks?.length !== 2 || key === undefined || certificateBlock === undefined) {
     throw new IdentityError(
       "identity_file_malformed",
-      "expected the PEM of one PRIVATE KEY and of one CERTIFICATE, and nothing else",
+      "An identity must consist of exactly one PRIVATE KEY and one CERTIFICATE in PEM format.",
     );
   }
   const seed = decodePkcs8(key.bytes);
@@ -88,15 +98,15 @@ export const decodeIdentity = (text: string): Identity => {
 };
 
 const issue = (options: RenewIdentityOptions, hosts: readonly Host[]): Identity => {
-  const seed = exactly(ED25519_KEY_BYTES, options.seed ?? options.randomBytes(ED25519_KEY_BYTES), "the seed");
-  const serial = exactly(SERIAL_BYTES, options.randomBytes(SERIAL_BYTES), "what randomBytes returned");
+  const seed = exactly(ED25519_KEY_BYTES, options.seed ?? options.randomBytes(ED25519_KEY_BYTES), "The seed");
+  const serial = exactly(SERIAL_BYTES, options.randomBytes(SERIAL_BYTES), "The result of randomBytes");
   const certificate = readCertificate(issueCertificate({ seed, serial, hosts, nowMs: options.nowMs }));
   return { certificate, privateKeyPem: encodePrivateKey(seed) };
 };
 
 const exactly = (length: number, bytes: Uint8Array, what: string): Uint8Array => {
   if (bytes.length === length) return bytes;
-  throw new IdentityError("argument_invalid", `${what} has ${bytes.length} bytes, not ${length}`);
+  throw new IdentityError("argument_invalid", `${what} must have ${length} bytes, but has ${bytes.length}.`);
 };
 
 const checkPair = (seed: Uint8Array, certificate: Certificate): void => {
@@ -104,6 +114,6 @@ const checkPair = (seed: Uint8Array, certificate: Certificate): void => {
   if (publicKey.every((byte, index) => byte === certificate.publicKey[index])) return;
   throw new IdentityError(
     "key_mismatch",
-    `the private key does not belong to the certificate ${certificate.fingerprintSha256}: restore both from the same backup`,
+    `The private key does not match the certificate ${certificate.fingerprintSha256}. Restore both from the same backup.`,
   );
 };

@@ -22,40 +22,43 @@ import type { Host } from "./host.js";
 import { IdentityError } from "./identity-error.js";
 import { createPublicKey, ed25519Sign } from "./noble-ed25519.js";
 
-/** Certificates start this long ago, for partners whose clock is behind. */
+/** Certificates are backdated by this amount, so that a partner with a slow clock accepts them. */
 const BACKDATE_MS = 5 * 60 * 1000;
 
-/** Four years with a leap day; docs/protocol.md, "Transport". */
+/** Certificates are valid for four years, including one leap day. */
 const VALIDITY_MS = 1461 * 24 * 60 * 60 * 1000;
 
-/** Random bytes of a serial number. The sign bit is cleared and the next bit set, so that the length is constant. */
+/**
+ * The length of a serial number. Its sign bit is cleared and the next bit is set, so that its DER length is constant.
+ */
 export const SERIAL_BYTES = 15;
 
-/** X.509 encodes times from 2050 on as GeneralizedTime (RFC 5280, section 4.1.2.5), and none after 9999. */
+/** X.509 encodes times from 2050 as GeneralizedTime (RFC 5280, section 4.1.2.5), and cannot encode years after 9999. */
 const YEAR_2050_MS = 2_524_608_000_000;
 const YEAR_10000_MS = 253_402_300_800_000;
 
 export interface CertificateRequest {
   readonly seed: Uint8Array;
-  /** `SERIAL_BYTES` random bytes. */
+  /** `SERIAL_BYTES` random bytes for the serial number. */
   readonly serial: Uint8Array;
   readonly hosts: readonly Host[];
-  /** Milliseconds since the Unix epoch. */
+  /** The current time, in milliseconds since the Unix epoch. */
   readonly nowMs: number;
 }
 
 /**
- * Issues a self-signed X.509 v3 certificate (RFC 5280, RFC 8410) in DER, valid for four years.
+ * Issues a self-signed X.509 v3 certificate (RFC 5280, RFC 8410) in DER, valid for four years. Throws
+ * `argument_invalid` if `nowMs` is out of range.
  *
- * The subject is `CN=<key>-<serial>`: the first 32 hexadecimal digits of the key's digest, as in the subject key
- * identifier, and the serial number; 63 of the 64 characters of a common name. Subjects must be unique, because OpenSSL
- * tries only one of several trusted certificates with the same subject. Throws `argument_invalid`.
+ * The subject is `CN=<key>-<serial>`, where `<key>` is the first 32 hexadecimal digits of the key's hash. This uses 63
+ * of the 64 characters allowed in a common name. Subjects must be unique, because OpenSSL tries only one of several
+ * trusted certificates with the same subject.
  */
 export const issueCertificate = ({ seed, serial, hosts, nowMs }: CertificateRequest): Uint8Array => {
   if (!(nowMs - BACKDATE_MS >= 0 && nowMs + VALIDITY_MS < YEAR_10000_MS)) {
     throw new IdentityError(
       "argument_invalid",
-      `${nowMs} is not a time that a certificate can start at, in ms since 1970`,
+      `Cannot issue a certificate at the time ${nowMs}. Pass the current time in milliseconds since the Unix epoch.`,
     );
   }
   const publicKey = createPublicKey(seed);

@@ -5,13 +5,13 @@ export interface PemBlock {
   readonly bytes: Uint8Array;
 }
 
-/** Strict PEM of RFC 7468: lines of 64 characters, and a final line feed. */
+/** Encodes strict PEM (RFC 7468), with lines of 64 characters and a final line feed. */
 export const encodePem = (label: string, bytes: Uint8Array): string => {
   const lines = encodeBase64(bytes).replace(/.{64}(?=.)/g, "$&\n");
   return `-----BEGIN ${label}-----\n${lines}\n-----END ${label}-----\n`;
 };
 
-/** Decodes all blocks of `text`, in order; returns undefined if one is invalid or there is other text around them. */
+/** Decodes all PEM blocks in order. Returns `undefined` if a block is invalid or there is text outside the blocks. */
 export const decodePem = (text: string): readonly PemBlock[] | undefined => {
   const blocks: PemBlock[] = [];
   const outside = text.replace(
@@ -30,8 +30,8 @@ export const encodeBase64 = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("base64");
 
 /**
- * Decodes base64 or base64url, with or without padding, with white space anywhere. Returns undefined for other text,
- * and if unused bits are set (RFC 4648, section 3.5).
+ * Decodes base64 or base64url, with or without padding, ignoring white space. Returns `undefined` for any other input,
+ * or if the unused trailing bits are not zero (RFC 4648, section 3.5).
  */
 export const decodeBase64 = (text: string): Uint8Array | undefined => {
   const digits = text

@@ -6,11 +6,11 @@ import { decodePrivateKey, encodePrivateKey } from "./private-key.js";
 
 const bytes = (hex: string) => Uint8Array.from(Buffer.from(hex, "hex"));
 
-// RFC 8032, section 7.1, test 3.
+// These keys are from test 3 in section 7.1 of RFC 8032.
 const seed = bytes("c5aa8df43f9f837bedb7442f31dcb7b166d38535076f094b85ce3a2e0b4458f7");
 const publicKey = bytes("fc51cd8e6218a1a38da47ed00230f0580816ed13ba3303ac5deb911548908025");
 
-test("a private key is encoded as PKCS#8 PEM like by Node.js", () => {
+test("encodes a private key as the same PKCS#8 PEM as Node.js", () => {
   const pem = encodePrivateKey(seed);
   const key = createPrivateKey(pem);
   const der = key.export({ format: "der", type: "pkcs8" });
@@ -28,7 +28,7 @@ test("openssl and this package read each other's keys", (context) => {
   expect(encodePrivateKey(decodePrivateKey(theirs))).toBe(theirs);
 });
 
-test("other keys are refused, and errors never contain them", () => {
+test("rejects unsupported private keys without including them in the error", () => {
   const pem = (type: "ed448" | "x25519") =>
     generateKeyPairSync(type as "ed448")
       .privateKey.export({ format: "pem", type: "pkcs8" })

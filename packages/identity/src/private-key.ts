@@ -13,7 +13,8 @@ export const encodePrivateKey = (seed: Uint8Array): string => {
 };
 
 /**
- * Decodes the seed of a PKCS#8 PEM. Throws `key_malformed` for anything else, also encrypted keys and other algorithms.
+ * Returns the Ed25519 seed in a PKCS#8 PEM. Throws `key_malformed` for any other input, including encrypted keys and
+ * other algorithms.
  */
 export const decodePrivateKey = (pem: string): Uint8Array => {
   const blocks = decodePem(pem);
@@ -22,7 +23,7 @@ export const decodePrivateKey = (pem: string): Uint8Array => {
   return decodePkcs8(block.bytes);
 };
 
-/** Like `decodePrivateKey`, for DER. */
+/** Returns the Ed25519 seed in a PKCS#8 DER. Throws `key_malformed` for any other input. */
 export const decodePkcs8 = (der: Uint8Array): Uint8Array => {
   if (der.length !== PKCS8_PREFIX.length + ED25519_KEY_BYTES) throw malformed();
   if (PKCS8_PREFIX.some((byte, index) => der[index] !== byte)) throw malformed();
@@ -32,5 +33,5 @@ export const decodePkcs8 = (der: Uint8Array): Uint8Array => {
 const malformed = (): IdentityError =>
   new IdentityError(
     "key_malformed",
-    "the private key is not the unencrypted PKCS#8 PEM of one Ed25519 key, as `openssl genpkey -algorithm ed25519` writes it",
+    "The private key must be a single unencrypted Ed25519 key in PKCS#8 PEM format, as written by `openssl genpkey -algorithm ed25519`.",
   );

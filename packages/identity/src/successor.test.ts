@@ -11,12 +11,12 @@ const stranger = identityOf("stranger");
 describe("an announced successor", () => {
   const announcement = announceSuccessor(old, next.certificate);
 
-  test("is accepted with the old key's signature", () => {
+  test("accepts a successor certificate that is signed with the old key", () => {
     expect(verifySuccessor(old.certificate, announcement)).toEqual(next.certificate);
     expect(announceSuccessor(old, next.certificate)).toEqual(announcement);
   });
 
-  test("is refused with another key, certificate or predecessor", () => {
+  test("rejects a successor announcement with a different key, certificate or predecessor", () => {
     const refused = (predecessor: typeof old, over: Partial<typeof announcement>) =>
       codeOf(() => verifySuccessor(predecessor.certificate, { ...announcement, ...over }));
     expect(refused(stranger, {})).toBe("successor_signature");
@@ -31,7 +31,7 @@ describe("an announced successor", () => {
     }
   });
 
-  test("is refused if its certificate cannot be pinned", () => {
+  test("rejects a successor whose certificate is malformed", () => {
     const { certificate } = announcement;
     const longer = Uint8Array.from([...certificate, 0]);
     expect(codeOf(() => verifySuccessor(old.certificate, { ...announcement, certificate: longer }))).toBe(
@@ -57,7 +57,7 @@ const { vectors } = JSON.parse(
 
 const bytes = (hex: string): Uint8Array => Uint8Array.from(Buffer.from(hex, "hex"));
 
-test.each(vectors)("vector: $name", ({ predecessor, certificate, signature, error }) => {
+test.each(vectors)("matches the successor test vector: $name", ({ predecessor, certificate, signature, error }) => {
   const announcement = { certificate: bytes(certificate), signature: bytes(signature) };
   expect(codeOf(() => verifySuccessor(readCertificate(bytes(predecessor)), announcement))).toBe(error);
 });

@@ -7,9 +7,9 @@ import { ed25519Sign, verifyNewSignature } from "./noble-ed25519.js";
 import { decodePrivateKey } from "./private-key.js";
 
 export interface SuccessorAnnouncement {
-  /** The new certificate, DER. */
+  /** The new certificate in DER. */
   readonly certificate: Uint8Array;
-  /** 64 bytes: the old key's Ed25519 signature of both certificates. */
+  /** The 64-byte Ed25519 signature over both certificates, made with the old key. */
   readonly signature: Uint8Array;
 }
 
@@ -18,7 +18,10 @@ const CONTEXT = "concordat successor v1";
 
 const SIGNATURE_BYTES = 64;
 
-/** Signs the successor's certificate with the key of `identity`. Deterministic. docs/protocol.md, 13.1. */
+/**
+ * Signs the successor's certificate with the key of `identity`, so that partners can trust it. The result is
+ * deterministic. See docs/protocol.md, 13.1.
+ */
 export const announceSuccessor = (identity: Identity, successor: Pick<Certificate, "der">): SuccessorAnnouncement => ({
   certificate: successor.der,
   signature: ed25519Sign(
@@ -28,17 +31,17 @@ export const announceSuccessor = (identity: Identity, successor: Pick<Certificat
 });
 
 /**
- * Verifies a new announcement against the predecessor's key, and returns the successor's certificate. Does not check
- * its validity period. Pure; takes about 5 ms.
+ * Verifies a newly received announcement against the predecessor's key, and returns the successor's certificate. The
+ * validity period is not checked. Verification takes about 5 ms.
  *
- * Throws `successor_signature` if the signature is missing or was made by another key or for another certificate, and
- * the errors of `readCertificate`.
+ * Throws `successor_signature` if the signature is missing, was made with another key or covers another certificate.
+ * Also throws the errors of `readCertificate`.
  */
 export const verifySuccessor = (
   predecessor: Pick<Certificate, "der" | "publicKey">,
   announcement: SuccessorAnnouncement,
 ): Certificate => {
-  // Apply the check of later starts as well, so that they never refuse what is accepted now.
+  // Also run the check that is used at startup, so that a restart never rejects an announcement accepted here.
   const successor = verifyKnownSuccessor(predecessor, announcement);
   const signed = signedBytes(predecessor.der, successor.der);
   if (verifyNewSignature(announcement.signature, signed, predecessor.publicKey)) return successor;
@@ -46,7 +49,8 @@ export const verifySuccessor = (
 };
 
 /**
- * Like `verifySuccessor`, for a stored announcement that passed it before: uses only OpenSSL, and takes half the time.
+ * Verifies a stored announcement that has already passed `verifySuccessor`. It uses only OpenSSL, and takes half the
+ * time.
  */
 export const verifyKnownSuccessor = (
   predecessor: Pick<Certificate, "der" | "publicKey">,
@@ -63,7 +67,7 @@ export const verifyKnownSuccessor = (
 const notSigned = ({ fingerprintSha256 }: Certificate): IdentityError =>
   new IdentityError(
     "successor_signature",
-    `the certificate ${fingerprintSha256} is not signed by the one that it is to follow: it is not accepted`,
+    `The renewed certificate ${fingerprintSha256} was rejected, because it is not signed by the key of the previous certificate.`,
   );
 
 const signedBytes = (predecessor: Uint8Array, successor: Uint8Array): Uint8Array => {

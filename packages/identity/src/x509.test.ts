@@ -20,7 +20,7 @@ describe("parseCertificate", () => {
     expect(parseCertificate(certificate.pem)).toEqual(parsed);
   });
 
-  test("accepts only a single certificate in DER", () => {
+  test("rejects DER input that is not exactly one certificate", () => {
     const twice = Buffer.concat([certificate.der, certificate.der]);
     expect(codeOf(() => parseCertificate(twice))).toBe("certificate_trailing_bytes");
     expect(codeOf(() => parseCertificate(Buffer.from(certificate.pem)))).toBe("certificate_trailing_bytes");
@@ -28,7 +28,7 @@ describe("parseCertificate", () => {
   });
 });
 
-test("a public key of any type is encoded as OpenSSL encodes it", () => {
+test("encodes a public key of any type exactly as OpenSSL does", () => {
   const keys = [
     generateKeyPairSync("ed25519").publicKey,
     generateKeyPairSync("ec", { namedCurve: "P-256" }).publicKey,

@@ -4,27 +4,28 @@ import { IdentityError } from "./identity-error.js";
 
 export { IdentityError } from "./identity-error.js";
 
-/** The fields of any certificate that OpenSSL reads. Do not change its bytes. */
+/** The fields of any certificate that OpenSSL can read. Do not modify its buffers. */
 export interface ParsedCertificate {
   readonly der: Buffer;
-  /** SHA-256 of the DER: upper-case hex pairs with colons. */
+  /** The SHA-256 hash of the DER, as upper-case hexadecimal pairs separated by colons. */
   readonly fingerprintSha256: string;
-  /** Such as `ed25519`, `rsa`, `ec`; `undefined` if OpenSSL cannot read the key. */
+  /** The key type, such as `ed25519`, `rsa` or `ec`, or `undefined` if OpenSSL cannot read the key. */
   readonly keyType: string | undefined;
-  /** SubjectPublicKeyInfo, DER; empty if OpenSSL cannot read the key. */
+  /** The SubjectPublicKeyInfo in DER. It is empty if OpenSSL cannot read the key. */
   readonly publicKeyInfo: Buffer;
-  /** CA:TRUE. */
+  /** Whether this is a CA certificate (CA:TRUE). */
   readonly isAuthority: boolean;
-  /** Milliseconds since the Unix epoch. */
+  /** The start of the validity period, in milliseconds since the Unix epoch. */
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
 }
 
 /**
- * Parses a single certificate in DER, or the first one in a PEM text. Verifies nothing: `readCertificate` checks
- * whether a partner may pin it. Takes some 50 µs, for use at every start.
+ * Parses a single DER certificate, or the first certificate in a PEM string, without verifying it. Use
+ * `readCertificate` to check that a certificate is safe to pin. Parsing takes about 50 µs, so it is cheap enough for
+ * startup.
  *
- * Throws `IdentityError`: `certificate_malformed`, `certificate_trailing_bytes`.
+ * Throws an `IdentityError` with the code `certificate_malformed` or `certificate_trailing_bytes`.
  */
 export const parseCertificate = (input: Uint8Array | string): ParsedCertificate => {
   const certificate = open(input);
@@ -33,7 +34,7 @@ export const parseCertificate = (input: Uint8Array | string): ParsedCertificate 
   if (typeof input !== "string" && !raw.equals(input)) {
     throw new IdentityError(
       "certificate_trailing_bytes",
-      "these bytes are more than one certificate in DER: give it alone",
+      "The input contains more than a single DER certificate. Provide only the certificate.",
     );
   }
   const key = keyOf(certificate);
@@ -48,10 +49,13 @@ export const parseCertificate = (input: Uint8Array | string): ParsedCertificate 
   };
 };
 
-/** Precedes an Ed25519 key in SubjectPublicKeyInfo; RFC 8410, section 4. */
+/** The bytes that precede an Ed25519 key in a SubjectPublicKeyInfo (RFC 8410, section 4). */
 const ED25519_PREFIX = Buffer.from("302a300506032b6570032100", "hex");
 
-/** Encodes a key as SubjectPublicKeyInfo, DER. OpenSSL takes a tenth of a millisecond for that, and 1 µs for a JWK. */
+/**
+ * Encodes a key as a DER SubjectPublicKeyInfo. Ed25519 keys are exported as JWK first, which takes OpenSSL 1 µs instead
+ * of 100 µs.
+ */
 export const encodePublicKey = (key: KeyObject): Buffer =>
   key.asymmetricKeyType === "ed25519"
     ? Buffer.concat([ED25519_PREFIX, Buffer.from(key.export({ format: "jwk" }).x ?? "", "base64url")])
@@ -64,7 +68,7 @@ const open = (der: Uint8Array | string): X509Certificate => {
   try {
     return new X509Certificate(der);
   } catch (cause) {
-    throw new IdentityError("certificate_malformed", "this is not a certificate", { cause });
+    throw new IdentityError("certificate_malformed", "The input is not a valid X.509 certificate.", { cause });
   }
 };
 

@@ -3,7 +3,7 @@ import { createIdentity, type Identity } from "../src/identity.js";
 
 export const NOW_MS = Date.UTC(2026, 10, 22, 12, 34, 56, 789);
 
-/** A deterministic source of random bytes that does not repeat. */
+/** Returns a deterministic source of pseudorandom bytes that gives a different result on each call. */
 export const seededBytes = (seed: string): ((length: number) => Uint8Array) => {
   let count = 0;
   return (length) => Uint8Array.from(createHash("sha512").update(`${seed} ${count++}`).digest().subarray(0, length));
@@ -12,7 +12,7 @@ export const seededBytes = (seed: string): ((length: number) => Uint8Array) => {
 export const identityOf = (name: string, origin = "repl://localhost:8444", nowMs = NOW_MS): Identity =>
   createIdentity({ origin, nowMs, randomBytes: seededBytes(name) });
 
-/** The code of the IdentityError that `action` throws; rethrows other errors. */
+/** Returns the code of the `IdentityError` that `action` throws. Other errors are rethrown. */
 export const codeOf = (action: () => unknown): string | undefined => {
   try {
     action();

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import type { TestContext } from "vitest";
 
-/** Returns the output of `openssl`. Throws its error output if it fails. */
+/** Runs `openssl` and returns its output. If it fails, throws an error that contains its error output. */
 export const openssl = (args: readonly string[], input = ""): string => {
   const { status, stdout, stderr, error } = spawnSync("openssl", args, { input, encoding: "utf8" });
   if (error) throw error;
@@ -13,7 +13,7 @@ export const openssl = (args: readonly string[], input = ""): string => {
 export const needOpenssl = (context: TestContext): void => {
   const { error } = spawnSync("openssl", ["version"]);
   if (error === undefined) return;
-  const reason = `the openssl command cannot be run (${error.message}): install openssl to check certificates against it`;
+  const reason = `Cannot run openssl (${error.message}). Install it to run the certificate compatibility tests.`;
   if (process.env.CI === "true") throw new Error(reason);
   context.skip(reason);
 };
