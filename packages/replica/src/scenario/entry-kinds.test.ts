@@ -231,7 +231,7 @@ describe("kinds of entries", () => {
     await shop.waitFor(program.token());
     const { product } = shop.kinds;
     expect((await product.get(cup))?.attributes.price).toBe(0);
-    expect([await product.count(), await product.count({ price: 0 })]).toEqual([2, 1]);
+    expect([await product.count(), await product.count({ price: 0 })]).toEqual([2, 0]);
     expect((await shop.get(cup))?.attributes.sku).toBe("K1");
     const { conflicts } = await shop.conflicts();
     expect(conflicts.map(({ kind, uuid, violations }) => [kind, uuid, violations?.[0]?.attribute])).toEqual([

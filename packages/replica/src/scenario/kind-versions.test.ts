@@ -198,7 +198,8 @@ describe("a database that is opened by another version", () => {
       },
     } as const;
     const after = await reopened(storage, needing);
-    const { entries } = await after.kinds.product.query({ where: { weight: 0 }, orderBy: "weight" });
+    expect((await after.kinds.product.query({ where: { weight: 0 }, orderBy: "weight" })).entries).toEqual([]);
+    const { entries } = await after.kinds.product.query();
     expect(entries.map(({ attributes: { price, weight } }) => [price, weight])).toEqual(Array(3).fill(["", 0]));
     const { conflicts } = await after.conflicts();
     expect(new Set(conflicts.map(({ kind }) => kind))).toEqual(new Set(["invalid"]));

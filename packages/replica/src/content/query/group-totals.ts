@@ -2,7 +2,7 @@ import { elementKey, type Value } from "@concordat/crdt";
 import type { Attributes } from "../../api/entry.js";
 import { storedValue } from "../../api/given-value.js";
 import { elementsOf, encodeIndexed } from "../../schema/constraint/indexed-values.js";
-import { ownOf } from "../../schema/view/kind-view.js";
+import { actualValue } from "../../schema/view/kind-view.js";
 import { compareValues } from "./order-place.js";
 
 export interface Total {
@@ -54,7 +54,7 @@ const addTo = (total: Total, value: Value): void => {
 };
 
 const elementsIn = (attributes: Attributes, name: string | undefined): readonly Value[] => {
-  const shown = name === undefined ? undefined : ownOf(attributes, name);
+  const shown = name === undefined ? undefined : actualValue(attributes, name);
   return shown === undefined ? [] : elementsOf(shown);
 };
 

@@ -12,7 +12,7 @@ import { valueKeyBytes, valueKeyOf } from "../../schema/constraint/ruled-values.
 import { CLAIM_BYTES } from "../../schema/constraint/unique-index.js";
 import { unmaskedView } from "../read/entry-reader.js";
 import { countIn, membersKey, orderedRows, rowsNamed } from "./candidates.js";
-import { isMetByNone } from "./matching.js";
+import { isMetByNone, isMetByPlaceholder } from "./matching.js";
 import type { ParsedCondition, ParsedQuery } from "./parsed-query.js";
 import { type MatchPage, matchesIn, matchPages, type QueryContext } from "./run-query.js";
 
@@ -86,6 +86,9 @@ const countIndexed = async ({ database, snapshot }: QueryContext, query: ParsedQ
   const { unique, reference, schema } = constraints;
   // Some of their values may be hidden.
   if (of === undefined && (unique.includes(attribute) || reference.includes(attribute))) return undefined;
+  // Only invalid entries have placeholders.
+  if (isMetByPlaceholder(of, condition) && (constraints.former || (await firstRowOf(snapshot, SPACES.invalid))))
+    return undefined;
   const isOne = eq !== undefined && Object.keys(condition).length === 2;
   const indexed = rowsNamed(constraints, "index", of, attribute);
   if (isOne && indexed !== undefined) return countIn(snapshot, [indexKeyOf(indexed, encodeIndexed(eq), createHash)]);

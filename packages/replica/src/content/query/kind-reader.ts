@@ -8,7 +8,7 @@ import { ReplicaError } from "../../api/replica-error.js";
 import { encodeIndexed } from "../../schema/constraint/indexed-values.js";
 import { valueKeyOf } from "../../schema/constraint/ruled-values.js";
 import { readUniqueRows } from "../../schema/constraint/unique-index.js";
-import { kindView } from "../../schema/view/kind-view.js";
+import { actualValue, kindView } from "../../schema/view/kind-view.js";
 import { GroupTotals, type Total } from "./group-totals.js";
 import { expectAttributes, type KindQueryOptions, type ParsedCondition, type ParsedQuery } from "./parsed-query.js";
 import type { QuerySource } from "./query-source.js";
@@ -77,7 +77,8 @@ export class KindReader<S extends QuerySource = QuerySource> {
     if (!ordered || merge !== undefined || options?.by !== undefined)
       return this.#totals(options, attribute, (total) => total[end]);
     const { entries } = await this.query({ ...options, orderBy: attribute, reverse: end === "max", limit: 1 });
-    return entries[0]?.attributes[attribute];
+    if (entries[0] === undefined) return undefined;
+    return actualValue(entries[0].attributes, attribute) ?? this.#totals(options, attribute, (total) => total[end]);
   }
 
   /** `undefined` if there is nothing to add. */

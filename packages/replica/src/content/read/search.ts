@@ -1,13 +1,14 @@
 import { isDate, textOfDate } from "../../api/date-value.js";
 import type { Attributes } from "../../api/entry.js";
 import type { QueryOptions } from "../../api/query.js";
+import { actualValue } from "../../schema/view/kind-view.js";
 
 /** Accepts attributes with each word in some value, without regard to capitals and accents. */
 export const searchTest = (search: string): ((attributes: Attributes) => boolean) => {
   const words = search.split(/\s+/).flatMap((word) => (word === "" ? [] : [spellingsOf(word)]));
   return (attributes) => {
     const texts: string[] = [];
-    for (const value of Object.values(attributes)) addTexts(value, texts);
+    for (const name of Object.keys(attributes)) addTexts(actualValue(attributes, name) ?? [], texts);
     const text = folded(texts.join("\n"));
     return words.every((spellings) => spellings.some((one) => text.includes(one)));
   };

@@ -29,6 +29,7 @@ import { encodeValue, readValue } from "@concordat/protocol";
 import { isRecord } from "../../api/is-record.js";
 import type { DeclaredMerge, DeclaredMerges } from "../../database/constraint-index.js";
 import { COUNTED, countedIn } from "./client-counts.js";
+import { ASSIGNED } from "./counter-assignments.js";
 
 /**
  * A hidden state that notes whole values written beside other merge kinds. Replicates like a program's own merge kind.
@@ -114,18 +115,18 @@ export const shownEntry = (creations: readonly EntryState[], merges: DeclaredMer
     return isOnly || shown.counter === undefined ? shown : (withStart(statesOf(state)) ?? shown);
   };
   const united = unitedEntry(creations, (name, state) => {
-    const counts = state.named?.get(COUNTED);
-    if (counts === undefined) return shownOf(name, state);
-    // A client may have counted in several creations: what it sent twice shows in all of them together.
-    const shown = shownOf(name, {
-      ...state,
-      named: new Map([...(state.named ?? [])].filter(([kind]) => kind !== COUNTED)),
-    });
-    return shown.counter ? { ...shown, named: new Map([[COUNTED, counts]]) } : shown;
+    const all = [...(state.named ?? [])];
+    const notes = all.filter(([kind]) => isCounterNote(kind));
+    if (notes.length === 0) return shownOf(name, state);
+    // Counts that a client sent twice, and concurrent assignments, only become apparent in all creations together.
+    const shown = shownOf(name, { ...state, named: new Map(all.filter(([kind]) => !isCounterNote(kind))) });
+    return shown.counter ? { ...shown, named: new Map(notes) } : shown;
   });
   const live = liveCreations(creations);
   return united?.kind === "live" && live.length > 1 ? withStandings(united, live) : united;
 };
+
+const isCounterNote = (kind: NamedKind): boolean => kind === COUNTED || kind === ASSIGNED;
 
 /** What was settled in one creation holds for the entry. With the change id of what shows, the note never does. */
 const withStandings = (united: LiveEntry, creations: readonly LiveEntry[]): LiveEntry => {

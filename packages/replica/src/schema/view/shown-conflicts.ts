@@ -18,6 +18,7 @@ import {
 } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
 import type { DeclaredMerge, DeclaredMerges } from "../../database/constraint-index.js";
+import { concurrentAssignments } from "../kind/counter-assignments.js";
 import {
   type AttributeParts,
   isAlone,
@@ -72,7 +73,9 @@ const overwritesAmong = (attribute: string, state: AttributeState, declared: Dec
     .filter((version) => version.value !== undefined && !sameValue(version.value, winner.value))
     .sort((one, other) => compareChangeIds(other.changeId, one.changeId));
   const keys = kind === "map" ? overwritesIn(new Map([[attribute, shown]])) : [];
-  return losers.length === 0 ? keys : [{ kind: "overwrite", attribute, key: undefined, winner, losers }, ...keys];
+  if (losers.length > 0) return [{ kind: "overwrite", attribute, key: undefined, winner, losers }, ...keys];
+  const [latest, ...earlier] = kind === "counter" ? concurrentAssignments(state, Number(value ?? 0)) : [];
+  return latest ? [{ kind: "overwrite", attribute, key: undefined, winner: latest, losers: earlier }] : keys;
 };
 
 const versionAt = (changeId: ChangeId, value: Value | undefined): Version => ({
