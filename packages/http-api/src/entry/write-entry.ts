@@ -127,7 +127,9 @@ export const applyOperation = async (transaction: Transaction, operation: EntryO
   switch (operation.op) {
     case "put": {
       const { attributes, hiddenValues = {}, exported = false, again = false, seen } = operation;
-      if (seen && (await transaction.get(uuid))) {
+      // Values in `seen` show that the entry existed. If it is missing now, it may have been deleted and purged.
+      const mustExist = seen !== undefined && Object.keys(seen).length > 0 && !again;
+      if (seen && (mustExist || (await transaction.get(uuid)))) {
         const removed = mapMembers<Value, undefined>(seen, () => undefined);
         await transaction.modify(uuid, { ...removed, ...attributes }, { seen });
         return { uuid, outcome: "replaced" };

@@ -17,7 +17,7 @@ export const SeenShape = v.optional(
   v.pipe(
     attributesShape,
     v.description(
-      "What the client had read of the attributes, for a change that may come late, or twice. `attributes` then has whole values: what differs from `seen` is written, and what others have changed meanwhile stays. A `put` creates the entry where it is missing. Refused with 412 if both have changed one value.",
+      "What the client had read of the attributes, for a change that may come late, or twice. `attributes` then has whole values: what differs from `seen` is written, and what others have changed meanwhile stays. A `put` creates a missing entry only if `seen` is empty or `again` is set, and is otherwise rejected with 404. Refused with 412 if both have changed one value.",
     ),
   ),
 );

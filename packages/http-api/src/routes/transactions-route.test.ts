@@ -61,7 +61,7 @@ describe("a transaction over HTTP", () => {
     const nodes = await Promise.all([0, 1].map(() => openApi({ attributes: { stock: { merge: "counter" } } })));
     const uuid = randomUUID();
     const seen = { title: "a", note: "x" };
-    const body = { attributes: { title: "b", stock: { by: "page", step: 1, total: 2 } }, seen };
+    const body = { attributes: { title: "b", stock: { by: "page", step: 1, total: 2 } }, seen: {} };
     for (const { send } of nodes)
       for (const status of [201, 200]) {
         const answer = await send("PUT", `/v1/entries/${uuid}`, body);
@@ -77,6 +77,18 @@ describe("a transaction over HTTP", () => {
     const entry = (await (await send("GET", `/v1/entries/${uuid}`)).json()) as EntryJson;
     expect(entry.attributes).toEqual({ title: "b", owner: "Bob", stock: 2 });
     expect((await send("POST", "/v1/entries", body)).status).toBe(422);
+  });
+
+  it("does not create an entry for a late write whose `seen` has values", async () => {
+    const { send, create, replica } = await openApi();
+    const [absent, deleted] = [randomUUID(), (await create({ title: "a" })).uuid];
+    await send("DELETE", `/v1/entries/${deleted}`);
+    const body = { attributes: { title: "b" }, seen: { title: "a" } };
+    expect((await send("PUT", `/v1/entries/${absent}`, body)).status).toBe(404);
+    expect((await send("PUT", `/v1/entries/${deleted}`, body)).status).toBe(410);
+    const operations = [{ op: "put", uuid: absent, ...body }];
+    expect((await send("POST", "/v1/transactions", { operations })).status).toBe(404);
+    expect((await replica.list()).entries).toEqual([]);
   });
 
   it("takes a replacement by plain values like any other, and refuses what is nearly one", async () => {
