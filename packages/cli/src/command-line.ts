@@ -8,7 +8,7 @@ export type CommandLineOptions = ProgramOptions;
 /** Runs the command in `process.argv`, and sets `process.exitCode`. */
 export const runCommandLine = async (options: CommandLineOptions): Promise<void> => {
   const args = process.argv.slice(2);
-  // Listen before loading the rest of the program, because a service manager may send a signal meanwhile.
+  // Install the signal handlers first, because a service manager may send a signal while the rest of the code loads.
   if (args[0] === "server") serverSignals();
 
   // Only the owner may access files that this process creates.

@@ -7,7 +7,7 @@ import type { CommandSummary } from "./reference/summaries.js";
 import { isTerminal, writeOutput } from "./terminal/standard-output.js";
 
 export interface ProgramOptions {
-  /** The directory of the built page for `concordat ui`. */
+  /** The directory of the built web UI, for `concordat ui`. */
   readonly uiDirectory: string;
 }
 

@@ -2,5 +2,5 @@ import { readFileSync } from "node:fs";
 
 export const VERSION: string = JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8")).version;
 
-/** The name of this program in `Hello`. */
+/** The software name and version that this node sends in `Hello`. */
 export const SOFTWARE = `concordat/${VERSION}`;

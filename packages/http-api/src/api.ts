@@ -17,9 +17,21 @@ import { registerTokenWait } from "./routes/wait-for-token.js";
 import { statusJson } from "./status/status-json.js";
 
 /**
- * Creates the data API. It does not authenticate; the listener has to. It answers every path, so mount it last. Errors
- * are `application/problem+json` (RFC 9457), and the node's own failures are logged as `http_request_failed`. Change
- * feeds end when the replica closes.
+ * Creates the HTTP data API for a replica, as a Hono application.
+ *
+ * The API does not authenticate requests, so the server in front of it has to. It handles every path, so mount it last.
+ * Errors are returned as `application/problem+json` (RFC 9457), and server errors are logged as `http_request_failed`.
+ * Change feeds end when the replica closes.
+ *
+ * @example
+ * ```ts
+ * import { createApi } from "@concordat/http-api";
+ * import { memoryStorage, openReplica } from "concordat";
+ *
+ * const replica = await openReplica({ storage: memoryStorage() });
+ * const api = createApi({ replica, version: "1.0.0" });
+ * const response = await api.request("/v1/entries");
+ * ```
  */
 export const createApi = (options: ApiOptions): Hono => {
   const context: ApiContext = {

@@ -1,12 +1,12 @@
 export interface AwakeClock {
-  /** Milliseconds since the start in which the machine was awake. */
+  /** Returns the number of milliseconds since the clock started, excluding time during which the machine was asleep. */
   readonly nowMs: () => number;
   readonly stop: () => void;
 }
 
 const TICK_MS = 5_000;
 
-/** Counts the ticks of a timer, of which there are none while the machine sleeps. */
+/** Starts a clock that counts timer ticks, so that it stops while the machine is asleep. */
 export const startAwakeClock = (): AwakeClock => {
   let ticks = 0;
   const timer = setInterval(() => {

@@ -5,23 +5,24 @@ import { replicaSource } from "./replica-source.js";
 import { serveUi } from "./serve-ui.js";
 
 export interface InspectOptions {
-  /** On 127.0.0.1. Default: any free one. */
+  /** The port on 127.0.0.1. Defaults to any free port. */
   readonly port?: number | undefined;
-  /** A page that changes nothing. */
+  /** Disables all changes in the web UI. */
   readonly readOnly?: boolean | undefined;
 }
 
 export interface InspectedReplica {
-  /** The link, which works once, within ten minutes. */
+  /** The link to the web UI. It works once and expires after ten minutes. */
   readonly url: string;
-  /** Ends the page. The replica stays open. */
+  /** Stops serving the web UI. The replica stays open. */
   close(): Promise<void>;
 }
 
 /**
- * Serves the page of the replica's data until either is closed.
+ * Serves the web UI for a replica until either the UI or the replica is closed.
  *
- * @param directory of the built page. @throws ReplicaError `invalid_argument`, `closed`
+ * @param directory returns the directory of the built web UI
+ * @throws ReplicaError with the code `invalid_argument` or `closed`
  */
 export const inspect = async (
   replica: Replica,
@@ -43,14 +44,16 @@ export const inspect = async (
   return { url: ui.url, close };
 };
 
-/** A bundle has the code of the package, and not the files of the page. */
+/**
+ * Locates the built web UI. A bundler includes the package's code but not these static files, so they may be missing.
+ */
 const builtPage = (directory: () => string): string => {
   let place = "the folder ui beside the bundle";
   try {
     place = directory();
     if (existsSync(join(place, "index.html"))) return place;
   } catch {
-    // A CommonJS bundle does not know its place.
+    // A CommonJS bundle cannot determine its own location.
   }
   throw new ReplicaError(
     "invalid_argument",
@@ -58,7 +61,7 @@ const builtPage = (directory: () => string): string => {
   );
 };
 
-/** Resolves when the replica closes or the signal of its feed aborts. */
+/** Resolves when the replica closes or the feed's signal aborts. */
 const endOf = async (changes: ChangeFeed): Promise<void> => {
   for await (const _ of changes);
 };

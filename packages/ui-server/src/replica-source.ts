@@ -5,12 +5,12 @@ import type { UiSource } from "./ui-source.js";
 import { VERSION } from "./version.js";
 
 export interface ReplicaSourceOptions {
-  /** What the page calls it, such as the folder of its data. */
+  /** The name that the web UI shows for the replica, such as its data directory. */
   readonly name: string;
   readonly isReadOnly: boolean;
 }
 
-/** A replica in this process, without the page of a node. */
+/** Creates a web UI source for a replica in this process. The UI then omits the features that need a daemon. */
 export const replicaSource = (replica: Replica, { name, isReadOnly }: ReplicaSourceOptions): UiSource => {
   const api = createApi({ replica, version: VERSION });
   const startedAt = new Date().toISOString();

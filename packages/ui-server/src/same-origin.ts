@@ -2,8 +2,8 @@ import type { MiddlewareHandler } from "hono";
 import { HTTPException } from "hono/http-exception";
 
 /**
- * Refuses requests of other pages, which the browser sends with the session's cookie. `SameSite` does not separate
- * ports, so it admits pages of other programs on this machine. The `Sec-Fetch-Site` and `Origin` headers exclude them.
+ * Rejects cross-origin requests, which the browser may send with the session cookie. `SameSite` ignores ports, so it
+ * does not stop pages served by other local processes. The `Sec-Fetch-Site` and `Origin` headers do.
  */
 export const sameOriginOnly: MiddlewareHandler = async ({ req }, next) => {
   const site = req.header("sec-fetch-site");

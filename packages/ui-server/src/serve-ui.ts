@@ -7,21 +7,21 @@ import { keepPlace, readPlace, type UiPlace, urlOf } from "./ui-place.js";
 import { UiSessions } from "./ui-session.js";
 
 export interface ServeUiOptions extends Pick<UiAppOptions, "source" | "onEntry"> {
-  /** 0 for any free port; by default that of `placeFile`. */
+  /** The port, or 0 for any free port. Defaults to the port stored in `placeFile`. */
   readonly port?: number | undefined;
-  /** Keeps the port and the address for the next start. */
+  /** The file that stores the port and the secret path for the next start. */
   readonly placeFile?: string | undefined;
-  /** Of the built page. */
+  /** The directory of the built web UI. */
   readonly directory: string;
 }
 
 export interface ServedUi {
-  /** The link, which works once. */
+  /** The single-use link to the web UI. */
   readonly url: string;
   close(): Promise<void>;
 }
 
-/** Serves the page on a loopback port. Throws a `CommandError` if the port is unavailable. */
+/** Serves the web UI on a loopback port. Throws a `CommandError` if the port is unavailable. */
 export const serveUi = async (options: ServeUiOptions): Promise<ServedUi> => {
   const { port, placeFile, directory, source, onEntry } = options;
   const kept = port === undefined && placeFile !== undefined ? await readPlace(placeFile) : undefined;
@@ -34,7 +34,7 @@ export const serveUi = async (options: ServeUiOptions): Promise<ServedUi> => {
     const server = await listenHttp((request) => app.fetch(request), { host: "127.0.0.1", port: at }, "--port");
     return { server, place: { port: Number(new URL(`http://${server.address}`).port), folder, key } };
   };
-  // Another program may have the port by now.
+  // Another process may have taken the stored port since the last start.
   const served = (kept && (await serveAt(kept).catch(() => undefined))) ?? (await serveAt(place));
   if (port === undefined && placeFile !== undefined) await keepPlace(placeFile, served.place);
   const close = (): Promise<void> => {
@@ -44,5 +44,5 @@ export const serveUi = async (options: ServeUiOptions): Promise<ServedUi> => {
   return { url: urlOf(served.place, session.newLink(awake.nowMs())), close };
 };
 
-/** 256 bits, encoded for a URL. */
+/** Returns 256 random bits in URL-safe base64. */
 const randomSecret = (): string => randomBytes(32).toString("base64url");

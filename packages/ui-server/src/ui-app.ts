@@ -14,27 +14,28 @@ import { tableResponse } from "./ui-table.js";
 
 export interface UiAppOptions {
   /**
-   * The secret first part of every path. No other server has this path, so the browser never sends the cookie
-   * elsewhere.
+   * The secret first segment of every path. The cookie is scoped to this path, so the browser never sends it to another
+   * server.
    */
   readonly folder: string;
-  /** Gives another `concordat ui` of the same user a new link. */
+  /** The secret with which another `concordat ui` process of the same user can request a new link. */
   readonly key: string;
   readonly session: UiSessions;
   readonly files: UiFiles;
   readonly source: UiSource;
   readonly nowMs: () => number;
-  /** The time of the session, which stands still while the machine sleeps. */
+  /** The clock for session expiry, which stops while the machine is asleep. */
   readonly awakeMs: () => number;
-  /** Called when the link is opened or refused. */
+  /** Called when a link is accepted or rejected. */
   readonly onEntry: (entry: "entered" | "refused") => void;
 }
 
 const COOKIE = "concordat_ui";
 
 /**
- * Serves the page and its requests: the files, the exchange of the token, and, with a session, an overview, the data
- * API, a table of entries, and for a node a reload and some routes of its admin API. Errors are problem+json.
+ * Creates the web UI's HTTP application. It serves the static files and exchanges a link token for a session. With a
+ * session, it also serves the overview, the data API and CSV exports. For a node it adds reload and some admin routes.
+ * Errors are returned as problem+json.
  */
 export const createUiApp = (options: UiAppOptions): Hono => {
   const { folder, key, session, files, source, nowMs, awakeMs, onEntry } = options;
@@ -63,7 +64,7 @@ export const createUiApp = (options: UiAppOptions): Hono => {
     return context.text(session.newLink(awakeMs()));
   });
 
-  /** The request as the data API gets it. */
+  /** Strips the UI's path prefix from a request, so that it can be passed to the data API. */
   const below = (request: Request): Request => {
     const url = new URL(request.url);
     url.pathname = url.pathname.slice(`/${folder}/api`.length);
@@ -109,7 +110,7 @@ export const createUiApp = (options: UiAppOptions): Hono => {
   return app;
 };
 
-/** The data API, without what the page does not need. */
+/** The data API routes that the web UI needs. */
 const DATA = [
   "/v1/entries",
   "/v1/entries/*",
@@ -122,7 +123,7 @@ const DATA = [
   "/v1/export",
 ];
 
-/** As the data API itself. */
+/** The request size limit, which is the same as the data API's. */
 const DATA_BYTES_MAX = 16 * 1024 * 1024;
 
 const ADMIN: readonly (readonly ["POST" | "DELETE", string])[] = [

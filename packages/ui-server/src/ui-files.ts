@@ -6,7 +6,7 @@ export interface UiFile {
   readonly contentType: string;
 }
 
-/** The page's files by relative path, with slashes. `index.html` is the page. */
+/** The web UI's static files, keyed by relative path with forward slashes. The entry point is `index.html`. */
 export type UiFiles = ReadonlyMap<string, UiFile>;
 
 export const readUiFiles = async (directory: string): Promise<UiFiles> => {

@@ -3,7 +3,10 @@ import { secureHeaders } from "hono/secure-headers";
 const NOTHING = ["'none'"];
 const OWN = ["'self'"];
 
-/** Lets the page load scripts, styles, images and data only from its own address. Forbids inline code and frames. */
+/**
+ * Sets a content security policy that allows scripts, styles, images and data only from the UI's own origin, and
+ * forbids inline code and framing.
+ */
 export const uiHeaders = secureHeaders({
   contentSecurityPolicy: {
     defaultSrc: NOTHING,
@@ -21,6 +24,6 @@ export const uiHeaders = secureHeaders({
   crossOriginOpenerPolicy: "same-origin",
   crossOriginResourcePolicy: "same-origin",
   referrerPolicy: "no-referrer",
-  // Useless on a loopback address with plain HTTP.
+  // HSTS has no effect on plain HTTP over loopback.
   strictTransportSecurity: false,
 });

@@ -2,18 +2,21 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { writeWholeFile } from "@concordat/system/files";
 
-/** Where the page of a node is: the same at each start, so that bookmarks hold and open tabs go on. */
+/** The address of a node's web UI. It stays the same across restarts, so that bookmarks and open tabs keep working. */
 export interface UiPlace {
   readonly port: number;
-  /** The secret first part of every path. */
+  /** The secret first segment of every path. */
   readonly folder: string;
-  /** With it, another `concordat ui` of this node asks the one that runs for a new link. */
+  /** The secret with which a second `concordat ui` process asks the running one for a new link. */
   readonly key: string;
 }
 
 export const placeFileOf = (dbPath: string): string => join(dbPath, "ui.json");
 
-/** `undefined` without a file that can be used: the page then gets a new place. */
+/**
+ * Reads the stored address. Returns `undefined` if the file is missing or invalid, in which case the UI gets a new
+ * address.
+ */
 export const readPlace = async (file: string): Promise<UiPlace | undefined> => {
   try {
     const { port, folder, key } = JSON.parse(await readFile(file, "utf8")) as Partial<UiPlace>;
@@ -24,7 +27,10 @@ export const readPlace = async (file: string): Promise<UiPlace | undefined> => {
   }
 };
 
-/** Only its owner reads it. Without the right to write there, the next start has another place. */
+/**
+ * Stores the address in a file that only its owner can read. If the file cannot be written, the next start uses a
+ * different address.
+ */
 export const keepPlace = async (file: string, place: UiPlace): Promise<void> => {
   await writeWholeFile(file, { force: true }, (append) =>
     append(new TextEncoder().encode(`${JSON.stringify(place, undefined, 2)}\n`)),
@@ -33,7 +39,10 @@ export const keepPlace = async (file: string, place: UiPlace): Promise<void> => 
 
 const ANSWER_WITHIN_MS = 2_000;
 
-/** A new link to the page that another `concordat ui` of the node serves, if one does. */
+/**
+ * Requests a new link from a `concordat ui` process that is already serving this node. Returns `undefined` if no such
+ * process responds.
+ */
 export const linkOfRunning = async (file: string): Promise<string | undefined> => {
   const place = await readPlace(file);
   if (place === undefined) return undefined;
@@ -48,6 +57,9 @@ export const linkOfRunning = async (file: string): Promise<string | undefined> =
   return answer?.ok ? urlOf(place, await answer.text()) : undefined;
 };
 
-/** Browsers never send the part after #, and the page removes it from the address immediately. */
+/**
+ * Builds the link. The token goes in the fragment, which browsers never send and which the web UI removes from the
+ * address bar immediately.
+ */
 export const urlOf = ({ port, folder }: Pick<UiPlace, "port" | "folder">, token: string): string =>
   `http://127.0.0.1:${port}/${folder}/#${token}`;

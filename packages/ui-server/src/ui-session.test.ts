@@ -23,12 +23,12 @@ it("exchanges the token for a secret once, and accepts only that secret", () => 
   expect(session.accepts("", 3)).toBe(false);
 });
 
-it("refuses an expired token", () => {
+it("rejects an expired link token", () => {
   expect(startedSession().exchange("secret 1", TOKEN_AGE_MAX_MS)).toBe("secret 2");
   expect(startedSession().exchange("secret 1", TOKEN_AGE_MAX_MS + 1)).toBeUndefined();
 });
 
-it("ends a session without requests, for good", () => {
+it("permanently ends a session that has been idle too long", () => {
   const session = startedSession();
   session.exchange(session.token, 0);
   expect(session.accepts("secret 2", SESSION_IDLE_MAX_MS)).toBe(true);
@@ -46,7 +46,7 @@ it("ends a session after 12 hours, even with constant requests", () => {
   expect(session.accepts("secret 2", SESSION_AGE_MAX_MS + 1)).toBe(false);
 });
 
-it("gives each link a session of its own", () => {
+it("gives each link its own session", () => {
   const sessions = new UiSessions(numberedSecrets());
   const [first, second] = [sessions.newLink(0), sessions.newLink(TOKEN_AGE_MAX_MS + 1)];
   expect(sessions.exchange(first, TOKEN_AGE_MAX_MS + 1)).toBeUndefined();

@@ -1,19 +1,22 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 
 export interface UiSessionOptions {
-  /** Different and unguessable for each call. */
+  /** Returns a new unguessable secret on each call. */
   readonly randomSecret: () => string;
   readonly startedAtMs: number;
 }
 
 /** An unopened link expires after this time. */
 export const TOKEN_AGE_MAX_MS = 10 * 60_000;
-/** An open page sends a request each second. A closed one loses its session after this time. */
+/**
+ * A session expires after this much idle time. An open tab sends a request every second, so only closed tabs are
+ * affected.
+ */
 export const SESSION_IDLE_MAX_MS = 15 * 60_000;
 /** The user has to open a new link after this time. */
 export const SESSION_AGE_MAX_MS = 12 * 3_600_000;
 
-/** Admits one browser: the token of the link can be exchanged once, for one session. */
+/** Admits one browser. The link's token can be exchanged for a session exactly once. */
 export class UiSession {
   readonly token: string;
   readonly #secret: string;
@@ -27,7 +30,10 @@ export class UiSession {
     this.#tokenExpiresAtMs = startedAtMs + TOKEN_AGE_MAX_MS;
   }
 
-  /** @returns the session's secret for the cookie, or nothing if the token is wrong, expired or used */
+  /**
+   * Exchanges the token for the session's cookie secret. Returns `undefined` if the token is wrong, expired or already
+   * used.
+   */
   exchange(token: string, nowMs: number): string | undefined {
     if (this.#startedAtMs !== undefined || nowMs > this.#tokenExpiresAtMs) return undefined;
     if (!isSame(token, this.token)) return undefined;
@@ -36,7 +42,9 @@ export class UiSession {
     return this.#secret;
   }
 
-  /** Whether `secret` belongs to the session and the session is still valid. If so, extends it. */
+  /**
+   * Returns whether `secret` belongs to this session and the session is still valid. If so, the idle timer is reset.
+   */
   accepts(secret: string, nowMs: number): boolean {
     if (this.#startedAtMs === undefined || !isSame(secret, this.#secret)) return false;
     if (nowMs - this.#startedAtMs > SESSION_AGE_MAX_MS || nowMs - this.#usedAtMs > SESSION_IDLE_MAX_MS) return false;
@@ -45,7 +53,7 @@ export class UiSession {
   }
 }
 
-/** The sessions of a page. Each link opens one, and all tabs of a browser share the newest. */
+/** The sessions of a web UI. Each link opens one session, and all tabs of a browser share the newest. */
 export class UiSessions {
   readonly #randomSecret: () => string;
   #all: readonly UiSession[] = [];
@@ -54,7 +62,7 @@ export class UiSessions {
     this.#randomSecret = randomSecret;
   }
 
-  /** @returns the token of a new link */
+  /** Creates a new link and returns its token. */
   newLink(nowMs: number): string {
     const session = new UiSession({ randomSecret: this.#randomSecret, startedAtMs: nowMs });
     this.#all = [...this.#all, session].slice(-SESSIONS_MAX);
@@ -72,7 +80,7 @@ export class UiSessions {
 
 const SESSIONS_MAX = 10;
 
-/** Compares in constant time. */
+/** Compares two strings in constant time. */
 export const isSame = (a: string, b: string): boolean => timingSafeEqual(digest(a), digest(b));
 
 const digest = (text: string): Buffer => createHash("sha256").update(text).digest();

@@ -10,10 +10,10 @@ export interface UiOverview {
 /** Provides the data that the web UI displays, from a daemon or from a replica in this process. */
 export interface UiSource {
   overview(nowMs: number): Promise<UiOverview>;
-  /** Answers a request of the data API; its path begins with `/v1/`. */
+  /** Handles a data API request whose path starts with `/v1/`. */
   data(request: Request): Promise<Response>;
   /** Reloads the daemon's configuration. The admin routes are served only if the source has this method. */
   readonly reload?: (options: { readonly dryRun: boolean }) => Promise<object>;
-  /** Whether the page may only read. */
+  /** Whether the web UI is read-only. */
   readonly isReadOnly: boolean;
 }

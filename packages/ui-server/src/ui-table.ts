@@ -2,8 +2,8 @@ import { tableOf } from "@concordat/import";
 import type { UiSource } from "./ui-source.js";
 
 /**
- * Entries as `export --csv` writes them: those of `filter` and `search`, or of `uuids`, with a decimal comma for
- * `decimal=comma`.
+ * Returns entries as CSV in the format of `export --csv`. The parameters `filter` and `search`, or `uuids`, select the
+ * entries. `decimal=comma` selects a decimal comma.
  */
 export const tableResponse = async (source: UiSource, parameters: URLSearchParams): Promise<Response> => {
   const query = new URLSearchParams([...parameters].filter(([name]) => name !== "decimal"));
@@ -14,7 +14,7 @@ export const tableResponse = async (source: UiSource, parameters: URLSearchParam
     const { entries } = (await answer.json()) as { readonly entries: readonly unknown[] };
     return new Response(entries.map((entry) => `${JSON.stringify(entry)}\n`).join(""));
   };
-  // The table is read twice. A mistake in the filter shows in the first answer.
+  // The entries are read twice. An invalid filter is reported from the first response.
   const first = await exported();
   if (!first.ok) return first;
   let unread: Response | undefined = first;

@@ -14,7 +14,7 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
 });
 
-/** Runs `work` against a server on a unix socket. Without a listener, there is no server. */
+/** Runs `work` against a server on a Unix socket. If `listener` is undefined, no server is started. */
 const against = async <T>(listener: RequestListener | undefined, work: (daemon: DaemonClient) => Promise<T>) => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-client-"));
   cleanups.push(() => rm(directory, { recursive: true }));
@@ -27,7 +27,7 @@ const against = async <T>(listener: RequestListener | undefined, work: (daemon: 
   return withDaemon({ config: { adminBindPath } as Config, file: "server.toml" }, work);
 };
 
-/** Sends `start`, then closes the connection in the middle of the answer. */
+/** Sends `start`, then closes the connection in the middle of the response. */
 const cutBehind =
   (start: string): RequestListener =>
   (_, response) =>
@@ -39,7 +39,7 @@ const read = async <T>(items: AsyncIterable<T>, into: T[]): Promise<void> => {
   for await (const item of items) into.push(item);
 };
 
-it("sends JSON with its length for every method, and returns the JSON of the answer", async () => {
+it("sends a JSON body with Content-Length for every method, and parses the JSON response", async () => {
   const echo: RequestListener = async (request, response) => {
     const { "content-type": type, "content-length": length } = request.headers;
     response.end(JSON.stringify({ method: request.method, url: request.url, type, length, body: await text(request) }));
@@ -57,7 +57,7 @@ it("sends JSON with its length for every method, and returns the JSON of the ans
   });
 });
 
-it("reads an answer in chunks that cut its characters", async () => {
+it("decodes a chunked response whose chunks split multi-byte characters", async () => {
   const json = Buffer.from(JSON.stringify({ name: "é 𐀀\r\n\r\n0\r\n", long: "x".repeat(300_000) }));
   const inChunks: RequestListener = (_, response) => {
     for (let at = 0; at < 20; at += 1) response.write(json.subarray(at, at + 1));
@@ -66,18 +66,18 @@ it("reads an answer in chunks that cut its characters", async () => {
   expect(await against(inChunks, ({ json }) => json(GET))).toEqual(JSON.parse(json.toString()));
 });
 
-it("sends no path that would be more than one", async () => {
+it("rejects a request path that would inject a second HTTP request", async () => {
   const count: RequestListener = (_, response) => void response.end("1");
   const path = "/v1/x HTTP/1.1\r\nHost: a\r\n\r\nDELETE /v1/y";
   await expect(against(count, ({ json }) => json({ method: "GET", path }))).rejects.toThrow("unescaped characters");
 });
 
-it("returns undefined for an answer without a body", async () => {
+it("returns undefined for a response without a body", async () => {
   const empty: RequestListener = (_, response) => void response.writeHead(204).end();
   expect(await against(empty, (daemon) => daemon.json({ method: "DELETE", path: "/v1/x" }))).toBeUndefined();
 });
 
-it("throws a refusal as an error, or returns it as a response to pass on", async () => {
+it("throws an error response from json(), but returns it unchanged from response()", async () => {
   const refuse: RequestListener = (_, response) =>
     void response
       .writeHead(409, { "content-type": "application/problem+json" })
@@ -95,7 +95,7 @@ it("reports that the daemon is not running when no process listens", async () =>
   await expect(against(undefined, (daemon) => daemon.json(GET))).rejects.toMatchObject({ code: "daemon_not_running" });
 });
 
-it("reports a connection that ends before or within the answer", async () => {
+it("reports daemon_gone when the connection closes before or during the response", async () => {
   const gone = { code: "daemon_gone" };
   await expect(
     against(
@@ -115,7 +115,7 @@ it("reports a connection that ends before or within the answer", async () => {
   expect(Buffer.concat(bytes).toString()).toBe("abc");
 });
 
-it("closes the connection when the caller stops reading an answer", async () => {
+it("closes the connection when the caller stops reading a response", async () => {
   let closed: Promise<unknown> | undefined;
   const endless: RequestListener = (_, response) => {
     closed = once(response, "close");
@@ -140,7 +140,7 @@ it("rejects with an AbortError when the request is interrupted", async () => {
 describe("requests in quick succession", () => {
   const request = { method: "POST", path: "/v1/transactions", body: {} } as const;
 
-  it("share a connection, unless it was idle for long", async () => {
+  it("consecutive requests share a connection unless it has been idle too long", async () => {
     const sockets = new Set<Socket>();
     const count: RequestListener = ({ socket }, response) => void response.end(String(sockets.add(socket).size));
     await against(count, async ({ json }) => {
@@ -152,7 +152,7 @@ describe("requests in quick succession", () => {
     });
   });
 
-  it("report a daemon that has stopped meanwhile as one that is not running", async () => {
+  it("reports daemon_not_running when the daemon stops between two requests", async () => {
     const answers: RequestListener[] = [
       (_, response) => void response.end("1"),
       ({ socket }, response) => {

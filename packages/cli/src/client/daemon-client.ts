@@ -11,21 +11,24 @@ import { problemOf } from "./problem-of.js";
 export interface DaemonRequest {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
   readonly path: string;
-  /** Sent as JSON. */
+  /** The request body, which is sent as JSON. */
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal;
 }
 
-/** Every call throws a `CommandError` if the daemon is not running, denies access, or reports an error. */
+/**
+ * An HTTP client for the daemon's admin socket. Every method throws a `CommandError` if the daemon is not running,
+ * denies access, or reports an error.
+ */
 export interface DaemonClient {
-  /** The JSON of the answer; `undefined` if it has no body. */
+  /** Returns the parsed JSON response, or `undefined` if the response has no body. */
   json<T>(request: DaemonRequest): Promise<T>;
-  /** The JSON lines of the answer as they arrive. */
+  /** Yields each line of an NDJSON response as it arrives. */
   lines<T>(request: DaemonRequest): AsyncIterable<T>;
-  /** The bytes of the answer as they arrive. */
+  /** Yields the bytes of the response as they arrive. */
   bytes(request: DaemonRequest): AsyncIterable<Uint8Array>;
-  /** The unchanged answer, even if it is an error, for callers that pass it on. */
+  /** Returns the raw response, even for an error status, so that the caller can proxy it. */
   response(request: DaemonRequest): Promise<DaemonResponse>;
   close(): void;
 }
@@ -53,23 +56,25 @@ export const withDaemon = async <T>(place: DaemonPlace, work: (daemon: DaemonCli
 const CONNECTIONS = {
   keepAlive: true,
   maxSockets: 4,
-  /** Of an idle one. The daemon closes it after five seconds, perhaps just as the next request begins. */
+  /**
+   * The idle timeout. The daemon closes an idle connection after five seconds, which could race with the next request.
+   */
   timeout: 1_000,
-  // Otherwise Node.js looks for an address in the host's name, which costs a command more than its request.
+  // Without this option, Node.js checks whether the host name is an IP address, which takes longer than the request.
   ...{ servername: "" },
 };
 
 const UNAVAILABLE = 503;
 
 const connectDaemon = (place: DaemonPlace): DaemonClient => {
-  // Loading the HTTP client takes a while, so create no agent before it is needed.
+  // Loading the HTTP client is slow, so the agent is created only when it is needed.
   let agent: Agent | undefined;
   const respond = async (request: DaemonRequest): Promise<IncomingMessage> => {
     agent ??= new Agent(CONNECTIONS);
     const over = (one: Agent) => readingFrom(place, () => responseTo(one, place, request));
     const response = await over(agent);
     if (response.statusCode !== UNAVAILABLE) return response;
-    // A daemon that stops refuses the request. A new connection tells whether it still listens.
+    // A daemon that is shutting down responds with 503. Retry on a new connection to see whether it is still listening.
     response.destroy();
     return over(new Agent({ ...CONNECTIONS, keepAlive: false }));
   };
@@ -109,7 +114,7 @@ const connectDaemon = (place: DaemonPlace): DaemonClient => {
   };
 };
 
-/** Node.js's client refuses a path with other characters. */
+/** Matches the request paths that Node.js's HTTP client accepts. */
 const PLAIN_PATH = /^[!-~]+$/;
 
 const isPlainGet = ({ method, path, body, headers, signal }: DaemonRequest): boolean =>
@@ -121,7 +126,10 @@ const get = async (place: DaemonPlace, path: string): Promise<string> => {
   return text;
 };
 
-/** No timeout, because requests for a whole database take long. The user can interrupt them. */
+/**
+ * Sends a request without a timeout, because requests that cover the whole database are slow. The user can interrupt
+ * them.
+ */
 const responseTo = (
   agent: Agent,
   { config }: DaemonPlace,
@@ -141,7 +149,7 @@ const responseTo = (
       ...(signal && { signal }),
     });
     request.on("error", reject).once("response", (response) => {
-      // The reader of the response receives errors. Ignore them if there is no reader any more.
+      // Errors reach whoever reads the response. This listener prevents a crash when nothing is reading it any more.
       resolve(response.on("error", () => undefined));
     });
     request.end(bytes);

@@ -6,10 +6,10 @@ export interface PlainAnswer {
 }
 
 /**
- * Sends a GET request over a unix socket, and reads the whole answer. Node.js's HTTP client takes most short commands
- * longer to load and use than the rest of their work.
+ * Sends a GET request over a Unix socket and reads the whole response. This bypasses Node.js's HTTP client, which takes
+ * longer to load than most short commands take to run.
  *
- * Rejects with an error of the socket, or with `ECONNRESET` if the connection ends before the answer does.
+ * Rejects with the socket's error, or with `ECONNRESET` if the connection closes before the response is complete.
  */
 export const plainGet = (socketPath: string, path: string): Promise<PlainAnswer> =>
   new Promise((resolve, reject) => {
@@ -25,7 +25,7 @@ export const plainGet = (socketPath: string, path: string): Promise<PlainAnswer>
     socket.write(`GET ${path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n`);
   });
 
-/** Parses a whole answer (RFC 9112); `undefined` if it is cut off. */
+/** Parses a complete HTTP response (RFC 9112). Returns `undefined` if the response is truncated. */
 const parsedAnswer = (bytes: Buffer): PlainAnswer | undefined => {
   const headEnd = bytes.indexOf("\r\n\r\n");
   if (headEnd < 0) return undefined;

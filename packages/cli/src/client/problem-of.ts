@@ -1,6 +1,6 @@
 import { CommandError, EXIT_CODE, type ExitCode } from "@concordat/system";
 
-/** From problem+json (RFC 9457). */
+/** An error that the daemon reported as problem+json (RFC 9457). */
 export class DaemonProblem extends CommandError {
   constructor(
     readonly status: number,

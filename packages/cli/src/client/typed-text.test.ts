@@ -4,12 +4,12 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { expectWholeArguments, readText } from "./typed-text.js";
 
-it("refuses an argument that has lost letters of another encoding", () => {
+it("rejects an argument that contains Unicode replacement characters", () => {
   expect(() => expectWholeArguments(["put", '{"title":"Gr\ufffd\ufffde"}'])).toThrow("is not valid UTF-8");
   expect(() => expectWholeArguments(["put", '{"title":"Größe"}'])).not.toThrow();
 });
 
-it("reads a file as PowerShell writes it, and names the line of what it cannot read", async () => {
+it("reads a UTF-16 file from PowerShell, and reports the line of invalid UTF-8", async () => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const file = join(directory, "token");

@@ -3,7 +3,9 @@ import { buffer } from "node:stream/consumers";
 import { isDamagedText, strictText, TextError } from "@concordat/config";
 import { CommandError, EXIT_CODE } from "@concordat/system";
 
-/** The text of a file, or of stdin for `-`. Throws a `CommandError` if a letter of it would be lost. */
+/**
+ * Reads a text file, or stdin if `file` is `-`. Throws a `CommandError` if the content cannot be decoded without loss.
+ */
 export const readText = async (file: string): Promise<string> => {
   const bytes = file === "-" ? await buffer(process.stdin) : await readFile(file);
   try {
@@ -21,7 +23,7 @@ export const readText = async (file: string): Promise<string> => {
   }
 };
 
-/** Refuses arguments in which Node.js has replaced letters of another encoding. */
+/** Rejects arguments that were not valid UTF-8, in which Node.js has already substituted replacement characters. */
 export const expectWholeArguments = (args: readonly string[]): void => {
   const damaged = args.find(isDamagedText);
   if (damaged === undefined) return;

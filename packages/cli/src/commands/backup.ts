@@ -34,7 +34,10 @@ export const addBackup = (program: Command): void => {
   });
 };
 
-/** Members tell each other of the last backup. A node that cannot be told reads it in its file at the next start. */
+/**
+ * Records the backup so that the node can report it to the other members. If the daemon cannot be reached, the record
+ * is written to a file that the node reads at its next start.
+ */
 const note = async (
   { loadConfig, withDaemon }: CommandContext,
   made: { readonly createdAtMicros: number; readonly entries: number },
@@ -52,7 +55,7 @@ const note = async (
 
 type Append = (bytes: Uint8Array) => Promise<void>;
 
-/** Checks the backup while writing it, so that an incomplete one is reported. */
+/** Writes the backup and verifies it at the same time, so that an incomplete backup is reported as an error. */
 const backUp = async (context: CommandContext, append: Append, signal: AbortSignal): Promise<BackupSummary> => {
   const write = (backup: AsyncIterable<Uint8Array>) => checked(context.terminal, appended(backup, append));
   try {

@@ -12,14 +12,14 @@ import { createTerminal, type Terminal } from "../terminal/terminal.js";
 
 export interface CommandContext {
   readonly terminal: Terminal;
-  /** As the user wrote it. */
+  /** The path of the configuration file, as the user typed it. */
   readonly file: string;
   /**
-   * The file's configuration. If it has errors, that of the node that runs with an earlier state of it. Throws a
-   * `CommandError` that lists the errors if none does.
+   * Loads the configuration file. If the file has errors, returns the configuration that the running node loaded
+   * earlier. If no node is running either, throws a `CommandError` that lists the errors.
    */
   loadConfig(): Promise<Config>;
-  /** Asks the running node, also if the file names another socket by now. */
+  /** Calls `work` with a client for the running node, even if the file now specifies a different admin socket. */
   withDaemon<T>(work: (daemon: DaemonClient) => Promise<T>): Promise<T>;
 }
 
@@ -28,7 +28,10 @@ export interface CommonOptions {
   readonly json?: boolean;
 }
 
-/** Adds the common options, an example and the work to `command`, which reports an error of the work in a sentence. */
+/**
+ * Adds the common options, a usage example and the action to `command`. Errors thrown by `work` are printed without a
+ * stack trace.
+ */
 export const defineCommand = <Values extends unknown[], Options extends OptionValues>(
   command: Command<Values, Options>,
   example: string,
@@ -83,7 +86,7 @@ const perform = async (
     printFailure(terminal, failure);
     return failure.exitCode;
   } finally {
-    // Root often types what the node then has to read as another user.
+    // Commands are often run as root, but the node must be able to read the resulting files as its own user.
     if (process.getuid?.() === 0) await giveFilesToOwner(file);
   }
 };
@@ -121,7 +124,7 @@ const printFailure = (terminal: Terminal, { message, remedy, details, code }: Fa
 export const isNotRunning = (error: unknown): boolean =>
   error instanceof CommandError && error.exitCode === EXIT_CODE.daemonNotRunning;
 
-/** Asks the daemon. If it is not running, does the work without it. */
+/** Calls `ask` with a client for the daemon, or calls `whenStopped` if the daemon is not running. */
 export const withDaemonOr = async <T>(
   { withDaemon }: CommandContext,
   ask: (daemon: DaemonClient) => Promise<T>,
@@ -135,7 +138,7 @@ export const withDaemonOr = async <T>(
   return whenStopped();
 };
 
-/** Opens the database of a node that is not running, under the daemon's lock and without partners. */
+/** Opens the database of a stopped node, holding the daemon's lock and without starting replication. */
 export const withStoppedReplica = async <T>(
   { loadConfig }: CommandContext,
   work: (replica: Replica) => Promise<T>,

@@ -23,7 +23,7 @@ export const addCompact = (program: Command): void => {
     );
     const compacted = done(outcome);
     const { bytes, discardedFiles, entries, left, unreadable } = compacted;
-    // A daemon of an earlier version names these alone.
+    // Older daemons report only `discardedFiles`.
     const places =
       left ?? discardedFiles.map(({ path }) => ({ path, is: "still has entries that nobody has deleted" }));
     return {

@@ -3,7 +3,10 @@ import { commandTree } from "../reference/command-tree.js";
 import { completionScript, SHELLS } from "../reference/shell-completion.js";
 import { writeOutput } from "../terminal/standard-output.js";
 
-/** Derives the script from the running program, so that it includes every command. */
+/**
+ * Adds `concordat completion`. The script is generated from the command definitions, so it always includes every
+ * command.
+ */
 export const addCompletion = (program: Command): void => {
   program
     .command("completion")

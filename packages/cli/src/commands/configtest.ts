@@ -16,7 +16,7 @@ export const addConfigtest = (program: Command): void => {
     if (!result.ok) return refused(result.errors, result.errors.map(formatIssue));
     const { configCautions, configRefusals, unaskedServer } = await import("@concordat/daemon/config-refusals");
     const refusals = await configRefusals(result.config);
-    // They belong to no single line.
+    // These errors do not belong to a particular line of the file.
     const place = { file, line: 1, column: 1, text: "", sourceLine: "" };
     if (refusals.length > 0)
       return refused(

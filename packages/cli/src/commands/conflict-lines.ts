@@ -6,9 +6,10 @@ import type { ServerNames } from "./server-names.js";
 import { unreadText } from "./unread-text.js";
 
 /**
- * Formats a conflict: what won and why, where each side was written, and the commands that settle it.
- * @param file the configuration file, if commands need it with `-c`
- * @param names the nodes that are known by their servers
+ * Formats a conflict: which side won and why, where each side was written, and the commands that resolve it.
+ *
+ * @param file the configuration file, if the printed commands need `-c`
+ * @param names the names of the known nodes, by server UUID
  */
 export const conflictLines = (
   conflict: ConflictJson,
@@ -32,7 +33,7 @@ export const conflictLines = (
   ];
 };
 
-/** What the conflicts of one cause are, and the commands that settle them all. */
+/** Formats a group of conflicts that share a cause, with the commands that resolve all of them. */
 export const causeLines = (
   cause: string,
   conflicts: readonly [ConflictJson, ...ConflictJson[]],

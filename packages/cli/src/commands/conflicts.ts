@@ -23,7 +23,7 @@ export const addConflicts = (program: Command): void => {
 const pageOf = (daemon: DaemonClient, query: Readonly<Record<string, string>>): Promise<ConflictPageJson> =>
   daemon.json({ method: "GET", path: `/v1/conflicts?${new URLSearchParams(query)}` });
 
-/** By cause, in the order of the list. */
+/** Conflicts grouped by cause, in list order. */
 type Causes = Map<string, ConflictJson[]>;
 
 const addList = (conflicts: Command): void => {
@@ -58,7 +58,7 @@ const addList = (conflicts: Command): void => {
   });
 };
 
-/** Earlier versions of the node name none. */
+/** Returns the cause of a conflict, or its ID for older nodes, which do not report causes. */
 const causeOf = ({ cause, id }: ConflictJson): string => cause ?? id;
 
 const addShow = (conflicts: Command): void => {
@@ -80,7 +80,7 @@ const addShow = (conflicts: Command): void => {
   });
 };
 
-/** The conflict with the id, or all of the cause. */
+/** Fetches the conflict with this ID, or else all conflicts with this cause. */
 const foundBy = async (daemon: DaemonClient, id: string): Promise<readonly [ConflictJson, ...ConflictJson[]]> => {
   try {
     return [await daemon.json({ method: "GET", path: pathOf(id) })];
@@ -126,7 +126,7 @@ const addResolve = (conflicts: Command): void => {
   });
 };
 
-/** The ids of those that `action` can settle, page after page. A settled one leaves the list. */
+/** Yields the IDs of the conflicts that `action` can resolve, one page at a time. */
 async function* conflictsFor(daemon: DaemonClient, kind: string | undefined, action: string): AsyncGenerator<string> {
   let after = "";
   do {

@@ -36,7 +36,7 @@ const addGet = (entry: Command): void => {
   defineCommand(command, `concordat entry get ${EXAMPLE_UUID}`, ({ terminal, withDaemon }, _, uuid) =>
     withDaemon(async (daemon) => {
       const found = await daemon.json<EntryJson>({ method: "GET", path: pathOf(uuid) });
-      // Scripts get the uuids of servers, which are right for good.
+      // JSON output keeps the server UUIDs, because they never change, unlike node names.
       if (terminal.json) return entryAnswer(found);
       const names = serverNamesOf(await daemon.json<NodeStatus>({ method: "GET", path: "/v1/status" }));
       const written = Object.entries(found.written ?? {}).map(([name, { at, server }]) => [
@@ -123,7 +123,7 @@ const addList = (entry: Command): void => {
 
 const write = async ({ withDaemon }: CommandContext, request: DaemonRequest): Promise<Answer> => {
   const entry = await withDaemon((daemon) => daemon.json<EntryJson>(request));
-  // People know when and where they wrote.
+  // The user has just made this write, so its time and node are not worth showing.
   const { written: _, ...shown } = entry;
   return entryAnswer(entry, shown);
 };
@@ -137,7 +137,10 @@ const EXAMPLE_UUID = "3f2b8c1e-9d4a-4e6f-8a7b-5c0d1e2f3a4b";
 
 const pathOf = (uuid: string): string => `/v1/entries/${encodeURIComponent(uuid)}`;
 
-/** Whether the argument holds attributes instead of a uuid. An absent one means attributes from stdin. */
+/**
+ * Returns whether the argument holds attributes rather than a UUID. A missing argument means that the attributes come
+ * from stdin.
+ */
 const isAttributes = (argument: string | undefined): boolean => argument === undefined || /^\s*[{[-]/.test(argument);
 
 const readAttributes = async (argument?: string): Promise<JsonObject> => (await readEntry(argument)).attributes;
@@ -147,7 +150,10 @@ interface GivenEntry {
   readonly attributes: JsonObject;
 }
 
-/** Reads attributes from the argument, or from stdin if it is absent or `-`. Accepts a whole entry as well. */
+/**
+ * Reads attributes from the argument, or from stdin if the argument is missing or `-`. Also accepts a complete entry
+ * object.
+ */
 const readEntry = async (argument = "-"): Promise<GivenEntry> => {
   if (argument === "-" && process.stdin.isTTY) throw usageError("say which attributes, as an argument or on stdin");
   const json = parsed(argument === "-" ? await readText("-") : argument);

@@ -35,14 +35,20 @@ export interface Choices extends OpenOptions {
   readonly dryRun?: boolean | undefined;
 }
 
-/** What an answer of the user changes in a request. */
+/** The parts of an import request that depend on the user's answers. */
 type Chosen = Pick<ImportRequest, "key" | "replaces" | "attempt">;
 
-/** The import of one file into a running node: show, compare, ask, write, report. */
+/**
+ * Imports one file into a running node: shows the plan, compares the rows with existing entries, asks for confirmation,
+ * writes, and reports.
+ */
 export class FileImport {
   readonly #sending: SendOptions;
 
-  /** @param mayBeRefused whether comparing can tell anything: in an empty database, only a file contradicts itself */
+  /**
+   * @param mayBeRefused whether a comparison could reject the file. In an empty database, that happens only if the file
+   * contradicts itself.
+   */
   private constructor(
     private readonly terminal: Terminal,
     private readonly options: Choices,
@@ -53,7 +59,7 @@ export class FileImport {
     post: SendOptions["post"],
   ) {
     const [name, last] = [nameOfImport(file), imports.find((one) => one.file === nameOfImport(file))];
-    // Taking it back then covers both parts.
+    // An interrupted import continues under its old ID, so that an undo covers both parts.
     const goesOn = last && !last.isComplete && last.undoneAt === undefined && file !== "-" && !options.restart;
     const attempt = randomUUID() as Uuid;
     const request = { ...opened.request, id: goesOn ? last.id : attempt, attempt, file: name };
@@ -106,7 +112,11 @@ export class FileImport {
     };
   }
 
-  /** Writes nothing. @throws CommandError if the file cannot be imported as one list */
+  /**
+   * Compares the file with the existing entries, without writing anything.
+   *
+   * @throws CommandError if the file contradicts itself or the existing entries
+   */
   async #compare(chosen?: Chosen): Promise<SentRows> {
     const request = { ...this.#sending.request, ...chosen, isPlan: true };
     const plan = await sendRows(this.opened.rowsBefore(), { ...this.#sending, request });
@@ -114,7 +124,7 @@ export class FileImport {
     return plan;
   }
 
-  /** What the same command does without `--dry-run`, if it asks nobody. */
+  /** Describes what the same command would do without `--dry-run` and without prompts. */
   async #foretell(plan: SentRows, decision: Decision): Promise<readonly string[]> {
     if (decision.kind === "put-back")
       return [
@@ -125,7 +135,11 @@ export class FileImport {
     return [`${doubtWords(decision.doubt)}: ${doubtRefusal(this.file, decision.doubt).remedy}`];
   }
 
-  /** `undefined` if there is nothing to send. @throws CommandError if the user cancels, or cannot be asked */
+  /**
+   * Asks the user how to proceed, if necessary. Returns `undefined` if there is nothing to send.
+   *
+   * @throws CommandError if the user cancels, or if an answer is required and there is no terminal
+   */
   async #ask(plan: SentRows | undefined, decision: Decision): Promise<Chosen | undefined> {
     const { terminal, options, file } = this;
     const mayAsk = terminal.interactive && !options.yes;
@@ -144,7 +158,8 @@ export class FileImport {
     }
     if (!mayAsk || decision.kind === "note") return {};
     for (const line of plan ? reportLines(plan, true) : []) terminal.say(line);
-    // Others may have made entries while the question waited, so the node searches anew.
+    // Other clients may have created entries while the prompt was open, so a new attempt ID makes the node search
+    // again.
     if (await confirm("Import it?")) return { attempt: randomUUID() };
     throw new CommandError("nothing was imported", { code: "cancelled" });
   }
@@ -166,16 +181,16 @@ export class FileImport {
 const UNEDITED = "Nothing in this export was edited";
 const IMPORTED_BEFORE = "this export was imported before, and puts nothing back: --replace does so again";
 
-/** The absolute path of a file, or `-`. */
+/** Returns the name under which an import is recorded: the file's absolute path, or `-` for stdin. */
 export const nameOfImport = (file: string): string => (file === "-" ? file : resolve(file));
 
-/** The latest first. */
+/** Fetches the node's past imports, newest first. */
 export const importsOf = (daemon: DaemonClient): Promise<readonly ImportSummary[]> =>
   daemon.json({ method: "GET", path: "/v1/admin/imports" });
 
 export const undoCommand = (id: Uuid): string => commandText(run("import", "--undo", id.slice(0, 8)));
 
-/** 0.1.0 noted beside a file where it was cut. */
+/** Removes the progress file that version 0.1.0 left next to a file whose import was interrupted. */
 const forgetReleasedImport = async (file: string): Promise<void> => {
   const text = await readFile(`${file}.import`, "utf8").catch(() => "");
   if (file !== "-" && text.includes('"importUuid"')) await rm(`${file}.import`, { force: true });

@@ -48,7 +48,7 @@ export const addImport = (program: Command): void => {
     )
     .option("--encoding <name>", "of a text that is not UTF-8, such as windows-1252", knownEncoding);
   const example = "concordat import entries.ndjson\nconcordat import --undo entries.ndjson";
-  // The last import needs no name.
+  // Without a file argument, --undo applies to the last import.
   command.on("option:undo", () => file.argOptional());
   defineCommand(command, example, (context, options, name) =>
     options.undo ? undo(context, options, name) : importFile(context, options, name),

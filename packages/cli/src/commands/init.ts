@@ -29,7 +29,10 @@ export const addInit = (program: Command): void => {
   });
 };
 
-/** @param options without an origin, the node has no open port, and the name of this machine */
+/**
+ * Creates the configuration and identity of a new node. Without `origin`, the node is outbound-only and is named after
+ * this machine.
+ */
 export const newNode = async (file: string, { origin, bindaddress, dbPath }: Partial<InitOptions>) => {
   const { hostName, initializeNode } = await import("@concordat/daemon/setup");
   return initializeNode(file, {

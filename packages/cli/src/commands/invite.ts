@@ -66,7 +66,8 @@ export const addInvite = (program: Command): void => {
         ...(removal ? ["this node was removed from its topology: the token is for a new one, which begins here"] : []),
         ...siteLines(answer),
         `this token lets one ${answer.site ? "site" : "node"} join, until ${timeText(answer.expiresAt)}:`,
-        // The comment at the end keeps this node's configuration file out of a command for another machine.
+        // The trailing shell comment stops `namingFile` from adding this node's `-c` option to a command for another
+        // machine.
         ...(name === undefined && answer.site === undefined
           ? [
               `  concordat join ${answer.token} --origin repl://ITS-NAME:8444   # on the new machine`,
@@ -80,7 +81,7 @@ export const addInvite = (program: Command): void => {
   addRevoke(invite);
 };
 
-/** An option that is given again adds its areas. */
+/** Parses a comma-separated list of areas. If the option is repeated, the lists are combined. */
 const areasIn = (text: string, before: readonly string[] = []): readonly string[] => [
   ...before,
   ...text.split(",").map((area) => area.trim()),

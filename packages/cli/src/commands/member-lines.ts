@@ -5,10 +5,10 @@ import { formatDuration } from "@concordat/system";
 import { printable } from "../terminal/printable.js";
 import { formatTable } from "../terminal/table.js";
 
-/** Members exchange reports more often than this, so an older report means that the node is not taking part. */
+/** Members exchange reports more often than this, so an older report means that the node is offline. */
 const FRESH_MS = 60_000;
 
-/** Formats one line for each member, and one for each action that an operator has to take. */
+/** Formats a table of the members, followed by one line for each action that an operator has to take. */
 export const memberLines = (
   { members, waiting, approved = [], recoveries, isInUseElsewhere, original, removal }: MembersAnswer,
   nowMs: number,
@@ -84,7 +84,7 @@ export const partnerTables = (members: readonly MemberJson[]): string[] => {
   const isReader = members.some(({ isSelf, role }) => isSelf && role === "reader");
   return members.flatMap(({ isSelf, origin, role, certificates }) => {
     const [certificate] = certificates;
-    // No table can name a node that nobody connects to.
+    // An outbound-only node has no address, so it cannot be configured as a table.
     if (isSelf || !origin?.includes("://") || certificate === undefined || (isReader && role === "reader")) return [];
     const type = role === "reader" ? "allow-pull" : isReader ? "pull" : "mutual-pull";
     return [`[replication."${origin}"]`, `type = "${type}"`, `${CERTIFICATE_KEYS[type]} = "${certificate}"`, ""];

@@ -130,7 +130,7 @@ const addRename = (members: Command): void => {
   });
 };
 
-/** An origin in its normal form, or an id. */
+/** Normalises an origin. Any other string is returned unchanged, because it may be a member ID. */
 const nameOf = (node: string): string => {
   const parsed = parseNodeName(node);
   return parsed.ok ? parsed.origin.text : node;

@@ -46,7 +46,7 @@ export const addRefresh = (program: Command): void => {
 
 type LocalDeletions = "keep" | "undo";
 
-/** What to do with changes that only this node has. */
+/** What to do with changes that exist only on this node. */
 interface Decision {
   readonly discardLocalChanges?: boolean | undefined;
   readonly keepLocalChanges?: boolean | undefined;

@@ -6,7 +6,7 @@ import type { DaemonClient } from "../client/daemon-client.js";
 import { defineCommand, isNotRunning } from "./command-context.js";
 import { withMembers } from "./with-members.js";
 
-/** Reachable partners answer well within this time. */
+/** How long to wait for partners to accept the new certificate. Reachable partners respond much sooner. */
 const PATIENCE_MS = 5_000;
 const POLL_INTERVAL_MS = 100;
 

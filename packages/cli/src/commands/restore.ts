@@ -44,7 +44,7 @@ export const addRestore = (program: Command): void => {
           signal,
         );
         await checkFile(context, source.path, signal);
-        // Without a terminal, restore without asking: the user named the file, and everything that it replaces is kept.
+        // Without a terminal, restore without asking. The user chose the file, and the replaced data is kept.
         return await restore(context, source.path, discardLocalChanges || !context.terminal.interactive);
       } catch (error) {
         throw signal.aborted ? new CommandError(CANCELLED, { code: "cancelled" }) : error;
@@ -64,7 +64,7 @@ const CANCELLED = "cancelled: nothing changed";
 const bytesOf = (file: string, signal: AbortSignal): AsyncIterable<Uint8Array> =>
   createReadStream(file, { highWaterMark: 256 * 1024, signal });
 
-/** Checks the complete file before the node does anything. */
+/** Verifies the whole backup file before the node is touched. */
 const checkFile = async ({ terminal }: CommandContext, file: string, signal: AbortSignal): Promise<void> => {
   const { checkBackup } = await import("@concordat/replica");
   const progress = reportProgress(terminal, "checking");
@@ -88,7 +88,7 @@ const restore = async (
   return EXIT_CODE.confirmationNeeded;
 };
 
-/** Restores a stopped node, under the lock that a daemon would hold. */
+/** Restores a stopped node while holding the daemon's lock. */
 const restoreStopped = async (
   { loadConfig, terminal }: CommandContext,
   { file, discardLocalChanges }: { readonly file: string; readonly discardLocalChanges: boolean },

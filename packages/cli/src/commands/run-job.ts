@@ -10,15 +10,15 @@ interface JobRequest {
   readonly signal?: AbortSignal;
 }
 
-/** What jobs report. Some only estimate how many entries there are. */
+/** A progress report from a job. Some jobs can only estimate the total number of entries. */
 interface JobProgress extends Progress {
   readonly kind: "progress";
   readonly entriesEstimate?: number;
-  /** Of a join. */
+  /** The current step. Only a join reports it. */
   readonly step?: string;
 }
 
-/** Has the daemon do a long job, which answers with its progress, and then with an outcome. */
+/** Starts a long-running job in the daemon, passes on its progress reports, and returns its outcome. */
 export const outcomeOf = async <Outcome>(
   daemon: DaemonClient,
   request: JobRequest,
@@ -42,13 +42,17 @@ export interface JobControl {
 }
 
 interface Job extends Omit<JobRequest, "signal"> {
-  /** Shown beside the progress. */
+  /** The label that is shown next to the progress bar. */
   readonly label: string;
-  /** Said after Ctrl-C, which ends the job. */
+  /** The message to print when Ctrl-C cancels the job. */
   readonly cancelled: string;
 }
 
-/** Shows the progress of a job. @param whenStopped does it if the daemon is not running */
+/**
+ * Runs a job in the daemon and shows its progress.
+ *
+ * @param whenStopped runs the job in this process if the daemon is not running
+ */
 export const runJob = <Outcome>(
   context: CommandContext,
   { label, cancelled, ...request }: Job,
@@ -79,7 +83,12 @@ interface Failed {
   readonly message: string;
 }
 
-/** The outcome, unless the job was refused or failed. @throws CommandError @param remedy of a failure */
+/**
+ * Returns the outcome of a successful job.
+ *
+ * @param remedy the advice to print if the job failed
+ * @throws CommandError if the job was rejected or failed
+ */
 export const done = <Outcome extends { readonly kind: string }>(
   outcome: Outcome | Refused | Failed,
   remedy?: string,

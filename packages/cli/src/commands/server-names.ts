@@ -1,6 +1,6 @@
 import type { NodeStatus } from "@concordat/daemon";
 
-/** The nodes by the uuids of the servers under which they write, as far as this node knows them. */
+/** Maps server UUIDs to node names, for the nodes that this node knows. */
 export type ServerNames = ReadonlyMap<string, string>;
 
 export const serverNamesOf = ({ serverUuid, partners }: Pick<NodeStatus, "serverUuid" | "partners">): ServerNames =>

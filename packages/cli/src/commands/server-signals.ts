@@ -1,8 +1,8 @@
 import { EXIT_CODE } from "@concordat/system";
 
 /**
- * Handles signals from the start of the process. Without a listener, SIGHUP would end a starting node, and process 1 of
- * a container would ignore SIGTERM.
+ * Handles signals from the moment the process starts. Without a handler, SIGHUP would kill a node that is still
+ * starting, and PID 1 in a container would ignore SIGTERM.
  */
 export class ServerSignals {
   /** Resolves with the first SIGTERM or SIGINT. */
@@ -41,7 +41,7 @@ export class ServerSignals {
 
 let signals: ServerSignals | undefined;
 
-/** Installed by the first call. */
+/** Returns the process's signal handlers, installing them on the first call. */
 export const serverSignals = (): ServerSignals => {
   signals ??= new ServerSignals();
   return signals;

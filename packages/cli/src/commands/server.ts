@@ -13,7 +13,7 @@ export const addServer = (program: Command): void => {
     .description("run the node until SIGTERM or SIGINT; SIGHUP reloads the configuration");
   defineCommand(command, "concordat server -c server.toml", async ({ terminal, file }) => {
     const signals = serverSignals();
-    // Nothing is open yet, so exit immediately.
+    // If a stop signal arrives now, nothing is open yet, so the process can exit immediately.
     const config = await Promise.race([loadConfig(file), signals.stopped.then(() => undefined)]);
     if (config === undefined) return process.exit(EXIT_CODE.ok);
     const { createLogger, logConsoleOutput, startDaemon, tellReady, tellStopping } = await import("@concordat/daemon");
@@ -34,7 +34,7 @@ export const addServer = (program: Command): void => {
     );
 
     logger.info({ event: "server_ready", ...daemon.addresses }, "serving");
-    // Nobody has to read it.
+    // Do not await this write, because nothing may be reading stdout.
     void terminal.print(
       terminal.json ? JSON.stringify({ ready: true, ...daemon.addresses }) : readyLine(daemon.addresses),
     );
@@ -66,11 +66,16 @@ const logStorageLost = (logger: Logger, { code, message }: StorageError): ExitCo
   return EXIT_CODE.failed;
 };
 
-/** `ready replication=127.0.0.1:8444 admin=/…/concordat.sock`. Programs wait for the first word. */
+/**
+ * Formats a line such as `ready replication=127.0.0.1:8444 admin=/…/concordat.sock`. Scripts wait for its first word.
+ */
 const readyLine = (addresses: DaemonAddresses): string =>
   ["ready", ...Object.entries(addresses).map(([name, address]) => `${name}=${address}`)].join(" ");
 
-/** Longer than the daemon waits for running requests, and shorter than a service manager waits. */
+/**
+ * This timeout is longer than the daemon's grace period for running requests, and shorter than a service manager's stop
+ * timeout.
+ */
 const STOP_TIMEOUT_MS = 20_000;
 
 const stop = async (daemon: Daemon, logger: Logger): Promise<void> => {
@@ -83,7 +88,9 @@ const stop = async (daemon: Daemon, logger: Logger): Promise<void> => {
   logger.info({ event: "server_stopped" }, "stopped");
 };
 
-/** Exiting is safe: acknowledged changes are durable, and a supervisor starts the node again. */
+/**
+ * Exits on an uncaught error. This is safe because acknowledged changes are durable and a supervisor restarts the node.
+ */
 const exitOnUncaught = (logger: Logger): void => {
   const onUncaught = (err: unknown): void => {
     logger.fatal({ event: "uncaught_error", err }, "an error that nothing expected: exiting");

@@ -3,7 +3,7 @@ import { formatDuration } from "@concordat/system";
 import { formatTable } from "../terminal/table.js";
 import { defineCommand } from "./command-context.js";
 
-/** Prints exactly the line that goes into a partner's configuration. */
+/** Adds `show-replication-certificate`, which prints the certificate line for a partner's configuration. */
 export const addShowCertificate = (program: Command): void => {
   const command = program
     .command("show-replication-certificate")

@@ -12,7 +12,7 @@ const status = (health: "ok" | "degraded", states: Readonly<Record<string, strin
 const changes = (...[before, after]: Parameters<typeof stateChanges>) =>
   stateChanges(before, after).map(({ of, from, to }) => [of, from, to]);
 
-it("reports everything at first, and then only changes of state", () => {
+it("reports every state at first, and then only state changes", () => {
   const first = status("ok", { b: "in-sync", c: "in-sync" });
   expect(changes(undefined, first)).toEqual([
     ["node", undefined, "ok"],
@@ -33,7 +33,7 @@ it("reports added and removed partners", () => {
   ]);
 });
 
-it("reports once that the daemon stopped, and nothing about its partners", () => {
+it("reports a stopped daemon once, without reporting changes to its partners", () => {
   const stopped = { stopped: "the daemon is not running" };
   expect(changes(status("ok", { b: "in-sync" }), stopped)).toEqual([["node", "ok", "stopped"]]);
   expect(changes(stopped, stopped)).toEqual([]);

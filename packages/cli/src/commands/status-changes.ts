@@ -1,11 +1,11 @@
 import type { NodeStatus } from "@concordat/daemon";
 
 export interface StateChange {
-  /** A partner's origin, or `node`. */
+  /** A partner's origin, or `node` for this node. */
   readonly of: string;
-  /** `undefined` for a new partner. */
+  /** The previous state, or `undefined` for a new partner. */
   readonly from: string | undefined;
-  /** `undefined` for a removed partner. */
+  /** The new state, or `undefined` for a removed partner. */
   readonly to: string | undefined;
   readonly message: string;
   readonly remedy: string | undefined;
@@ -13,7 +13,7 @@ export interface StateChange {
 
 export type Seen = NodeStatus | { readonly stopped: string };
 
-/** What changed its state between `before` and `after`. Everything, if `before` is absent. */
+/** Returns the state changes between `before` and `after`. Without `before`, every state counts as changed. */
 export const stateChanges = (before: Seen | undefined, after: Seen): StateChange[] => {
   const [old, now] = [statesOf(before), statesOf(after)];
   const changed = [...now].filter(([of, { to }]) => old.get(of)?.to !== to);

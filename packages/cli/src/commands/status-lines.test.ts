@@ -9,7 +9,7 @@ describe("lagText", () => {
     [{ seconds: 3.2, secondsMax: 4, changes: 1_234 }, "3 s, ≤ 1,234 changes"],
     [{ seconds: 90 }, "1 min"],
     [{ seconds: 0, secondsMax: 7_200 }, "≤ 2 h"],
-  ])("shows %j as %s", (lag, text) => expect(lagText(lag)).toBe(text));
+  ])("formats the lag %j as %s", (lag, text) => expect(lagText(lag)).toBe(text));
 });
 
 describe("a domain that has had many servers", () => {
@@ -25,15 +25,15 @@ describe("a domain that has had many servers", () => {
       900,
       ["the domain has had 900 servers, and repl://old:8444 can replicate with up to 1,000: update concordat there"],
     ],
-  ])("of %i servers is reported with a remedy", (servers, lines) =>
+  ])("warns about an old partner's server limit only from 90 percent (%i servers)", (servers, lines) =>
     expect(serverLines({ partners, servers })).toEqual(lines),
   );
 
-  it("is not reported without the numbers, as by an older daemon", () =>
+  it("does not warn about the server limit when an older daemon reports no server count", () =>
     expect(serverLines({ partners, servers: undefined as unknown as number })).toEqual([]));
 });
 
-it("uses the singular for one, and names the configuration file in remedies", () => {
+it("uses singular nouns for a count of one, and adds the configuration file to remedies", () => {
   const plain = (text: string): string => text;
   const style = { bold: plain, dim: plain, good: plain, bad: plain };
   const remedies = [{ steps: [{ act: "run", argv: ["concordat", "reload"] }] }];
@@ -51,7 +51,7 @@ it("uses the singular for one, and names the configuration file in remedies", ()
   expect(text).toContain("  read_only is set\n  → concordat reload -c /etc/concordat/server.toml");
 });
 
-it("prints a remedy once for each partner, and times as local clocks show them", () => {
+it("prints each remedy once per partner, and prints times in the local time zone", () => {
   const plain = (text: string): string => text;
   const style = { bold: plain, dim: plain, good: plain, bad: plain };
   const origin = "repl://b:8444";

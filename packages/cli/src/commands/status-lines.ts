@@ -13,9 +13,10 @@ import { formatTable } from "../terminal/table.js";
 import type { Style } from "../terminal/terminal.js";
 
 /**
- * Formats a status: the verdict, then the node and each partner with its problems and their remedies.
+ * Formats the output of `concordat status`: the summary line, then the node and each partner with their problems and
+ * remedies.
  *
- * @param file the configuration file, if commands need it with `-c`
+ * @param file the configuration file, if the printed commands need `-c`
  */
 export const statusLines = (status: NodeStatus, style: Style, nowMs: number, file?: string): string[] => [
   (status.health === "ok" ? style.good : style.bad)(printable(status.verdict)),
@@ -41,13 +42,16 @@ const nodeLines = (status: NodeStatus, nowMs: number): string[] => {
   ];
 };
 
-/** Warn above this share of the servers that a partner's version supports. */
+/** Warn when the number of servers reaches this fraction of the maximum that a partner's version supports. */
 const SERVERS_WARNED_PART = 0.9;
 
-/** A version vector keeps every server that a domain ever had, and an older version supports only a limited number. */
+/**
+ * Warns about partners that are close to their server limit. A version vector keeps every server that the domain has
+ * ever had, and older versions support only a limited number.
+ */
 export const serverLines = ({ partners, servers }: Pick<NodeStatus, "partners" | "servers">): string[] =>
   partners.flatMap(({ origin, peer }) => {
-    // A daemon of an older version reports neither number.
+    // Older daemons report neither number.
     const { serversMax } = peer ?? {};
     if (serversMax === undefined || !(servers >= serversMax * SERVERS_WARNED_PART)) return [];
     const [count, most] = [servers, serversMax].map(formatCount);
@@ -69,11 +73,14 @@ const renewalLines = ({ renewal, learnedCertificatesFile }: NodeStatus, nowMs: n
 
 const HEAD = ["PARTNER", "STATE", "DIRECTION", "LAG", "BEHIND BY", "LAST PULL", "CERTIFICATE"];
 
-/** Conditions of that partner, or of the node itself. Refused connections are listed separately. */
+/**
+ * Returns the conditions of the given partner, or of the node itself if `origin` is undefined. Refused connections are
+ * listed separately.
+ */
 const conditionsOf = ({ conditions = [] }: NodeStatus, origin: string | undefined): readonly ConditionJson[] =>
   conditions.filter(({ partner, code }) => partner === origin && code !== "refused-connections");
 
-/** Omits the remedy if the lines of `partners` already have it. */
+/** Omits a condition's remedy if the same remedy is already printed for one of `partners`. */
 const withoutRepetition = (condition: ConditionJson, partners: readonly NodePartnerJson[]): Advice =>
   partners.some(({ remedy }) => remedy !== undefined && remedy === condition.remedy)
     ? { message: condition.message }
@@ -114,8 +121,8 @@ const NOT_APPLICABLE = "-";
 const UNKNOWN = "unknown";
 
 /**
- * `0 s`, `3 s, ≤ 12 changes`, or `≤ 2 h` if the partner has been silent for that long and no change is known to be
- * missing.
+ * Formats replication lag as `0 s` or `3 s, ≤ 12 changes`. The form `≤ 2 h` means that the partner has been silent for
+ * that long and no change is known to be missing.
  */
 export const lagText = (lag: LagJson | undefined): string => {
   if (lag === undefined) return UNKNOWN;
@@ -131,7 +138,7 @@ const behindText = (behindBy: NodePartnerJson["behindBy"]): string =>
 const changesText = (changes: number | undefined): string =>
   changes ? `, ≤ ${formatCount(changes)} ${changes === 1 ? "change" : "changes"}` : "";
 
-/** Of the certificate that is valid longest. */
+/** Formats the remaining lifetime of the certificate that expires last. */
 const expiryText = (certificates: readonly CertificateJson[], nowMs: number): string => {
   if (certificates.length === 0) return UNKNOWN;
   const lastMs = Math.max(...certificates.map(({ notAfter }) => Date.parse(notAfter)));
@@ -139,7 +146,7 @@ const expiryText = (certificates: readonly CertificateJson[], nowMs: number): st
   return (lastMs > nowMs ? `${formatDuration(lastMs - nowMs)} left` : "expired") + pins;
 };
 
-/** Explains every state except `in-sync`. */
+/** Returns the explanation of a partner's state, or nothing if the partner is in sync. */
 const explanation = (partner: NodePartnerJson, file: string | undefined): string[] => {
   const { state, message, catchingUp } = partner;
   if (state === "in-sync") return [];

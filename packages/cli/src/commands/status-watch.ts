@@ -8,8 +8,8 @@ import { type Seen, type StateChange, stateChanges } from "./status-changes.js";
 import { statusLines } from "./status-lines.js";
 
 /**
- * Shows the status until interrupted, also while the daemon restarts. Redraws a terminal; otherwise prints each change
- * of state once.
+ * Shows the status until interrupted, even while the daemon restarts. On a terminal the screen is redrawn. Otherwise
+ * each state change is printed once.
  */
 export const watchStatus = (
   terminal: Terminal,
@@ -26,7 +26,7 @@ export const watchStatus = (
   });
 };
 
-/** Continues if the daemon is not running, because it may come back. */
+/** Reads the status. A stopped daemon is not treated as an error, because it may restart. */
 const readOrStopped = (read: () => Promise<NodeStatus>): Promise<Seen> =>
   read().catch((error: unknown) => {
     if (error instanceof CommandError && STOPPED.has(error.code)) return { stopped: error.message };
@@ -42,13 +42,13 @@ const redraw = async (terminal: Terminal, seen: Seen, file: string | undefined):
   await terminal.write(new TextEncoder().encode(`${CLEAR_SCREEN}${lines.join("\n")}\n`));
 };
 
-/** With `--json`, prints the complete status once for all simultaneous changes. */
+/** Prints state changes. With `--json`, prints the complete status once for each batch of changes. */
 const tell = async (terminal: Terminal, seen: Seen, changes: readonly StateChange[]): Promise<void> => {
   if (terminal.json && changes.length > 0) return terminal.print(JSON.stringify(seen));
   for (const change of changes) await terminal.print(`${new Date().toISOString()} ${changeLine(change)}`);
 };
 
-/** `repl://b:8444 in-sync -> unreachable: …` */
+/** Formats a line such as `repl://b:8444 in-sync -> unreachable: …`. */
 const changeLine = ({ of, from, to, message, remedy }: StateChange): string => {
   const states = from === undefined ? to : `${from} -> ${to ?? "gone"}`;
   return `${of} ${states}: ${printable(message)}${remedy === undefined ? "" : ` (${printable(remedy)})`}`;

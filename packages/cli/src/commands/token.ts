@@ -15,7 +15,9 @@ import { formatTable } from "../terminal/table.js";
 import { usageError } from "../terminal/usage-error.js";
 import { defineCommand } from "./command-context.js";
 
-/** These commands change the node's files directly, whether the daemon is running or not. */
+/**
+ * Adds the `token` commands. They edit the node's files directly, so they work whether the daemon is running or not.
+ */
 export const addToken = (program: Command): void => {
   const token = program
     .command("token")

@@ -21,7 +21,7 @@ export const addUi = (program: Command, { uiDirectory }: { readonly uiDirectory:
   defineCommand(command, example, async (context, options, folder) => {
     const port = options.port === undefined ? undefined : portOf(options.port);
     const isReadOnly = options.readOnly === true;
-    // A page that only reads has its own place, so that no link to it leads to one that writes.
+    // A read-only UI gets its own address, so that its link can never lead to a UI that allows writes.
     const placeOf = (directory: string): string | undefined => (isReadOnly ? undefined : placeFileOf(directory));
     const serve = async (source: UiSource, placeFile?: string): Promise<ExitCode> => {
       const running = port === undefined && placeFile !== undefined ? await linkOfRunning(placeFile) : undefined;
@@ -50,7 +50,7 @@ export const addUi = (program: Command, { uiDirectory }: { readonly uiDirectory:
       return serve(source, placeOf(folder)).finally(() => replica.close());
     }
     return context.withDaemon(async (daemon) => {
-      // Report an unavailable daemon here instead of on the page.
+      // Fail here if the daemon is unavailable, rather than later in the browser.
       await daemon.json({ method: "GET", path: "/livez" });
       const { nodeSource } = await import("../ui/node-source.js");
       const source = nodeSource(daemon, { commandSuffix: commandSuffixOf(context.file), isReadOnly });
@@ -86,7 +86,7 @@ const portOf = (text: string): number => {
   throw usageError("--port takes a number from 0 to 65535");
 };
 
-/** The `-c` option for commands on the page, unless the file is the default one. */
+/** Returns the `-c` option for commands shown in the web UI, or an empty string for the default configuration file. */
 const commandSuffixOf = (file: string): string => {
   const named = namedFile(file);
   return named === undefined ? "" : ` ${commandText({ act: "run" }, named)}`;

@@ -5,12 +5,12 @@ import { unreadText } from "./unread-text.js";
 
 const unread = { scores: { merge: "example.com/best", versions: [{ ada: 9 }, { bob: 7 }] } };
 
-it("names the attributes that this node cannot read, if any", () => {
+it("lists the attributes that this node cannot read, if there are any", () => {
   expect(unreadText(unread)).toBe(', unread: "scores" (example.com/best)');
   expect([unreadText(undefined), unreadText({})]).toEqual(["", ""]);
 });
 
-it("names them on each side of a conflict between whole entries", () => {
+it("lists unreadable attributes on each side of a conflict between whole entries", () => {
   const side = { uuid: "u", writtenAt: "t", server: "s" };
   const conflict: ConflictJson = {
     id: "deletion.u",

@@ -3,7 +3,7 @@ import type { DaemonClient } from "../client/daemon-client.js";
 import { DaemonProblem } from "../client/problem-of.js";
 import { type CommandContext, isNotRunning } from "./command-context.js";
 
-/** Like `withDaemon`, but throws a `CommandError` that says so if the node has no `[replication]`. */
+/** Like `withDaemon`, but throws a descriptive `CommandError` if the configuration has no `[replication]` section. */
 export const withMembers = async <T>(
   { loadConfig, withDaemon }: CommandContext,
   work: (daemon: DaemonClient) => Promise<T>,

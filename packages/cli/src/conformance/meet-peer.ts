@@ -12,19 +12,20 @@ const REPLY_TIMEOUT_MS = 5_000;
 
 export interface MeetOptions {
   readonly config: Config;
-  /** The configuration file, for messages. */
+  /** The path of the configuration file, for use in messages. */
   readonly file: string;
-  /** As the user wrote it. */
+  /** The peer's origin or name, as the user typed it. */
   readonly peer: string;
-  /** Replaces the configured address. */
+  /** Overrides the configured listen address. */
   readonly listen?: BindAddress | undefined;
-  /** How long the peer may take to connect. */
+  /** How long to wait for the peer to connect. */
   readonly waitMs: number;
 }
 
 /**
- * Opens the sockets of the conformance runner, which uses the identity of the scratch node in `config`. @throws
- * CommandError if the peer is no partner of that node, or the address is unavailable
+ * Opens the sockets for the conformance runner, using the identity of the scratch node in `config`.
+ *
+ * @throws CommandError if the peer is not a partner of that node, or if the listen address is unavailable
  */
 export const meetPeer = async ({ config, file, peer, listen, waitMs }: MeetOptions): Promise<TlsWire> => {
   const partner = partnerOf((await partnersOfFiles(config)).config, file, peer);
@@ -52,7 +53,7 @@ export const meetPeer = async ({ config, file, peer, listen, waitMs }: MeetOptio
   });
 };
 
-/** @throws CommandError for unknown ids */
+/** Throws a `CommandError` if a prefix in `only` matches no requirement. */
 export const expectKnown = (only: readonly string[] | undefined): void => {
   const requirements = [...usual, ...siteRequirements];
   const unknown = only?.filter(

@@ -4,13 +4,13 @@ import { doing, oneWay, run, runOn, type Way } from "@concordat/http-api/json";
 import { formatAddress } from "@concordat/system";
 import { type Found, found, RESTART } from "./finding.js";
 
-/** A node that starts with an empty disk knows nothing of its topology. */
+/** The remedy for a node that lost its disk, and with it all knowledge of its cluster. */
 const REJOINED: Way = {
   when: "if it was a member before its disk was lost",
   steps: [runOn("another member", "invite"), run("join", "TOKEN")],
 };
 
-/** Valid settings that are usually a mistake. */
+/** Returns findings for settings that are valid but are usually a mistake. */
 export const configFindings = ({ config, role }: PartnersOfFiles): Found[] => {
   const { logLevel, storage, replication } = config;
   const all: Found[] = [];

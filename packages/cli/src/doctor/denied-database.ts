@@ -4,13 +4,13 @@ import { doing, oneWay, runProgram } from "@concordat/http-api/json";
 import { codeOf } from "@concordat/system";
 import { type Found, found } from "./finding.js";
 
-/** Whether the error says more of who examines the node's files than of the files. */
+/** Returns whether the error is caused by the current user's permissions rather than by a problem with the files. */
 export const isDenied = (error: Error): boolean =>
   [error, error.cause].some((one) => ["EACCES", "EPERM"].includes(codeOf(one) ?? ""));
 
 /**
- * Files in the node's folder that the user whom the folder belongs to may not open. Root could open them all, and would
- * not notice.
+ * Reports a file in the node's directory that the directory's owner cannot open. This checks owners and modes, because
+ * `doctor` may be running as root, which can open every file.
  */
 export const deniedFiles = async (dbPath: string): Promise<Found | undefined> => {
   const owner = await stat(dbPath).catch(() => undefined);

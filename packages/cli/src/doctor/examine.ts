@@ -30,7 +30,7 @@ export interface Examination {
   readonly verdict: string;
   readonly daemon: "running" | "stopped" | "denied" | "unknown";
   readonly findings: readonly Finding[];
-  /** What could not be checked, and why. */
+  /** The checks that were skipped, each with the reason. */
   readonly notChecked: readonly string[];
 }
 
@@ -38,13 +38,13 @@ interface Examined extends Omit<Examination, "findings"> {
   readonly findings: readonly (Found | Condition | ConditionJson)[];
 }
 
-/** Checks everything that is accessible, whether the daemon is running or not. Changes nothing. */
+/** Runs every check that is possible, whether the daemon is running or not. Changes nothing. */
 export const examine = async (file: string): Promise<Examination> => {
   const { findings, ...examined } = await examineAll(file);
   return { ...examined, findings: findings.map((one) => findingOf(one, namedFile(file))) };
 };
 
-/** The same for a node that is about to be upgraded to this program. */
+/** Like `examine`, but also checks whether the running node is ready to be upgraded to this version. */
 export const examineForUpgrade = async (file: string): Promise<Examination> => {
   const examination = await examine(file);
   const config = await loadConfig(file).catch(() => undefined);
@@ -55,7 +55,7 @@ export const examineForUpgrade = async (file: string): Promise<Examination> => {
   if (status === undefined) return { ...examination, notChecked: [...examination.notChecked, ONLY_BEFORE_A_STOP] };
   const { upgradeFindings } = await import("./upgrade-findings.js");
   const added = (await upgradeFindings(config, status)).map((one) => findingOf(one, namedFile(file)));
-  // An upgrade needs less room than a refresh.
+  // Drop the general disk-low finding, because an upgrade needs less disk space than a refresh.
   const findings = [...added, ...examination.findings.filter(({ code }) => code !== "disk-low")];
   const isReady = findings.every(({ degrades }) => !degrades);
   const verdict = `${isReady ? "Ready" : "Not ready"} for the upgrade from ${status.version} to ${VERSION}.`;
@@ -70,7 +70,7 @@ const examineAll = async (file: string): Promise<Examined> => {
     const running = await readRunningConfig(file);
     if (running !== undefined) {
       const live = await examineDaemon(file, { config: running, memberOrigins: new Set() }, undefined);
-      // The daemon has read the file, too.
+      // The daemon reports the invalid file too, so drop its duplicate finding.
       const others = live.findings.filter(({ code }) => code !== "config-invalid");
       return { ...live, findings: [...read.findings, ...others] };
     }
@@ -99,14 +99,17 @@ const readConfig = async (file: string): Promise<{ config: Config } | { findings
   }
 };
 
-/** Without the members, if their file cannot be read. */
+/**
+ * Returns the partners from the configuration and the membership file. The members are omitted if that file cannot be
+ * read.
+ */
 const knownPartners = async (config: Config): Promise<PartnersOfFiles & { readonly unusable: readonly Found[] }> => {
   try {
     return { ...(await partnersOfFiles(config)), unusable: [] };
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     if (isDenied(error)) return { config, memberOrigins: new Set(), unusable: [] };
-    // The members tell a node of the sites again.
+    // A node does not need to rejoin after losing its sites file, because the other members send that data again.
     const isOfSites = error.message.includes(sitesPath(config.dbPath));
     const path = (isOfSites ? sitesPath : membershipPath)(config.dbPath);
     const remedy = oneWay(
@@ -147,7 +150,8 @@ const ONLY_THE_DAEMON =
   "links as they are, lag, purge horizon, refused connections, conflicts: only a running daemon knows";
 
 const examineRunning = async (daemon: DaemonClient): Promise<Examined> => {
-  // The daemon looks at its file for these, and has what it finds in its status.
+  // Run these checks first. They make the daemon reread its configuration file, and the status then includes the
+  // result.
   const running = await runningFindings(daemon);
   const status = await daemon.json<NodeStatus>({ method: "GET", path: "/v1/status" });
   const conditions = lastingConditions(status);

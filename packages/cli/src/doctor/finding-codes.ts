@@ -3,7 +3,7 @@ import { CONDITION_KINDS, type ConditionKind } from "@concordat/http-api/json";
 const degrading = (meaning: string): ConditionKind => ({ meaning, degrades: true });
 const noteworthy = (meaning: string): ConditionKind => ({ meaning, degrades: false });
 
-/** Findings about files. `CONDITION_KINDS` has those of a running node. */
+/** The kinds of finding that only `doctor` reports. `CONDITION_KINDS` lists the kinds that a running node reports. */
 const OF_FILES = {
   "config-unreadable": degrading("no command works without the configuration file"),
   "config-open": degrading("other users may change the configuration, partners included"),

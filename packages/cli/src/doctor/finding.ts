@@ -13,15 +13,15 @@ import { errorSection } from "../terminal/error-page.js";
 import { FINDINGS, type FindingCode } from "./finding-codes.js";
 
 export interface Finding {
-  /** Stable, so that scripts can branch on it. For a link, its state. */
+  /** A stable code that scripts can branch on. For a link, the code is the link's state. */
   readonly code: FindingCode;
-  /** The partner's origin, a path, or another subject. */
+  /** The subject of the finding, such as a partner's origin or a path. */
   readonly about: string;
   /** The origin of the partner, if the finding is about one. */
   readonly origin?: string;
   readonly message: string;
   readonly meaning: string;
-  /** Whether the problem harms the node or its data. If not, it is only a note. */
+  /** Whether the problem harms the node or its data. Other findings are only informational. */
   readonly degrades: boolean;
   readonly remedy?: string;
   readonly remedies?: Remedy;
@@ -29,7 +29,7 @@ export interface Finding {
   readonly page: string;
 }
 
-/** What was found, before it is told. */
+/** A raw finding, before `findingOf` formats it for output. */
 export interface Found {
   readonly code: FindingCode;
   readonly about: string;
@@ -49,7 +49,11 @@ export const RESTART = doing("restart", "restart the daemon");
 
 export const CORRECTED_FILE = oneWay(doing("edit-configuration", "correct what is named"), run("configtest"));
 
-/** @param file the configuration file, if commands need it with `-c` */
+/**
+ * Formats a raw finding or a condition for output.
+ *
+ * @param file the configuration file, if the printed commands need `-c`
+ */
 export const findingOf = (one: Found | Condition | ConditionJson, file: string | undefined): Finding => {
   const { code, about, partner, message } = one;
   const { meaning, degrades } = FINDINGS[code];
@@ -68,6 +72,6 @@ export const findingOf = (one: Found | Condition | ConditionJson, file: string |
   };
 };
 
-/** What the status of a running node says, without conditions that end by themselves. */
+/** Returns the conditions in a node's status, except transient ones that clear automatically. */
 export const lastingConditions = ({ conditions = [] }: Pick<NodeStatus, "conditions">): readonly ConditionJson[] =>
   conditions.filter(({ code, severity }) => severity === "note" || FINDINGS[code].degrades);

@@ -1,6 +1,9 @@
 import { existsSync } from "node:fs";
 
-/** `path`, or the first `path-2` and so on that nothing has yet: what was moved aside before stays. */
+/**
+ * Returns the first of `path`, `path-2`, `path-3` and so on that does not exist, so that earlier files are not
+ * overwritten.
+ */
 export const freeName = (path: string): string => {
   let name = path;
   for (let count = 2; existsSync(name); count += 1) name = `${path}-${count}`;

@@ -15,7 +15,7 @@ import { codeOf } from "@concordat/system";
 import { type Found, found } from "./finding.js";
 import { freeName } from "./free-name.js";
 
-/** The certificates that each partner may show, by the node's files: from server.toml, and those learned from it. */
+/** The certificates that each partner may present: those pinned in server.toml, and those learned through renewals. */
 export interface KnownPins {
   readonly partners: readonly PartnerConfig[];
   readonly pins: ReadonlyMap<string, PinFacts>;
@@ -42,7 +42,8 @@ const learnedCertificates = async (
   } catch (error) {
     if (codeOf(error) === undefined || !(error instanceof Error)) throw error;
     const path = learnedCertificatesPath(dbPath);
-    // Partners announce their certificates again, or report that they have to be pinned again.
+    // The file can be moved aside, because partners either announce their certificates again or are reported as needing
+    // a new pin.
     const remedy = oneWay(runProgram("mv", path, freeName(`${path}.unusable`)), run("server"));
     return { learned: new Map(), findings: [found("learned-certificates-unusable", path, error.message, remedy)] };
   }
@@ -53,22 +54,22 @@ const withLearned = (partner: PartnerConfig, learned: LearnedCertificates): Part
   return { ...partner, certificates: [...followChain(partner.certificates, theirs, () => false).accepted.values()] };
 };
 
-/** Whether the partner has changed to a certificate that server.toml does not name. */
+/** Returns whether the partner has switched to a certificate that is not in server.toml. */
 const isReplaced = (partner: PartnerConfig | undefined, accepted: readonly Uint8Array[]): boolean => {
   const known = new Set(accepted.map((der) => fingerprint(der)));
   return known.size > 0 && (partner?.certificates ?? []).every((der) => !known.has(fingerprint(der)));
 };
 
-/** Loads what reads a membership only if the node has one. */
+/** Returns the node's partners. The membership code is loaded only if the node has a membership file. */
 const partnersOf = async (config: Config): Promise<PartnersOfFiles> => {
   if (!existsSync(membershipPath(config.dbPath))) return { config, memberOrigins: new Set() };
   const { partnersOfFiles } = await import("@concordat/daemon/partners-of-files");
   return partnersOfFiles(config);
 };
 
-/** A line for each pinned certificate of a valid file that should be replaced, with what to do. */
+/** Returns a warning and a remedy for each pinned certificate that should be replaced. */
 export const pinLines = async (config: Config, file: string | undefined): Promise<readonly string[]> => {
-  // Whoever may not read the files beside the database can still check this one.
+  // A user who cannot read the database directory should still be able to check the configuration file.
   const partners = await partnersOf(config).catch(() => undefined);
   if (config.replication === undefined || partners === undefined) return [];
   const { pins } = await knownPins(partners);

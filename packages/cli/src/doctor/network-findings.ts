@@ -18,7 +18,7 @@ export const originFindings = async ({ origin }: ReplicationConfig): Promise<Fou
   }
 };
 
-/** Call this only while no daemon is running. */
+/** Checks that the replication address can be bound. Call this only while the daemon is stopped. */
 export const listenFindings = async ({ bindAddress }: ReplicationConfig): Promise<Found[]> => {
   const code = await listenError(bindAddress);
   if (code === undefined) return [];

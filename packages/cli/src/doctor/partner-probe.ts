@@ -5,7 +5,7 @@ import { DEFAULT_LIMITS, type Hello, openConversation, ProtocolError } from "@co
 import { connectTls } from "@concordat/protocol/tls";
 import { type LinkReport, reportOfError } from "@concordat/replica";
 
-/** The partner's `Hello`, or why there was none. */
+/** The partner's `Hello` message, or the reason why none was received. */
 export type ProbedPartner =
   | { readonly kind: "met"; readonly hello: Hello }
   | { readonly kind: "failed"; readonly report: LinkReport };
@@ -13,8 +13,8 @@ export type ProbedPartner =
 const PROBE_TIMEOUT_MS = 5_000;
 
 /**
- * Checks the partner's name, port and certificate, and whether it accepts this node's certificate. Sends no `Hello`, so
- * that the partner does not take this for a consumer.
+ * Checks the partner's host name, port and certificate, and whether it accepts this node's certificate. The probe sends
+ * no `Hello`, so the partner does not mistake it for a consumer.
  */
 export const probePartner = async (
   { origin, certificates }: PartnerConfig,

@@ -3,7 +3,7 @@ import { doing, oneWay, run } from "@concordat/http-api/json";
 import type { DaemonClient } from "../client/daemon-client.js";
 import { CORRECTED_FILE, type Found, found, RESTART } from "./finding.js";
 
-/** What a running node does not say of itself in its status. */
+/** Returns the findings about a running node that its status does not include. */
 export const runningFindings = async (daemon: DaemonClient): Promise<Found[]> => [
   ...differences(await daemon.json<ReloadOutcome>({ method: "POST", path: "/v1/admin/reload?dry-run=true" })),
   ...(await conflictFindings(daemon)),

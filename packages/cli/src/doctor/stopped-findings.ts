@@ -26,7 +26,7 @@ import type { KnownPins } from "./known-pins.js";
 import { listenFindings } from "./network-findings.js";
 import { probePartner } from "./partner-probe.js";
 
-/** Findings about a stopped node: its port, its database, and whether its partners answer. */
+/** Checks a stopped node: its port, its database, and whether its partners are reachable. */
 export const stoppedFindings = async (
   config: Config,
   identity: Identity | undefined,
@@ -113,7 +113,7 @@ const databaseFinding = (error: unknown, { dbPath, replication, storage }: Confi
 
 const LOST = "what this node alone has written since";
 
-/** The files of the database, without the node's identity beside them. */
+/** Lists the database files in `dbPath`, excluding the node's identity and other files. */
 const databaseFiles = (dbPath: string): string[] =>
   readdirSync(dbPath)
     .filter((name) => /^(db-|CURRENT)/.test(name))

@@ -8,15 +8,15 @@ import { formatBytes, formatDuration } from "@concordat/system";
 import { type Found, found } from "./finding.js";
 
 const DAY_MS = 86_400_000;
-/** The write-ahead log, and what comes meanwhile. */
+/** The space reserved for the write-ahead log and for writes that arrive during the upgrade. */
 const LOG_BYTES = 4 * 1024 * 1024;
-/** What an index takes for each entry beside its value. */
+/** The per-entry overhead of an index, not counting the indexed value. */
 const INDEX_ROW_BYTES = 60;
 
-/** What the node says of itself, whatever version it runs. */
+/** The status fields that every released version reports. */
 export type RunningNode = Pick<NodeStatus, "version" | "domainUuid" | "totals">;
 
-/** What stands in the way of running this program in place of the one that runs. */
+/** Returns the problems that would block an upgrade of the running node to this version. */
 export const upgradeFindings = async (config: Config, node: RunningNode): Promise<Found[]> => [
   ...versionFindings(node),
   ...(await roomFindings(config, node)),
@@ -35,7 +35,7 @@ const isNewer = (one: string, other: string): boolean => {
   return at >= 0 && (ours?.[at] ?? 0) > (theirs?.[at] ?? 0);
 };
 
-/** The first start may make all indexes anew. */
+/** Checks the free disk space, because the first start after an upgrade may rebuild all indexes. */
 const roomFindings = async ({ attributes, dbPath, storage }: Config, { totals }: RunningNode): Promise<Found[]> => {
   const freeBytes = storage.type === "lmdb" ? await freeBytesAt(dbPath) : undefined;
   if (freeBytes === undefined) return [];

@@ -14,7 +14,7 @@ const listOf = (count: number): string =>
 const contentOf = async ({ replica }: NodeUnderTest): Promise<unknown[]> =>
   (await replica.list()).entries.map(({ attributes }) => attributes);
 
-it("asks who a changed row is, also once the last import is forgotten", async () => {
+it("asks whether a changed row is an update, even after the last import record has expired", async () => {
   const node = await nodeUnderTest();
   await node.import(Buffer.from("name,town,phone\nAnn,Bern,554\nBen,Basel,555\n"));
   await forgetImports(node.replica, Date.now() + 1_000);
@@ -22,7 +22,7 @@ it("asks who a changed row is, also once the last import is forgotten", async ()
   expect(plan.doubt(false)).toMatchObject({ operation: 3, key: "name", differs: "town" });
 });
 
-it("sends a list that is all equal, unless the node has had those very rows", async () => {
+it("records an unchanged file unless the node has already imported exactly those rows", async () => {
   const node = await nodeUnderTest({ number: { unique: true } });
   const { print } = await node.import(Buffer.from(listOf(3)));
   const [known] = (await node.imports()).map((one) => ({ ...one, print }));
@@ -37,14 +37,14 @@ it.each([
   ["lacks a value", {}, "changed"],
   ["has hidden values", { attributes: { a: 1, b: 2 }, hiddenValues: { c: 3 } }, "changed"],
   ["has the same values", { attributes: { b: 2, a: 1 } }, "same"],
-])("a line with a uuid that %s", async (_, line, outcome) => {
+])("compares a line with its entry when the line has a UUID and %s", async (_, line, outcome) => {
   const node = await nodeUnderTest();
   const uuid = await node.replica.create({ a: 1, b: 2 });
   const sent = await compare(node, `${JSON.stringify({ uuid, attributes: { a: 1 }, ...line })}\n`);
   expect(sent.counts).toMatchObject({ [outcome]: 1 });
 });
 
-it("an emptied cell changes a value that the rules hide", async () => {
+it("an emptied cell removes a value that a constraint hides", async () => {
   const node = await nodeUnderTest({ maker: { reference: true } });
   await node.import(Buffer.from(`uuid,name,maker\n${ID},tea,${randomUUID()}\n`));
   expect((await compare(node, `uuid,name,maker\n${ID},tea,\n`)).counts).toMatchObject({ changed: 1 });
@@ -57,7 +57,7 @@ describe.each([
   const importing = (node: NodeUnderTest, text: string) =>
     node.import(Buffer.from(text), { key: "number", id: randomUUID() as Uuid });
 
-  it("finds the entry of each row", async () => {
+  it("matches each row to its entry by the key column", async () => {
     const node = await nodeUnderTest(schema);
     for (let number = 0; number < 40; number += 1)
       await node.replica.create({ number, name: `Person ${number}`, town: number % 2 ? "Lund" : "Oslo" });
@@ -66,7 +66,7 @@ describe.each([
     expect((await importing(node, listOf(50))).counts).toMatchObject(counts);
   });
 
-  it.each([2, 50])("is refused in the row whose value %i entries have", async (count) => {
+  it.each([2, 50])("rejects a row whose key value is shared by %i entries", async (count) => {
     const node = await nodeUnderTest(schema);
     for (let times = 0; times < count; times += 1)
       await node.replica.create({ number: 2, name: "Person 2", town: "Lund" });
@@ -75,7 +75,7 @@ describe.each([
     expect(await contentOf(node)).toHaveLength(count);
   });
 
-  it("is free for a new row once an earlier row has given its entry another", async () => {
+  it("a new row can reuse a key value after an earlier row changed that entry's key", async () => {
     const node = await nodeUnderTest(schema);
     const uuid = await node.replica.create({ number: 5, name: "Ann" });
     await importing(node, `uuid,number,name\n${uuid},6,Ann\n,5,Ben\n`);

@@ -9,20 +9,20 @@ import { ID, nodeUnderTest } from "./testing/node-under-test.js";
 const TABLE = 'name,version\n"Anna",1.10\n"Bo",1.50\n"Bo",1.50\n';
 const OTHER = "0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e50" as Uuid;
 
-describe("each row is one entry, however often its file is imported", () => {
+describe("importing a file again creates no duplicates", () => {
   it.each<[string, Uint8Array, object?]>([
     ["the same file", Buffer.from(TABLE)],
     ["saved by a spreadsheet", Buffer.from("name;version\r\nAnna;1,1\r\nBo;1,5\r\nBo;1,5\r\n")],
     ["in another encoding", Buffer.from(`\ufeff${TABLE}`, "utf16le")],
     ["with another option", Buffer.from(TABLE), { text: ["version"] }],
-  ])("%s", async (_, again, options) => {
+  ])("creates no duplicates on a second import (%s)", async (_, again, options) => {
     const node = await nodeUnderTest();
     await node.import(Buffer.from(TABLE));
     expect((await node.import(again, options)).failure).toBeUndefined();
     expect((await node.replica.list()).entries).toHaveLength(3);
   });
 
-  it("and two imports at once make no more", async () => {
+  it("two concurrent imports of one file create each entry once", async () => {
     const node = await nodeUnderTest();
     const [one, other] = await Promise.all([
       node.import(Buffer.from(TABLE)),
@@ -31,7 +31,7 @@ describe("each row is one entry, however often its file is imported", () => {
     expect(one.counts.created + other.counts.created).toBe(3);
   });
 
-  it("but what somebody has changed since stays so", async () => {
+  it("a second import keeps changes made since the first", async () => {
     const node = await nodeUnderTest();
     await node.import(Buffer.from(TABLE));
     const [{ uuid } = { uuid: ID }] = (await node.replica.list()).entries;
@@ -41,7 +41,7 @@ describe("each row is one entry, however often its file is imported", () => {
   });
 });
 
-it("a list leaves away what was deleted or taken out of a set here", async () => {
+it("a second import does not restore deleted entries or removed set elements", async () => {
   const node = await nodeUnderTest({ groups: { merge: "set" } });
   const file = Buffer.from(["Ann", "Ben"].map((name) => `{"name":"${name}","groups":["staff","admins"]}\n`).join(""));
   await node.import(file, { bare: true });
@@ -52,7 +52,7 @@ it("a list leaves away what was deleted or taken out of a set here", async () =>
   expect((await node.replica.list()).entries).toMatchObject([{ attributes: { groups: ["staff"] } }]);
 });
 
-it("of two lines with one uuid the later counts, whatever their sizes, and also if the entry had its values", async () => {
+it("the later of two lines with the same UUID wins, whatever their sizes and the entry's current values", async () => {
   const node = await nodeUnderTest();
   const lines = (...texts: string[]): Buffer =>
     Buffer.from(texts.map((text) => `${JSON.stringify({ uuid: ID, attributes: { text } })}\n`).join(""));
@@ -62,7 +62,7 @@ it("of two lines with one uuid the later counts, whatever their sizes, and also 
   }
 });
 
-it("what was corrected in an entry that 0.2.0 had made of a row stays, also by a key", async () => {
+it("a keyed import keeps corrections to an entry that 0.2.0 imported", async () => {
   const node = await nodeUnderTest();
   const [uuid] = new RowIdentity("list").of({ line: 1, attributes: { number: 1, town: "Bern" } }).former ?? [];
   await node.replica.create({ number: 1, town: "Zug" }, { uuid });
@@ -70,7 +70,7 @@ it("what was corrected in an entry that 0.2.0 had made of a row stays, also by a
   expect(counts).toMatchObject({ kept: 1 });
 });
 
-it("a deleted entry that 0.3.0 had made by a key stays away", async () => {
+it("does not restore a deleted entry that 0.3.0 imported by key", async () => {
   const node = await nodeUnderTest();
   const uuid = "b0552392-5c7f-8540-a1e5-fe6471340ba1" as Uuid;
   await node.replica.transact(async (transaction) => {
@@ -81,7 +81,7 @@ it("a deleted entry that 0.3.0 had made by a key stays away", async () => {
   expect((await node.import(Buffer.from("number,name\n7,Dora\n"), { key: "number" })).counts.deleted).toBe(1);
 });
 
-it("rows without a key get the uuids that 0.3.0 gave to them", async () => {
+it("rows without a key get the same UUIDs as in 0.3.0", async () => {
   const node = await nodeUnderTest();
   await node.import(Buffer.from(TABLE));
   await node.import(Buffer.from('{"attributes":{"name":"Cy","born":null}}\n'));
@@ -93,7 +93,7 @@ it("rows without a key get the uuids that 0.3.0 gave to them", async () => {
   ]);
 });
 
-it("a second creation of a uuid, which released versions exported on its own, brings the newer values, and removes none", async () => {
+it("merges an old export's second creation of a UUID into the entry without removing values", async () => {
   const node = await nodeUnderTest();
   const later = { uuid: OTHER, conflictOf: ID, attributes: { title: "later", note: "only here" } };
   const lines = [later, { uuid: ID, attributes: { title: "earlier", town: "Lund" } }];
@@ -107,19 +107,19 @@ it("a second creation of a uuid, which released versions exported on its own, br
   }
 });
 
-it("a list empties the member of an object that it had filled", async () => {
+it("an emptied cell removes the nested property that an earlier import wrote", async () => {
   const node = await nodeUnderTest();
   await node.import(Buffer.from("name,home.town,home.zip\nAnna,Lund,2\n"), { key: "name" });
   await node.import(Buffer.from("name,home.town,home.zip\nAnna,,2\n"), { key: "name", id: OTHER });
   expect((await node.replica.list()).entries[0]?.attributes).toEqual({ name: "Anna", home: { zip: 2 } });
 });
 
-describe("a number that is given again", () => {
+describe("a reused key value", () => {
   const list = (row: string): Buffer => Buffer.from(`number,name,town\n${row}\n`);
   it.each<[string, (replica: Replica, uuid: Uuid) => Promise<unknown>]>([
     ["after a deletion", (replica, uuid) => replica.delete(uuid)],
     ["after its entry got another", (replica, uuid) => replica.modify(uuid, { number: 2 })],
-  ])("%s is a new entry, once", async (_, free) => {
+  ])("a key value reused %s creates exactly one new entry", async (_, free) => {
     const node = await nodeUnderTest();
     await node.import(list("1,Anna,Lund"), { key: "number" });
     const anna = (await node.replica.list()).entries[0]?.uuid as Uuid;
@@ -130,7 +130,7 @@ describe("a number that is given again", () => {
     expect(await node.replica.get(anna)).toEqual(before);
   });
 
-  it("but a deleted person who has only moved stays away", async () => {
+  it("does not recreate a deleted entry when its row has changed only slightly", async () => {
     const node = await nodeUnderTest();
     const rows = (town: string): Buffer => Buffer.from(`number,name,born,town\n1,Anna,1970,${town}\n`);
     await node.import(rows("Lund"), { key: "number" });
@@ -139,7 +139,7 @@ describe("a number that is given again", () => {
   });
 });
 
-it("next month, when its import is forgotten, a list still changes only what it has changed", async () => {
+it("writes only the cells that changed in the file, even after the import record has expired", async () => {
   const node = await nodeUnderTest();
   await node.import(Buffer.from("name,town,phone\nBen,Basel,555\n"));
   await forgetImports(node.replica, Date.now() + 1_000);
@@ -149,7 +149,7 @@ it("next month, when its import is forgotten, a list still changes only what it 
   expect(entries.map(({ attributes }) => attributes)).toEqual([{ name: "Ben", town: "Zug", phone: 999 }]);
 });
 
-it("the notes of a list that comes every night do not grow, and lose what it has replaced", async () => {
+it("the records of a nightly import do not grow, and drop the values that it replaced", async () => {
   const node = await nodeUnderTest();
   await node.replica.create({ number: 1, name: "Erika Mustermann" });
   const notes = async (): Promise<string> => {
@@ -171,8 +171,8 @@ it("the notes of a list that comes every night do not grow, and lose what it has
   expect(await node.imports()).toEqual([]);
 });
 
-describe("an import is taken back", () => {
-  it("as far as nobody has changed it since, once, and can be made again", async () => {
+describe("undoing an import", () => {
+  it("undo reverts only unmodified values, works once, and allows the file to be imported again", async () => {
     const node = await nodeUnderTest();
     const before = await node.replica.create({ name: "before", town: "Lund" });
     const lines = [
@@ -194,7 +194,7 @@ describe("an import is taken back", () => {
     expect(names.sort()).toEqual(["a", "b", "replaced"]);
   });
 
-  it("with the references to nothing that it wrote, and their conflicts", async () => {
+  it("undo removes the dangling references that the import wrote, and their conflicts", async () => {
     const node = await nodeUnderTest({ maker: { reference: true } });
     const uuid = await node.replica.create({ name: "tea" });
     await node.import(Buffer.from(`uuid,maker\n${uuid},${OTHER}\n`));
@@ -203,7 +203,7 @@ describe("an import is taken back", () => {
     expect((await node.replica.get(uuid))?.hiddenValues).toBeUndefined();
   });
 
-  it("without the change that a node made before it, and brought after it", async () => {
+  it("undo keeps a change that another node made before the import but replicated after it", async () => {
     const [node, away] = [await nodeUnderTest(), await nodeUnderTest()];
     const meet = async (): Promise<void> => {
       const connection = connect(node.replica, away.replica);
@@ -220,7 +220,7 @@ describe("an import is taken back", () => {
     expect((await node.replica.get(uuid))?.attributes).toEqual({ phone: 1, town: "Oslo" });
   });
 
-  it("through several runs of one file, back to the beginning", async () => {
+  it("undo reverts all runs of a resumed import", async () => {
     const node = await nodeUnderTest();
     await node.import(Buffer.from(TABLE));
     await node.import(Buffer.from(TABLE), { text: ["version"] });

@@ -3,7 +3,10 @@ import { CORRECT, remedyOf } from "@concordat/import";
 import { CommandError, formatCount, formatEntries } from "@concordat/system";
 import { DaemonProblem } from "../client/problem-of.js";
 
-/** @throws CommandError for a file that says two things of one entry, is about other entries, or has no such key */
+/**
+ * Throws a `CommandError` if the file lists an entry twice, lacks the key column, or matches entries that look
+ * unrelated.
+ */
 export const expectOneList = (file: string, isTable: boolean, sent: SentRows, replaces = false): void => {
   const { doubled, unlike, counts, failure, key, rows } = sent;
   const by = key ?? "uuid";
@@ -27,7 +30,7 @@ export const expectOneList = (file: string, isTable: boolean, sent: SentRows, re
 export const doubtWords = ({ operation, key, differs }: Doubt): string =>
   `line ${formatCount(operation)} has the ${key} of an entry, and another ${differs}`;
 
-/** Where nobody can be asked whether rows are the entries with their key. */
+/** Returns the error for an import whose rows may be updates or inserts, when there is no terminal to ask the user. */
 export const doubtRefusal = (file: string, doubt: Doubt): CommandError => {
   const { key } = doubt;
   const remedy = `to change the entries that the rows name, to which others may refer, add ${keyOption(key)}; to add such rows beside them, add --no-key, or --restart for the rows that other files have brought, too`;
@@ -39,18 +42,18 @@ const keyOption = (key: string): string => `--key ${/^[\w-]+$/.test(key) ? key :
 const refusal = (file: string, message: string, remedy: string, code?: "other_import"): CommandError =>
   new CommandError(`${file}: ${message}: nothing was imported`, { code: code ?? "import_stopped", remedy });
 
-/** What the daemon says of one row, if it names one. */
+/** Describes the row that the daemon rejected, if its error identifies one. */
 const refusedLine = ({ batch, error }: NonNullable<SentRows["failure"]>): string | undefined => {
   const row = error instanceof DaemonProblem ? batch[error.operation ?? -1] : undefined;
-  // The user never sees the request.
+  // Strip references to the HTTP request, which the user never sees.
   const reason = String(Object(error).message).replace(/^The body has the wrong shape: |\/attributes\//g, "");
   return row && `line ${formatCount(row.line)} was refused: ${reason}`;
 };
 
-/** Why an import stopped, with the first line at fault; `undefined` if it did not. */
+/** Returns the error that explains why an import stopped and at which line, or `undefined` if the import completed. */
 export const importFailure = (file: string, sent: SentRows, isCancelled: boolean): CommandError | undefined => {
   const { imported, lastLineSent, failure } = sent;
-  // Rows are read ahead of what is sent.
+  // Rows are parsed ahead of sending, so a cancelled import may have seen a bad row that it never reached.
   const badRow = isCancelled ? undefined : sent.badRow;
   const lines = failure?.batch.map(({ line }) => formatCount(line)) ?? [];
   const next = lines[0] ?? formatCount(badRow?.line ?? lastLineSent + 1);

@@ -4,7 +4,7 @@ import { EXAMPLES_MAX, quoted, type SentRows, shortened } from "@concordat/impor
 import { formatCount, formatEntries } from "@concordat/system";
 import { formatTable } from "../terminal/table.js";
 
-/** A plan in words, at most a screen of them. */
+/** Describes an import plan in at most one screen of text. */
 export const planLines = (file: string, { plan, encoding }: PlannedBytes): readonly string[] => {
   const [name, code] = [file === "-" ? "stdin" : file, encoding.toUpperCase()];
   if (plan.kind === "table") return tableLines(`${name}: a table in ${code}`, plan);
@@ -38,7 +38,7 @@ const typeWords = ({ use, type, isSet, path }: ColumnPlan): string => {
   return `${isSet ? "a set" : type === "boolean" ? "true or false" : (type ?? "as written")}${place}`;
 };
 
-/** What an import did beside what its plan says, or would do, in a line for each matter. */
+/** Summarises what an import did, or what it would do if `isPlan` is set, with one line per topic. */
 export const reportLines = (sent: SentRows, isPlan = false): readonly string[] => {
   const { counts, examples, imported, doubled, withUnread, badRow, key = "uuid" } = sent;
   const { created, changed, same, kept, deleted } = counts;

@@ -68,7 +68,7 @@ const entry = fc
   )
   .map(([some, known]) => ({ ...some, ...known }));
 
-/** Saves a table as a spreadsheet does, after what it takes for a formula, a number, a date or a truth value. */
+/** Simulates a spreadsheet that saves a CSV file after reinterpreting formulas, numbers, dates and booleans. */
 const throughSpreadsheet = (table: string, decimal: DecimalSign): string => {
   const rows = parse(table, { bom: true, delimiter: decimal === "comma" ? ";" : "," }) as string[][];
   const shown = (cell: string): string => {
@@ -86,7 +86,7 @@ const throughSpreadsheet = (table: string, decimal: DecimalSign): string => {
     .join("\r\n");
 };
 
-it("an exported table brings back what was there, also through a spreadsheet", async () => {
+it("a CSV export round-trips through import, even after a spreadsheet has saved it", async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(entry, { minLength: 1, maxLength: 4 }),
@@ -116,7 +116,7 @@ it("an exported table brings back what was there, also through a spreadsheet", a
   );
 });
 
-it("a map has one column if each entry has other members, and comes back", async () => {
+it("a map with different keys in each entry is exported as one column and round-trips", async () => {
   const { replica, import: importTable, exported } = await nodeUnderTest(SCHEMA);
   const attributes = async () => (await replica.list()).entries.map((one) => one.attributes);
   for (let index = 0; index < 30; index += 1) {
@@ -136,14 +136,14 @@ it("a map has one column if each entry has other members, and comes back", async
   expect(await attributes()).toEqual(before);
 });
 
-it("an edited cell changes only its attribute, and an emptied one removes it", async () => {
+it("an edited cell changes only its attribute, and an emptied cell removes the attribute", async () => {
   const { replica, import: importTable } = await nodeUnderTest(SCHEMA);
   const uuid = (await replica.create({ name: "Anna", phone: "046 1", town: "Lund", groups: ["staff"] })) as Uuid;
   await importTable(Buffer.from(`uuid,phone,town\n${uuid},046 2,\n`));
   expect((await replica.get(uuid))?.attributes).toEqual({ name: "Anna", phone: "046 2", groups: ["staff"] });
 });
 
-it("of an exported table, only what was edited counts, and others keep what they have changed since", async () => {
+it("importing an edited CSV export writes only the edits and keeps concurrent changes", async () => {
   const { replica, import: importTable, exported } = await nodeUnderTest(SCHEMA);
   const [anna, ben, carl] = (await Promise.all(
     ["Anna", "Ben", "Carl"].map((name) => replica.create({ name, phone: "1", home: { town: "Lund", zip: "2" } })),
@@ -174,7 +174,7 @@ it("of an exported table, only what was edited counts, and others keep what they
   expect((await replica.get(ben))?.attributes).toEqual({ name: "Ben", phone: "9", home: { town: "Oslo", zip: "2" } });
 });
 
-it("a row whose prints were typed over is no edit", async () => {
+it("a row whose exported column was overwritten is not imported as an edit", async () => {
   const { replica, import: importTable } = await nodeUnderTest(SCHEMA);
   const [anna, ben] = [await replica.create({ town: "Oslo" }), await replica.create({ town: "Oslo" })];
   const { badRow } = await importTable(Buffer.from(`uuid,town,exported\n${anna},Lund,done\n${ben},Oslo,e 1a2b3c\n`));
@@ -182,7 +182,7 @@ it("a row whose prints were typed over is no edit", async () => {
   expect((await replica.get(anna))?.attributes).toEqual({ town: "Oslo" });
 });
 
-it("a text that a spreadsheet has cut off is no edit", async () => {
+it("a string that a spreadsheet truncated is not imported as an edit", async () => {
   const { replica, import: importTable, exported } = await nodeUnderTest(SCHEMA);
   const contract = "x".repeat(40_000);
   const uuid = await replica.create({ contract });
@@ -193,6 +193,9 @@ it("a text that a spreadsheet has cut off is no edit", async () => {
   expect((await replica.get(uuid))?.attributes).toEqual({ contract });
 });
 
-it.each([0.125, 1234.567, -1.234])("guards %d, whose point a spreadsheet may take for that of thousands", (number) => {
-  expect(writeCell(number, new Set(["number"]), "point")).toBe(`{"$double":"${number}"}`);
-});
+it.each([0.125, 1234.567, -1.234])(
+  "exports %d as a tagged number, so that a spreadsheet cannot misread its decimal point",
+  (number) => {
+    expect(writeCell(number, new Set(["number"]), "point")).toBe(`{"$double":"${number}"}`);
+  },
+);

@@ -1,23 +1,23 @@
 import type { CommandUnknownOpts as Command, Option } from "@commander-js/extra-typings";
 
-/** A command as the generated documentation describes it. The root is the program. */
+/** A command as described in the generated documentation. The root node is `concordat` itself. */
 export interface CommandNode {
-  /** Without the program's name: `["token", "create"]`. */
+  /** The command's words after `concordat`, such as `["token", "create"]`. */
   readonly path: readonly string[];
   readonly description: string;
-  /** `[options] <name>`. */
+  /** The usage string, such as `[options] <name>`. */
   readonly usage: string;
   readonly arguments: readonly { readonly term: string; readonly description: string }[];
   readonly options: readonly OptionNode[];
-  /** The commands that its help shows below "Example:". */
+  /** The example commands from the command's help. */
   readonly examples: readonly string[];
   readonly subcommands: readonly CommandNode[];
 }
 
 export interface OptionNode {
-  /** `-c, --config <file>`. */
+  /** The flags as shown in the help, such as `-c, --config <file>`. */
   readonly flags: string;
-  /** `["-c", "--config"]`. */
+  /** The option's names, such as `["-c", "--config"]`. */
   readonly names: readonly string[];
   readonly takesValue: boolean;
   readonly choices: readonly string[];
@@ -37,10 +37,10 @@ export const commandTree = (command: Command, path: readonly string[] = []): Com
   subcommands: command.commands.map((sub) => commandTree(sub, [...path, sub.name()])),
 });
 
-/** A command and all its subcommands, each before its own. */
+/** Returns a command and all its descendants, with each parent before its children. */
 export const allCommands = (node: CommandNode): CommandNode[] => [node, ...node.subcommands.flatMap(allCommands)];
 
-/** Whether the command can run by itself. Some commands with subcommands can. */
+/** Returns whether the command can run without a subcommand. Some commands that have subcommands can. */
 export const isRunnable = ({ path, subcommands, options }: CommandNode): boolean =>
   path.length > 0 && (subcommands.length === 0 || options.some(({ names }) => names.includes("--config")));
 
@@ -60,7 +60,7 @@ const optionNode = (option: Option): OptionNode => ({
   description: option.description,
 });
 
-/** Commander builds the help text only while printing it. */
+/** Extracts the examples by capturing the help output, because Commander builds that text only while printing it. */
 const examplesOf = (command: Command): string[] => {
   let help = "";
   const { writeOut } = command.configureOutput();

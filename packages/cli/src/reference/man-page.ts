@@ -1,7 +1,7 @@
 import { EXIT_CODE_HELP } from "@concordat/system";
 import { allCommands, type CommandNode, isRunnable } from "./command-tree.js";
 
-/** Without a date, so that the same program always gives the same page. */
+/** Generates the manual page. It contains no date, so that the output is reproducible. */
 export const manPage = (program: CommandNode, version: string): string =>
   `${[
     `.TH CONCORDAT 1 "" "concordat ${roff(version)}" "Concordat"`,
@@ -54,7 +54,7 @@ const commandSection = (node: CommandNode): string[] => [
 
 const capitalised = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
-/** Escapes text for roff. Hyphens stay ones that can be copied. */
+/** Escapes text for roff. Hyphens are escaped so that options can be copied from the rendered page. */
 const roff = (text: string): string =>
   text
     .replaceAll("\\", "\\e")

@@ -3,25 +3,25 @@ import { allCommands, type CommandNode, type OptionNode } from "./command-tree.j
 export const SHELLS = ["bash", "zsh", "fish"] as const;
 export type Shell = (typeof SHELLS)[number];
 
-/** A script that completes commands, options and their values, and otherwise files. */
+/** Generates a script that completes commands, options and option values, and falls back to file names. */
 export const completionScript = (shell: Shell, program: CommandNode): string => SCRIPTS[shell](program);
 
-/** `token create`; empty for the program. */
+/** Returns a command's path, such as `token create`. The path of the root command is empty. */
 const pathText = ({ path }: CommandNode): string => path.join(" ");
 
 const optionNames = (node: CommandNode): string[] => node.options.flatMap(({ names }) => names);
 
-/** Quotes text for any of the shells. */
+/** Quotes a string for any of the supported shells. */
 const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
 
-/** Shell code that finds the command in the typed words, as `place`. */
+/** Generates shell code that finds the current command among the typed words and stores it in `place`. */
 const placeCases = (commands: readonly CommandNode[]): string =>
   commands
     .filter(({ path }) => path.length > 0)
     .map((node) => `      ${quoted(pathText(node))}) place=${quoted(pathText(node))} ;;`)
     .join("\n");
 
-/** Shell code that completes the values of options. */
+/** Generates shell code that completes option values. */
 const choiceCases = (commands: readonly CommandNode[], complete: (choices: readonly string[]) => string): string =>
   commands
     .flatMap((node) =>
@@ -67,7 +67,7 @@ complete -o filenames -F _concordat concordat
 `;
 };
 
-/** `name:description`, as `_describe` expects it. */
+/** Formats `name:description` for zsh's `_describe`. */
 const described = (name: string, description: string): string =>
   quoted(`${name.replaceAll(":", "\\:")}:${description.replaceAll(":", "\\:")}`);
 

@@ -1,17 +1,17 @@
 import { EXIT_CODE, type ExitCode } from "@concordat/system";
 import type { Terminal } from "./terminal.js";
 
-/** What a command tells. Data goes to stdout, everything else to stderr. */
+/** The output of a command. Data goes to stdout, and everything else goes to stderr. */
 export interface Answer {
-  /** The data with `--json`, one a line. */
+  /** The data to print with `--json`, one value per line. */
   readonly json: readonly unknown[];
-  /** The data without. */
+  /** The data to print without `--json`. */
   readonly lines?: readonly string[];
-  /** Only without `--json`. */
+  /** Messages that are printed only without `--json`. */
   readonly says?: readonly string[];
-  /** In both cases. */
+  /** Messages that are printed with and without `--json`. */
   readonly notes?: readonly string[];
-  /** Default: `ok`. */
+  /** The exit code. Defaults to `EXIT_CODE.ok`. */
   readonly exitCode?: ExitCode;
 }
 

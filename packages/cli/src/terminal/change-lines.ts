@@ -1,7 +1,7 @@
 import type { ConfigChange, SettingChange } from "@concordat/daemon";
 import { printable } from "./printable.js";
 
-/** `+` added, `-` removed, `~` changed. */
+/** Formats configuration changes, marking additions with `+`, removals with `-` and modifications with `~`. */
 export const changeLines = (changes: readonly ConfigChange[]): string[] =>
   changes.flatMap(linesOf).map((line) => printable(line));
 

@@ -1,4 +1,4 @@
-/** Errors with a section of their own in the documentation. `FINDINGS` lists those of `doctor`. */
+/** The errors that have their own section in the documentation. `FINDINGS` lists the codes that `doctor` reports. */
 export const ERRORS_WITH_PAGE = [
   "backup_damaged",
   "backup_unsupported",
@@ -10,6 +10,6 @@ export const ERRORS_WITH_PAGE = [
 
 export const errorSection = (code: string): string => `docs/errors/README.md#${code}`;
 
-/** The section that explains an error; `undefined` if its message says enough. */
+/** Returns the documentation section that explains an error, or `undefined` if the error has none. */
 export const errorPageOf = (code: string): string | undefined =>
   (ERRORS_WITH_PAGE as readonly string[]).includes(code) ? errorSection(code) : undefined;

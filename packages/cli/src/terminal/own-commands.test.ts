@@ -11,7 +11,7 @@ it.each([
   ["on repl://b.example:8444: concordat resume repl://a.example:8444", false],
   ["this node is an administrator; on each of the others: concordat members approve repl://b.example:8444", false],
   ["nothing is wrong", false],
-])("names the file in the command of: %s", (line, isNamed) => {
+])("adds -c only to a trailing command for this node: %s", (line, isNamed) => {
   expect(namingFile(line, "/etc/my node/server.toml")).toBe(isNamed ? `${line} -c '/etc/my node/server.toml'` : line);
   expect(namingFile(line, undefined)).toBe(line);
 });

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { shownOnTerminal } from "./printable.js";
 
-test("escapes everything that controls a terminal, and leaves JSON equivalent", () => {
+test("escapes all terminal control characters without changing the meaning of JSON", () => {
   const text = fc.string({
     unit: fc.oneof(fc.constantFrom("\u001b", "\u009b", "\u202e", "\u200d", "\u{e0001}"), fc.string({ maxLength: 3 })),
   });
@@ -15,7 +15,7 @@ test("escapes everything that controls a terminal, and leaves JSON equivalent", 
   );
 });
 
-test("keeps line breaks, tabs and the program's own colours", () => {
+test("keeps line breaks, tabs and the CLI's own colour codes", () => {
   const line = "\u001b[32mok\u001b[0m\tnode\nnext";
   expect(shownOnTerminal(line)).toBe(line);
   expect(shownOnTerminal("\u001b[2J")).toBe("\\u001b[2J");

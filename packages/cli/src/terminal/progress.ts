@@ -11,14 +11,14 @@ export interface Progress {
 
 export interface ProgressReport {
   readonly update: (progress: Progress) => void;
-  /** Keeps the last state visible. */
+  /** Ends the report and leaves its last state on the screen. */
   finish(): void;
 }
 
 const BAR_CELLS_MAX = 28;
 const DRAW_INTERVAL_MS = 100;
 const LINE_INTERVAL_MS = 3_000;
-/** Earlier, the start of the job distorts the rate. */
+/** The rate is hidden until this much time has passed, because startup costs distort it. */
 const RATE_AFTER_MS = 500;
 
 /** Redraws a bar on a terminal. Otherwise prints a line every three seconds, or nothing with `--json`. */
@@ -48,7 +48,7 @@ export const reportProgress = (terminal: Terminal, label: string): ProgressRepor
   };
 };
 
-/** One line of at most `columns - 1` characters. A longer one would wrap and could not be redrawn. */
+/** Formats a progress line of at most `columns - 1` characters. A longer line would wrap and could not be redrawn. */
 export const progressLine = (label: string, progress: Progress, elapsedMs: number, columns: number): string => {
   const text = describe(progress, elapsedMs);
   const room = columns - 1;

@@ -1,4 +1,4 @@
 import { commandText, run } from "@concordat/http-api/json";
 
-/** What starts the node of `file`, ready to type. */
+/** Returns the shell command that starts the node configured in `file`. */
 export const serverCommand = (file: string): string => commandText(run("server"), file);

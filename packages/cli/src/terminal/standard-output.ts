@@ -4,13 +4,17 @@ import { codeOf, EXIT_CODE } from "@concordat/system";
 
 const DESCRIPTORS = { stdin: 0, stdout: 1, stderr: 2 } as const;
 
-/** Whether the stream is a terminal. Creates the stream only if it may be one, because that takes a while. */
+/**
+ * Returns whether a standard stream is a terminal. Creating the stream is slow, so it is created only if the descriptor
+ * could be a terminal.
+ */
 export const isTerminal = (name: keyof typeof DESCRIPTORS): boolean =>
   mayBeTerminal(DESCRIPTORS[name]) && process[name].isTTY === true;
 
 const mayBeTerminal = (descriptor: number): boolean => {
   try {
-    // After other calls for a pipe, Node.js 20 no longer follows the symbolic links of the modules that it loads.
+    // Use `bigint`, because after a plain fstat on a pipe, Node.js 20 stops resolving symbolic links when it loads
+    // modules.
     return fstatSync(descriptor, { bigint: true }).isCharacterDevice();
   } catch {
     return true;
@@ -20,8 +24,8 @@ const mayBeTerminal = (descriptor: number): boolean => {
 let isDirect = false;
 
 /**
- * From now on, writes to a file or a pipe without the stream of Node.js, which takes longer to create than most
- * commands take to print their answer. Ends the process when a pipe is closed, as in `concordat export | head`.
+ * Makes later output to a file or a pipe bypass `process.stdout`, which takes longer to create than most commands take
+ * to print their output. The process exits when the pipe is closed, as in `concordat export | head`.
  */
 export const ownStandardOutput = (): void => {
   isDirect = !isTerminal("stdout");
@@ -30,19 +34,24 @@ export const ownStandardOutput = (): void => {
 
 let isOutlived = false;
 
-/** The server goes on when nobody reads what it writes, or when there is no room for it. */
+/**
+ * Ignores errors on stdout and stderr, so that the server keeps running when its log reader exits or the disk is full.
+ */
 export const outliveReaders = (): void => {
   isOutlived = true;
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined);
 };
 
-/** Resolves when stdout can take more. */
+/** Writes to stdout, and resolves when stdout can accept more data. */
 export const writeOutput = async (data: string | Uint8Array): Promise<void> => {
   const rest = isDirect ? writeDirectly(typeof data === "string" ? Buffer.from(data) : data) : data;
   if (rest.length > 0 && !process.stdout.write(rest)) await once(process.stdout, "drain");
 };
 
-/** Returns what a pipe that does not wait for its reader could not take; from then on, the stream has to wait. */
+/**
+ * Writes synchronously, and returns the bytes that a full non-blocking pipe did not accept. After that, all output goes
+ * through `process.stdout`.
+ */
 const writeDirectly = (bytes: Uint8Array): Uint8Array => {
   let written = 0;
   try {
@@ -64,5 +73,5 @@ const endWithReader = (): void => {
   });
 };
 
-/** A closed pipe is not an error: exits. Returns any other error. */
+/** Exits successfully if the error is a closed pipe. Returns any other error. */
 const endedOr = (error: unknown): unknown => (codeOf(error) === "EPIPE" ? process.exit(EXIT_CODE.ok) : error);

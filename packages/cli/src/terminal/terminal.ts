@@ -3,22 +3,22 @@ import { namingFile } from "./own-commands.js";
 import { shownOnTerminal } from "./printable.js";
 import { isTerminal, writeOutput } from "./standard-output.js";
 
-/** The output of a command: data to stdout, everything else to stderr. */
+/** The output channels of a command. Data goes to stdout, and everything else goes to stderr. */
 export interface Terminal {
-  /** `--json`: data as JSON, errors as one JSON line on stderr. */
+  /** Whether `--json` was given, which prints data as JSON and errors as one JSON line on stderr. */
   readonly json: boolean;
-  /** Whether the user can answer questions: stdin and stderr are terminals. */
+  /** Whether the user can answer prompts, which requires stdin and stderr to be terminals. */
   readonly interactive: boolean;
   /** Whether progress can be redrawn in place. */
   readonly drawsProgress: boolean;
   /** The width of a progress line, in characters. */
   readonly columns: number;
   readonly style: Style;
-  /** Resolves when stdout can take more. */
+  /** Prints a line to stdout, and resolves when stdout can accept more data. */
   print(line: string): Promise<void>;
   write(bytes: Uint8Array): Promise<void>;
   say(line: string): void;
-  /** Without a newline, for questions and progress. */
+  /** Writes to stderr without a newline, for prompts and progress bars. */
   draw(text: string): void;
 }
 
@@ -32,7 +32,11 @@ export interface Style {
 
 const COLUMNS_DEFAULT = 80;
 
-/** @param file the configuration file, if commands in messages need it with `-c` */
+/**
+ * Creates the terminal for this process.
+ *
+ * @param file the configuration file, if commands in messages need `-c`
+ */
 export const createTerminal = (json: boolean, file?: string): Terminal => {
   const { env } = process;
   const isShown = isTerminal("stdout");

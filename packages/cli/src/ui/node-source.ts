@@ -5,7 +5,7 @@ import { readOverview } from "./ui-overview.js";
 import { reloadFor } from "./ui-reload.js";
 
 export interface NodeSourceOptions {
-  /** The option that commands on the page need, such as `-c /etc/concordat/server.toml`. */
+  /** The option to append to commands shown in the web UI, such as `-c /etc/concordat/server.toml`. */
   readonly commandSuffix: string;
   readonly isReadOnly: boolean;
 }
@@ -20,11 +20,11 @@ export const nodeSource = (daemon: DaemonClient, { commandSuffix, isReadOnly }: 
   isReadOnly,
 });
 
-/** Conditions of writes, and the position in the change feed. */
+/** The request headers to forward: write preconditions and the change feed position. */
 const ASKED = ["if-match", "if-none-match", "last-event-id"] as const;
 const ANSWERED = ["content-type", "etag", "concordat-token"] as const;
 
-/** Streams the answer. Cancels the request when the browser disconnects. */
+/** Proxies a request to the daemon and streams the response. The request is cancelled when the browser disconnects. */
 const forwardToDaemon = async (daemon: DaemonClient, request: Request): Promise<Response> => {
   const { pathname, search } = new URL(request.url);
   const text = await request.text();

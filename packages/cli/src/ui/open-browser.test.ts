@@ -4,7 +4,7 @@ import { dirname, join, relative } from "node:path";
 import { expect, it, vi } from "vitest";
 import { createRedirectFile } from "./open-browser.js";
 
-it("redirects to the link, is readable only by its owner, and is removed completely", async () => {
+it("the redirect file points to the link, is readable only by its owner, and is removed completely", async () => {
   const { path, remove } = await createRedirectFile("http://127.0.0.1:1/folder/#token");
   expect(await readFile(path, "utf8")).toContain('content="0;url=http://127.0.0.1:1/folder/#token"');
   expect((await stat(path)).mode & 0o077).toBe(0);
@@ -13,7 +13,7 @@ it("redirects to the link, is readable only by its owner, and is removed complet
   await expect(stat(dirname(path))).rejects.toThrow("ENOENT");
 });
 
-it("is where a browser from a snap sees it: in the home directory, and not hidden", async () => {
+it("creates the redirect file in a visible home directory folder when browsers are snaps", async () => {
   const home = await mkdtemp(join(tmpdir(), "home-"));
   vi.stubEnv("HOME", home);
   const { path, remove } = await createRedirectFile("http://127.0.0.1:1/folder/#token", true);

@@ -7,7 +7,7 @@ import { join } from "node:path";
 export const openBrowser = async (url: string): Promise<RedirectFile> => {
   const file = await createRedirectFile(url);
   const { default: open } = await import("open");
-  // Without a browser, the user still has the printed link.
+  // If no browser can be started, the user still has the printed link.
   const browser = await open(file.path).catch(() => undefined);
   browser?.on("error", () => {});
   return file;
@@ -19,8 +19,8 @@ export interface RedirectFile {
 }
 
 /**
- * Creates a file, readable only by its owner, that redirects a browser to `url`. Every user of the machine can see the
- * arguments of a process, so the browser must not get the link with its token as one.
+ * Creates a file, readable only by its owner, that redirects a browser to `url`. The link contains a token, so it must
+ * not be passed as a process argument, which every user of the machine can see.
  */
 export const createRedirectFile = async (url: string, hasSnaps = existsSync("/snap")): Promise<RedirectFile> => {
   const directory = await folderForBrowser(hasSnaps);
@@ -31,8 +31,8 @@ export const createRedirectFile = async (url: string, hasSnaps = existsSync("/sn
 };
 
 /**
- * Ubuntu's browsers are snaps. A snap has temporary files of its own, and sees of the home directory what is not
- * hidden.
+ * Creates a directory that the browser can read. Ubuntu's browsers are snaps, which have a private /tmp and can read
+ * only non-hidden files in the home directory.
  */
 const folderForBrowser = async (hasSnaps: boolean): Promise<string> => {
   const inTemporary = (): Promise<string> => mkdtemp(join(tmpdir(), "concordat-ui-"));

@@ -3,43 +3,44 @@ import { commandText, type Way } from "@concordat/http-api/json";
 import type { DaemonClient } from "../client/daemon-client.js";
 import { type Finding, findingOf, lastingConditions } from "../doctor/finding.js";
 
-/** A finding with its remedies as the page shows them. */
+/** A finding with its remedies, formatted for the web UI. */
 export interface ShownFinding extends Finding {
   readonly ways: readonly ShownWay[];
 }
 
 export interface ShownWay {
-  /** What speaks for this way, if there are several. */
+  /** When to choose this option, if there are several. */
   readonly when?: string;
   readonly steps: readonly ShownStep[];
 }
 
 export interface ShownStep {
-  /** The origin of another node where the command is typed. */
+  /** The origin of the node on which to run the command, if it is not this node. */
   readonly on?: string;
-  /** Ready to be typed, with the option that names the configuration. */
+  /** The complete shell command, including the `-c` option if it is needed. */
   readonly command?: string;
   readonly words?: string;
 }
 
 export interface Overview {
   /**
-   * ISO 8601, by the clock of the node's machine. The page measures ages against it, not against the browser's clock.
+   * The current time on the node's machine, in ISO 8601. The web UI calculates ages from it rather than from the
+   * browser's clock.
    */
   readonly at: string;
   readonly status: NodeStatus;
   readonly findings: readonly ShownFinding[];
-  /** Only with `[replication]`. */
+  /** The cluster's members. Present only if `[replication]` is configured. */
   readonly members?: MembersAnswer;
-  /** This node's tokens that have not expired, without their secrets. Only with `[replication]`. */
+  /** This node's unexpired invitations, without their secrets. Present only if `[replication]` is configured. */
   readonly invitations?: readonly InvitationJson[];
-  /** Those of the domain. Earlier versions of the node have none. */
+  /** The shared schema. Older nodes do not report it. */
   readonly rules?: readonly RuleJson[];
-  /** The option that commands need for this node, with a leading space; may be empty. */
+  /** The option to append to commands for this node, with a leading space. It may be empty. */
   readonly commandSuffix: string;
-  /** Without a node: what the page calls the replica that it shows. */
+  /** The display name of the replica, when the UI is not backed by a daemon. */
   readonly replicaName?: string;
-  /** Whether the page refuses everything that writes. */
+  /** Whether the web UI rejects all writes. */
   readonly isReadOnly?: boolean;
 }
 
@@ -52,7 +53,7 @@ export const readOverview = async (daemon: DaemonClient, commandSuffix: string, 
       ...finding,
       remedies,
       ways: remedies.map((way) => shownWay(way, commandSuffix)),
-      // The page adds the suffix to this command.
+      // The web UI appends the suffix to this command itself.
       ...(command !== undefined && { command: command.replace(commandSuffix, () => "") }),
     };
   });

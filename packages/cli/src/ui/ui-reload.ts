@@ -2,16 +2,16 @@ import type { ReloadOutcome } from "@concordat/daemon";
 import type { DaemonClient } from "../client/daemon-client.js";
 import { changeLines } from "../terminal/change-lines.js";
 
-/** The result of a reload, or what it would be for a dry run. */
+/** The result of a reload, or the predicted result of a dry run. */
 export type ReloadAnswer =
   | {
       readonly kind: "reloaded" | "dry-run";
       readonly changed: readonly string[];
       readonly restartNeeded: readonly string[];
-      /** All changes with their old and new values, one a line. */
+      /** All changes with their old and new values, one per line. */
       readonly lines: readonly string[];
     }
-  /** Nothing changed. */
+  /** The configuration file is invalid, and nothing was changed. */
   | { readonly kind: "invalid"; readonly issues: readonly string[] };
 
 export const reloadFor = async (

@@ -2,10 +2,13 @@ import { type ParsedCertificate, parseCertificate } from "@concordat/identity/x5
 
 export type CertificateSummary = Pick<ParsedCertificate, "fingerprintSha256" | "notBeforeMs" | "notAfterMs">;
 
-/** Every status names all accepted certificates, which change rarely. */
+/** Summaries are cached, because every status lists all accepted certificates and they rarely change. */
 const summaries = new WeakMap<Uint8Array, CertificateSummary>();
 
-/** The certificate must be valid DER, as the configuration guarantees. Do not change its bytes afterwards. */
+/**
+ * Returns a certificate's fingerprint and validity period. `der` must be valid and must not be modified afterwards,
+ * because the result is cached.
+ */
 export const summarizeCertificate = (der: Uint8Array): CertificateSummary => {
   const known = summaries.get(der);
   if (known) return known;

@@ -3,14 +3,14 @@ import { identityFilePath, successorFilePath } from "@concordat/identity";
 import type { Logger } from "../log/logger.js";
 
 /**
- * Removes the group's rights to the private keys. Kubernetes grants them on each mount of a volume with `fsGroup`, so
- * refusing to start would stop the node forever. If the file system keeps them, the node starts anyway. A file that all
- * users may access stays as it is, and `loadIdentity` refuses it.
+ * Removes group permissions from the private key files. Kubernetes grants them every time it mounts a volume with
+ * `fsGroup`, so refusing to start would stop the node permanently. If the file system ignores the change, the node
+ * starts anyway. A world-accessible file is left unchanged, and `loadIdentity` rejects it.
  */
 export const closeKeyFiles = async (directory: string, logger: Logger): Promise<void> => {
   for (const path of [identityFilePath(directory), successorFilePath(directory)]) {
     if (!(await isOpenToGroupAlone(path))) continue;
-    // Check the result, because some file systems accept the change without making it.
+    // Check the result, because some file systems accept the change without applying it.
     await chmod(path, 0o600).catch(() => undefined);
     const isStillOpen = await isOpenToGroupAlone(path);
     logger.warn(

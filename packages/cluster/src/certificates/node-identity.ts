@@ -7,7 +7,9 @@ export interface CertificateConfig extends Pick<Config, "dbPath"> {
   readonly replication: Pick<ReplicationConfig, "origin" | "partners" | "certificateRenewBeforeMs"> | undefined;
 }
 
-/** Creates an identity if there is none. Needs `[replication]`. */
+/**
+ * Loads the node's identity, creating one if necessary. Throws a `CommandError` if `[replication]` is not configured.
+ */
 export const nodeIdentity = async (config: CertificateConfig): Promise<Identity> => {
   const { origin } = replicationOf(config);
   return loadOrCreateIdentity(config.dbPath, { origin: origin.text, nowMs: Date.now(), randomBytes });

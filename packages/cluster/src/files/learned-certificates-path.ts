@@ -1,5 +1,5 @@
 import { join } from "node:path";
 
-/** The file with the certificates that partners have announced. */
+/** Returns the path of the file that stores the certificates announced by partners. */
 export const learnedCertificatesPath = (directory: string): string =>
   join(directory, "learned-partner-certificates.json");

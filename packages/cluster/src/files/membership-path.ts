@@ -1,7 +1,7 @@
 import { join } from "node:path";
 
-/** The file that a node has once it has invited another node or joined one. */
+/** Returns the path of the membership file, which exists once the node has invited or joined another node. */
 export const membershipPath = (directory: string): string => join(directory, "membership.json");
 
-/** Beside it, once the node knows of a site. */
+/** Returns the path of the sites file, which exists once the node knows of a site. */
 export const sitesPath = (directory: string): string => join(directory, "sites.json");

@@ -1,7 +1,7 @@
 import type { ReplicationConfig } from "@concordat/config";
 import { CommandError, EXIT_CODE } from "@concordat/system";
 
-/** Throws a `CommandError` if there is no `[replication]`. */
+/** Returns the `[replication]` section, or throws a `CommandError` if the configuration has none. */
 export const replicationOf = <T extends Partial<ReplicationConfig>>({
   replication,
 }: {

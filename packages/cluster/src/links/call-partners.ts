@@ -15,10 +15,11 @@ const PAUSE_MS_MIN = 250;
 const PAUSE_MS_MAX = 10_000;
 
 /**
- * What a node without an open port has in place of a listener: it connects to each partner that may pull from it, so
- * that the partner can. Begins with the first `update`. Another identity takes new connections.
+ * Replaces the listener on an outbound-only node. It dials every partner that may pull from this node, and lets the
+ * partner pull over that connection. Dialling starts with the first `update`, and a change of identity reopens all
+ * connections.
  *
- * @param serve resolves when the connection has ended
+ * @param serve supplies changes over a connection, and resolves when the connection closes
  */
 export const callPartners = (
   certificates: NodeCertificates,

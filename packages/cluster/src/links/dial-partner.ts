@@ -5,7 +5,10 @@ import { tlsIdentity } from "../certificates/tls-identity.js";
 import type { NodeCertificates } from "../renewal/node-certificates.js";
 import type { Dial } from "./partner-set.js";
 
-/** Uses the current certificates for each connection. Waits for one of `calls` if nobody can connect to the partner. */
+/**
+ * Returns a dialler that uses the current certificates for each connection. For an outbound-only partner, it waits for
+ * an incoming connection from `calls` instead.
+ */
 export const dialWith =
   (certificates: NodeCertificates, calls: Calls): Dial =>
   ({ origin }, signal) => {
@@ -17,7 +20,7 @@ export const dialWith =
     return connectTo(origin, { certificates, pins, signal, supplies: false });
   };
 
-/** Takes the connections of callers alone: a node that can be connected to has no use for another way. */
+/** Accepts reverse connections only from outbound-only nodes. Any other node can be dialled directly. */
 export const takeCallsTo =
   (calls: Calls) =>
   (channel: Channel): void => {
@@ -29,7 +32,7 @@ export interface ConnectToOptions {
   readonly certificates: NodeCertificates;
   readonly pins: readonly Uint8Array[];
   readonly signal: AbortSignal;
-  /** Whether the partner pulls over the connection, or this node. */
+  /** Whether the partner pulls over this connection. Otherwise this node pulls. */
   readonly supplies: boolean;
 }
 

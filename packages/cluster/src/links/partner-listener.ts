@@ -1,6 +1,8 @@
 import type { TlsListener } from "@concordat/protocol/tls";
 
-/** Listens for partners on the configured port, and on others while partners know this node by another port. */
+/**
+ * Listens for partners on the configured port, and on additional ports while the node is being renamed to another port.
+ */
 export class PartnerListener implements TlsListener {
   readonly #open: (port: number | undefined) => Promise<TlsListener>;
   readonly #first: TlsListener;
@@ -11,7 +13,11 @@ export class PartnerListener implements TlsListener {
     this.#first = first;
   }
 
-  /** @param open listens on the given port, or on the configured one. Rejects if the port is unavailable */
+  /**
+   * Starts listening on the configured port.
+   *
+   * @param open listens on the given port or on the configured one, and rejects if the port is unavailable
+   */
   static async open(open: (port: number | undefined) => Promise<TlsListener>): Promise<PartnerListener> {
     return new PartnerListener(open, await open(undefined));
   }

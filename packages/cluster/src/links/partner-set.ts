@@ -5,14 +5,17 @@ import type { PartnerOptions } from "@concordat/replica";
 
 export type Dial = (partner: PartnerConfig, signal: AbortSignal) => Promise<Channel>;
 
-/** An unchanged partner keeps its object and thus its link. */
+/**
+ * Converts partner configurations to replica options. An unchanged partner keeps the same options object, and therefore
+ * its link.
+ */
 export class PartnerSet {
   readonly #dial: Dial;
   #known = new Map<string, PartnerOptions>();
   #partners: readonly PartnerConfig[] = [];
   readonly #bandwidths = new Map<string, Bandwidth>();
 
-  /** @param formerOrigins the earlier origins of a partner, so that it stays paused when it moves */
+  /** @param formerOrigins returns a partner's previous origins, so that a paused partner stays paused after a rename */
   constructor(
     dial: Dial,
     private readonly formerOrigins: (origin: string) => readonly string[],
@@ -28,18 +31,21 @@ export class PartnerSet {
     return [...this.#known.values()];
   }
 
-  /** The same partners with new links: after a sleep, connections may be dead that have not ended. */
+  /**
+   * Returns the same partners with new options objects, which forces new links. After a suspend, connections may be
+   * dead without having closed.
+   */
   renewed(): readonly PartnerOptions[] {
     this.#known = new Map();
     return this.replace(this.#partners);
   }
 
-  /** Holds a connection of a partner to the bandwidth that it shares with all others of this partner. */
+  /** Applies the partner's bandwidth limit to a connection. All connections of one partner share the limit. */
   limited(channel: Channel): Channel {
     return this.#bandwidths.get(channel.partner)?.limit(channel) ?? channel;
   }
 
-  /** Open connections follow a change of an existing limit. */
+  /** Updates a partner's bandwidth limit. A change to an existing limit also applies to open connections. */
   #setBandwidth({ origin, bandwidthMax }: PartnerConfig): void {
     const bandwidth = this.#bandwidths.get(origin.text);
     if (bandwidth) bandwidth.bytesPerSecond = bandwidthMax ?? Number.POSITIVE_INFINITY;
@@ -59,6 +65,6 @@ export class PartnerSet {
   }
 }
 
-/** All settings whose change needs a new link. */
+/** Returns a key made of all settings that require a new link when they change. */
 const keyOf = ({ certificates, ...settings }: PartnerConfig): string =>
   JSON.stringify([settings, certificates.map((der) => Buffer.from(der).toString("base64"))]);

@@ -10,7 +10,7 @@ const refusal = (remoteAddress: string, port: number, fingerprint = "AA:BB") => 
 });
 
 describe("refused connections", () => {
-  it("counts refusals of one kind from any port together, and reports them once a minute", () => {
+  it("groups refusals of one kind from any port, and logs them once a minute", () => {
     const refused = new RefusedConnections();
     expect(refused.note(refusal("10.0.0.1", 50_001), 0)).toBe(true);
     expect(refused.note(refusal("10.0.0.1", 50_002), 59_999)).toBe(false);
@@ -22,7 +22,7 @@ describe("refused connections", () => {
     ]);
   });
 
-  it("keeps a limited number and drops the oldest", () => {
+  it("remembers a limited number of refused connections and drops the oldest", () => {
     const refused = new RefusedConnections();
     for (let index = 0; index < 1_000; index += 1) refused.note(refusal(`10.0.0.${index}`, 1), index);
     expect(refused.list()).toHaveLength(16);
@@ -30,7 +30,7 @@ describe("refused connections", () => {
     expect(refused.list().at(-1)).toMatchObject({ from: "10.0.0.984" });
   });
 
-  it("forgets refusals once the partner is accepted, or the refused certificate is", () => {
+  it("forgets refusals once the partner or its certificate is accepted", () => {
     const refused = new RefusedConnections();
     refused.note({ ...refusal("10.0.0.1", 1), fingerprintSha256: "AA:BB" }, 0);
     refused.note({ ...refusal("10.0.0.2", 1), partner: "repl://b:1" }, 0);
@@ -40,7 +40,7 @@ describe("refused connections", () => {
     expect(refused.list().map(({ from }) => from)).toEqual(["10.0.0.3"]);
   });
 
-  it("accepts a refusal without an address", () => {
+  it("records a refused connection that has no remote address", () => {
     const refused = new RefusedConnections();
     expect(refused.note(refusal("", 0), 0)).toBe(true);
     expect(refused.note(refusal("", 0), 1)).toBe(false);

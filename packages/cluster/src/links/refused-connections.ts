@@ -3,12 +3,12 @@ import type { TlsRefusal } from "@concordat/protocol/tls";
 export interface RefusedConnection {
   /** The code of the `ProtocolError`. */
   readonly code: string;
-  /** What was expected and what was received, for the last refusal. */
+  /** The message of the most recent refusal, which says what was expected and what was received. */
   readonly message: string;
   readonly from: string;
-  /** The partner, if the client proved to have its key. */
+  /** The partner's origin, if the client proved that it has that partner's key. */
   readonly partner: string | undefined;
-  /** Of the certificate that the client showed. */
+  /** The fingerprint of the certificate that the client presented. */
   readonly fingerprintSha256: string | undefined;
   readonly count: number;
   readonly firstAtMs: number;
@@ -22,11 +22,11 @@ interface Remembered extends RefusedConnection {
 const KINDS_MAX = 16;
 const REMIND_AFTER_MS = 60_000;
 
-/** Holds a limited number. */
+/** Remembers a bounded number of recently refused connections, grouped by reason and address. */
 export class RefusedConnections {
   readonly #byKind = new Map<string, Remembered>();
 
-  /** @returns whether to log the refusal: the first of its kind, and then one a minute */
+  /** Records a refusal, and returns whether to log it. The first of each kind is logged, and then one per minute. */
   note({ error, remoteAddress, partner, fingerprintSha256 }: TlsRefusal, nowMs: number): boolean {
     const key = kindOf(error.message, remoteAddress);
     const known = this.#byKind.get(key);
@@ -48,7 +48,7 @@ export class RefusedConnections {
     return tell;
   }
 
-  /** Forgets refusals of this partner or certificate, because it is accepted now. */
+  /** Forgets the refusals of a partner or certificate that has since been accepted. */
   forget(partner: string, fingerprintSha256: string | undefined): void {
     for (const [key, one] of this.#byKind) {
       const isShown = fingerprintSha256 !== undefined && one.fingerprintSha256 === fingerprintSha256;
@@ -61,7 +61,7 @@ export class RefusedConnections {
   }
 }
 
-/** The message without the client's port, which differs each time. */
+/** Removes the client's port from a message, because the port differs for each connection. */
 const kindOf = (message: string, remoteAddress: string): string =>
   remoteAddress === ""
     ? message

@@ -16,12 +16,12 @@ export interface ReplicationListenerOptions {
   readonly metrics: { readonly observeRefusal: (code: string) => void };
   readonly logger: Logger;
   readonly onChannel: (channel: Channel) => Promise<void>;
-  /** Takes connections that callers open, for this node to pull on. */
+  /** Receives the connections that outbound-only nodes open so that this node can pull from them. */
   readonly onCall: (channel: Channel) => void;
   readonly onMeeting: (meeting: Meeting) => Promise<void>;
 }
 
-/** Logs refused connections and remembers them for `status`. */
+/** Starts the replication listener. Refused connections are logged and remembered for `status`. */
 export const listenForPartners = ({
   replication: { bindAddress },
   port,
@@ -49,7 +49,7 @@ export const listenForPartners = ({
       metrics.observeRefusal(refusal.error.code);
       if (!refused.note(refusal, Date.now())) return;
       const { error, remoteAddress: from, partner } = refusal;
-      // Port checks end like this, and partners that were killed.
+      // Lost connections are routine, because port scans and killed partners cause them.
       logger[error.code === "connection_lost" ? "debug" : "warn"](
         { event: "connection_refused", code: error.code, from, partner },
         error.message,

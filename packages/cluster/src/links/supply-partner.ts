@@ -3,9 +3,11 @@ import type { Replica } from "@concordat/replica";
 import type { PartnerSet } from "./partner-set.js";
 
 /**
- * Hands the connections of partners to the replica. It supplies everything to a partner that it does not know as a
- * site, and the listener learns of members at another moment than it does. So a caller gets in only while the replica
- * has it as what the members say it is. It calls again by itself.
+ * Passes incoming partner connections to the replica.
+ *
+ * The replica supplies all data to any partner that it does not know to be a site, and it learns about members at a
+ * different moment than the listener does. An outbound-only node is therefore admitted only while the replica and the
+ * membership agree on whether it is a site. A rejected node reconnects automatically.
  */
 export const supplyWith =
   (replica: Replica, partners: PartnerSet, membership: Pick<MembershipService, "sites">): Replica["accept"] =>

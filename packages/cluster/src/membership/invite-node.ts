@@ -1,7 +1,11 @@
 import { type Invited, type InviteOptions, MembershipError, type MembershipService } from "@concordat/membership";
 import { countAreas, domainRules, type Replica, type StatedRule } from "@concordat/replica";
 
-/** Makes a token. @throws MembershipError, also `areas_invalid` if a rule is in the way of areas. */
+/**
+ * Creates an invitation and its token.
+ *
+ * @throws MembershipError, with the code `areas_invalid` if the schema makes the area attribute unusable
+ */
 export const inviteNode = async (
   service: MembershipService,
   replica: Replica,
@@ -20,10 +24,13 @@ export const isUnfitForAreas = ({ rules }: { readonly rules?: Partial<StatedRule
 export const whyUnfit = (attribute: string): string =>
   `sites go by the one text that is stored in ${attribute}, so it can have no default and no other merge kind`;
 
-/** Counting reads every entry, for some seconds at this size. */
+/** Counting reads every entry, which takes a few seconds at this size. */
 const COUNTED_MAX = 1_000_000;
 
-/** How many entries only whole nodes have; `undefined` if there are too many entries to count at once. */
+/**
+ * Counts the entries that have no area and so stay on full nodes. Returns `undefined` if there are too many entries to
+ * count quickly.
+ */
 export const entriesWithoutArea = async (replica: Replica, attribute: string): Promise<number | undefined> =>
   replica.status().totals.liveEntries > COUNTED_MAX
     ? undefined

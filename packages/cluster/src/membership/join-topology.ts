@@ -3,11 +3,11 @@ import { type Areas, isCaller, type MembershipService, type NodeBackup, readJoin
 import type { ChangeId, RefreshOptions, RefreshOutcome, RefreshProgress, Replica } from "@concordat/replica";
 
 export interface JoinOptions {
-  /** A token from `concordat invite`, or from a program's `invite`. */
+  /** A token from `concordat invite` or from `members.invite()`. */
   readonly token: string;
-  /** Merge this node's content with that of the topology. */
+  /** Merges this node's existing data with the cluster's data. */
   readonly keepLocalChanges?: boolean | undefined;
-  /** Replace this node's content by the topology's. Entries that only this node has go to `onDiscard`. */
+  /** Replaces this node's data with the cluster's data. Entries that only this node has are passed to `onDiscard`. */
   readonly discardLocalChanges?: boolean | undefined;
 }
 
@@ -16,7 +16,7 @@ export interface JoinControl {
   readonly signal: AbortSignal;
 }
 
-/** Each begins after the previous ones are done. */
+/** The current step of a join. Each step implies that the previous steps are complete. */
 export type JoinProgress =
   | { readonly step: "reached" | "reached-back" | "waiting" | "admitted" | "exchanging" }
   | ({ readonly step: "refreshing" } & RefreshProgress);
@@ -26,20 +26,23 @@ export type JoinOutcome =
       readonly kind: "joined";
       readonly inviter: string;
       readonly entries: number;
-      /** Whether a new change of each node has arrived at the other. */
+      /** Whether a test change from each of the two nodes has reached the other. */
       readonly isExchanging: boolean;
-      /** Which of the two changes has not arrived, with the state of the link. */
+      /** Describes which test change has not arrived, and the state of the link. */
       readonly missing?: string;
-      /** The nodes that this one calls, if it has no open port. */
+      /** The nodes that this node connects to, if it is outbound-only. */
       readonly calls?: readonly string[];
-      /** Only if this node is a site. */
+      /** This node's areas. Present only if it is a site. */
       readonly site?: Areas;
-      /** How the node made backups that had this origin before; absent if it made none. */
+      /** The backup settings of the node that previously had this origin. Absent if that node made no backups. */
       readonly formerBackups?: Pick<NodeBackup, "everyMs" | "keepCount" | "directory">;
-      /** This node had joined with that token before, and nothing was done. */
+      /** Set if this node had already joined with the same token, in which case nothing was done. */
       readonly isRepeated?: true;
     }
-  /** This node has content, and the caller did not say what to do with it. Nothing changed. A site cannot keep it. */
+  /**
+   * Nothing changed, because this node has data and the options did not say what to do with it. A site cannot keep its
+   * data.
+   */
   | { readonly kind: "has-content"; readonly entries: number; readonly isForSite?: true }
   | Exclude<RefreshOutcome, { readonly kind: "refreshed" }>;
 
@@ -51,10 +54,11 @@ const FIRST_REQUEST_TIMEOUT_MS = 5_000;
 const LOOK_INTERVAL_MS = 50;
 
 /**
- * Joins a topology, takes its content, and checks that a change arrives in each direction. Call it again after an
- * interruption.
+ * Joins a cluster, copies its data, and checks that a change replicates in each direction. It is safe to call again
+ * after an interruption.
  *
- * @throws MembershipError if the join is refused, and ProtocolError; then nothing has changed
+ * @throws MembershipError if the join is rejected, or ProtocolError if the inviter cannot be reached. In both cases
+ * nothing has changed.
  */
 export const joinTopology = async (
   service: MembershipService,
@@ -65,12 +69,13 @@ export const joinTopology = async (
   const { isForSite } = readJoinToken(token);
   const { site, totals } = replica.status();
   const { liveEntries } = totals;
-  // As a container does, which joins at each start.
+  // Repeating a completed join is normal for a container that joins on every start.
   if (service.hasJoinedWith(token)) {
     const { origin: inviter } = readJoinToken(token);
     return { kind: "joined", inviter, entries: liveEntries, isExchanging: true, isRepeated: true };
   }
-  // A site hands its writes over before it takes a new copy. Other content has no place in one.
+  // A site cannot keep unrelated data. An existing site needs no decision, because it sends its writes before it
+  // fetches a new copy.
   const keeps = keepLocalChanges && !isForSite;
   const isDecided = keeps || discardLocalChanges || site !== undefined;
   const isCopy = service.isCopied;
@@ -113,7 +118,10 @@ interface Refreshed {
   readonly entries: number;
 }
 
-/** Refreshes, unless the link did: it begins by itself when a join is repeated that was interrupted. */
+/**
+ * Refreshes the replica unless the link has already done so. The link starts a refresh automatically when an
+ * interrupted join is repeated.
+ */
 const refreshOnce = async (
   replica: Replica,
   options: RefreshOptions & { readonly from: string; readonly signal: AbortSignal },
@@ -130,7 +138,8 @@ const isLinked = (replica: Replica, to: string): boolean =>
   replica.status().partners.some(({ origin, state }) => origin === to && state === "in-sync");
 
 /**
- * Two copies of a disk write as one server. Links find that out, and give each its own, which saves a refresh.
+ * Returns whether another node writes under this node's server UUID, as happens after a disk is cloned. The links
+ * detect this and give each node its own UUID, which avoids a refresh.
  */
 const isForked = (replica: Replica): boolean =>
   replica.status().partners.some(({ state }) => state === "duplicate-server-uuid");
@@ -150,8 +159,8 @@ const becomeMember = async (
 };
 
 /**
- * Makes a change at both nodes that affects no entry, and waits until each has the other's. Returns what has not
- * arrived in time.
+ * Makes an empty test change on both nodes, and waits until each has received the other's. Returns a description of the
+ * change that did not arrive in time, if any.
  */
 const missingChange = async (
   service: MembershipService,
@@ -159,17 +168,18 @@ const missingChange = async (
   inviter: string,
   signal: AbortSignal,
 ): Promise<string | undefined> => {
-  // The inviter and the other members begin to pull from this node once they hear from it.
+  // The inviter and the other members start pulling from this node once they hear from it.
   const theirs = await service.askForChange(inviter);
   await service.exchange();
   const link = () => replica.status().partners.find(({ origin }) => origin === inviter);
   const isReader = service.role === "reader";
-  // Who has everything when it first asks is later sent only what is new, and need not be compared with every entry.
+  // Wait for the inviter's first request. If the inviter is up to date at that point, it later receives only new
+  // changes, without a scan of every entry.
   await becomes(() => isReader || link()?.acknowledgedRuv !== undefined, FIRST_REQUEST_TIMEOUT_MS, signal);
   const ours = isReader ? undefined : await replica.announce();
   const hasArrivedHere = (): boolean =>
     theirs === undefined ? link()?.state === "in-sync" : hasSeen(replica.ruv(), theirs);
-  // If many nodes relay changes, the inviter may have received this one from another node.
+  // In a larger cluster, the inviter may have received this change through another node.
   const hasArrivedThere = (): boolean =>
     ours === undefined || link()?.hasOwnChanges === true || hasSeen(link()?.acknowledgedRuv, ours);
   if (await becomes(() => hasArrivedHere() && hasArrivedThere(), EXCHANGE_TIMEOUT_MS, signal)) return undefined;

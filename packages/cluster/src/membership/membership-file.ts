@@ -32,7 +32,10 @@ const ABOUT_SITES =
 
 const SITES_FILE = v.object({ statements: v.array(base64Bytes) });
 
-/** `undefined` if the node has neither invited nor joined. Throws a `CommandError` if a file cannot be read. */
+/**
+ * Reads the membership files. Returns `undefined` if the node has never invited or joined another, and throws a
+ * `CommandError` if a file cannot be read.
+ */
 export const readMembership = async (directory: string): Promise<MembershipState | undefined> => {
   const code = "membership_unreadable";
   const ofSites = await readKeptFile(
@@ -62,8 +65,9 @@ const stateOf = (content: unknown, ofSites: readonly Statement[] = []): Membersh
 };
 
 /**
- * Durable once resolved. Sites have a file of their own, which earlier versions neither read nor rewrite. Either file
- * may be older than the other after a crash: a site is then known with its rights, or not at all.
+ * Writes the membership files, and resolves once they are durable. Sites are stored in a separate file, which older
+ * versions neither read nor overwrite. After a crash either file may be older than the other, but a site is then either
+ * known with its permissions or not known at all.
  */
 export const writeMembership = async (
   directory: string,

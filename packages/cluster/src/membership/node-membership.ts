@@ -29,10 +29,10 @@ import type { MemberOrigins } from "../renewal/partner-certificates.js";
 import { VERSION } from "../version.js";
 import { readMembership, writeMembership } from "./membership-file.js";
 
-/** The parts of the configuration that partners depend on. */
+/** The parts of the configuration that determine the node's partners. */
 export type MembershipConfig = Pick<ReplicationConfig, "origin" | "partners" | "certificateRenewBeforeMs">;
 
-/** The parts of a running node that change with its membership. */
+/** The components of a running node that are updated when its membership changes. */
 export interface MembershipEffects {
   readonly replica: Replica;
   readonly certificates: NodeCertificates;
@@ -55,9 +55,9 @@ export interface ClusterBackups {
   readonly last: NodeBackup | undefined;
 }
 
-/** What a daemon tells the other members of itself. */
+/** The information that a daemon reports about itself to the other members. */
 export interface NodeFindings {
-  /** The code of its worst condition. */
+  /** Returns the code of the node's most severe condition. */
   readonly worst?: () => string | undefined;
   readonly backups?: BackupReports;
 }
@@ -66,21 +66,21 @@ export interface NodeFindings {
 export interface OriginKeeper {
   /** Listens on the port of another origin until the returned function is called. */
   readonly listenFor: (origin: Origin) => Promise<() => Promise<void>>;
-  /** Durable once resolved. */
+  /** Stores the new origin, and resolves once it is durable. */
   readonly write: (from: string, to: string) => Promise<void>;
 }
 
 const EXCHANGE_INTERVAL_MS = 10_000;
-/** The members often start together, and meet each other only once all of them have. */
+/** The first exchanges are more frequent, because members often start together and may not all be up yet. */
 const FIRST_EXCHANGE_INTERVAL_MS = 1_000;
 
-/** Short timeouts, because a silent member delays the contact with the next one. */
+/** These timeouts are short, because an unresponsive member delays contact with the next one. */
 const MEETING_LIMITS = { ...DEFAULT_LIMITS, handshakeTimeoutMs: 5_000, frameTimeoutMs: 15_000 };
 
-/** The inviter connects back before it answers, and both lines may be slow. */
+/** Joins get longer timeouts, because the inviter connects back before it responds and both connections may be slow. */
 const JOIN_LIMITS = { ...DEFAULT_LIMITS, handshakeTimeoutMs: 20_000, frameTimeoutMs: 60_000 };
 
-/** The membership of a running node, and the partners that it adds to those of `server.toml`. */
+/** Manages the membership of a running node, and adds the members to the partners from `server.toml`. */
 export class NodeMembership {
   readonly service: MembershipService;
   readonly #logger: Logger;
@@ -113,7 +113,11 @@ export class NodeMembership {
     this.service = new MembershipService(this.#host(directory), state);
   }
 
-  /** @param keeper absent if a program sets the node's origin */
+  /**
+   * Loads the membership from `directory`.
+   *
+   * @param keeper omitted if an application controls the node's origin
+   */
   static async open(
     replication: MembershipConfig,
     directory: string,
@@ -137,7 +141,7 @@ export class NodeMembership {
     return this.#occasional;
   }
 
-  /** The partners that the file does not name. */
+  /** The origins of the partners that come from the membership rather than from the configuration file. */
   get memberOrigins(): ReadonlySet<string> {
     return this.#memberOrigins;
   }
@@ -146,7 +150,7 @@ export class NodeMembership {
     return { current: this.#memberOrigins, former: this.service.abandonedOrigins };
   }
 
-  /** Only for a member with others beside it, once its node has started. */
+  /** The cluster's backup state. It is available only after startup, and only if the cluster has other members. */
   get topologyBackups(): ClusterBackups | undefined {
     const { backups: record } = this.#findings;
     const { isMember, backups, hasOthers } = this.service;
@@ -154,7 +158,10 @@ export class NodeMembership {
     return { isKnown: backups.isKnown, last: record.known(this.origin, backups.last)[0] };
   }
 
-  /** The partners of the file, with the certificates that they report, and all members that the file does not name. */
+  /**
+   * Returns the configured partners with the certificates that they report, followed by all members that are not
+   * configured.
+   */
   partnersBeside(partners: readonly PartnerConfig[]): readonly PartnerConfig[] {
     const { tables, members } = this.service.partners(
       partners.map(({ origin, certificates, type }) => ({ origin: origin.text, certificates, type })),
@@ -183,7 +190,7 @@ export class NodeMembership {
     return [...named, ...others];
   }
 
-  /** The configuration with the partners and the read-only state that result from the membership. */
+  /** Returns the configuration with the partners and the read-only setting adjusted for the membership. */
   configBeside(config: Config): Config {
     const { replication } = config;
     if (replication === undefined) return config;
@@ -192,24 +199,25 @@ export class NodeMembership {
   }
 
   /**
-   * Whether to refuse local writes. No partner pulls from a reader, so its writes would never leave it. A site refuses
-   * them by their area.
+   * Returns whether to reject local writes. No partner pulls from a reader, so its writes would never replicate. A site
+   * instead rejects writes by area.
    */
   readOnlyBeside(readOnly: boolean): boolean {
     return readOnly || (this.service.role === "reader" && this.service.site === undefined);
   }
 
-  /** Applies the membership to the running node from now on, and starts the regular exchange with other members. */
+  /** Connects the membership to the running node, and starts the periodic exchange with other members. */
   async attach(effects: MembershipEffects, findings: NodeFindings = {}): Promise<void> {
     this.#effects = effects;
     this.#told = originsOf(this.service);
-    // Only the replica knows which whole node a site follows, and it has to know the attribute before any write.
+    // Apply the membership now, because the replica must know the area attribute before any write, and only the replica
+    // knows which full node a site follows.
     if (this.service.areaAttribute !== undefined) await this.#apply();
     this.#findings = findings;
     if (!this.#stopping.signal.aborted) this.#timer = setTimeout(() => this.#exchange(), 0);
   }
 
-  /** Records the current settings of the configuration file. */
+  /** Records the current settings from the configuration file. */
   noteFile({
     replication,
     readOnly,
@@ -226,7 +234,10 @@ export class NodeMembership {
     this.tellOfItself();
   }
 
-  /** This node has another origin or certificate, and the other members should not have to wait for that. */
+  /**
+   * Starts an exchange immediately, so that the other members learn this node's new origin or certificate without
+   * delay.
+   */
   tellOfItself(): void {
     if (this.#effects !== undefined) this.#running = this.#running.then(() => this.#exchangeOnce());
   }
@@ -308,7 +319,7 @@ export class NodeMembership {
     return next === undefined ? [identity.certificate.der] : [identity.certificate.der, next];
   }
 
-  /** Warns once, because the operator has to change the file. */
+  /** Warns once about a partner table that the operator has to remove from the configuration file. */
   #warnOfTable({ origin: { text: origin }, certificates }: PartnerConfig, isVoid: boolean): void {
     const isPinned = (der: Uint8Array): boolean => certificates.some((one) => Buffer.compare(one, der) === 0);
     const site = this.service.sites.find((member) => member.certificates.some(isPinned));
@@ -349,7 +360,7 @@ export class NodeMembership {
     this.#tellOfMembers();
     const { certificates, partners, replica } = this.#effects;
     const all = this.partnersBeside(this.#fileConfig.partners);
-    // No write of a removed site would ever leave it.
+    // A removed site becomes read-only, because its writes could never replicate.
     const isCutOff = this.service.removal !== undefined && replica.status().site !== undefined;
     const readOnly = this.readOnlyBeside(this.#isFileReadOnly) || isCutOff;
     const partnersText = all.map((partner) => ({ ...partner, certificates: partner.certificates.map(fingerprint) }));
@@ -384,7 +395,10 @@ export class NodeMembership {
   }
 }
 
-/** A member signs whatever bytes it likes, and the listener refuses all its pins if one is no certificate. */
+/**
+ * Returns whether the bytes are a valid certificate. A member can sign arbitrary bytes, and one invalid pin would make
+ * the listener reject all pins.
+ */
 const isCertificate = (der: Uint8Array): boolean => {
   try {
     const { notBeforeMs, notAfterMs } = summarizeCertificate(der);

@@ -38,12 +38,12 @@ it("accepts both the pinned certificate and its successor until the successor is
   expect(accepted([one], [learned(one, two, 5)])).toEqual(["two"]);
 });
 
-it("follows a chain to its end from any pinned certificate", () => {
+it("follows a certificate chain to its end from any pinned certificate", () => {
   const chain = [learned(one, two, 5), learned(two, three)];
   expect(accepted([one], chain)).toEqual(["two", "three"]);
   expect(accepted([two], chain)).toEqual(["two", "three"]);
   expect(accepted([three], chain)).toEqual(["three"]);
-  // Only the last one was seen in use, so all earlier ones are refused.
+  // Only the last certificate was seen in use, so all earlier ones are rejected.
   expect(accepted([one], [learned(one, two), learned(two, three, 9)])).toEqual(["three"]);
   expect(accepted([one, stranger], [learned(one, two, 5)])).toEqual(["stranger", "two"]);
 });

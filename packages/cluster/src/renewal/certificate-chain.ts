@@ -2,18 +2,18 @@ import { fingerprint, IdentityError, readCertificate, verifyKnownSuccessor } fro
 import type { LearnedCertificate } from "./learned-certificate.js";
 
 export interface CertificateChain {
-  /** Accepted certificates as DER by fingerprint: pinned ones, then learned ones. */
+  /** The accepted certificates as DER, by fingerprint. Pinned certificates come before learned ones. */
   readonly accepted: ReadonlyMap<string, Uint8Array>;
-  /** Learned certificates with a valid chain from a pinned one, including superseded ones. */
+  /** The learned certificates that have a valid chain from a pinned one, including superseded ones. */
   readonly learned: readonly LearnedCertificate[];
 }
 
 /**
- * Follows the signatures from pinned certificates to learned ones, and ignores learned certificates without such a
- * chain. Once a certificate was seen in use, all earlier ones are refused, even pinned ones. Takes about 10 ms for each
- * learned certificate.
+ * Follows the signatures from pinned certificates to learned ones, ignoring learned certificates without such a chain.
+ * Once a certificate has been seen in use, all earlier ones are rejected, even if they are pinned. Takes about 10 ms
+ * per learned certificate.
  *
- * @param isTaken whether a certificate belongs to another partner
+ * @param isTaken returns whether a certificate belongs to another partner
  */
 export const followChain = (
   pinned: readonly Uint8Array[],
@@ -32,7 +32,7 @@ export const followChain = (
   return { accepted, learned: following };
 };
 
-/** All certificates before one that was seen in use. */
+/** Returns the fingerprints of all certificates that precede one that has been seen in use. */
 const superseded = (following: readonly LearnedCertificate[]): ReadonlySet<string> => {
   const ended = new Set<string>();
   for (const { fingerprintSha256, signedBy, inUseSinceMs } of [...following].reverse()) {

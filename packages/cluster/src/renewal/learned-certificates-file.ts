@@ -28,7 +28,10 @@ const FILE = v.object({
   ),
 });
 
-/** Empty if there is no file. Throws a `CommandError` if it cannot be read. */
+/**
+ * Reads the learned certificates. Returns an empty map if the file does not exist, and throws a `CommandError` if it
+ * cannot be read.
+ */
 export const readLearnedCertificates = async (directory: string): Promise<LearnedCertificates> => {
   const learned = await readKeptFile(learnedCertificatesPath(directory), "learnedCertificates", learnedOf, {
     code: "learned_certificates_unreadable",
@@ -51,7 +54,7 @@ const learnedOf = (content: unknown): LearnedCertificates =>
     ]),
   );
 
-/** Durable once resolved. */
+/** Writes the learned certificates, and resolves once the file is durable. */
 export const writeLearnedCertificates = (directory: string, learned: LearnedCertificates): Promise<void> =>
   writeKeptFile(learnedCertificatesPath(directory), ABOUT, {
     partners: Object.fromEntries([...learned].map(([origin, all]) => [origin, all.map(asJson)])),

@@ -11,12 +11,12 @@ import type { Logger } from "../log/logger.js";
 import { type MemberOrigins, PartnerCertificates } from "./partner-certificates.js";
 import { Renewal, type RenewalEffects } from "./renewal.js";
 
-/** The certificates of a running node and its partners, and their exchange in `Hello`. */
+/** Manages the certificates of a running node and its partners, and exchanges them in `Hello` messages. */
 export class NodeCertificates {
   readonly partners: PartnerCertificates;
   readonly renewal: Renewal;
 
-  /** The certificate fields of `Hello`, sent and received. */
+  /** Produces and consumes the certificate fields of `Hello` messages. */
   readonly exchange: CertificateExchange = {
     tell: (origin) => this.#tell(origin),
     hear: (heard) => {
@@ -47,7 +47,7 @@ export class NodeCertificates {
     return this.renewal.identity;
   }
 
-  /** Applies certificate changes to the listener and the links from now on. */
+  /** Connects to the listener and the replica, so that later certificate changes are applied to both. */
   attach(listener: TlsListener, replica: Replica, onRenewed: () => void): void {
     const sayHelloAgain: RenewalEffects["sayHelloAgain"] = (origin, options) =>
       replica.reconnectPartner(origin, options);
@@ -59,7 +59,7 @@ export class NodeCertificates {
     this.renewal.start({ show, sayHelloAgain });
   }
 
-  /** Applies another configuration. Throws without changing anything. */
+  /** Applies a new configuration. If this throws, nothing has changed. */
   async takeOver(
     partners: readonly PartnerConfig[],
     renewBeforeMs: number | undefined,

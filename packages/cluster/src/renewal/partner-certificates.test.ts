@@ -59,7 +59,7 @@ const hear = async (
     certificates: { successor: announced, accepted: [] },
     dialled: false,
   });
-  // Wait until the queue has processed it.
+  // Wait until the queue has processed the announcement.
   await certificates.settled();
 };
 
@@ -88,20 +88,20 @@ it("learns and supersedes certificates, and remembers them after a restart", asy
   ]);
 });
 
-it("replaces an announced certificate by a later one until it is in use", async () => {
+it("replaces an announced certificate with a later announcement until it is in use", async () => {
   const [one, two, other] = [identity(), identity(), identity()];
   const certificates = await open([partner("b", one)]);
   await hear(certificates, one, { by: one, of: two });
   await hear(certificates, one, { by: one, of: other });
   expect(accepted(certificates)).toEqual(fingerprints(one, other));
   await hear(certificates, other);
-  // The old key no longer counts, although its connection may still be open.
+  // The old key is no longer trusted, although its connection may still be open.
   await hear(certificates, one, { by: one, of: two });
   expect(accepted(certificates)).toEqual(fingerprints(other));
   expect(events.at(-1)).toMatchObject({ event: "partner_certificate_refused" });
 });
 
-it("refuses a wrong signature, another partner's certificate or a wrong time, and logs each once", async () => {
+it("rejects an announcement with a bad signature, another partner's certificate or a wrong time, and logs each once", async () => {
   const [one, two, stranger, c] = [identity(), identity(), identity(), identity()];
   const certificates = await open([partner("b", one), partner("c", c)]);
   await hear(certificates, one, { by: stranger, of: two });
@@ -137,7 +137,7 @@ it("ignores learned certificates while renewal is disabled for the partner", asy
   expect(accepted(certificates)).toEqual(fingerprints(one, two));
 });
 
-it("accepts no certificate that it cannot apply to the listener or save", async () => {
+it("does not accept a certificate that it cannot save or apply to the listener", async () => {
   const [one, two] = [identity(), identity()];
   let isFull = false;
   const certificates = await open([partner("b", one)], () => {

@@ -21,28 +21,34 @@ export interface PartnerCertificatesContext {
 }
 
 export interface CertificateEffects {
-  /** Sets the certificates that the listener accepts. Throws without changing anything. */
+  /** Sets the certificates that the listener accepts. If this throws, nothing has changed. */
   readonly hold: (pins: ReadonlyMap<string, readonly Uint8Array[]>) => void;
   /** Reconnects, so that the partner learns which of its certificates are accepted. */
   readonly sayHelloAgain: (origin: string) => void;
 }
 
-/** Origins that follow from the membership. */
+/** The partner origins that are derived from the membership. */
 export interface MemberOrigins {
-  /** Of the partners that have no table in server.toml. */
+  /** The origins of the partners that have no table in server.toml. */
   readonly current: ReadonlySet<string>;
-  /** Of removed members, and those that members had before: nothing announced under them is needed any more. */
+  /**
+   * The origins of removed members, and the old origins of renamed ones. Certificates announced under them are no
+   * longer needed.
+   */
   readonly former: ReadonlySet<string>;
 }
 
 const NO_MEMBERS: MemberOrigins = { current: new Set(), former: new Set() };
 
-/** More than a partner needs in a hundred years. A partner that announces more is faulty. */
+/**
+ * The maximum number of learned certificates per partner. It exceeds a century of renewals, so a partner that announces
+ * more is faulty.
+ */
 const LEARNED_MAX = 64;
 
 /**
- * The certificates that each partner may show: those pinned in server.toml, and those that the partner announced with a
- * valid signature.
+ * Tracks the certificates that each partner may present: those pinned in server.toml, and those that the partner
+ * announced with a valid signature.
  */
 export class PartnerCertificates {
   readonly #context: PartnerCertificatesContext;
@@ -52,7 +58,7 @@ export class PartnerCertificates {
   #chains: ReadonlyMap<string, CertificateChain> = new Map();
   #members = NO_MEMBERS;
   #last: Promise<unknown> = Promise.resolve();
-  /** The last refused announcement of each partner. Each `Hello` repeats it, but it is logged once. */
+  /** The last rejected announcement of each partner. Every `Hello` repeats it, but it is logged only once. */
   readonly #refused = new Map<string, string>();
 
   constructor(context: PartnerCertificatesContext) {
@@ -73,8 +79,7 @@ export class PartnerCertificates {
   }
 
   /**
-   * Replaces the pinned certificates, and reads the learned ones again. Throws if `hold` does, or if the file cannot be
-   * read.
+   * Replaces the pinned certificates and rereads the learned ones. Throws if `hold` throws or the file cannot be read.
    */
   setPartners(partners: readonly PartnerConfig[], members = this.#members): Promise<void> {
     return this.#inTurn(async () => {
@@ -92,14 +97,14 @@ export class PartnerCertificates {
     });
   }
 
-  /** The certificates that the partner may show, as DER by fingerprint. */
+  /** Returns the certificates that the partner may present, as DER by fingerprint. */
   accepted(origin: string): ReadonlyMap<string, Uint8Array> {
     return this.#chains.get(origin)?.accepted ?? new Map();
   }
 
   /**
-   * Whether server.toml names none of the partner's accepted certificates, because the partner has changed to an
-   * announced one.
+   * Returns whether the partner has switched to an announced certificate, so that no certificate in server.toml is
+   * accepted any more.
    */
   isOutdated(origin: string): boolean {
     const accepted = this.accepted(origin);
@@ -107,12 +112,15 @@ export class PartnerCertificates {
     return accepted.size > 0 && pinned.every((der) => !accepted.has(fingerprint(der)));
   }
 
-  /** Includes superseded ones. */
+  /** Returns the partner's learned certificates, including superseded ones. */
   learned(origin: string): readonly LearnedCertificate[] {
     return this.#chains.get(origin)?.learned ?? [];
   }
 
-  /** The certificates of all partners that may connect. This node only pulls from a `pull` partner. */
+  /**
+   * Returns the certificates of all partners that may connect. Partners of type `pull` are excluded, because this node
+   * only pulls from them.
+   */
   listenerPins(): ReadonlyMap<string, readonly Uint8Array[]> {
     return pinsOf(this.#partners, this.#chains);
   }
@@ -219,7 +227,7 @@ export class PartnerCertificates {
     this.#effects.sayHelloAgain(origin);
   }
 
-  /** Applies the change to the listener and then saves it. If either fails, undoes both. */
+  /** Applies the change to the listener and then saves it. If either step fails, the change is rolled back. */
   async #keep(
     origin: string,
     change: (all: readonly LearnedCertificate[]) => readonly LearnedCertificate[],
@@ -261,8 +269,8 @@ export class PartnerCertificates {
 }
 
 /**
- * Members say which certificates they show, so that what they announced is needed only until then. `learned` itself if
- * nothing is stale.
+ * Drops the learned certificates that are no longer needed. Members publish their current certificates, so an
+ * announcement is needed only until that happens. Returns `learned` itself if nothing is stale.
  */
 const withoutStale = (
   learned: LearnedCertificates,
@@ -293,7 +301,8 @@ const pinsOf = (
   );
 
 /**
- * Each certificate belongs to one partner: the one that server.toml pins it for, otherwise the first that announced it.
+ * Assigns each certificate to one partner: the partner for which server.toml pins it, or else the first that announced
+ * it.
  */
 const takenBy = (partners: readonly PartnerConfig[], learned: LearnedCertificates) => {
   const holders = new Map<string, string>();

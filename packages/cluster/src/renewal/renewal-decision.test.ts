@@ -7,7 +7,7 @@ const successor = { notBeforeMs: NOW_MS - 5 * 60_000 };
 const current = { notAfterMs: NOW_MS + 30 * DAY_MS };
 const partners = (...having: string[]) => ({ all: ["a", "b"], having: new Set(having) });
 
-it("changes certificates once all partners have the new one, or after the overlap", () => {
+it("switches certificates once all partners have the new one, or after the overlap period", () => {
   expect(decideSwitch(current, successor, partners("a"), NOW_MS)).toEqual({
     kind: "wait",
     having: ["a"],
@@ -20,7 +20,7 @@ it("changes certificates once all partners have the new one, or after the overla
   expect(decideSwitch(current, successor, partners("a"), NOW_MS + OVERLAP_MS).kind).toBe("overlap-over");
 });
 
-it("changes certificates before the current one expires", () => {
+it("switches certificates before the current one expires", () => {
   const soon = { notAfterMs: NOW_MS + 2 * DAY_MS };
   expect(decideSwitch(soon, successor, partners(), NOW_MS)).toMatchObject({ kind: "wait", untilMs: NOW_MS + DAY_MS });
   expect(decideSwitch({ notAfterMs: NOW_MS }, successor, partners("b"), NOW_MS).kind).toBe("overlap-over");
@@ -31,7 +31,7 @@ it("keeps a certificate while no partner accepts its successor, even if the cloc
   expect(decideSwitch(current, successor, partners(), yearsAheadMs).kind).toBe("wait");
 });
 
-it("begins a renewal at the configured time before expiry, or never", () => {
+it("starts a renewal at the configured time before expiry, or never if renewal is disabled", () => {
   expect(isRenewalDue(current, 30 * DAY_MS, NOW_MS)).toBe(true);
   expect(isRenewalDue(current, 30 * DAY_MS, NOW_MS - 1)).toBe(false);
   expect(isRenewalDue(current, undefined, NOW_MS + 60 * DAY_MS)).toBe(false);

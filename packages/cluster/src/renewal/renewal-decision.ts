@@ -2,26 +2,27 @@ import type { Certificate } from "@concordat/identity";
 
 const DAY_MS = 86_400_000;
 
-/** How long absent partners have to learn of the successor. */
+/** How long offline partners have to learn about a successor certificate. */
 export const OVERLAP_MS = 14 * DAY_MS;
 
-/** How long the current certificate must still be valid when the node changes to its successor. */
+/** The minimum remaining validity of the current certificate when the node switches to its successor. */
 const MARGIN_MS = DAY_MS;
 
-/** `createIdentity` makes a certificate valid from this long before its creation. */
+/** `createIdentity` backdates a certificate's validity by this much. */
 const BACKDATE_MS = 5 * 60_000;
 
 export interface SwitchDecision {
   readonly kind: "wait" | "all-have-it" | "overlap-over";
   readonly having: readonly string[];
   readonly waitingFor: readonly string[];
-  /** The latest time at which the node changes to its successor. */
+  /** The deadline for switching to the successor. */
   readonly untilMs: number;
 }
 
 /**
- * Decides whether the node changes to its successor now. It does so when every partner accepts it. If only some do, it
- * waits for 14 days, but at most until a day before the current certificate expires.
+ * Decides whether the node switches to its successor certificate now. It switches as soon as every partner accepts the
+ * successor. If only some do, it waits for 14 days, or until one day before the current certificate expires if that is
+ * sooner.
  */
 export const decideSwitch = (
   current: Pick<Certificate, "notAfterMs">,
@@ -32,13 +33,13 @@ export const decideSwitch = (
   const untilMs = Math.min(successor.notBeforeMs + BACKDATE_MS + OVERLAP_MS, current.notAfterMs - MARGIN_MS);
   const having = partners.all.filter((origin) => partners.having.has(origin));
   const waitingFor = partners.all.filter((origin) => !partners.having.has(origin));
-  // A certificate that no partner accepts is worse than the current one, whatever the clock shows.
+  // Never switch to a certificate that no partner accepts, even after the deadline.
   const isOverlapOver = nowMs >= untilMs && having.length > 0;
   const kind = waitingFor.length === 0 ? "all-have-it" : isOverlapOver ? "overlap-over" : "wait";
   return { kind, having, waitingFor, untilMs };
 };
 
-/** @param renewBeforeMs `undefined` for never */
+/** Returns whether it is time to renew the certificate. If `renewBeforeMs` is `undefined`, it is never renewed. */
 export const isRenewalDue = (
   { notAfterMs }: Pick<Certificate, "notAfterMs">,
   renewBeforeMs: number | undefined,

@@ -32,20 +32,20 @@ export interface RenewalProgress extends SwitchDecision {
 
 interface Successor {
   readonly identity: Identity;
-  /** Absent if no partner may learn of it. */
+  /** The signed announcement. It is absent if partners must not learn of this certificate as a successor. */
   readonly announcement: SuccessorAnnouncement | undefined;
 }
 
 const TICK_MS = 60_000;
 
 /**
- * This node's identity and its renewal. The node creates a successor, announces it to partners with a signature of the
- * current key, and changes to it once they accept it. Steps run one after the other.
+ * Manages this node's identity and its renewal. The node creates a successor certificate, announces it with a signature
+ * from the current key, and switches to it once the partners accept it. The steps run one at a time.
  */
 export class Renewal {
   readonly #context: RenewalContext;
   #effects: RenewalEffects = { show: () => undefined, sayHelloAgain: () => undefined };
-  /** How long before the expiry a renewal begins; `undefined` for never. */
+  /** How long before expiry a renewal starts, or `undefined` to never renew. */
   renewBeforeMs: number | undefined;
   #identity: Identity;
   #successor: Successor | undefined;
@@ -59,7 +59,11 @@ export class Renewal {
     this.#identity = identity;
   }
 
-  /** @param identity the current identity from the directory */
+  /**
+   * Restores any renewal that was in progress.
+   *
+   * @param identity the current identity from the node's directory
+   */
   static async open(context: RenewalContext, identity: Identity): Promise<Renewal> {
     const renewal = new Renewal(context, identity);
     const kept = await loadSuccessor(context.directory);
@@ -76,13 +80,13 @@ export class Renewal {
     return this.#successor?.announcement;
   }
 
-  /** `undefined` if no renewal is running. */
+  /** The state of the running renewal, or `undefined` if no renewal is running. */
   get progress(): RenewalProgress | undefined {
     const successor = this.#successor;
     return successor && { ...this.#decide(successor), successor: successor.identity.certificate };
   }
 
-  /** Checks now and every minute whether a step is due. */
+  /** Checks whether a renewal step is due, immediately and then every minute. */
   start(effects: RenewalEffects): void {
     this.#effects = effects;
     this.#look();
@@ -90,19 +94,19 @@ export class Renewal {
     this.#timer.unref();
   }
 
-  /** Resolves after the running step. */
+  /** Stops the timer, and resolves when the running step has finished. */
   async stop(): Promise<void> {
     clearInterval(this.#timer);
     await this.#last;
   }
 
   /**
-   * Begins a renewal unless one is running. Changes certificates immediately if `now` is true, if no partner has to
-   * learn of the successor first, or if the current certificate is invalid, because no announcement can be made with
-   * it.
+   * Starts a renewal unless one is already running. It switches certificates immediately if `now` is true, if no
+   * partner has to learn of the successor first, or if the current certificate is invalid and so cannot sign an
+   * announcement.
    *
-   * @param isAnother whether another node goes on with the current certificate: then no partner may take the new one
-   * for its successor
+   * @param isAnother whether another node keeps using the current certificate, in which case partners must not treat
+   * the new one as its successor
    */
   renew({ now, isAnother = false }: { readonly now: boolean; readonly isAnother?: boolean }): Promise<void> {
     return this.#inTurn(async () => {
@@ -115,7 +119,7 @@ export class Renewal {
     });
   }
 
-  /** Records which of this node's certificates a partner accepts, by the SHA-256 of the DER. */
+  /** Records which of this node's certificates a partner accepts. Each is identified by the SHA-256 hash of its DER. */
   noteAccepted(origin: string, accepted: readonly Uint8Array[]): void {
     if (this.#successor === undefined) return;
     const { fingerprintSha256 } = this.#successor.identity.certificate;
@@ -149,7 +153,7 @@ export class Renewal {
     );
   }
 
-  /** Discards a successor that is too old or was created with a wrong clock. No partner would accept it. */
+  /** Discards a successor that has expired or was created with a wrong clock, because no partner would accept it. */
   async #dropInvalid(nowMs: number): Promise<void> {
     const certificate = this.#successor?.identity.certificate;
     if (certificate === undefined || certificateValidity(certificate, nowMs).kind === "valid") return;
@@ -208,8 +212,8 @@ export class Renewal {
         ? `shows the certificate ${fingerprintSha256} from now on; every partner has it`
         : `shows the certificate ${fingerprintSha256} from now on; ${without.join(", ")} did not hear of it: put what show-replication-certificate prints here into the server.toml there`,
     );
-    // Partners that accept the certificate reconnect by themselves without an interruption. The others have to notice
-    // the change.
+    // Partners that accept the new certificate reconnect without an interruption. The others are disconnected in both
+    // directions so that they notice the change.
     for (const origin of partners()) this.#effects.sayHelloAgain(origin, { both: without.includes(origin) });
   }
 

@@ -1,9 +1,10 @@
 import { ReplicaError } from "@concordat/replica";
 
 /**
- * Node.js and Deno do what `serve` needs of TLS. Bun ends the connections of partners in the handshake.
+ * Checks that the runtime has the TLS features that `serve` needs. Node.js and Deno do, but Bun drops partners'
+ * connections during the handshake.
  *
- * @throws ReplicaError `invalid_argument`
+ * @throws ReplicaError with the code `invalid_argument`
  */
 export const expectRuntime = ({ bun }: Readonly<Record<string, string | undefined>>): void => {
   if (bun === undefined) return;

@@ -1,8 +1,8 @@
 import { MembershipError } from "@concordat/membership";
 
 /**
- * Names calls of the library in the errors of `work`, instead of commands, for a program that has no daemon. A message
- * may also come from another node, which is one.
+ * Rewrites errors from `work` to mention library calls instead of CLI commands, for applications that have no daemon.
+ * The rewrite happens here because the message may come from another node that is a daemon.
  */
 export const inCalls = async <T>(work: () => T | Promise<T>): Promise<T> => {
   try {

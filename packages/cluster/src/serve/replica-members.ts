@@ -11,34 +11,52 @@ export interface JoinMembersOptions extends Omit<JoinOptions, "token"> {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The members of a topology. Every method throws a `MembershipError` whose message names the remedy. */
+/**
+ * Manages the members of a cluster. On failure, each method throws a `MembershipError` whose message says what to do.
+ *
+ * @example
+ * ```ts
+ * import { memoryStorage, openReplica, serve } from "concordat";
+ *
+ * const replica = await openReplica({ storage: memoryStorage() });
+ * const { members } = await serve(replica, { directory: "./node-a", origin: "repl://localhost:8444" });
+ * const token = await members.invite(); // Pass this to members.join() on the new node.
+ * ```
+ */
 export interface ReplicaMembers {
-  /** In the order in which they joined. Empty for a replica that has neither invited nor joined. */
+  /**
+   * Returns the members in the order in which they joined. The list is empty until this replica invites or joins
+   * another.
+   */
   list(): readonly SeenMember[];
   /**
-   * Creates a secret token with which one more node can join, here or with `concordat join`. It works once, within an
-   * hour. With `reads`, that node becomes a site, which holds only the entries of those areas.
+   * Creates a secret token that lets one new node join, through `join` or `concordat join`. The token works once, and
+   * expires after an hour by default. With `reads`, the new node becomes a site (a partial replica) that holds only the
+   * entries in those areas.
    */
   invite(options?: InviteOptions): Promise<string>;
   /**
-   * Joins the topology that `token` is for, and takes its content. Call it again after an interruption. A replica with
-   * content of its own has to say what becomes of it, by `keepLocalChanges` or `discardLocalChanges`.
+   * Joins the cluster that issued `token` and copies its data. It is safe to call again after an interruption. If this
+   * replica already has data, pass `keepLocalChanges` or `discardLocalChanges`.
    */
   join(token: string, options?: JoinMembersOptions): Promise<JoinOutcome>;
-  /** Ends a membership forever. Also works for a dead node, and for this one. */
+  /** Permanently removes a member. This also works for a node that is offline, and for this node itself. */
   remove(origin: string): Promise<void>;
-  /** Gives a site other areas while it runs. It takes a new copy, and hands in all that it has written. */
+  /** Changes the areas of a running site. The site sends all its writes, and then fetches a new copy of its data. */
   setAreas(name: string, areas: Pick<InviteOptions, "reads" | "writes" | "gives">): Promise<void>;
   /** Makes a member an administrator. */
   promote(origin: string): Promise<void>;
   /**
-   * Changes the origin of another member. The new origin has to lead to that node. For this node, change the `origin`
-   * option of `serve`.
+   * Changes the origin of another member, which must already be reachable at the new origin. To rename this node,
+   * change the `origin` option of `serve`.
    */
   rename(origin: string, newOrigin: string): Promise<void>;
-  /** Makes this node an administrator if none is left. Every other node accepts this only after `approve` there. */
+  /**
+   * Makes this node an administrator after all administrators were lost. Every other node has to accept it with
+   * `approve`.
+   */
   recover(): Promise<void>;
-  /** Admits a node whose invitation requires approval, or recognizes a member that has called `recover`. */
+  /** Admits a node whose invitation requires approval, or accepts a member that has called `recover`. */
   approve(origin: string): Promise<void>;
 }
 
@@ -60,7 +78,10 @@ export const membersOf = ({ service }: NodeMembership, replica: Replica): Replic
 
 const NEVER = new AbortController().signal;
 
-/** @throws MembershipError `join_refused` for an outcome without the content of the topology. */
+/**
+ * Returns a successful outcome. Throws a `MembershipError` with the code `join_refused` if the cluster's data was not
+ * copied.
+ */
 const joined = (outcome: JoinOutcome): JoinOutcome => {
   switch (outcome.kind) {
     case "joined":

@@ -38,7 +38,7 @@ const node = async (name: string): Promise<{ replica: Replica; served: ServedRep
   return { replica, origin, served: await serve(replica, { directory: join(folder, name), origin }) };
 };
 
-it("connects programs by origin and certificate, and stops when the replica closes", async () => {
+it("replicates between applications by origin and certificate, and stops when the replica closes", async () => {
   const [a, b] = [await node("a"), await node("b")];
   await a.replica.create({ title: "over TLS" });
   await a.served.setPartners([{ origin: b.origin, certificate: b.served.certificate }]);
@@ -57,7 +57,7 @@ it("connects programs by origin and certificate, and stops when the replica clos
   expect(served.certificate).toBe(b.served.certificate);
 });
 
-it("holds the connections with a partner to a bandwidth", async () => {
+it("limits the bandwidth of connections with a partner", async () => {
   const [a, b] = [await node("a"), await node("b")];
   const bytes = 400_000;
   await a.replica.create({ photo: randomBytes(bytes) });
@@ -73,7 +73,7 @@ it("holds the connections with a partner to a bandwidth", async () => {
   });
 });
 
-it("lets programs join with a token from any member", async () => {
+it("lets applications join with a token from any member", async () => {
   const [a, b, c] = [await node("a"), await node("b"), await node("c")];
   await a.replica.create({ title: "before anybody joined" });
   for (const { served } of [b, c]) {
@@ -89,7 +89,7 @@ it("lets programs join with a token from any member", async () => {
   await expect(b.served.members.join("hello")).rejects.toMatchObject({ code: "not_a_token" });
 });
 
-it("throws if a program does not join, and names calls instead of commands", async () => {
+it("throws when a join fails, with a message that names library calls instead of commands", async () => {
   const [a, b] = [await node("a"), await node("b")];
   await a.replica.create({ title: "what the others have" });
   await b.replica.create({ title: "its own" });
@@ -106,7 +106,7 @@ it("throws if a program does not join, and names calls instead of commands", asy
   await expect(c.served.members.join("hello")).rejects.not.toThrow(/concordat /);
 });
 
-it("refuses wrong options with the reason", async () => {
+it("rejects invalid serve() options with the reason", async () => {
   const { replica, origin, served } = await node("a");
   const directory = join(folder, "other");
   const { certificate } = served;
@@ -123,7 +123,7 @@ it("refuses wrong options with the reason", async () => {
     });
 });
 
-it("starts although the profile of a site has bytes that are no certificate", async () => {
+it("starts even if a site's profile contains an invalid certificate", async () => {
   const hq = await node("hq");
   const [shop, again] = [
     await openReplica({ storage: memoryStorage() }),

@@ -25,45 +25,57 @@ export type { JoinMembersOptions, ReplicaMembers } from "./replica-members.js";
 export type { ServedPartner } from "./served-partner.js";
 
 export interface ServeOptions {
-  /** For the key and the certificate, which are created at the first start. */
+  /** The directory for the node's key and certificate, which are created on the first start. */
   readonly directory: string;
   /**
-   * The address at which partners reach this node: `repl://host:port`. Without one, this node needs no open port: it
-   * joins with a token, connects to the others for both directions, and goes by the name of its invitation.
+   * The address at which partners reach this node, as `repl://host:port`. Without an origin the node is outbound-only
+   * and works behind NAT. It then joins with a token, opens the connections for both directions itself, and uses the
+   * name from its invitation.
    */
   readonly origin?: string | undefined;
   readonly partners?: readonly ServedPartner[] | undefined;
   /**
-   * The address to listen on, `host:port`. By default the origin's port, only on this machine if the origin names it,
-   * otherwise on all addresses.
+   * The address to listen on, as `host:port`. Defaults to the origin's port, on the loopback interface if the origin is
+   * a loopback address and on all interfaces otherwise.
    */
   readonly bindAddress?: string | undefined;
   readonly log?: Log | undefined;
 }
 
-/** A replica's listener and links. Both close with the replica. */
+/** The listener and replication links of a served replica. They close automatically when the replica closes. */
 export interface ServedReplica {
-  /** This node's certificate, for the `partners` of other nodes. */
+  /** This node's certificate, which other nodes pin in their `partners` option. */
   readonly certificate: string;
   readonly address: BindAddress;
   /**
-   * Replaces the partners. Links to unchanged partners stay open. Throws `invalid_argument` without changing anything.
+   * Replaces the list of partners. Links to unchanged partners stay open. If a partner is invalid, this throws
+   * `invalid_argument` and changes nothing.
    */
   setPartners(partners: readonly ServedPartner[]): Promise<void>;
-  /** The nodes that joined with a token, both programs and daemons. */
+  /** Manages the nodes that joined with a token, which can be applications or daemons. */
   readonly members: ReplicaMembers;
   /** Closes all connections and the listener. The replica stays open. */
   close(): Promise<void>;
 }
 
-/** 30 days, as in the daemon. */
+/** Renew certificates 30 days before they expire, as the daemon does. */
 const RENEW_BEFORE_MS = 30 * 24 * 3_600_000;
 
 /**
- * Connects `replica` to its partners as the daemon does: over TLS 1.3, with self-made certificates that partners pin
- * and that are renewed before they expire.
+ * Replicates `replica` with other nodes over the network, in the same way as the daemon. Connections use mutual TLS 1.3
+ * with self-signed certificates, which partners pin and which are renewed automatically before they expire.
  *
- * @throws ReplicaError `invalid_argument`, also if it cannot listen; IdentityError
+ * @example
+ * ```ts
+ * import { lmdbStorage, openReplica, serve } from "concordat";
+ *
+ * const replica = await openReplica({ storage: lmdbStorage("./data") });
+ * const { members } = await serve(replica, { directory: "./data", origin: "repl://localhost:8444" });
+ * console.log(await members.invite()); // A token that lets another node join.
+ * ```
+ *
+ * @throws ReplicaError with the code `invalid_argument` if an option is invalid or the address is unavailable
+ * @throws IdentityError if the key or certificate cannot be loaded
  */
 export const serve = async (replica: Replica, options: ServeOptions): Promise<ServedReplica> => {
   expectRuntime(process.versions);
@@ -111,7 +123,7 @@ export const serve = async (replica: Replica, options: ServeOptions): Promise<Se
     closing ??= stop();
     return closing;
   };
-  // The program's own setting. A member that is a reader is read-only in addition.
+  // This is the application's own setting. A member with the reader role is read-only regardless of it.
   const { readOnly } = replica.status();
   try {
     replica.attach({ certificates: certificates.exchange, close });
@@ -133,7 +145,7 @@ export const serve = async (replica: Replica, options: ServeOptions): Promise<Se
       const next = membership.partnersBeside(tables);
       await certificates.takeOver(next, RENEW_BEFORE_MS);
       replica.setPartners(links.replace(next));
-      // It may have joined under another name meanwhile.
+      // An outbound-only node may have received a different name when it joined.
       const own = isCaller(origin) ? callerOrigin(membership.origin) : origin;
       membership.noteFile({ replication: { ...replication, origin: own, partners: tables }, readOnly });
     },
@@ -145,7 +157,10 @@ export const serve = async (replica: Replica, options: ServeOptions): Promise<Se
   };
 };
 
-/** Of a caller: the name by which the members know it, before it joins that of the machine. */
+/**
+ * Returns this node's origin. An outbound-only node uses the name that the members know it by, or the machine's name
+ * until it joins.
+ */
 const ownOrigin = async ({ origin, directory }: ServeOptions): Promise<Origin> => {
   if (origin !== undefined) return originOf(origin, "origin");
   const { membership, secret } = (await readMembership(directory)) ?? {};

@@ -2,27 +2,30 @@ import { type Origin, type PartnerConfig, parseCallerName, parseOrigin } from "@
 import { readCertificate } from "@concordat/identity";
 import { type PartnerType, ReplicaError } from "@concordat/replica";
 
-/** Another node, which is a program that calls `serve`, or a daemon. */
+/** A manually configured partner, which is either an application that calls `serve` or a daemon. */
 export interface ServedPartner {
-  /** `repl://host:port`. */
+  /** The partner's address, as `repl://host:port`. */
   readonly origin: string;
   /**
-   * The partner's `certificate` from `serve`, or the output of `concordat show-replication-certificate`. Give two while
-   * it is renewed by hand.
+   * The partner's `certificate` from `serve`, or the output of `concordat show-replication-certificate`. Pass two
+   * certificates during a manual renewal.
    */
   readonly certificate: string | readonly string[];
-  /** Default: `mutual-pull`, in which each node pulls from the other. */
+  /** The direction of replication. Defaults to `mutual-pull`, in which each node pulls from the other. */
   readonly type?: PartnerType | undefined;
-  /** Whether to refresh from this partner if only that repairs the link, as for a new replica. Default: false. */
+  /**
+   * Whether to refresh from this partner automatically when nothing else can repair the link, as for a new replica.
+   * Defaults to false.
+   */
   readonly automaticRefresh?: boolean | undefined;
-  /** Holds the connections with this partner to so many bytes per second, in each direction. Default: no limit. */
+  /** The bandwidth limit for this partner, in bytes per second for each direction. Unlimited by default. */
   readonly bandwidthMax?: number | undefined;
 }
 
-/** As in `server.toml`: 256 kbit/s. */
+/** The lowest allowed limit, 256 kbit/s, is the same as in `server.toml`. */
 const BYTES_PER_SECOND_MIN = 32_000;
 
-/** @throws ReplicaError `invalid_argument`. */
+/** Parses an origin. Throws a `ReplicaError` with the code `invalid_argument`, using `place` to name the option. */
 export const originOf = (text: string, place: string): Origin => {
   const parsed = parseOrigin(text);
   if (parsed.ok) return parsed.origin;
@@ -30,14 +33,20 @@ export const originOf = (text: string, place: string): Origin => {
   throw invalid(`${place} is ${JSON.stringify(text)}, and ${parsed.reason}${suggestion}`);
 };
 
-/** What a node without an open port has as its origin. @throws ReplicaError `invalid_argument` */
+/**
+ * Converts the name of an outbound-only node to its origin. Throws a `ReplicaError` with the code `invalid_argument`
+ * for an invalid name.
+ */
 export const callerOrigin = (name: string): Origin => {
   const parsed = parseCallerName(name);
   if (parsed.ok) return parsed.origin;
   throw invalid(`the name ${JSON.stringify(name)} is none: ${parsed.reason}`);
 };
 
-/** Converts partners to their form in a configuration. @throws ReplicaError `invalid_argument` */
+/**
+ * Converts `serve` partners to their configuration form. Throws a `ReplicaError` with the code `invalid_argument` for
+ * an invalid partner.
+ */
 export const partnerConfigs = (partners: readonly ServedPartner[], own: Origin): PartnerConfig[] => {
   const known = new Set([own.text]);
   return partners.map((partner): PartnerConfig => {

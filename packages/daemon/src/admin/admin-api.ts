@@ -24,15 +24,15 @@ import { ruleRoutes } from "./rule-routes.js";
 export interface AdminContext {
   readonly replica: Replica;
   readonly reload: Reload;
-  /** Only with `[replication]`. */
+  /** Present only if `[replication]` is configured. */
   readonly certificates: NodeCertificates | undefined;
-  /** Only with `[replication]`. */
+  /** Present only if `[replication]` is configured. */
   readonly membership: MembershipService | undefined;
   readonly discardedFiles: DiscardedFiles;
-  /** Resolves once the notes of imports can be used. */
+  /** Resolves once the import records are ready for use. */
   readonly imports: Promise<void>;
   readonly backupRecord: BackupRecord;
-  /** Where former content of entries may be. */
+  /** Returns the directories that may still hold deleted data. */
   readonly formerContent: () => Omit<PlaceContext, "replica">;
   readonly logger: Logger;
   /** Aborts when the node shuts down. */
@@ -47,15 +47,15 @@ export interface PauseAnswer {
 
 const NDJSON = "application/x-ndjson";
 
-/** Only for the unix socket, never over TCP. */
+/** Creates the admin API. It has no authentication, so it must be served only on the Unix socket, never over TCP. */
 export const createAdminApi = (context: AdminContext): Hono => {
   const { replica, reload, certificates, membership, discardedFiles, imports, logger, stopping } = context;
-  /** Finds a renamed member by a former name, unless its table in server.toml still has that. */
+  /** Resolves a renamed member's former origin to its current one, unless server.toml still uses the former origin. */
   const named = (origin: string): string => {
     const isPartner = replica.status().partners.some((one) => one.origin === origin);
     return isPartner ? origin : (membership?.currentOrigin(origin) ?? origin);
   };
-  /** Streams the progress and the outcome. Until the last step, the client's end of the connection cancels the job. */
+  /** Streams a job's progress and outcome. A client that disconnects before the last step cancels the job. */
   const job = <Progress extends object, Outcome extends object>(
     run: (control: JobControl<Progress>) => Promise<Outcome>,
   ): Response => jobResponse(stopping, run);
@@ -66,7 +66,7 @@ export const createAdminApi = (context: AdminContext): Hono => {
     return streamOf(entryLines(replica, filter === undefined ? undefined : filterParameter(filter)), NDJSON);
   });
   app.get("/backup", () => streamOf(replica.backup(), "application/octet-stream"));
-  // Only who has read it to its end knows that it is whole.
+  // The client reports a finished backup, because only the client knows whether it received the whole stream.
   app.post("/backup/made", async (c) => {
     const { createdAtMicros, entries } = await readBody(c.req.raw, MADE, '{"createdAtMicros": 0, "entries": 0}');
     const made = { atMs: Math.floor(createdAtMicros / 1_000), entries, everyMs: 0, keepCount: 0, directory: "" };
@@ -132,7 +132,10 @@ export const createAdminApi = (context: AdminContext): Hono => {
   return app;
 };
 
-/** The replica refuses that, too, in the words of a program. */
+/**
+ * Rejects a comparison that involves a site. The replica rejects it too, but its message names library calls instead of
+ * commands.
+ */
 const refuseSite = (replica: Replica, partner: string): void => {
   const { partners, site } = replica.status();
   if (site === undefined && !partners.some((one) => one.origin === partner && one.site)) return;
@@ -162,7 +165,7 @@ const PAUSE = v.pipe(
 );
 const RENEW = v.object({ now: v.optional(v.boolean(), false) });
 
-/** At the client's speed. Stops when the client disconnects. */
+/** Streams `content` with backpressure, and stops when the client disconnects. */
 const streamOf = (content: AsyncIterable<Uint8Array>, type: string): Response =>
   new Response(ReadableStream.from(content), { headers: { "content-type": type } });
 

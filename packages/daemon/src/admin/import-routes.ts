@@ -14,23 +14,23 @@ import {
 import type { Replica, Uuid } from "@concordat/replica";
 import { type Context, Hono } from "hono";
 
-/** How many rows did what, as commands of 0.2.0 take it. */
+/** The row counts of an import, in the format that the 0.2.0 CLI expects. */
 export interface ImportAnswer {
   readonly created: number;
   readonly changed: number;
   readonly same: number;
   readonly kept: number;
-  /** Always empty: what was deleted returns under its uuid. */
+  /** Always empty, because a deleted entry is now restored under its original UUID. */
   readonly renewed: readonly (readonly [Uuid, Uuid])[];
 }
 
-/** After this time without rows, an import has to read anew what it finds its entries by. */
+/** An import's search index is discarded after this much idle time, and is rebuilt if more rows arrive. */
 const SEARCH_IDLE_MS = 60_000;
 
 /**
- * What `concordat import` asks for: to write rows, and to take back what an import wrote.
+ * Creates the routes that `concordat import` uses to write rows and to undo imports.
  *
- * @param ready what all of it waits for
+ * @param ready a promise that every request waits for
  */
 export const importRoutes = (replica: Replica, ready?: Promise<void>): Hono => {
   const app = new Hono();
@@ -38,7 +38,7 @@ export const importRoutes = (replica: Replica, ready?: Promise<void>): Hono => {
   const write = async ({ req }: Context): Promise<ImportedRows> => {
     const request = readImportRequest(parseJson(strictText(new Uint8Array(await req.arrayBuffer()))));
     const name = `${request.attempt ?? request.id} ${request.key} ${request.restarts}`;
-    // An import that writes nothing, or is cut, never says that it has ended.
+    // The search expires on a timer, because dry runs and interrupted imports never report that they have ended.
     const known = searches.get(name) ?? {
       search: await RowSearch.open(replica, request),
       idle: setTimeout(() => searches.delete(name), SEARCH_IDLE_MS).unref(),
@@ -57,7 +57,7 @@ export const importRoutes = (replica: Replica, ready?: Promise<void>): Hono => {
     await next();
   });
   app.get("/imports", async (c) => c.json(await listImports(replica)));
-  // A node of 0.2.0 lacks this route, and so writes no plan.
+  // Version 0.2.0 lacks this route, which prevents an old node from mistaking a dry run for a real import.
   app.post("/imports/rows", async (c) => c.json(await write(c)));
   app.post("/imports/texts", async (c) => c.json(await textsAmong(replica, await c.req.json())));
   app.post("/imports/:id/end", async (c) => {
@@ -66,7 +66,7 @@ export const importRoutes = (replica: Replica, ready?: Promise<void>): Hono => {
     return c.json({});
   });
   app.post("/imports/:id/undo", async (c) => c.json(await undoImport(replica, await knownId(c))));
-  // Commands of 0.2.0 ask for these two.
+  // The following two routes are used by the 0.2.0 CLI.
   app.post("/imports", async (c) => {
     const counts = { created: 0, changed: 0, same: 0, kept: 0 };
     for (const outcome of (await write(c)).outcomes) counts[outcome === "deleted" ? "kept" : outcome] += 1;

@@ -12,18 +12,18 @@ import type {
 import type { NodeCompactOutcome } from "../database/compact-node.js";
 import type { JobLine } from "./job-response.js";
 
-// One line of the answer to each long job of the admin API.
+// Each type describes one NDJSON line in the response of a long-running admin job.
 
 export type CompactLine = JobLine<BackupProgress, NodeCompactOutcome>;
 export type CompareLine = JobLine<CompareProgress, ComparisonOutcome>;
 export type RestoreLine = JobLine<BackupProgress, RestoreOutcome>;
 
-/** After `failed`, the next attempt continues where this one stopped. */
+/** A line of a join's response. After `failed`, the next attempt resumes where this one stopped. */
 export type JoinLine = JobLine<JoinProgress, JoinOutcome>;
 export type RefreshLine = JobLine<RefreshProgress, RefreshOutcome & { readonly discardedFile?: string }>;
 
-/** Nothing changed: the operator has to decide. */
+/** The refresh changed nothing, because the operator has to decide what happens to local changes. */
 export type WouldDiscardLine = Extract<RefreshLine, { readonly kind: "would-discard" }>;
 
-/** For clients that accept NDJSON. */
+/** A line of a verification's response, for clients that accept NDJSON. */
 export type VerifyLine = JobLine<VerifyProgress, { readonly kind: "verified" } & VerifyReport>;

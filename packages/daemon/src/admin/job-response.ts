@@ -1,10 +1,10 @@
 import { codeOf } from "@concordat/system";
 
-/** One line of a long job's answer: any number of `progress`, then exactly one other kind. */
+/** One line of a long-running job's response. Any number of `progress` lines are followed by exactly one outcome. */
 export type JobLine<Progress, Outcome> =
   | ({ readonly kind: "progress" } & Progress)
   | Outcome
-  /** Nothing changed. */
+  /** The job failed without changing anything. */
   | { readonly kind: "failed"; readonly code: string; readonly message: string };
 
 export interface JobControl<Progress> {
@@ -45,7 +45,7 @@ const failureLine = (error: unknown) => ({
   message: error instanceof Error ? error.message : String(error),
 });
 
-/** Limits how often a value is sent. `flush` sends the last one. */
+/** Limits how often a value is sent. `flush` sends the most recent unsent value. */
 const throttled = <T>(
   send: (value: T) => void,
 ): { readonly report: (value: T) => void; readonly flush: () => void } => {

@@ -22,54 +22,57 @@ import * as v from "valibot";
 import type { JobControl } from "./job-response.js";
 import { readBody } from "./read-body.js";
 
-/** The answer to `GET /v1/admin/members`, and the output of `concordat members --json`. */
+/** The response of `GET /v1/admin/members`, and the output of `concordat members --json`. */
 export interface MembersAnswer {
-  /** In the order in which they joined. Empty for a node that has neither invited nor joined. */
+  /** The members in the order in which they joined. The list is empty until this node invites or joins another. */
   readonly members: readonly MemberJson[];
-  /** Nodes that wait for approval, by the names that `members approve` takes. */
+  /** The nodes that are waiting for approval, by the names that `members approve` accepts. */
   readonly waiting: readonly string[];
-  /** Nodes that were approved, and join as soon as they ask again. */
+  /** The nodes that were approved, and will join the next time they connect. */
   readonly approved?: readonly string[];
   /**
-   * Members that made themselves administrators because none was left. This node accepts that after `members approve`.
+   * The members that made themselves administrators because no other was left. This node accepts them after `members
+   * approve`.
    */
   readonly recoveries: readonly string[];
-  /** Other members know a different origin or certificate of this node, so it has to join again. */
+  /**
+   * Whether other members know this node under a different origin or certificate, in which case it has to join again.
+   */
   readonly isInUseElsewhere: boolean;
-  /** This node's origin, while the machine answers there that this one is a copy of. */
+  /** This node's origin, if this node is a clone and the original machine still answers there. */
   readonly original?: string;
-  /** Only for a node that is no member any more. */
+  /** Present only if this node is no longer a member. */
   readonly removal?: {
     readonly at: string;
-    /** The origin of the node that removed this one, if it is known, or "itself". */
+    /** The origin of the node that removed this one, if known, or "itself" if this node left. */
     readonly by?: string;
   };
 }
 
 export interface MemberJson {
   readonly id: string;
-  /** Absent if other nodes cannot connect to it. */
+  /** The member's origin. It is absent if other nodes cannot connect to the member. */
   readonly origin?: string;
-  /** What it went by before: commands take these, too. Left out where this node knows of none. */
+  /** The member's previous origins, which commands still accept. Omitted if this node knows of none. */
   readonly formerOrigins?: readonly string[];
   readonly role: SeenMember["role"];
-  /** Only of a site. */
+  /** The member's areas. Present only for a site. */
   readonly site?: Areas;
   readonly isSelf: boolean;
   /**
-   * Whether the member answered this node's last attempt. Absent before the first attempt, and for members that this
-   * node never contacts.
+   * Whether the member responded to this node's last attempt to contact it. Absent before the first attempt, and for
+   * members that this node never contacts.
    */
   readonly answers?: boolean;
   readonly joinedAt?: string;
-  /** Base64 of the DER: the current certificate, and its successor during a renewal. */
+  /** The member's current certificate, and its successor during a renewal, as base64-encoded DER. */
   readonly certificates: readonly string[];
-  /** The member's last report, perhaps received through other members. */
+  /** The member's latest report, which other members may have relayed. */
   readonly report?: {
     readonly at: string;
     readonly version: string;
     readonly certificateEnds: string;
-    /** The code of its worst condition; absent where nothing needs attention. */
+    /** The code of the member's most severe condition. Absent if nothing needs attention. */
     readonly worst?: string;
     readonly pullsFrom: readonly { readonly origin: string; readonly state: string; readonly lagSeconds?: number }[];
   };
@@ -80,20 +83,23 @@ export interface InvitationJson {
   readonly expiresAt: string;
   readonly readOnly: boolean;
   readonly requiresApproval: boolean;
-  /** Only if it admits a site. */
+  /** The areas of the invited node. Present only if the invitation is for a site. */
   readonly site?: Areas;
   readonly usedBy?: string;
 }
 
-/** The answer to `POST /v1/admin/invitations`, and the output of `concordat invite --json`. */
+/** The response of `POST /v1/admin/invitations`, and the output of `concordat invite --json`. */
 export interface InviteAnswer extends InvitationJson {
-  /** Secret. */
+  /** The secret join token. */
   readonly token: string;
-  /** With `site`: how many entries only whole nodes have. Left out beyond 200,000 entries. */
+  /**
+   * For a site invitation, the number of entries that have no area and so stay on full nodes. Omitted if the database
+   * is too large to count quickly.
+   */
   readonly entriesWithoutArea?: number;
 }
 
-/** The routes for members and invitations. Only with `[replication]`. */
+/** Creates the routes for members and invitations. They are mounted only if `[replication]` is configured. */
 export const membershipRoutes = (
   service: MembershipService,
   replica: Replica,
@@ -194,7 +200,7 @@ const asProblem = async <T>(work: () => Promise<T>): Promise<T> => {
     return await work();
   } catch (error) {
     if (error instanceof MembershipError) throw new Problem("membership_refused", error.message, { cause: error });
-    // The new origin cannot be written to server.toml.
+    // A `CommandError` here means that the new origin could not be written to server.toml.
     if (error instanceof CommandError) {
       const { message, remedy = "change the origin there by hand, then concordat reload" } = error;
       throw new Problem("membership_refused", `${message}: ${remedy}`, { cause: error });

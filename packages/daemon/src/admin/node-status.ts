@@ -25,20 +25,20 @@ export interface NodeDescription {
   readonly thresholds: Thresholds;
   readonly room: { readonly isFull: boolean };
   readonly version: string;
-  /** Only with `[backup]`. */
+  /** Present only if `[backup]` is configured. */
   readonly backups?: BackupFacts | undefined;
-  /** Only for a member. */
+  /** Present only if the node is a member of a cluster. */
   readonly topologyBackups?: NodeFacts["topologyBackups"] | undefined;
-  /** Only with `[replication]`. */
+  /** Present only if `[replication]` is configured. */
   readonly certificates: NodeCertificates | undefined;
   readonly membership?: Pick<NodeMembership, "memberOrigins" | "occasionalPartners" | "service"> | undefined;
-  /** Only with `bindaddress`. */
+  /** Present only if `bindaddress` is configured. */
   readonly clients: Pick<ApiListener, "certificate" | "tlsFiles" | "tokens"> | undefined;
   readonly watch: Pick<FileWatch, "issues"> | undefined;
   readonly discardedFiles: Pick<DiscardedFiles, "paths">;
 }
 
-/** The answer to `GET /v1/status`, and the output of `concordat status --json`. */
+/** The response of `GET /v1/status`, and the output of `concordat status --json`. */
 export type NodeStatus = NodeStatusJson;
 export type { CertificateJson, NodePartnerJson, RefusedConnectionJson };
 

@@ -2,7 +2,11 @@ import { Problem } from "@concordat/http-api";
 import { parseJson } from "@concordat/http-api/json";
 import * as v from "valibot";
 
-/** Reads a JSON body; an empty one counts as `{}`. @param shape what to write instead of a wrong one */
+/**
+ * Reads and validates a JSON request body. An empty body is treated as `{}`.
+ *
+ * @param shape an example of a valid body, for the error message
+ */
 export const readBody = async <T extends v.GenericSchema>(
   request: Request,
   schema: T,

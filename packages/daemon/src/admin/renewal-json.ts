@@ -3,11 +3,11 @@ import type { LearnedCertificateJson, RenewalJson } from "@concordat/http-api/js
 
 export type { RenewalJson };
 
-/** The answer to `POST /v1/admin/renew-certificate`. */
+/** The response of `POST /v1/admin/renew-certificate`. */
 export interface RenewalAnswer {
   readonly certificate: string;
   readonly fingerprintSha256: string;
-  /** Absent once the node shows the new certificate. */
+  /** The renewal in progress. It is absent once the node has switched to the new certificate. */
   readonly renewal?: RenewalJson;
 }
 
@@ -17,7 +17,7 @@ export const renewalAnswer = (certificates: NodeCertificates): RenewalAnswer => 
   return { certificate: base64, fingerprintSha256, ...(renewal && { renewal }) };
 };
 
-/** `undefined` if no renewal is running. */
+/** Describes the renewal in progress, or returns `undefined` if no renewal is running. */
 export const renewalJson = ({ renewal }: NodeCertificates): RenewalJson | undefined => {
   if (renewal.progress === undefined) return undefined;
   const { successor, having, waitingFor, untilMs } = renewal.progress;

@@ -7,30 +7,34 @@ import * as v from "valibot";
 import { readBody } from "./read-body.js";
 import { changeOf, nameOf, wordsOf } from "./rule-words.js";
 
-/** What somebody has stated of an attribute for the domain. */
+/** The settings of one attribute in the domain's shared schema. */
 export interface RuleJson {
-  /** With the kind of the entries in front: `product.price`. */
+  /** The attribute name, prefixed with its kind if it has one, as in `product.price`. */
   readonly name: string;
-  /** `type=number`, `required`, …. None after they were taken back. */
+  /** The settings, such as `type=number` or `required`. The list is empty after they were removed. */
   readonly rules: readonly string[];
   readonly statedAt: string;
-  /** The server uuid of the node. */
+  /** The server UUID of the node that declared the settings. */
   readonly server: string;
-  /** Whether `[attributes]` of this node has other rules, to which it keeps. */
+  /** Whether this node's `[attributes]` section has different settings, which this node uses instead. */
   readonly isOverruled?: true;
 }
 
-/** Adds rules; `unique=false` removes one. Without `rules`, all are taken back. */
+/** A request to add settings to an attribute. `unique=false` removes one setting, and omitting `rules` removes all. */
 export interface RuleRequest extends Pick<RuleJson, "name"> {
   readonly rules?: readonly string[] | undefined;
 }
 
 export interface RuleAnswer {
-  /** How many entries break the rules. */
+  /** The number of entries that violate the settings. */
   readonly breaks: number;
 }
 
-/** @param areaAttribute `undefined` without sites */
+/**
+ * Creates the routes for reading and changing the shared schema.
+ *
+ * @param areaAttribute returns the attribute that holds an entry's area, or `undefined` if there are no sites
+ */
 export const ruleRoutes = (replica: Replica, areaAttribute: () => string | undefined): Hono => {
   const app = new Hono();
   const all = domainRules(replica);

@@ -2,11 +2,14 @@ import { Problem } from "@concordat/http-api";
 import { type Json, type JsonObject, valueFromJson, valueToJson } from "@concordat/http-api/json";
 import type { RuleChange, StatedRule } from "@concordat/replica";
 
-/** `product.price`, or `price` for entries of every kind. One of these with a dot in its name begins with a dot. */
+/**
+ * Formats an attribute name as `product.price`, or as `price` if it applies to every kind. A name without a kind gets a
+ * leading dot if it contains a dot itself.
+ */
 export const nameOf = ({ kind, attribute }: Pick<StatedRule, "attribute" | "kind">): string =>
   kind === undefined ? `${attribute.includes(".") ? "." : ""}${attribute}` : `${kind}.${attribute}`;
 
-/** As people type them: `type=number`, `required`. */
+/** Formats settings in their command-line notation, such as `type=number` and `required`. */
 export const wordsOf = ({ rules }: Pick<StatedRule, "rules">): string[] =>
   Object.entries(valueToJson(rules) as JsonObject)
     .map(([rule, value]) =>
@@ -14,7 +17,10 @@ export const wordsOf = ({ rules }: Pick<StatedRule, "rules">): string[] =>
     )
     .sort();
 
-/** What `name` and `words` ask for; without words, to take all back. @throws Problem. */
+/**
+ * Parses an attribute name and its settings. Without `words`, the change removes all settings. Throws a `Problem` for
+ * invalid input.
+ */
 export const changeOf = (name: string, words: readonly string[] | undefined): RuleChange => {
   const dot = name.indexOf(".");
   const [kind, attribute] = [name.slice(0, Math.max(0, dot)), name.slice(dot + 1)];
@@ -30,7 +36,7 @@ const ruleIn = (word: string): readonly [rule: string, value: ReturnType<typeof 
   return [rule, text === "true" || (text === "false" ? undefined : text)];
 };
 
-/** A text needs no quotation marks. */
+/** Parses JSON, and falls back to a plain string so that string values need no quotes. */
 const jsonOf = (text: string): Json => {
   try {
     return JSON.parse(text) as Json;

@@ -1,7 +1,7 @@
 import type { Config } from "@concordat/config";
 import { DEFAULT_THRESHOLDS, type Thresholds } from "@concordat/http-api/json";
 
-/** A working link never takes longer than four poll intervals. */
+/** Derives the health thresholds from the configuration. A healthy link never lags by more than four poll intervals. */
 export const thresholdsOf = ({ replication }: Config): Thresholds => {
   if (replication === undefined) return DEFAULT_THRESHOLDS;
   const { taskPollIntervalMs, maxClockSkewMs } = replication;

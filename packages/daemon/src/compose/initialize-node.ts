@@ -7,9 +7,10 @@ import { CommandError, codeOf, EXIT_CODE } from "@concordat/system";
 import { homeFor } from "../files/config-file.js";
 
 /**
- * Writes the configuration of a new node to `file`, readable only by its owner, and creates its identity in the
- * directory that the configuration names. Creates missing directories. Throws a `CommandError` for invalid options, or
- * if `file` exists.
+ * Creates a new node. Writes its configuration to `file`, readable only by the owner, and creates its identity in the
+ * configured directory. Missing directories are created.
+ *
+ * @throws CommandError if the options are invalid or `file` already exists
  */
 export const initializeNode = async (
   file: string,

@@ -1,7 +1,7 @@
 import type { Config } from "@concordat/config";
 import type { RenewalAnswer } from "../admin/renewal-json.js";
 
-/** Begins a renewal for a stopped node. Partners receive the announcement once the node runs again. */
+/** Starts a certificate renewal on a stopped node. Partners receive the announcement when the node next runs. */
 export const renewStopped = async (config: Config, now: boolean): Promise<RenewalAnswer> => {
   const [{ NodeCertificates }, { createLogger }, { renewalAnswer }] = await Promise.all([
     import("@concordat/cluster/node"),

@@ -5,8 +5,8 @@ import type { Logger } from "../log/logger.js";
 const NOTIFY_TIMEOUT_MS = 5_000;
 
 /**
- * Does nothing unless the unit sets `Type=notify`. Runs `systemd-notify`, because Node.js has no unix datagram sockets.
- * The unit needs `NotifyAccess=all`.
+ * Tells systemd that the node is ready, if the unit sets `Type=notify`. This runs `systemd-notify` because Node.js has
+ * no Unix datagram sockets, so the unit also needs `NotifyAccess=all`.
  */
 export const tellReady = (logger: Logger): Promise<void> => notify("READY=1", logger);
 

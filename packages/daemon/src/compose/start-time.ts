@@ -3,10 +3,13 @@ export interface ClockReading {
   readonly monotonicMs: number;
 }
 
-/** Time synchronization shifts the clock by less than this; an operator who sets it, by more. */
+/** A clock jump above this size counts as setting the clock. Normal time synchronisation makes smaller adjustments. */
 const CLOCK_SET_MS = 10_000;
 
-/** The start time of a process by the current wall clock. After the clock is set, the elapsed time stays right. */
+/**
+ * Tracks the process's start time relative to the current wall clock, so that the uptime stays correct after the clock
+ * is set.
+ */
 export class StartTime {
   readonly #began: ClockReading;
   #wallMs: number;
@@ -16,7 +19,7 @@ export class StartTime {
     this.#wallMs = began.wallMs;
   }
 
-  /** Milliseconds since the Unix epoch. Constant between calls unless the clock is set. */
+  /** Returns the start time in milliseconds since the Unix epoch. The value changes only when the clock is set. */
   seenAt({ wallMs, monotonicMs }: ClockReading): number {
     const startedMs = wallMs - (monotonicMs - this.#began.monotonicMs);
     if (Math.abs(startedMs - this.#wallMs) > CLOCK_SET_MS) this.#wallMs = Math.round(startedMs);

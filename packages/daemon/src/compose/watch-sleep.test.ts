@@ -8,6 +8,6 @@ it.each([
   ["the machine sleeps for a minute", { monotonicMs: 1_010, upMs: 61_000, processorMs: 5 }, true],
   ["the process is stopped for three seconds", { monotonicMs: 3_100, upMs: 3_000, processorMs: 5 }, true],
   ["the process is busy for three seconds", { monotonicMs: 3_100, upMs: 3_000, processorMs: 2_900 }, false],
-])("%s: %o", (_, now, expected) => {
+])("detects whether the process was suspended (%s): %o", (_, now, expected) => {
   expect(hasSlept(before, now)).toBe(expected);
 });

@@ -1,11 +1,11 @@
 import { uptime } from "node:os";
 
 export interface ActivityReading {
-  /** Stands still while the machine sleeps, and goes on while only the process is stopped. */
+  /** The monotonic clock, which pauses while the machine sleeps but keeps running while only the process is stopped. */
   readonly monotonicMs: number;
-  /** Also counts the time asleep, in whole seconds. */
+  /** The system uptime, which includes time spent asleep and has a resolution of one second. */
   readonly upMs: number;
-  /** What this process has used of the processors. */
+  /** The CPU time that this process has used. */
   readonly processorMs: number;
 }
 
@@ -14,8 +14,8 @@ const SLEEP_MS_MIN = 1_500;
 const ROUNDING_MS = 2_000;
 
 /**
- * Whether the process stood still between two readings that are an interval apart. A busy one is late as well, but has
- * used the processor meanwhile.
+ * Returns whether the process was suspended between two consecutive readings. A busy process is also late, but it uses
+ * CPU time in the meantime.
  */
 export const hasSlept = (before: ActivityReading, now: ActivityReading): boolean => {
   const passedMs = Math.max(now.monotonicMs - before.monotonicMs, now.upMs - before.upMs - ROUNDING_MS);
@@ -23,7 +23,7 @@ export const hasSlept = (before: ActivityReading, now: ActivityReading): boolean
   return lateMs >= SLEEP_MS_MIN && now.processorMs - before.processorMs < lateMs / 4;
 };
 
-/** Calls `onWake` after the machine, or this process, has slept. Returns what ends that. */
+/** Calls `onWake` after the machine or this process was suspended. Returns a function that stops watching. */
 export const watchSleep = (onWake: () => void): (() => void) => {
   let before = readActivity();
   const timer = setInterval(() => {

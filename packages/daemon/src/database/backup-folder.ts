@@ -5,7 +5,7 @@ import { type BackupHeader, type DomainUuid, readBackupHeader } from "@concordat
 import { codeOf } from "@concordat/system";
 import { leftoversIn } from "@concordat/system/files";
 
-/** What the node names its backups. A person may keep one for good under another name. */
+/** Matches the names of scheduled backups. To keep a backup permanently, rename it. */
 const NAME = /^concordat-\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d\.\d{3}Z\.backup$/;
 
 export const backupPath = (directory: string, atMs: number): string =>
@@ -13,11 +13,13 @@ export const backupPath = (directory: string, atMs: number): string =>
 
 export interface BackupFolder {
   readonly own: readonly { readonly path: string; readonly header: BackupHeader }[];
-  /** Those of other nodes and databases, and what does not read: nobody counts or removes them here. */
+  /** Backups of other nodes or databases, and unreadable files. This node neither counts nor removes them. */
   readonly others: readonly string[];
 }
 
-/** The backups that nodes have made by themselves. Whose they are, they say inside. */
+/**
+ * Lists the scheduled backups in a directory, and uses each file's header to decide whether it belongs to this node.
+ */
 export const backupsIn = async (directory: string, isOwn: (header: BackupHeader) => boolean): Promise<BackupFolder> => {
   const own: { readonly path: string; readonly header: BackupHeader }[] = [];
   const others: string[] = [];
@@ -32,8 +34,8 @@ export const backupsIn = async (directory: string, isOwn: (header: BackupHeader)
 };
 
 /**
- * When the newest backup of a database with entries was made, by what the files say. In milliseconds since the Unix
- * epoch.
+ * Returns the time of the domain's newest non-empty backup according to the file headers, in milliseconds since the
+ * Unix epoch.
  */
 export const lastBackupIn = async (directory: string, domainUuid: string): Promise<number | undefined> => {
   const { own } = await backupsIn(
@@ -44,12 +46,12 @@ export const lastBackupIn = async (directory: string, domainUuid: string): Promi
   return times.length === 0 ? undefined : Math.max(...times);
 };
 
-/** Removes the backups of this database that killed runs have begun. */
+/** Removes this database's incomplete backups, which killed processes leave behind. */
 export const removeUnfinishedBackups = async (directory: string, domainUuid: DomainUuid): Promise<void> => {
   const isOwn = (header: BackupHeader): boolean => header.domainUuid === domainUuid;
   for (const path of await leftoversIn(directory)) {
     const isOwnOrNobodys = await readBackupHeader(createReadStream(path)).then(isOwn, (error) => {
-      // Whoever began it was killed before it said whose it is: then no entry is in it.
+      // A file without a complete header has no owner and no entries, so it is safe to remove.
       return codeOf(error) === "backup_damaged" && UNFINISHED_BACKUP.test(basename(path));
     });
     if (isOwnOrNobodys) await rm(path, { force: true });

@@ -5,30 +5,30 @@ import { readKeptFile, writeKeptFile } from "@concordat/system/files";
 import * as v from "valibot";
 import type { Logger } from "../log/logger.js";
 
-/** The last good backup that this node has made by itself, or that a person has made of it. */
+/** The last successful backup of this node, whether scheduled or manual. */
 export type OwnBackup = Omit<NodeBackup, "origin">;
 
 interface Kept {
   readonly scheduled?: OwnBackup | undefined;
   readonly byHand?: OwnBackup | undefined;
-  /** The newest of the whole topology. */
+  /** The newest backup in the whole cluster. */
   readonly newest?: NodeBackup | undefined;
-  /** The server uuids that this node has had, as far as it made backups with them. */
+  /** The server UUIDs under which this node has made backups. */
   readonly servers: readonly string[];
 }
 
 const SERVERS_MAX = 100;
 
 /**
- * What a node knows of backups: `backups.json` in its `db_path`. What is due follows from it, and not from names and
- * times of files.
+ * The node's record of past backups, stored as `backups.json` in `db_path`. The schedule is based on this record rather
+ * than on file names and timestamps.
  */
 export class BackupRecord {
   readonly #path: string;
   readonly #logger: Logger;
   #kept: Kept;
 
-  /** Beside the configuration file. */
+  /** The default backup directory, which is next to the configuration file. */
   readonly #usualDirectory: string;
 
   private constructor(path: string, usualDirectory: string, logger: Logger, kept: Kept) {
@@ -39,9 +39,10 @@ export class BackupRecord {
   }
 
   /**
-   * Starts anew if the file cannot be read: that costs one backup too many, and no node its start.
+   * Loads the record. An unreadable file is ignored, which costs one extra backup but never prevents the node from
+   * starting.
    *
-   * @param file the configuration
+   * @param file the path of the configuration file
    */
   static async open(dbPath: string, file: string, logger: Logger): Promise<BackupRecord> {
     const path = pathIn(dbPath);
@@ -56,7 +57,7 @@ export class BackupRecord {
     return this.#kept.scheduled;
   }
 
-  /** The last one of this node, whoever has made it. */
+  /** This node's most recent backup, whether scheduled or manual. */
   get own(): OwnBackup | undefined {
     const { scheduled, byHand } = this.#kept;
     return (byHand?.atMs ?? 0) > (scheduled?.atMs ?? 0) ? byHand : scheduled;
@@ -75,9 +76,10 @@ export class BackupRecord {
   }
 
   /**
-   * What this node tells the members: its own last one, and the newest of all, whose node may be gone by now.
+   * Returns the backups to report to other members: this node's latest, and the newest in the cluster, whose node may
+   * no longer exist.
    *
-   * @param reported by the members
+   * @param reported the backups that other members have reported
    */
   known(origin: string, reported: readonly NodeBackup[]): readonly NodeBackup[] {
     const { own } = this;
@@ -86,7 +88,7 @@ export class BackupRecord {
     return latestBackups([...(shown ? [shown] : []), ...(newest ? [newest] : [])]);
   }
 
-  /** Keeps the newest one of the topology over a restart. */
+  /** Stores the cluster's newest backup so that it is remembered after a restart. */
   async noteNewest(reported: readonly NodeBackup[]): Promise<void> {
     const { newest: before } = this.#kept;
     const [newest] = latestBackups([...reported, ...(before ? [before] : [])].filter(isPast));
@@ -107,14 +109,14 @@ const pathIn = (dbPath: string): string => join(dbPath, "backups.json");
 const readKept = (path: string): Promise<Kept | undefined> =>
   readKeptFile(path, "backups", (content) => v.parse(KEPT, content), { code: "unreadable", remedy: "remove it" });
 
-/** When the last backup with entries was made that a node knows of, by its files. In milliseconds since the epoch. */
+/** Returns the time of the latest non-empty backup in the node's record, in milliseconds since the Unix epoch. */
 export const lastNotedBackup = async (dbPath: string): Promise<number | undefined> => {
   const { scheduled, byHand, newest } = (await readKept(pathIn(dbPath)).catch(() => undefined)) ?? {};
   const times = [scheduled, byHand, newest].flatMap((one) => (one && one.entries > 0 ? one.atMs : []));
   return times.length === 0 ? undefined : Math.max(...times);
 };
 
-/** For a node that does not run, or not by this version. */
+/** Records a manual backup directly in the file, for a node that is stopped or is running an older version. */
 export const noteBackupByHand = async (dbPath: string, byHand: OwnBackup): Promise<void> => {
   const kept = (await readKept(pathIn(dbPath)).catch(() => undefined)) ?? { servers: [] };
   await writeKeptFile(pathIn(dbPath), ABOUT, { ...kept, byHand });
@@ -123,7 +125,10 @@ export const noteBackupByHand = async (dbPath: string, byHand: OwnBackup): Promi
 const ABOUT =
   "When the last backups of this node and of its topology were made. Without it, the node makes one at its start.";
 
-/** One from the future was made with a wrong clock, and would hide that none came after it. */
+/**
+ * Excludes backups dated in the future. They were made with a wrong clock, and would hide the fact that backups have
+ * stopped.
+ */
 const isPast = ({ atMs }: NodeBackup): boolean => atMs <= Date.now() + CLOCK_AHEAD_MAX_MS;
 
 const CLOCK_AHEAD_MAX_MS = 300_000;

@@ -6,21 +6,21 @@ import { formerContentOf, type LeftContent, type PlaceContext } from "./former-c
 
 export type NodeCompactOutcome =
   | (Extract<CompactOutcome, { kind: "compacted" }> & {
-      /** Files with discarded entries that this node never had, or has. */
+      /** The files that still contain discarded entries which were never deleted. */
       readonly discardedFiles: readonly DiscardedFile[];
-      /** All places that may still have what was deleted. */
+      /** All locations that may still contain deleted data. */
       readonly left?: readonly LeftContent[];
     })
   | Extract<CompactOutcome, { kind: "refused" }>;
 
-/** Writes the database anew, and erases deleted entries from the files beside it. */
+/** Rewrites the database, and erases deleted entries from the files next to it. */
 export const compactNode = async (
   replica: Replica,
   places: Omit<PlaceContext, "replica">,
   options: CompactOptions,
 ): Promise<NodeCompactOutcome> => {
   const clear = await formerContentOf({ ...places, replica });
-  // What is due since the last hourly purge.
+  // Purge first, to include whatever has expired since the last hourly purge.
   await replica.purge();
   const outcome = await replica.compact(options);
   if (outcome.kind === "refused") return outcome;
@@ -29,7 +29,12 @@ export const compactNode = async (
   return { ...outcome, discardedFiles, left };
 };
 
-/** @param replica of the stopped node with the directory `dbPath`. @param backupDirectory of `[backup]` */
+/**
+ * Compacts the database of a stopped node.
+ *
+ * @param replica the replica opened from `dbPath`
+ * @param backupDirectory the directory configured in `[backup]`
+ */
 export const compactStopped = async (
   replica: Replica,
   dbPath: string,

@@ -5,14 +5,17 @@ import { join } from "node:path";
 import { CommandError, codeOf, systemReason } from "@concordat/system";
 import { beginUnfinished, endUnfinished, removeLeftoversOf } from "@concordat/system/files";
 
-/** Whether the file system takes no writes, like the snapshot of a lost machine's disk. */
+/** Returns whether the path is on a read-only file system, such as a snapshot of a failed machine's disk. */
 export const isReadOnly = (path: string): Promise<boolean> =>
   access(path, constants.W_OK).then(
     () => false,
     (error) => codeOf(error) === "EROFS",
   );
 
-/** Opening a database writes, so one on a read-only disk is read from a copy, without the node's key. */
+/**
+ * Copies the database, without the node's key, to a temporary directory. Opening a database writes to it, so a database
+ * on a read-only disk has to be read from a copy.
+ */
 export const copyOfDatabase = async (
   dbPath: string,
 ): Promise<{ readonly path: string; readonly remove: () => Promise<void> }> => {

@@ -6,7 +6,7 @@ import { memoryStorage } from "@concordat/storage";
 import { expect, test } from "vitest";
 import { DiscardedFiles } from "./discarded-files.js";
 
-test("what others deleted is kept as an export, which brings all of it back", async () => {
+test("saves entries that other nodes deleted as an export from which they can be fully restored", async () => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-"));
   const replica = await openReplica({ storage: memoryStorage() });
   const uuid = await replica.create({ name: "Anna" });

@@ -13,13 +13,13 @@ export interface DiscardedFile {
 }
 
 interface DiscardedEntryJson extends EntryJson {
-  /** Absent for a live entry. */
+  /** When the entry was deleted. Absent for a live entry. */
   readonly deletedAt?: string;
   /** The complete stored entry, from which `import` recovers it. */
   readonly state: string;
 }
 
-/** The files with discarded entries in a database's directory. */
+/** Manages the files of discarded entries in a database directory. */
 export class DiscardedFiles {
   readonly #directory: string;
   #paths: readonly string[];
@@ -34,13 +34,13 @@ export class DiscardedFiles {
     return new DiscardedFiles(directory, await discardedPaths(directory));
   }
 
-  /** Oldest first. */
+  /** The paths of the files that still exist, oldest first. */
   get paths(): readonly string[] {
     this.#paths = this.#paths.filter((path) => existsSync(path));
     return this.#paths;
   }
 
-  /** The last file written since the start. */
+  /** The most recent file that this process has written. */
   get latest(): string | undefined {
     return this.#latest;
   }
@@ -52,7 +52,10 @@ export class DiscardedFiles {
     return file;
   }
 
-  /** Keeps entries that were deleted elsewhere, in case that was a mistake, in one of the last few files: an export. */
+  /**
+   * Exports entries that were deleted on other nodes, in case the deletion was a mistake. Only the last few such files
+   * are kept.
+   */
   async writeRemoved(entries: AsyncIterable<DiscardedEntry>): Promise<DiscardedFile> {
     const file = await writeEntries(this.#directory, "removed", entries);
     const paths = await pathsIn(this.#directory, /^removed-.*\.ndjson$/);
@@ -63,16 +66,16 @@ export class DiscardedFiles {
 
 export const discardedPaths = (directory: string): Promise<string[]> => pathsIn(directory, /^discarded-.*\.ndjson$/);
 
-/** Where a person puts such a file aside, so that nobody is asked about it any more. */
+/** Returns the name to which an operator can rename a file of discarded entries so that it is no longer reported. */
 export const keptPath = (path: string): string => join(dirname(path), basename(path).replace(/^discarded/, "kept"));
 
-/** Oldest first. */
+/** Lists the matching files, oldest first. */
 const pathsIn = async (directory: string, pattern: RegExp): Promise<string[]> => {
   const names = (await readdir(directory).catch(() => [])).filter((name) => pattern.test(name));
   return names.sort().map((name) => join(directory, name));
 };
 
-/** Writes one entry a line. Durable once resolved. */
+/** Writes one entry per line, and resolves once the file is durable. */
 const writeEntries = async (
   directory: string,
   name: "discarded" | "removed",
@@ -84,7 +87,8 @@ const writeEntries = async (
   let count = 0;
   try {
     for await (const entry of entries) {
-      // With its state, import would recover only what the deletion had not seen.
+      // Removed entries are written without their state. With the state, an import would recover only the values that
+      // the deletion had not seen.
       if (name === "removed" && entry.deletedAt) continue;
       const json = name === "removed" ? entryToJson(entry) : discardedToJson(entry);
       await file.write(`${JSON.stringify(json)}\n`);

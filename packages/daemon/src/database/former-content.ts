@@ -4,25 +4,28 @@ import { type Replica, wasDeleted } from "@concordat/replica";
 import { leftoversIn } from "@concordat/system/files";
 import { rewriteLines } from "../files/rewrite-lines.js";
 
-/** What `compact` has left, and a person has to decide on. */
+/** A location that `compact` could not clear, and that an operator has to deal with. */
 export interface LeftContent {
   readonly path: string;
-  /** What it is, and what to do: follows the path in a sentence. */
+  /** A description with advice, phrased to follow the path in a sentence. */
   readonly is: string;
-  /** If it is known. */
+  /** The number of remaining entries, if known. */
   readonly entries?: number;
 }
 
 export interface PlaceContext {
   readonly dbPath: string;
   readonly replica: Replica;
-  /** Of `[backup]`. */
+  /** The directory configured in `[backup]`. */
   readonly backupDirectory?: string | undefined;
 }
 
 interface Place {
   readonly find: (context: PlaceContext) => Promise<readonly string[]>;
-  /** Removes what was deleted. Resolves to what is left of it; `undefined` where no former content is. */
+  /**
+   * Erases deleted data from a path. Resolves to a description of the remaining data, or to `undefined` if nothing
+   * remains.
+   */
   readonly clear: (path: string, context: PlaceContext) => Promise<LeftContent | undefined>;
 }
 
@@ -39,11 +42,11 @@ const removed = async (path: string): Promise<undefined> => {
 };
 
 /**
- * Every place beside the database that keeps former content of entries. Whoever writes another one adds it here: then
- * `compact` clears it, or says what is left, and a start removes what a killed run has left of it.
+ * Every location outside the database that can hold old entry data. Code that writes such data must register its
+ * location here, so that `compact` clears or reports it.
  */
 export const PLACES_OF_FORMER_CONTENT = {
-  /** What a refresh or a restore has discarded, and the same once somebody has put it aside. */
+  /** Entries that a refresh or restore discarded, including files that an operator has renamed to `kept-*`. */
   discarded: {
     find: named(/^(discarded|kept)-.*\.ndjson/),
     clear: async (path, { replica }) => {
@@ -54,11 +57,11 @@ export const PLACES_OF_FORMER_CONTENT = {
       return entries === 0 ? undefined : { path, is, entries };
     },
   },
-  /** What others had deleted while this node was away. */
+  /** Entries that other nodes deleted while this node was offline. */
   removed: { find: named(/^removed-.*\.ndjson$/), clear: removed },
-  /** What killed runs have begun: files of any of these kinds, and copies of backups for a restore. */
+  /** Incomplete files left by killed processes, including temporary copies of backups for a restore. */
   unfinished: { find: ({ dbPath }) => unfinishedIn(dbPath), clear: removed },
-  /** A damaged database, which a person has moved aside, or a restore. */
+  /** A damaged database that an operator or a restore has moved aside. */
   aside: {
     find: named(/^damaged|\.set-aside$/),
     clear: async (path) => ({ path, is: "keeps a database that did not read, with all that was in it" }),
@@ -75,8 +78,9 @@ export const PLACES_OF_FORMER_CONTENT = {
 } as const satisfies Readonly<Record<string, Place>>;
 
 /**
- * Call it before the databases are copied, while no file is being written. @returns a function that clears the places
- * as they were then, and resolves to what is left.
+ * Lists the locations of old data. Call this before the database is copied, while no file is being written.
+ *
+ * @returns a function that clears the listed locations and resolves to those that still hold data
  */
 export const formerContentOf = async (context: PlaceContext): Promise<() => Promise<LeftContent[]>> => {
   const found = await Promise.all(
@@ -96,12 +100,12 @@ export const formerContentOf = async (context: PlaceContext): Promise<() => Prom
   };
 };
 
-/** Call it at the start of a node, which has locked `dbPath`. */
+/** Removes incomplete files left by killed processes. Call this at startup, after the node has locked `dbPath`. */
 export const removeLeftovers = async (dbPath: string): Promise<void> => {
   for (const path of await unfinishedIn(dbPath)) await removed(path);
 };
 
-/** Up to 0.2.0, the copy for a restore had a name of its own, and so had the rest of a file that was being cleared. */
+/** Lists incomplete files, including those with the older names that versions up to 0.2.0 used. */
 const unfinishedIn = async (dbPath: string): Promise<string[]> => [
   ...(await leftoversIn(dbPath)),
   ...(await named(/^\.restore-|\.ndjson\.rest$/)({ dbPath })),

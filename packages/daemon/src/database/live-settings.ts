@@ -1,10 +1,10 @@
 import type { Config } from "@concordat/config";
 import type { LiveChanges } from "@concordat/replica";
 
-/** Stated, so that a reload without `switch_after` goes back to it. */
+/** The default is explicit, so that removing `switch_after` and reloading restores it. */
 const SWITCH_AFTER_MS = 600_000;
 
-/** The settings that a running replica can change. */
+/** Returns the settings that can be changed while a replica is running. */
 export const liveSettings = ({ readOnly, replication }: Config): LiveChanges => ({
   pollIntervalMs: replication?.taskPollIntervalMs,
   clockSkewMaxMs: replication?.maxClockSkewMs,

@@ -29,11 +29,13 @@ export interface NodeReplicaOptions {
   readonly discardedFiles: DiscardedFiles;
   readonly room: StorageRoom;
   readonly tellOfLink: TellOfLink;
-  /** Called when the storage takes no more writes. */
+  /** Called when the storage can no longer accept writes. */
   readonly onStorageLost: (error: StorageError) => void;
 }
 
-/** The directory also keeps entries that a refresh or a restore discards. */
+/**
+ * Opens the daemon's replica. Entries that a refresh or restore discards are saved to files in the database directory.
+ */
 export const openNodeReplica = async ({
   config,
   partners,
@@ -83,8 +85,8 @@ const keepDiscarded =
   };
 
 /**
- * Opens the replica of a stopped node, without partners. `undefined` if there is no database yet. Throws
- * `storage_locked` if the node is running.
+ * Opens the replica of a stopped node, without starting replication. Returns `undefined` if there is no database yet,
+ * and throws `storage_locked` if the node is running.
  */
 export const openStoppedReplica = async (config: Config): Promise<Replica | undefined> => {
   const { attributes, dbPath, replication, storage: kept } = config;

@@ -1,7 +1,7 @@
 import type { Config } from "@concordat/config";
 import { memoryStorage, type Storage } from "@concordat/storage";
 
-/** Not yet opened. Loads only the package that it needs. */
+/** Creates the configured storage without opening it. Only the required adapter package is loaded. */
 export const nodeStorage = async ({ storage, dbPath }: Config): Promise<Storage> => {
   switch (storage.type) {
     case "memory":

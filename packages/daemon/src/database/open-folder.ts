@@ -2,10 +2,10 @@ import { readdir } from "node:fs/promises";
 import { openReplica, type Replica, type StoredSchema, storedSchema } from "@concordat/replica";
 import { CommandError, codeOf } from "@concordat/system";
 
-/** Opens the database in the folder of a program that does not run, with the schema that it was last opened with. */
+/** Opens the database in a stopped application's data directory, using the schema that it was last opened with. */
 export const openFolder = async (folder: string): Promise<Replica> => {
   const names = await readdir(folder).catch((): string[] => []);
-  // Opening another folder would put files there.
+  // Check for database files first, because opening any other directory would create files in it.
   const schema = names.some((name) => /^(db-|CURRENT)/.test(name)) ? await schemaIn(folder) : undefined;
   if (schema === undefined) throw new CommandError(`there is no database in ${folder}`, { code: "no_database" });
   return openReplica({ storage: await storageIn(folder), ...schema });

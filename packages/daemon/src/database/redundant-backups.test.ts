@@ -8,7 +8,7 @@ const DAY_MS = 86_400_000;
 const A = "a" as ServerUuid;
 const B = "b" as ServerUuid;
 
-/** @param seen of each server, in days */
+/** Creates a backup. `seen` gives each server's position in days. */
 const backup = (day: number, seen: Readonly<Record<string, number>>, liveEntries = 5): FoundBackup => ({
   path: `day ${day}`,
   header: {
@@ -21,25 +21,25 @@ const backup = (day: number, seen: Readonly<Record<string, number>>, liveEntries
 const gone = (former: readonly FoundBackup[], made: FoundBackup, keepCount: number): string[] =>
   redundantBackups(former, made, { keepCount, everyMs: DAY_MS }).map(({ path }) => path);
 
-test("the oldest goes, whatever a clock said when it was made", () => {
+test("deletes the backup with the oldest content, regardless of its timestamp", () => {
   const former = [backup(1, { [A]: 1 }), backup(2, { [A]: 2 }), backup(400, { [A]: 3 }), backup(4, { [A]: 4 })];
   expect(gone(former, backup(5, { [A]: 5 }), 4)).toEqual(["day 1"]);
   expect(gone(former.slice(1), backup(5, { [A]: 5 }), 3)).toEqual(["day 2"]);
   expect(gone(former.slice(2), backup(5, { [A]: 5 }), 2)).toEqual(["day 400"]);
 });
 
-test("a second one of the same day takes the place of the first, and of no other day", () => {
+test("a second backup on the same day replaces the first rather than another day's backup", () => {
   const former = [1, 2, 3].map((day) => backup(day, { [A]: day }));
   expect(gone(former, backup(3.1, { [A]: 3.1 }), 3)).toEqual(["day 3"]);
 });
 
-test("one with a change that the new one lacks stays, and one with entries beside an empty one", () => {
+test("keeps a backup that has a change the new one lacks, or that has entries when the new one is empty", () => {
   expect(gone([backup(1, { [A]: 1, [B]: 1 })], backup(2, { [A]: 2 }), 1)).toEqual([]);
   expect(gone([backup(1, { [A]: 1 })], backup(2, { [A]: 2 }, 0), 1)).toEqual([]);
   expect(gone([backup(1, { [A]: 1 }), backup(2, { [A]: 2 }, 0)], backup(3, { [A]: 3 }, 0), 1)).toEqual(["day 2"]);
 });
 
-test("whatever happened, one with entries stays, and every change is in one that stays", () => {
+test("retention always keeps a non-empty backup, and never loses a change", () => {
   const found = fc.record({ day: fc.nat(20), a: fc.nat(9), b: fc.nat(9), entries: fc.nat(1) });
   fc.assert(
     fc.property(fc.array(found, { maxLength: 9 }), found, fc.integer({ min: 1, max: 5 }), (all, last, keep) => {
@@ -69,6 +69,6 @@ test.each([
   ["it had no entry, and now there are some", { atMs: 9.5 * DAY_MS, entries: 0 }, true],
 ])("a backup is due if %s", (_, last, isDue) => expect(isBackupDue(last, DAY_MS, 10 * DAY_MS, 7)).toBe(isDue));
 
-test("none is due after a second's correction of the clock", () => {
+test("no backup is due after the clock is set back by one second", () => {
   expect(isBackupDue({ atMs: 10 * DAY_MS + 1_000, entries: 5 }, DAY_MS, 10 * DAY_MS, 7)).toBe(false);
 });

@@ -6,9 +6,10 @@ export interface FoundBackup {
 }
 
 /**
- * Those that go because of `made`, which was read back: the oldest beyond `keepCount`, but the earlier of two of one
- * day before those of other days. None goes that has a change which `made` lacks, and none with entries for one
- * without.
+ * Selects the backups to delete now that `made` has been written and verified, so that `keepCount` remain.
+ *
+ * The oldest backups go first, except that a backup followed by another within half an interval goes before the rest. A
+ * backup is never deleted if it has a change that `made` lacks, or if it has entries and `made` is empty.
  */
 export const redundantBackups = (
   former: readonly FoundBackup[],
@@ -29,7 +30,7 @@ export const redundantBackups = (
   return gone;
 };
 
-/** By what they hold: a clock may have been wrong. */
+/** Orders backups by their version vectors rather than by time, because a clock may have been wrong. */
 export const inOrder = (one: FoundBackup, other: FoundBackup): number =>
   seenSum(one) - seenSum(other) || createdMs(one) - createdMs(other);
 

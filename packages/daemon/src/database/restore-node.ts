@@ -4,7 +4,7 @@ import { DiscardedFiles } from "./discarded-files.js";
 import { nodeStorage } from "./node-storage.js";
 
 export interface RestoreNodeOptions extends RestoreOptions {
-  /** Called with the file that keeps the entries missing from the backup, and their number. */
+  /** Called with the file that holds the entries missing from the backup, and their number. */
   readonly onKept: (path: string, entries: number) => void;
 }
 

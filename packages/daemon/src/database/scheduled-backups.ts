@@ -11,26 +11,29 @@ import { backupPath, backupsIn, removeUnfinishedBackups } from "./backup-folder.
 import type { BackupRecord, OwnBackup } from "./backup-record.js";
 import { inOrder, redundantBackups } from "./redundant-backups.js";
 
-/** So that a clock that was set, or a sleep, delays a backup by no more than this. */
+/** How often to check whether a backup is due. A clock change or a suspend delays a backup by at most this long. */
 const LOOK_INTERVAL_MS = 60_000;
 
 export interface BackedUpNode {
   readonly replica: Pick<Replica, "backup" | "domainUuid" | "serverUuid" | "status">;
   readonly record: BackupRecord;
   readonly logger: Logger;
-  /** Only with `[replication]`. */
+  /** Returns the node's origin, or `undefined` if `[replication]` is not configured. */
   readonly origin: () => string | undefined;
-  /** False for a new node until its first pull is done: its backup would be none of the topology. */
+  /**
+   * Returns false until a new node has finished its first pull, because its backup would not contain the cluster's
+   * data.
+   */
   readonly holdsEverything: () => boolean;
 }
 
-/** Makes the backups of `[backup]`, and removes those beyond their number. */
+/** Makes the backups configured in `[backup]`, and deletes old ones beyond the retention count. */
 export class ScheduledBackups {
   readonly #node: BackedUpNode;
   readonly #timer: NodeJS.Timeout;
   #config: BackupConfig | undefined;
   #failure: { readonly message: string; readonly code: string | undefined } | undefined;
-  /** The backups of others in the directory that were named in the log. */
+  /** The foreign backups that were last reported in the log. */
   #named = "";
   #isClosed = false;
   #running: Promise<void> = Promise.resolve();
@@ -50,7 +53,7 @@ export class ScheduledBackups {
     return { directory, everyMs, lastAtMs, failure, failureCode };
   }
 
-  /** Also makes one that is due at once. */
+  /** Applies a new configuration, and starts a backup immediately if one is due. */
   adjust(config: BackupConfig | undefined): void {
     this.#config = config;
     this.#look();
@@ -90,7 +93,10 @@ export class ScheduledBackups {
     return scheduled?.directory === directory ? scheduled : undefined;
   }
 
-  /** Those of a version that kept no record, or of the node that this one has replaced. */
+  /**
+   * Looks for existing backups that are not on record, such as those from an older version or from the node that this
+   * one replaced.
+   */
   async #findFormer({ directory, everyMs, keepCount }: BackupConfig): Promise<void> {
     const { record, replica } = this.#node;
     if (this.#lastIn(directory) !== undefined) return;
@@ -128,7 +134,8 @@ export class ScheduledBackups {
   readonly #isOwn = ({ domainUuid, origin, serverUuid }: BackupHeader): boolean => {
     const { record, replica, origin: ownOrigin } = this.#node;
     if (domainUuid !== replica.domainUuid) return false;
-    // A copied disk has the server uuid of the original, whose backups it must not remove.
+    // Prefer the origin, because a cloned disk has the original's server UUID but must not delete the original's
+    // backups.
     if (origin !== undefined && ownOrigin() !== undefined) return origin === ownOrigin();
     return serverUuid === replica.serverUuid || record.isOwnServer(serverUuid);
   };
@@ -143,10 +150,13 @@ export class ScheduledBackups {
 
 const READ_BYTES = 256 * 1024;
 
-/** A clock may be set back by so much without another backup. */
+/** The clock can be set back by this much without triggering another backup. */
 const CLOCK_SET_BACK_MS = 60_000;
 
-/** If the last one is from the future, the clock was wrong. The first with entries is due as soon as there are some. */
+/**
+ * Returns whether a backup is due. It is also due if the last backup is dated in the future, or if the last backup was
+ * empty and entries now exist.
+ */
 export const isBackupDue = (
   last: Pick<OwnBackup, "atMs" | "entries"> | undefined,
   everyMs: number,

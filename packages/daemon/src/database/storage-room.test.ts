@@ -4,7 +4,7 @@ import { StorageRoom } from "./storage-room.js";
 
 const FULL = new StorageError("store_full", "no room");
 
-it("is full from a refused commit until the next successful one", () => {
+it("reports a full disk from a failed commit until the next successful one", () => {
   const room = new StorageRoom(undefined, () => 0);
   expect(room.isFull).toBe(false);
   room.note(new StorageError("store_io", "broken"));
@@ -15,7 +15,7 @@ it("is full from a refused commit until the next successful one", () => {
   expect(room.isFull).toBe(false);
 });
 
-it("forgets a refusal after five minutes if it cannot measure the disk", () => {
+it("stops reporting a full disk after five minutes if free space cannot be measured", () => {
   let nowMs = 0;
   const room = new StorageRoom(undefined, () => nowMs);
   room.note(FULL);

@@ -1,19 +1,19 @@
 import { statfsSync } from "node:fs";
 import { StorageError } from "@concordat/storage";
 
-/** The disk counts as full until this much more space is free than when a write was refused. */
+/** After a write fails, the disk counts as full until this much additional space has been freed. */
 const FREED_BYTES_MIN = 1024 * 1024;
 
-/** How long a refusal counts if free space cannot be measured. */
+/** How long the disk counts as full after a failed write, if free space cannot be measured. */
 const REFUSAL_COUNTS_MS = 300_000;
 
-/** Judges from the result of the last write and the free space since. */
+/** Tracks whether the disk is full, based on the result of the last write and on the space freed since. */
 export class StorageRoom {
   readonly #directory: string | undefined;
   readonly #monotonicMs: () => number;
   #refused: { readonly atMs: number; readonly freeBytes: number | undefined } | undefined;
 
-  /** @param directory the store's directory; `undefined` if it is not on a disk of this machine */
+  /** @param directory the store's directory, or `undefined` if the store is not on a local disk */
   constructor(directory: string | undefined, monotonicMs: () => number) {
     this.#directory = directory;
     this.#monotonicMs = monotonicMs;

@@ -1,6 +1,6 @@
 import type { Storage, Store } from "@concordat/storage";
 
-/** Called after each commit with its duration until it was durable or failed. */
+/** Called after each commit with the time that it took to become durable or to fail. */
 export type ObserveCommit = (seconds: number, error?: unknown) => void;
 
 export const timedStorage = (storage: Storage, observe: ObserveCommit): Storage => ({

@@ -5,7 +5,7 @@ import { dirname, join, resolve } from "node:path";
 import { type Config, formatIssue, type ParseConfigResult, parseConfig } from "@concordat/config";
 import { CommandError, codeOf, EXIT_CODE, systemReason } from "@concordat/system";
 
-/** Throws a `CommandError` if the file cannot be read. */
+/** Reads and parses a configuration file. Throws a `CommandError` if the file cannot be read. */
 export const readConfigFile = async (file: string): Promise<ParseConfigResult> => {
   const bytes = await readFile(file).catch((cause: unknown) => {
     throw unreadable(file, cause);
@@ -15,15 +15,15 @@ export const readConfigFile = async (file: string): Promise<ParseConfigResult> =
 };
 
 /**
- * Released versions created a directory named "~" beside the file. If it exists, it may hold the node's database, so
- * `~` must not mean the home directory.
+ * Returns the home directory for expanding `~`. Older releases did not expand it and created a directory named "~" next
+ * to the file. If that directory exists it may hold the database, so `~` is not expanded.
  */
 export const homeFor = (directory: string): { readonly home?: string } => {
   if (existsSync(join(directory, "~"))) return {};
   try {
     return { home: homedir() };
   } catch {
-    // The user of a container may have no home directory.
+    // A user in a container may have no home directory.
     return {};
   }
 };

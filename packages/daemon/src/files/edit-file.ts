@@ -3,8 +3,8 @@ import { shownEncoding } from "@concordat/config";
 import { writeWholeFile } from "@concordat/system/files";
 
 /**
- * Replaces the text of a file by what `change` makes of it, which sees bytes as characters: what it leaves may be in
- * any encoding, and what it adds is ASCII. The file keeps its rights.
+ * Atomically replaces a file's content with the result of `change`, keeping its permissions. `change` receives one
+ * character per code unit, so existing text in any encoding is preserved, but added text must be ASCII.
  */
 export const editFile = async (name: string, change: (text: string) => string): Promise<void> => {
   const file = await realpath(name);

@@ -1,4 +1,4 @@
 import { resolve } from "node:path";
 
-/** The file that commands need with `-c`; `undefined` for the default one. */
+/** Returns the absolute path to pass to commands with `-c`, or `undefined` for the default configuration file. */
 export const namedFile = (file: string): string | undefined => (file === "server.toml" ? undefined : resolve(file));

@@ -1,7 +1,10 @@
 import { readFile, statfs } from "node:fs/promises";
 import { dirname } from "node:path";
 
-/** `f_type` of statfs(2), as linux/magic.h and the kernel's file systems have it. */
+/**
+ * The `f_type` values from statfs(2) that identify network file systems, as defined in linux/magic.h and the kernel
+ * sources.
+ */
 const NETWORK_TYPES: ReadonlyMap<number, string> = new Map([
   [0x6969, "NFS"],
   [0x517b, "SMB"],
@@ -18,8 +21,8 @@ const NETWORK_TYPES: ReadonlyMap<number, string> = new Map([
 const FUSE = 0x65735546;
 
 /**
- * The network file system that `path` is on, or will be; `undefined` for a disk of this machine. LMDB must not be
- * there: neither its locks nor its mapped memory hold.
+ * Returns the type of the network file system that `path` is on, or `undefined` for a local disk. The path does not
+ * have to exist yet. LMDB must not be used on a network file system, where locks and memory mapping are unreliable.
  */
 export const networkDisk = async (path: string): Promise<string | undefined> => {
   const found = await statfs(path).catch(() => undefined);
@@ -28,7 +31,7 @@ export const networkDisk = async (path: string): Promise<string | undefined> => 
   return type === FUSE ? fuseOverNetwork(path) : NETWORK_TYPES.get(type);
 };
 
-/** FUSE has local disks, too: the list of mounts says what it is. */
+/** Looks up a FUSE mount in the mount table, because FUSE is used for both local and network file systems. */
 const fuseOverNetwork = async (path: string): Promise<string | undefined> => {
   const mounts = await readFile("/proc/self/mountinfo", "utf8").catch(() => "");
   const [mount] = mounts

@@ -13,14 +13,14 @@ bindaddress = "[::]:8444"
 type = "pull"
 `;
 
-it("changes the origin, and the port that goes with it", () => {
+it("changes the origin and the matching bindaddress port", () => {
   const text = withOrigin(FILE, "repl://a.example:8444", "repl://b.example:9");
   expect(text).toBe(
     FILE.replace("'repl://a.example:8444/'", "'repl://b.example:9'").replace('"[::]:8444"', '"[::]:9"'),
   );
 });
 
-it("leaves the address of a node that listens elsewhere, and a file of another node", () => {
+it("leaves a bindaddress with a different port unchanged, and ignores another node's file", () => {
   const elsewhere = FILE.replace("[::]:8444", "[::]:1");
   expect(withOrigin(elsewhere, "repl://a.example:8444", "repl://b.example:9")).toContain('bindaddress = "[::]:1"');
   expect(withOrigin(FILE, "repl://other.example:8444", "repl://b.example:9")).toBe(FILE);
@@ -31,7 +31,7 @@ it.each([
   ["UTF-8", (text: string) => Buffer.from(text)],
   ["UTF-16", (text: string) => Buffer.from(`\ufeff${text}`, "utf16le")],
   ["UTF-16, the high byte first", (text: string) => Buffer.from(`\ufeff${text}`, "utf16le").swap16()],
-])("keeps every other byte of a file with %s", async (_, encode) => {
+])("preserves all other bytes of a configuration file with %s", async (_, encode) => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const file = join(directory, "server.toml");
@@ -41,7 +41,7 @@ it.each([
   expect(await readFile(file)).toEqual(encode(text.replace("a.example:1", "b.example:2")));
 });
 
-it("keeps the rights of the file, and a link to it", async () => {
+it("preserves the configuration file's permissions and a symbolic link to it", async () => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const [file, link] = [join(directory, "managed.toml"), join(directory, "server.toml")];

@@ -2,8 +2,8 @@ import { CommandError } from "@concordat/system";
 import { editFile } from "./edit-file.js";
 
 /**
- * Changes the node's origin, or the name of a caller, in its `server.toml`, and the port in `bindaddress` if both were
- * the same. Every other byte stays, so that a comment may be in any encoding.
+ * Changes the origin, or the name of an outbound-only node, in `server.toml`. The port in `bindaddress` is changed too
+ * if it matched the old origin's port. All other bytes are preserved, so comments may be in any encoding.
  */
 export const renameOrigin = async (file: string, from: string, to: string): Promise<void> => {
   await editFile(file, (text) => {

@@ -5,10 +5,10 @@ import { syncFile } from "@concordat/storage/durable-files";
 import { beginUnfinished, endUnfinished } from "@concordat/system/files";
 
 /**
- * Writes a file of lines anew, as `change` gives them: `undefined` leaves one out. Removes the file if none is left.
- * Does nothing if somebody has added a line meanwhile.
+ * Rewrites a file line by line. `change` returns the new line, or `undefined` to drop it. The file is removed if no
+ * line remains, and is left unchanged if its size changed in the meantime.
  *
- * @returns how many lines are left
+ * @returns the number of remaining lines
  */
 export const rewriteLines = async (
   path: string,

@@ -3,7 +3,10 @@ import { dirname, resolve } from "node:path";
 import { StorageError } from "@concordat/storage";
 import { formatBytes } from "@concordat/system";
 
-/** What is free on the disk of `path`, of which the last parts may not exist yet; `undefined` if it does not say. */
+/**
+ * Returns the free space on the disk that holds `path`, which does not have to exist yet. Returns `undefined` if the
+ * file system does not report it.
+ */
 export const freeBytesAt = async (path: string): Promise<number | undefined> => {
   const place = resolve(path);
   const room = await statfs(place).catch(() => undefined);
@@ -12,10 +15,10 @@ export const freeBytesAt = async (path: string): Promise<number | undefined> => 
 };
 
 /**
- * Call it before a job that writes much, with the least that it takes.
+ * Checks that at least `neededBytes` are free. Call this before a job that writes a lot of data.
  *
- * @param job begins the message, like "a backup"
- * @throws StorageError `store_full`, with the bytes that are missing
+ * @param job a noun phrase for the error message, such as "a backup"
+ * @throws StorageError with the code `store_full` and the missing amount
  */
 export const expectRoom = async (path: string, neededBytes: number, job: string): Promise<void> => {
   const freeBytes = await freeBytesAt(path);

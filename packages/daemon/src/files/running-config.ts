@@ -6,8 +6,10 @@ import { writeWholeFile } from "@concordat/system/files";
 import { homeFor } from "./config-file.js";
 
 /**
- * Keeps a copy of `file` while a node runs with it. Commands find the node by this copy, whatever the file says by now.
- * Returns what removes it. Without a place that can be written to, commands depend on the file.
+ * Keeps a copy of the configuration file while the node is running, so that commands can find the node even after the
+ * file is edited. If no location is writable, commands rely on the original file.
+ *
+ * @returns a function that removes the copy
  */
 export const keepRunningConfig = async (file: string, dbPath: string): Promise<() => Promise<void>> => {
   const text = await readFile(file).catch(() => undefined);
@@ -21,14 +23,14 @@ export const keepRunningConfig = async (file: string, dbPath: string): Promise<(
   return async () => undefined;
 };
 
-/** The configuration of the node that was started with `file`; `undefined` unless that node runs. */
+/** Returns the configuration of the node that was started with `file`, or `undefined` if that node is not running. */
 export const readRunningConfig = async (file: string): Promise<Config | undefined> => {
   for (const path of [besideFile(file), inDatabase(file, await databaseNamedIn(file))]) {
     const bytes = await readFile(path).catch(() => undefined);
     if (bytes === undefined) continue;
     const directory = dirname(resolve(file));
     const read = parseConfig(bytes, { file, directory, environment: process.env, ...homeFor(directory) });
-    // A node that was killed leaves its copy behind.
+    // Check the socket, because a killed node leaves its copy behind.
     if (read.ok && (await answers(read.config.adminBindPath))) return read.config;
   }
   return undefined;
@@ -36,10 +38,10 @@ export const readRunningConfig = async (file: string): Promise<Config | undefine
 
 const besideFile = (file: string): string => join(dirname(resolve(file)), `.${basename(file)}.running`);
 
-/** For a configuration in a folder that the node may not write to, as /etc. */
+/** The fallback location, for a configuration file in a directory that the node cannot write to, such as /etc. */
 const inDatabase = (file: string, dbPath: string): string => join(dbPath, `.${basename(file)}.running`);
 
-/** The file may be no TOML any more. */
+/** Extracts `db_path` with a regular expression, because the file may no longer be valid TOML. */
 const databaseNamedIn = async (file: string): Promise<string> => {
   const text = await readFile(file, "utf8").catch(() => "");
   const [, , named = "data"] = /^\s*db_path\s*=\s*(["'])(.+?)\1/m.exec(text) ?? [];

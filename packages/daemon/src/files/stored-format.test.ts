@@ -13,7 +13,7 @@ describe("a stored file", () => {
     (older) => ({ ...Object(older), count: Object(older).names.length }),
   ];
 
-  it("migrates the content of every earlier version", () => {
+  it("migrates a stored file from every earlier format", () => {
     const content = { name: "a", names: ["a"], count: 1 };
     expect(migrated({ name: "a" }, migrations)).toEqual({ kind: "readable", content });
     const second = { format: 2, names: ["a", "b"] };
@@ -22,12 +22,12 @@ describe("a stored file", () => {
     expect(migrated(newest, migrations)).toEqual({ kind: "readable", content: newest });
   });
 
-  it("refuses a newer format", () => {
+  it("rejects a stored file with a newer format", () => {
     expect(migrated({ format: 4 }, migrations)).toEqual({ kind: "newer", format: 4, formatMax: 3 });
   });
 });
 
-describe("of a newer version", () => {
+describe("files written by a newer version", () => {
   let directory: string;
 
   beforeEach(async () => {
@@ -39,7 +39,7 @@ describe("of a newer version", () => {
   it.each([
     ["a token", () => join(directory, "tokens/shop.json"), () => new TokenDirectory(directory).find("shop")],
     ["the learned certificates", () => learnedCertificatesPath(directory), () => readLearnedCertificates(directory)],
-  ])("%s is refused with its path and a remedy", async (_, pathOf, read) => {
+  ])("rejects %s from a newer version with its path and a remedy", async (_, pathOf, read) => {
     const path = pathOf();
     await mkdir(dirname(path), { recursive: true });
     await writeFile(path, '{"format":2}');

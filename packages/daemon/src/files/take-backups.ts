@@ -2,6 +2,9 @@ import type { BackupConfig } from "@concordat/config";
 import { withBackup } from "@concordat/config";
 import { editFile } from "./edit-file.js";
 
-/** Adds `[backup]` to a `server.toml` without one: this node goes on with the backups of the node that it replaces. */
+/**
+ * Adds a `[backup]` section to a `server.toml` that has none, so that this node continues the backups of the node it
+ * replaces.
+ */
 export const takeBackups = (file: string, backup: Partial<BackupConfig>): Promise<void> =>
   editFile(file, (text) => withBackup(text, backup));

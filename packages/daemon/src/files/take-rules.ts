@@ -4,8 +4,8 @@ import { CommandError } from "@concordat/system";
 import { editFile } from "./edit-file.js";
 
 /**
- * Puts the rules of another node into a `server.toml`, in place of its `[attributes]`. Throws a `CommandError` if they
- * are none that a daemon can have, as merge kinds of a program's own; then nothing has changed.
+ * Replaces the `[attributes]` section of a `server.toml` with another node's schema. Throws a `CommandError` and
+ * changes nothing if a daemon cannot use that schema, for example because it has custom merge types.
  */
 export const takeRules = (file: string, rules: Readonly<Record<string, readonly string[]>>): Promise<void> =>
   editFile(file, (text) => {

@@ -8,9 +8,9 @@ import { expect, it } from "vitest";
 import { importRoutes } from "../admin/import-routes.js";
 
 /*
- * Random imports of lists, tables and edited exports, changes by others on two nodes, numbers that are given again, and
- * undo in any order. After each step, both nodes show what a plain model shows that replays everything but the imports
- * that were taken back.
+ * A property test with random imports of JSON, CSV and edited exports, concurrent changes on two nodes, reused key
+ * values, and undos in any order. After each step, both nodes must match a reference model that replays everything
+ * except the undone imports.
  */
 const SCHEMA: Schema = {
   tags: { merge: "set" },
@@ -19,7 +19,7 @@ const SCHEMA: Schema = {
   number: { index: true },
   ref: { reference: true },
 };
-/** The same rules as those of a kind, for every other seed. */
+/** Every other seed declares the same schema as a kind. */
 const KINDS = { kinds: { thing: { ...SCHEMA, ref: { reference: "thing" } } }, unnamed: "thing" } as object;
 const NUMBERS = ["1", "2", "3", "9"];
 
@@ -28,7 +28,7 @@ interface Row {
   readonly uuid: Uuid;
   readonly attributes: JsonObject;
   readonly isListed?: boolean;
-  /** Of an export: what the entry had. */
+  /** For an exported row, the values that the entry had at export time. */
   readonly was?: Values | undefined;
   readonly base?: string;
 }
@@ -39,7 +39,7 @@ interface Event {
   readonly place?: string;
   readonly value?: Json | undefined;
   readonly by?: number;
-  /** Of what is added to a counter. */
+  /** Whether a counter increment came from a row without a UUID. */
   readonly isListed?: boolean | undefined;
 }
 interface Life {
@@ -54,10 +54,10 @@ interface Life {
 class PlainModel {
   readonly events: Event[] = [];
   readonly undone = new Set<string | undefined>();
-  /** Creations that stayed when their import was taken back. */
+  /** The creations that survived the undo of their import. */
   readonly whole = new Set<number>();
   readonly said = new Map<Uuid, { run: string; names: JsonObject; values: Values }[]>();
-  /** The numbers that edited exports had for a counter. */
+  /** The counter values that edited exports contained. */
   readonly edits: { run: string; was: string | undefined; hits: number }[] = [];
 
   #lives(skips: (run: string | undefined, life: Life) => boolean): Life[] {
@@ -106,7 +106,7 @@ class PlainModel {
     for (const uuid of now.keys()) if (!this.state().has(uuid) && !this.#isDeleted(uuid)) this.said.delete(uuid);
   }
 
-  /** What a list has added to a counter belongs to the next one that has corrected the number. */
+  /** Transfers an import's counter increments to the next import that corrected the number. */
   #handOver(run: string): void {
     for (const [at, one] of this.events.entries()) {
       const made = this.events.findLastIndex(({ uuid, op }) => uuid === one.uuid && op === "make");
@@ -116,13 +116,13 @@ class PlainModel {
     }
   }
 
-  /** By a person, and not brought back since, or only by an import that was taken back. */
+  /** Returns whether a user deleted the entry and nothing but an undone import has restored it since. */
   #isDeleted(uuid: Uuid): boolean {
     const lives = this.events.filter((one) => one.uuid === uuid && one.op !== "put");
     return lives.findLast(({ op, run }) => op === "kill" || !this.undone.has(run))?.op === "kill";
   }
 
-  /** A comparison of three sides with the real former values. */
+  /** Models an import as a three-way merge that uses the actual previous values instead of hashes. */
   import(run: string, rows: readonly Row[], replaces: boolean) {
     for (const { uuid, attributes, isListed, was, base: prints } of rows) {
       const here = this.state().get(uuid);
@@ -233,7 +233,7 @@ const runHistory = async (seed: number): Promise<void> => {
   const values: Readonly<Record<string, () => Json>> = {
     town: () => pick(["Basel", "Zug", "Chur"]),
     tags: () => pick([["x"], ["y"], ["x", "y"], []]),
-    // As one column, and not one for each key.
+    // `$object` makes the map one column instead of one column per key.
     meta: () => ({ $object: pick<Json>([{ k: 1 }, { k: 2, l: 1 }, { l: 2 }]) }),
     hits: () => 1 + random.below(9),
     ref: () => pick([first, ...model.state().keys()]),
@@ -327,7 +327,7 @@ const runHistory = async (seed: number): Promise<void> => {
         replaces,
         rows,
       });
-      // A key finds the entry that has it now, and one that has given it up only by the very row that it had.
+      // A key matches the entry that has it now. An entry that used to have the key matches only its exact former row.
       const wasSaid = (uuid: Uuid, at: number): boolean =>
         Object.entries(rows[at]?.attributes ?? {}).every(([name, json]) =>
           model.said
@@ -372,7 +372,7 @@ const runHistory = async (seed: number): Promise<void> => {
 const FIRST = Number(process.env.SEED ?? 1);
 const COUNT = Number(process.env.COUNT ?? 60);
 
-it(`imports, changes by others and undo in any order are as a plain model has them`, { timeout: 600_000 }, async () => {
+it("imports, concurrent changes and undos in any order match a reference model", { timeout: 600_000 }, async () => {
   for (let seed = FIRST; seed < FIRST + COUNT; seed += 1) {
     await runHistory(seed);
   }

@@ -10,7 +10,7 @@ import { keepImports } from "./keep-imports.js";
 
 const HOUR_MS = 3_600_000;
 
-it("forgets after a week what an import replaced, though the same file comes again and again", async () => {
+it("forgets replaced values after a week, even if the same file is imported repeatedly", async () => {
   const [replica, stopping] = [await openReplica({ storage: memoryStorage() }), new AbortController()];
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "Date"] });
   onTestFinished(async () => {
@@ -38,7 +38,7 @@ it("forgets after a week what an import replaced, though the same file comes aga
   expect(await note()).toContain("Fay");
 });
 
-/** Takes over records of 0.2.0, each with these lines below its head. @returns their ids */
+/** Migrates 0.2.0 import records with the given lines after their headers, and returns their IDs. */
 const takeOver = async (replica: Replica, ...records: readonly (readonly object[])[]): Promise<readonly Uuid[]> => {
   const [directory, stopping] = [await mkdtemp(join(tmpdir(), "concordat-")), new AbortController()];
   onTestFinished(async () => {
@@ -57,7 +57,7 @@ const takeOver = async (replica: Replica, ...records: readonly (readonly object[
   return ids;
 };
 
-it("takes over that 0.2.0 has taken a list back, which can then come again", async () => {
+it("migrates an import that 0.2.0 undid, so that the file can be imported again", async () => {
   const replica = await openReplica({ storage: memoryStorage() });
   const uuid = await replica.create({ name: "Ann" });
   await replica.delete(uuid);
@@ -68,7 +68,7 @@ it("takes over that 0.2.0 has taken a list back, which can then come again", asy
   expect((await importRows(replica, request, await RowSearch.open(replica, {}))).outcomes).toEqual(["created"]);
 });
 
-it("takes back imports of 0.2.0 that followed each other, with their counters", async () => {
+it("undoes consecutive imports recorded by 0.2.0, including their counter increments", async () => {
   const replica = await openReplica({ storage: memoryStorage(), attributes: { stock: { merge: "counter" } } });
   const uuid = randomUUID() as Uuid;
   const editions = [

@@ -5,12 +5,16 @@ import { forgetImports, type ImportSummary, noteReleasedWrite, withNotes } from 
 import type { Replica, Uuid } from "@concordat/replica";
 import { readableContent } from "@concordat/system/files";
 
-/** As long as deletions are kept by default: what an import replaced must not outlive its own deletion for long. */
+/**
+ * How long import records are kept. This matches the default tombstone lifetime, so that values which an import
+ * replaced do not long outlive the deletion of their entry.
+ */
 const KEPT_MS = 7 * 24 * 3_600_000;
 
 /**
- * Forgets old imports every hour, until `signal` aborts. Up to 0.2.0, each had a file in `<db_path>/imports`:
- * its content goes into the notes first, and the file goes. What does not read stays as it is. Never rejects.
+ * Expires old import records every hour until `signal` aborts. It also migrates the record files that versions up to
+ * 0.2.0 kept in `<db_path>/imports`, and deletes each file afterwards. Unreadable files are left alone. This function
+ * never rejects.
  */
 export const keepImports = async (replica: Replica, dbPath: string, signal: AbortSignal): Promise<void> => {
   const forget = (): Promise<void> => forgetImports(replica, Date.now() - KEPT_MS).catch(() => undefined);
@@ -21,12 +25,12 @@ export const keepImports = async (replica: Replica, dbPath: string, signal: Abor
     const record = await readRecord(join(dbPath, "imports", name)).catch(() => undefined);
     if (record) records.push(record);
   }
-  // What a later import has replaced is what an earlier one wrote.
+  // Migrate the newest import first, because the values that it replaced are the ones that an earlier import wrote.
   records.sort((one, other) => (one.summary.startedAt < other.summary.startedAt ? 1 : -1));
   for (const record of records) await takeOver(replica, record).catch(() => undefined);
 };
 
-/** A line of a file of 0.2.0: what one transaction wrote, or what became of the import. */
+/** A line of a 0.2.0 record file, which describes either one transaction or the import's final state. */
 interface ReleasedLine extends Partial<ImportSummary> {
   readonly atMicros: number;
   readonly entries?: readonly ReleasedEntry[];
@@ -42,7 +46,7 @@ interface ReleasedRecord {
   readonly summary: ImportSummary;
 }
 
-/** A cut may have left the last line unfinished. */
+/** Parses a record file, skipping a last line that an interruption left incomplete. */
 const linesOf = async (path: string): Promise<ReleasedLine[]> =>
   (await readFile(path, "utf8")).split("\n").flatMap(parsedLine) as ReleasedLine[];
 
@@ -64,7 +68,7 @@ const takeOver = async (replica: Replica, { path, summary }: ReleasedRecord): Pr
         const former = before && { ...before, attributes: { ...before.hiddenValues, ...before.attributes } };
         noteReleasedWrite(note, life, { run: summary.id, atMicros, before: former });
       }
-      // A line was written before its commit, which may have failed.
+      // Each line was written before its commit, so it may describe a commit that failed.
       if (there.length > 0) notes.noteRun(summary, there, atMicros);
     });
   await rm(path);

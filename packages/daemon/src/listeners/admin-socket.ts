@@ -4,8 +4,9 @@ import { dirname } from "node:path";
 import { CommandError, codeOf, EXIT_CODE } from "@concordat/system";
 
 /**
- * Prepares `path` for listening: creates its directory with mode 0700 and removes the socket of a dead daemon. Throws a
- * `CommandError` if a daemon answers there, if `path` is not a socket, or if other users could replace it.
+ * Prepares `path` for listening by creating its directory with mode 0700 and removing a stale socket.
+ *
+ * @throws CommandError if a daemon is listening there, if `path` is not a socket, or if other users could replace it
  */
 export const freeAdminSocket = async (path: string): Promise<void> => {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
@@ -19,7 +20,10 @@ export const freeAdminSocket = async (path: string): Promise<void> => {
   await unlink(path).catch(missingOnly);
 };
 
-/** Whether a socket exists at `path`. Changes nothing. Throws a `CommandError` if no socket can be created there. */
+/**
+ * Returns whether a socket exists at `path`, without changing anything. Throws a `CommandError` if a socket cannot be
+ * created there.
+ */
 export const checkAdminSocket = async (path: string): Promise<boolean> => {
   if ((await stat(dirname(path)).catch(missingOnly)) === undefined) return false;
   await refuseOpenDirectory(dirname(path));
@@ -32,16 +36,19 @@ export const checkAdminSocket = async (path: string): Promise<boolean> => {
   });
 };
 
-/** Restricts the socket to its owner. Linux checks these rights on connecting. */
+/** Restricts the socket to its owner. Linux checks these permissions when a client connects. */
 export const guardAdminSocket = (path: string): Promise<void> => chmod(path, 0o600);
 
-/** Whether other users can access the socket's directory. Some systems do not check the rights of the socket itself. */
+/**
+ * Returns whether other users can access the socket's directory. This matters because some systems ignore the
+ * permissions of the socket itself.
+ */
 export const isAdminDirectoryOpen = async (path: string): Promise<boolean> =>
   ((await stat(dirname(path))).mode & 0o077) !== 0;
 
 /**
- * Refuses a directory in which other users could replace the socket, because commands would connect to theirs. In a
- * sticky directory such as /tmp, only the owner can remove a socket.
+ * Rejects a directory in which other users could replace the socket with their own and intercept commands. A sticky
+ * directory such as /tmp is safe, because only the owner can remove the socket.
  */
 const refuseOpenDirectory = async (directory: string): Promise<void> => {
   const { mode } = await stat(directory);

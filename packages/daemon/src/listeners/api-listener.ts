@@ -12,21 +12,21 @@ import { type ApiTls, readApiTls } from "./api-tls.js";
 export interface ApiListener {
   readonly server: HttpServer;
   /**
-   * Reads the TLS files of `config`. The function that it returns applies them. Throws a `CommandError` if they cannot
-   * be used.
+   * Reads the TLS files in `config`, and returns a function that applies them. Throws a `CommandError` if they are
+   * unusable.
    */
   prepareTls(config: Config): Promise<() => void>;
-  /** Takes over TLS files that were renewed. Throws a `CommandError` if they cannot be used. */
+  /** Reloads the TLS files after they were renewed. Throws a `CommandError` if they are unusable. */
   renewTls(): Promise<void>;
-  /** The files of the certificate and its key, if the API has them. */
+  /** The paths of the certificate and key files, or an empty list if the API does not use TLS. */
   readonly tlsFiles: readonly string[];
   readonly certificate: CertificateSummary | undefined;
-  /** Looks for tokens that end soon. */
+  /** Refreshes the list of tokens that have an expiry date. */
   readTokens(): Promise<void>;
   readonly tokens: readonly TokenFacts[];
 }
 
-/** Serves the data API over TCP to clients with a token. */
+/** Serves the data API over TCP to clients that present a token. */
 export const listenForClients = async (
   config: Config,
   bindAddress: BindAddress,

@@ -2,15 +2,15 @@ import { X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { rootCertificates } from "node:tls";
 
-/** Where systems keep the authorities that their programs trust. */
+/** The usual locations of the system's trusted CA certificates. */
 const SYSTEM_FILES = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/cert.pem"];
 
 /**
- * The name of the authority whose certificate a chain lacks, as clients need all but the last one from the server
- * (RFC 8446, section 4.4.2); `undefined` if the chain ends at an authority that is its own, or that this machine
- * trusts.
+ * Returns the name of the issuer whose certificate is missing from a chain. Clients need the server to send every
+ * certificate except the root (RFC 8446, section 4.4.2). Returns `undefined` if the chain ends in a self-signed
+ * certificate or at a CA that this machine trusts.
  *
- * @param pem the certificate and its chain, in order
+ * @param pem the certificate followed by its chain
  */
 export const missingIssuer = async (pem: string): Promise<string | undefined> => {
   const last = certificatesOf(pem).at(-1);

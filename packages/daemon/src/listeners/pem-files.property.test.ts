@@ -13,7 +13,7 @@ const openssl = (...args: string[]): Buffer =>
   execFileSync("openssl", args, { cwd: directory, stdio: ["ignore", "pipe", "ignore"] });
 const file = (name: string): string => readFileSync(join(directory, name), "utf8");
 
-/** A chain of three certificates, delivered without its root, as authorities do. */
+/** The fixture is a chain of three certificates that is delivered without its root, as CAs do. */
 const EC = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"];
 openssl("req", "-x509", ...EC, "-keyout", "root.key", "-out", "root.pem", "-days", "30", "-subj", "/CN=root");
 writeFileSync(join(directory, "authority"), "basicConstraints=critical,CA:TRUE\n");
@@ -40,7 +40,7 @@ const ENCODINGS: readonly ((text: string) => Buffer)[] = [
   (text) => Buffer.from(mark + text),
   (text) => Buffer.from(mark + text, "utf16le"),
 ];
-/** How mail, variables, YAML and editors change lines. */
+/** The ways in which email, environment variables, YAML and editors mangle line breaks. */
 const LAYOUTS: readonly ((text: string) => string)[] = [
   (text) => text,
   (text) => text.replaceAll("\n", "\r\n"),
@@ -79,7 +79,7 @@ it("reads the same certificate and key however they were saved", () => {
   );
 });
 
-it("damaged files are refused as such, and at once", () => {
+it("rejects corrupt PEM files quickly with a PemFileError", () => {
   const parts = [
     LEAF,
     KEY,
@@ -103,7 +103,7 @@ it("damaged files are refused as such, and at once", () => {
   );
 });
 
-it.each(["pkcs8", "sec1"])("a key in DER is that key (%s)", (type) => {
+it.each(["pkcs8", "sec1"])("reads a %s key in DER format", (type) => {
   const der =
     type === "sec1"
       ? openssl("ec", "-in", "leaf.key", "-outform", "DER")
@@ -114,7 +114,7 @@ it.each(["pkcs8", "sec1"])("a key in DER is that key (%s)", (type) => {
   });
 });
 
-describe("explains files that are not a certificate with its key, and names a remedy", () => {
+describe("files that are not a certificate with its key", () => {
   const pkcs12 = () => openssl("pkcs12", "-export", "-in", "leaf.pem", "-inkey", "leaf.key", "-passout", "pass:x");
   const encrypted = () => openssl("pkcs8", "-topk8", "-in", "leaf.key", "-passout", "pass:x");
   const publicKey = () => openssl("pkey", "-in", "leaf.key", "-pubout");
@@ -128,7 +128,7 @@ describe("explains files that are not a certificate with its key, and names a re
     ["cert.pem has no certificate in PEM", pkcs12, () => KEY, "openssl pkcs12 -in cert.pem -nokeys"],
     ["key.pem has no private key in PEM", () => LEAF, pkcs12, "openssl pkcs12 -in key.pem -nocerts -nodes"],
     ["key.pem has no private key, but: PUBLIC KEY", () => LEAF, publicKey, "private key"],
-  ])("%s", (message, certificate, key, remedy) => {
+  ])("rejects unusable TLS files with a remedy and the message: %s", (message, certificate, key, remedy) => {
     let error: unknown;
     try {
       read(certificate(), key());

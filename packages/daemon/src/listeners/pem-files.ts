@@ -1,13 +1,13 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
 
-/** A certificate with its chain, and its key, as PEM in the order that TLS requires. */
+/** A certificate with its chain, and its key, in PEM format and in the order that TLS requires. */
 export interface CertificateWithKey {
   readonly cert: string;
   readonly key: string;
   readonly leaf: X509Certificate;
 }
 
-/** Two files that do not hold a certificate and its key. */
+/** The error for files that do not contain a certificate and its matching key. */
 export class PemFileError extends Error {
   constructor(
     message: string,
@@ -23,8 +23,9 @@ export interface PemFile {
 }
 
 /**
- * Reads a certificate and its key as tools and users save them: as PEM with any text around it and any line breaks, or
- * as DER; in one file or two; with the chain in any order. Throws a `PemFileError`.
+ * Reads a certificate and its key, tolerating the ways in which tools and users save them. It accepts DER, and PEM with
+ * any surrounding text or line breaks. Both may be in one file, and the chain may be in any order. Throws a
+ * `PemFileError`.
  */
 export const readCertificateWithKey = (certificate: PemFile, key: PemFile): CertificateWithKey => {
   const chain = certificatesIn(certificate, key);
@@ -99,7 +100,7 @@ const noneIn = (
   if (first !== undefined)
     return new PemFileError(`${path} has no ${what}, but: ${first.label}`, `name the file that has the ${what}`);
   if (textOf(bytes).includes("-----BEGIN")) return broken({ path, bytes }, what);
-  // PKCS #12 and other DER begin with a sequence.
+  // PKCS #12 and other DER files start with an ASN.1 SEQUENCE tag.
   const remedy =
     bytes[0] === 0x30
       ? `if it is PKCS #12 (.p12, .pfx): openssl pkcs12 -in ${path} ${pkcs12Options} -out new.pem`
@@ -114,7 +115,7 @@ const fail = (error: Error): never => {
   throw error;
 };
 
-/** The certificate, its issuer, the issuer of that, and so on. Drops all others. */
+/** Orders a chain from the leaf through its issuers, and drops unrelated certificates. */
 const inOrder = (leaf: X509Certificate, all: readonly X509Certificate[]): readonly X509Certificate[] => {
   const chain = [leaf];
   for (let last = leaf; ; ) {
@@ -133,7 +134,10 @@ interface PemBlock {
 
 const isKey = ({ label }: PemBlock): boolean => label.endsWith("PRIVATE KEY");
 
-/** All PEM blocks. Ignores text, quotes and spaces around them, and accepts `\n` as two characters, as in variables. */
+/**
+ * Extracts all PEM blocks, ignoring surrounding text, quotes and spaces. A literal `\n`, as found in environment
+ * variables, counts as a line break.
+ */
 const blocksOf = (bytes: Uint8Array): readonly PemBlock[] =>
   [...textOf(bytes).matchAll(/-----BEGIN ([A-Z0-9 ]+)-----([^-]*(?:-[^-]+)*)-----END \1-----/g)].map(
     ([, label = "", body = ""]) => ({

@@ -10,7 +10,7 @@ const SCRIPT = `
   console.log("data");
 `;
 
-it("logs what libraries print to stderr as JSON, and leaves stdout alone", () => {
+it("logs libraries' stderr output as JSON, and leaves stdout unchanged", () => {
   const script = `(async () => { ${SCRIPT.replace(/import (\{.*\}) from (".*");/, "const $1 = await import($2);")} })()`;
   const line = `"$0" -e "$1" 2>&1 >/dev/null`;
   const printed = execFileSync("sh", ["-c", line, process.execPath, script], { encoding: "utf8" });

@@ -2,7 +2,7 @@ import { Console } from "node:console";
 import { Writable } from "node:stream";
 import type { Logger } from "./logger.js";
 
-/** Logs console output of libraries and warnings of Node.js, so that stderr holds only lines of the logger. */
+/** Redirects libraries' console errors and Node.js warnings to the logger, so that stderr contains only log lines. */
 export const logConsoleOutput = (logger: Logger): void => {
   const stderr = new Writable({
     decodeStrings: false,

@@ -10,16 +10,16 @@ const LINE = JSON.stringify({
   msg: "cannot reach b",
 });
 
-it("shows time, level, message and fields, without the event's name", () => {
+it("formats a log line with its time, level, message and fields, but not the event name", () => {
   expect(humanLogLine(LINE, false)).toBe("03:04:05 warn  cannot reach b  origin=repl://b:8444 failures=3");
 });
 
-it("shows the stack of an error", () => {
+it("includes an error's stack trace in the log line", () => {
   const line = JSON.stringify({ level: "fatal", time: "", msg: "exiting", err: { stack: "Error: x\n    at y" } });
   expect(humanLogLine(line, false)).toBe(" fatal exiting\nError: x\n    at y");
 });
 
-it("colours the level only on request", () => {
+it("colours the log level only when colour is enabled", () => {
   expect(humanLogLine(LINE, true)).toContain("\u001b[33mwarn");
   expect(humanLogLine(LINE, false)).not.toContain("\u001b");
 });

@@ -2,12 +2,12 @@ import type { DestinationStream } from "pino";
 
 const COLOURS: Readonly<Record<string, number>> = { warn: 33, error: 31, fatal: 31, debug: 2, trace: 2 };
 
-/** Converts pino's lines to `12:00:01 info  message  key=value`. */
+/** Converts pino's JSON lines to the format `12:00:01 info  message  key=value`. */
 export const humanLogStream = (target: NodeJS.WritableStream, colour: boolean): DestinationStream => ({
   write: (line) => void target.write(`${humanLogLine(line, colour)}\n`),
 });
 
-/** Formats one JSON line of the logger for a reader. */
+/** Formats one JSON log line for a human reader. */
 export const humanLogLine = (line: string, colour: boolean): string => {
   const { time, level, msg, event: _event, err, ...fields } = JSON.parse(line);
   const paint = (code: number | undefined, text: string): string =>

@@ -9,8 +9,8 @@ export type { Logger } from "pino";
 export type LogLevel = "trace" | "debug" | "info" | "warn" | "error" | "fatal";
 
 /**
- * Logs to stderr: JSON lines with a stable `event`, or readable lines on a terminal. With a `destination`, writes JSON
- * lines there.
+ * Creates a logger that writes to stderr. It writes JSON lines with a stable `event` field, or human-readable lines on
+ * a terminal. If `destination` is given, it writes JSON lines there instead.
  */
 export const createLogger = (level: LogLevel, destination?: DestinationStream): Logger => {
   const options = {

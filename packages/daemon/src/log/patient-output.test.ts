@@ -4,7 +4,7 @@ import { patientOutput } from "./patient-output.js";
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-/** Takes `room` bytes, and refuses more. */
+/** Creates an output that accepts a limited number of bytes and then fails. */
 const outputWith = (room: number) => {
   const disk = { room, text: "" };
   const output = patientOutput((bytes) => {
@@ -17,13 +17,13 @@ const outputWith = (room: number) => {
   return { disk, output };
 };
 
-it("writes each line at once", () => {
+it("writes each log line immediately", () => {
   const { disk, output } = outputWith(100);
   output.write("one\n");
   expect(disk.text).toBe("one\n");
 });
 
-it("writes what did not fit when there is room, whole and in order", () => {
+it("writes buffered log lines completely and in order once disk space is available", () => {
   const { disk, output } = outputWith(6);
   for (const line of ["one\n", "two\n", "three\n"]) output.write(line);
   expect(disk.text).toBe("one\ntw");
@@ -32,7 +32,7 @@ it("writes what did not fit when there is room, whole and in order", () => {
   expect(disk.text).toBe("one\ntwo\nthree\n");
 });
 
-it("holds a limited amount", () => {
+it("limits the size of the log buffer", () => {
   const { disk, output } = outputWith(0);
   const line = `${"x".repeat(99)}\n`;
   for (let count = 0; count < 20_000; count += 1) output.write(line);

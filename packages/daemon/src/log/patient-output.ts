@@ -4,10 +4,10 @@ const HELD_BYTES_MAX = 1 << 20;
 const TRY_AGAIN_MS = 1_000;
 
 /**
- * Writes each line at once, so that the last one before an exit is not lost. A node outlives a full disk and a reader
- * that is slow or gone: what cannot be written now is held, up to a limit, and tried again.
+ * Writes each log line synchronously, so that the last line before an exit is not lost. If the disk is full or the
+ * reader is slow or gone, lines are buffered up to a limit and retried, and the node keeps running.
  *
- * @param write like `writeSync`: returns how many bytes were written, or throws
+ * @param write behaves like `writeSync`, returning the number of bytes written or throwing
  */
 export const patientOutput = (write: (bytes: Uint8Array) => number): DestinationStream => {
   const held: Uint8Array[] = [];

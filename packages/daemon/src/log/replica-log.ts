@@ -2,8 +2,8 @@ import type { Log, LogFields } from "@concordat/replica";
 import type { Logger } from "./logger.js";
 
 /**
- * The status text of a link in the given state; `undefined` if the link is in another state or the status is not
- * available yet.
+ * Returns the status message for a link in the given state. Returns `undefined` if the link is in another state or the
+ * status is not available yet.
  */
 export type TellOfLink = (
   origin: string,
@@ -22,7 +22,7 @@ export const replicaLog = (logger: Logger, tellOfLink: TellOfLink = () => undefi
   error: (event, message, fields) => logger.error({ event, ...plain(fields) }, message),
 });
 
-/** Converts fields to JSON values. Pino would write an error as `{}`, and throws on a bigint. */
+/** Converts log fields to JSON values, because pino would write an error as `{}` and throws on a bigint. */
 const plain = (fields: LogFields | undefined): LogFields =>
   Object.fromEntries(Object.entries(fields ?? {}).map(([name, value]) => [name, plainValue(value)]));
 

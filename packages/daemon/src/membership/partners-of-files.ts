@@ -3,16 +3,19 @@ import type { Config } from "@concordat/config";
 import type { Role } from "@concordat/membership";
 import { createLogger } from "../log/logger.js";
 
-/** The partners in server.toml and the members, from a node's files. */
+/** A node's partners as read from its files: those in server.toml, plus the cluster's members. */
 export interface PartnersOfFiles {
   readonly config: Config;
-  /** The partners that server.toml does not name. */
+  /** The origins of the partners that are not configured in server.toml. */
   readonly memberOrigins: ReadonlySet<string>;
-  /** Absent for a node that is no member of a topology. */
+  /** The node's role. Absent if the node is not a member of a cluster. */
   readonly role?: Role;
 }
 
-/** For a stopped node. @throws CommandError `membership_unreadable` */
+/**
+ * Reads the partners of a stopped node. Throws a `CommandError` with the code `membership_unreadable` if the membership
+ * file cannot be read.
+ */
 export const partnersOfFiles = async (config: Config): Promise<PartnersOfFiles> => {
   const { dbPath, replication } = config;
   if (replication === undefined) return { config, memberOrigins: new Set() };

@@ -3,7 +3,7 @@ import type { Replica } from "@concordat/replica";
 const COUNTED_MAX = 1_000;
 const RECOUNT_AFTER_MS = 30_000;
 
-/** Caches the result, because each count lists all conflicts. */
+/** Returns a function that counts conflicts. The count is cached, because counting has to list the conflicts. */
 export const conflictCount = (
   replica: Pick<Replica, "conflicts">,
   monotonicMs: () => number,

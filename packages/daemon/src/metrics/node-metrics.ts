@@ -4,24 +4,24 @@ import type { NodeStatus } from "../admin/node-status.js";
 import type { ObserveCommit } from "../database/timed-storage.js";
 import { STATUS_METRICS, type StatusMetric } from "./status-metrics.js";
 
-/** Counters that events increase, and gauges that each scrape reads. */
+/** The node's Prometheus metrics. Counters are updated by events, and gauges are read on each scrape. */
 export interface NodeMetrics {
   readonly observeCommit: ObserveCommit;
   readonly observeRequest: ObserveRequest;
   readonly observeRefusal: (code: string) => void;
-  /** Adds the node's status to later scrapes. */
+  /** Includes the node's status in all later scrapes. */
   serve(sources: MetricSources): void;
-  /** The Prometheus text format, version 0.0.4. */
+  /** Returns the metrics in the Prometheus text format, version 0.0.4. */
   text(): Promise<string>;
 }
 
 export interface MetricSources {
   readonly status: () => NodeStatus;
-  /** The number of unsettled conflicts. */
+  /** Returns the number of unresolved conflicts. */
   readonly countConflicts: () => Promise<number>;
 }
 
-/** From the commits of a fast disk to a delay that users notice. */
+/** The buckets range from a commit on a fast disk to a delay that users notice. */
 const COMMIT_BUCKETS_SECONDS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5];
 const REQUEST_BUCKETS_SECONDS = [0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10];
 
@@ -53,7 +53,7 @@ export const createNodeMetrics = (): NodeMetrics => {
     labelNames: ["code"] as const,
     registers,
   });
-  /** The status that all metrics of one scrape share. */
+  /** The status snapshot that all metrics in one scrape share. */
   let scraped: NodeStatus | undefined;
   return {
     observeCommit: (seconds, error) => {
@@ -77,8 +77,9 @@ export const createNodeMetrics = (): NodeMetrics => {
 };
 
 /**
- * `promtool check metrics` refuses prom-client's gauges whose names end in `_total`. Released names stay, so remove
- * their type. `nodejs_active_handles` and similar metrics have the same values.
+ * Marks gauges whose names end in `_total` as untyped, because `promtool check metrics` rejects them. They come from
+ * prom-client and cannot be renamed after being released. `nodejs_active_handles` and similar metrics provide the same
+ * values.
  */
 const withoutGaugesCalledTotal = (text: string): string => text.replace(/^(# TYPE \w+_total) gauge$/gm, "$1 untyped");
 
@@ -107,7 +108,7 @@ const registerStatusMetric = (
       collect() {
         this.reset();
         const samples = read(status());
-        // A gauge without labels would be 0.
+        // A gauge without labels would otherwise report 0 instead of being absent.
         if (samples.length === 0 && labels.length === 0) this.remove();
         for (const { labels, value } of samples) this.set(labels ?? {}, value);
       },

@@ -22,14 +22,17 @@ const ofNode = (name: string, help: string, value: (status: NodeStatus) => numbe
   read: (status) => sample(value(status)),
 });
 
-/** A metric of what a whole topology needs once, of several that one Prometheus may watch. */
+/**
+ * Defines a metric for something that a cluster needs only once. It is labelled by domain, because one Prometheus
+ * server may monitor several clusters.
+ */
 const ofDomain = (name: string, help: string, value: (status: NodeStatus) => number | undefined): StatusMetric => ({
   ...ofNode(name, help, value),
   labels: ["domain"],
   read: (status) => sample(value(status), { domain: status.domainUuid }),
 });
 
-/** A metric for each partner, absent if unknown. */
+/** Defines a metric with one sample per partner. The sample is omitted if the value is unknown. */
 const ofPartners = (
   name: string,
   help: string,
@@ -68,7 +71,7 @@ const BUILD: StatusMetric = {
   read: ({ version }) => [{ labels: { version }, value: 1 }],
 };
 
-/** Labels contain no addresses of refused connections, because clients could create any number of them. */
+/** The labels exclude the addresses of refused connections, because clients could create unlimited label values. */
 const CONDITION: StatusMetric = {
   name: "concordat_condition",
   help: "1 for each condition that the node is in; docs/errors/README.md has a section for each code.",
@@ -85,7 +88,7 @@ const CONDITION: StatusMetric = {
 };
 
 /**
- * All metrics that a scrape reads from the status. Every label has few values: configured partners, states and codes.
+ * All metrics that are derived from the status. Every label has low cardinality: configured partners, states and codes.
  */
 export const STATUS_METRICS: readonly StatusMetric[] = [
   BUILD,

@@ -1,6 +1,9 @@
 import type { Config, ReplicationConfig } from "@concordat/config";
 
-/** The configuration after a reload: that of `file`, except for settings that need a restart. */
+/**
+ * Returns the effective configuration after a reload. It uses the values from `file`, except for settings that need a
+ * restart.
+ */
 export const configAfterReload = (running: Config, file: Config): Config => {
   const { dbPath, adminBindPath, bindAddress, storage } = running;
   return {

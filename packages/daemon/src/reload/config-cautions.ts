@@ -1,21 +1,24 @@
 import type { Config } from "@concordat/config";
 import { networkDisk } from "../files/network-disk.js";
 
-/** What a node takes, and what gives trouble later. */
+/** A warning about a configuration that is valid but is likely to cause problems later. */
 export interface ConfigCaution {
-  /** A path, or a key of `server.toml`. */
+  /** The path or the `server.toml` key that the warning is about. */
   readonly about: string;
-  /** With the remedy. */
+  /** The warning, including its remedy. */
   readonly message: string;
 }
 
-/** Looks at what surrounds a node with a valid configuration. Changes nothing. */
+/** Checks the environment of a node with a valid configuration, without changing anything. */
 export const configCautions = async (config: Config): Promise<readonly ConfigCaution[]> => {
   const looks = [remoteDatabase(config), shortChain(config), openKey(config)];
   return (await Promise.all(looks)).flatMap((caution) => caution ?? []);
 };
 
-/** A database server that could not be asked: perhaps it is only reached from where the node will run. */
+/**
+ * Warns if the database server could not be checked. This is not an error, because the server may be reachable only
+ * from the machine where the node will run.
+ */
 export const unaskedServer = async ({ storage }: Config): Promise<readonly ConfigCaution[]> => {
   if (storage.type !== "postgres") return [];
   const { probePostgres } = await import("@concordat/storage-postgres");
@@ -29,7 +32,11 @@ const remoteDatabase = async ({ dbPath, storage }: Config): Promise<ConfigCautio
   return kind === undefined ? undefined : { about: dbPath, message: onNetworkDisk(dbPath, kind) };
 };
 
-/** @param kind such as NFS */
+/**
+ * Formats the warning for a database on a network file system.
+ *
+ * @param kind the file system type, such as NFS
+ */
 export const onNetworkDisk = (dbPath: string, kind: string): string =>
   `${dbPath} is on a network file system (${kind}), where the database's locks and mapped memory do not hold: it will be damaged; set db_path to a disk of this machine`;
 

@@ -11,7 +11,7 @@ import { fingerprint } from "@concordat/identity";
 import { formatAddress } from "@concordat/system";
 import { configAfterReload } from "./config-after-reload.js";
 
-/** The differences between two configurations, most important first. */
+/** One difference between two configurations. */
 export type ConfigChange =
   | { readonly kind: "partner-added" | "partner-removed"; readonly origin: string }
   | { readonly kind: "partner-changed"; readonly origin: string; readonly settings: readonly SettingChange[] }
@@ -19,7 +19,7 @@ export type ConfigChange =
   | { readonly kind: "attribute-changed"; readonly name: string; readonly settings: readonly SettingChange[] }
   | ({ readonly kind: "setting-changed"; readonly takesEffect: "now" | "on-restart" } & SettingChange);
 
-/** Values as written in server.toml, or null if absent. */
+/** A changed setting. The values are as written in server.toml, or null if the setting is absent. */
 export interface SettingChange {
   readonly key: string;
   readonly from: SettingValue;
@@ -28,7 +28,10 @@ export interface SettingChange {
 
 export type SettingValue = string | number | boolean | null;
 
-/** What `file` changes in the configuration of a running node. Omits passwords in URLs. */
+/**
+ * Lists the differences between the running configuration and `file`, most important first. Passwords in URLs are
+ * omitted.
+ */
 export const configDifference = (running: Config, file: Config): ConfigChange[] => {
   const next = configAfterReload(running, file);
   return [
@@ -43,7 +46,7 @@ export const configDifference = (running: Config, file: Config): ConfigChange[] 
   ];
 };
 
-/** The names of the settings that change now, and of those that need a restart. */
+/** Returns the names of the settings that change immediately, and of those that need a restart. */
 export const changedNames = (
   changes: readonly ConfigChange[],
 ): { readonly now: string[]; readonly restart: string[] } => {
@@ -141,7 +144,7 @@ const settingChanges = <T>(readings: Readings<T>, before: T, after: T): SettingC
     return isDeepStrictEqual(from, to) ? [] : [{ key, from, to }];
   });
 
-/** Compares URLs with their passwords, but returns them without. */
+/** Compares storage URLs including their passwords, but reports them without. */
 const storageUrlChanges = ({ storage: before }: Config, { storage: after }: Config): SettingChange[] => {
   const [from, to] = [urlOf(before), urlOf(after)];
   return from === to ? [] : [{ key: "storage.url", from: withoutSecrets(from), to: withoutSecrets(to) }];
@@ -152,7 +155,7 @@ const urlOf = (storage: Config["storage"]): string | undefined =>
 
 const withoutSecrets = (url: string | undefined): string | null => {
   if (url === undefined) return null;
-  // A password may have any character, also those that end a host.
+  // A password may contain any character, including those that normally end the host part.
   const [, server] = /^\w+:\/\/(?:.*@)?([^?]*)/s.exec(url) ?? [];
   return server === undefined ? "(a url)" : `postgres://${server}`;
 };

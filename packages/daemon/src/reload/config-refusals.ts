@@ -18,8 +18,8 @@ import { checkAdminSocket } from "../listeners/admin-socket.js";
 import { refuseOtherSpelling } from "./refuse-other-spelling.js";
 
 /**
- * Why `concordat server` would refuse a valid configuration on this machine, such as for a port, key or socket. Changes
- * nothing.
+ * Returns the reasons why `concordat server` would fail on this machine despite a valid configuration, such as an
+ * unusable port, key or socket. Changes nothing.
  */
 export const configRefusals = async (config: Config): Promise<readonly Failure[]> => {
   const checks = [
@@ -40,7 +40,7 @@ export const configRefusals = async (config: Config): Promise<readonly Failure[]
   );
 };
 
-// `concordat configtest` loads only what it needs for this node.
+// These imports are dynamic so that `concordat configtest` loads only the code that this configuration needs.
 
 const refuseUnusableTls = async ({ api }: Config): Promise<void> => {
   const { readApiTls } = await import("../listeners/api-tls.js");
@@ -58,7 +58,7 @@ const refuseUnusableServer = async ({ storage }: Config): Promise<void> => {
   });
 };
 
-/** The files beside the database without which the node would not know itself or its partners. */
+/** Checks that the files holding the node's identity and its partners are readable. */
 const refuseUnusableFiles = async ({ dbPath, replication }: Config): Promise<void> => {
   if (replication === undefined) return;
   if (replication.partners.length === 0) await loadIdentity(dbPath);
@@ -72,7 +72,7 @@ const refuseUnusableFiles = async ({ dbPath, replication }: Config): Promise<voi
   }
 };
 
-/** Another port of the same address is free, unless this machine does not have the address. */
+/** Checks that this machine has the address, by binding to any free port on it. */
 const refuseForeignAddress = async (address: BindAddress | undefined): Promise<void> => {
   if (address === undefined) return;
   const server = createServer();
@@ -86,7 +86,10 @@ const refuseForeignAddress = async (address: BindAddress | undefined): Promise<v
   }
 };
 
-/** A node that pulls from itself would take its own changes for a fork, and change its server uuid. */
+/**
+ * Rejects a partner that has this node's own certificate. A node that pulled from itself would mistake its own changes
+ * for a fork and change its server UUID.
+ */
 export const refuseOwnCertificate = async ({ dbPath, replication }: Config): Promise<void> => {
   if (replication === undefined || replication.partners.length === 0) return;
   const own = (await loadIdentity(dbPath))?.certificate.fingerprintSha256;
@@ -95,7 +98,10 @@ export const refuseOwnCertificate = async ({ dbPath, replication }: Config): Pro
   throw refused(`the certificate under ${partner.origin.text} is this node's own`);
 };
 
-/** The replication listener refuses this as well, except for partners of type "pull", which never connect. */
+/**
+ * Rejects a certificate that two partners share, as the replication listener does. Partners of type "pull" are exempt
+ * because they never connect.
+ */
 const refuseSharedCertificate = async ({ replication }: Config): Promise<void> => {
   const holders = new Map<string, string>();
   for (const { type, origin, certificates } of replication?.partners ?? []) {
@@ -125,7 +131,10 @@ const refuseFileAsDatabase = async ({ dbPath, storage, replication }: Config): P
   });
 };
 
-/** A user without access to the node's directory can still check the file. */
+/**
+ * Returns whether a check failed only for lack of access. A user who cannot read the node's directory can still check
+ * the configuration file.
+ */
 const isOutOfSight = (error: unknown): boolean => {
   const cause = error instanceof Error ? error.cause : undefined;
   return [error, cause].some((one) => ["EACCES", "EPERM", "ENOTDIR"].includes(codeOf(one) ?? ""));

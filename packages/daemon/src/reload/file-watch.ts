@@ -9,7 +9,7 @@ export interface WatchedNode {
 }
 
 interface Refusal {
-  /** Of the files, at that time. */
+  /** A fingerprint of the files at the time of the failure. */
   readonly state: string;
   readonly isReload: boolean;
   readonly issues: readonly string[];
@@ -18,8 +18,8 @@ interface Refusal {
 const LOOK_EVERY_MS = 5_000;
 
 /**
- * Looks at the files that people and other programs change while the node runs. It takes over a renewed certificate of
- * the data API, and finds out early that the node would not start again with its configuration file.
+ * Polls the files that can change while the node is running. It loads a renewed data API certificate, and gives early
+ * warning if the node could not restart with its current configuration file.
  */
 export class FileWatch {
   #seen: string | undefined;
@@ -34,12 +34,12 @@ export class FileWatch {
     }, LOOK_EVERY_MS).unref();
   }
 
-  /** Why the last reload failed, or the node would not start with its files as they are. */
+  /** The reasons why the last reload failed, or why the node could not start with its current files. */
   get issues(): readonly string[] {
     return this.#refusal?.issues ?? [];
   }
 
-  /** Reloads, and remembers what was refused until the files change or are accepted. */
+  /** Reloads the configuration, and remembers any errors until the files change or a reload succeeds. */
   readonly reload: Reload = async (options = {}) => {
     const isReload = options.dryRun !== true;
     const state = await this.#stateOfFiles();
@@ -50,7 +50,7 @@ export class FileWatch {
       const outcome = await this.node.reload(options);
       if (outcome.kind === "invalid") refuse(outcome.issues);
       else if (isReload || !this.#refusal?.isReload || this.#refusal.state !== state) this.#refusal = undefined;
-      // Settings that need a restart are not checked by a reload.
+      // Schedule a dry run, because a real reload does not check the settings that need a restart.
       if (outcome.kind === "reloaded") this.#seen = undefined;
       return outcome;
     } catch (error) {

@@ -4,8 +4,8 @@ import type { Config } from "@concordat/config";
 import { CommandError, EXIT_CODE } from "@concordat/system";
 
 /**
- * Refuses a missing directory if its name exists in another Unicode spelling: editors write é as one character or as
- * two, and the node would start with an empty database. Throws a `CommandError`.
+ * Throws a `CommandError` if the database directory is missing but exists under a different Unicode normalisation.
+ * Editors write é as either one or two code points, and the node would otherwise start with an empty database.
  */
 export const refuseOtherSpelling = async ({ dbPath }: Pick<Config, "dbPath">): Promise<void> => {
   if (dbPath.normalize("NFD") === dbPath.normalize("NFC")) return;

@@ -21,7 +21,7 @@ const edit = async (expiresAt: unknown): Promise<void> => {
 };
 
 test.each(["31.12.2025", "01/02/2025", "soon", "", "2025-13-01", 1_767_139_200])(
-  "refuses a token that ends on %j, and names the file and the right format",
+  "rejects a token with the expiry time %j, and reports the file and the expected format",
   async (expiresAt) => {
     await edit(expiresAt);
     await expect(tokens.find("reports")).rejects.toThrow(/reports\.json.*2027-01-31T12:00:00Z/);
@@ -29,7 +29,7 @@ test.each(["31.12.2025", "01/02/2025", "soon", "", "2025-13-01", 1_767_139_200])
 );
 
 test.each(["2025-12-31", "2025-12-31T10:00:00Z", "2025-12-31T10:00:00.5+02:00"])(
-  "accepts %s as the end of a token",
+  "accepts %s as a token's expiry time",
   async (expiresAt) => {
     await edit(expiresAt);
     expect(await tokens.find("reports")).toMatchObject({ expiresAt });
@@ -43,7 +43,7 @@ test("reads a token that an editor saved with a byte order mark", async () => {
 });
 
 test.each(["reports - Copy.json", "new.json", "._reports.json"])(
-  "lists all tokens beside %s, and reports that file",
+  "lists the valid tokens and reports the invalid file %s",
   async (name) => {
     await writeFile(join(folder, "tokens", name), "");
     const strays: string[] = [];

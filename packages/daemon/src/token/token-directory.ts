@@ -7,8 +7,8 @@ import { codeOf } from "@concordat/system";
 import { readableContent } from "@concordat/system/files";
 
 /**
- * The tokens of a node, one file each: `<db_path>/tokens/<name>.json`, mode 0600 in a directory of 0700. Commands
- * change the files directly, and the daemon reads them when it next checks a token.
+ * Stores a node's access tokens, one per file, as `<db_path>/tokens/<name>.json` with mode 0600 in a directory with
+ * mode 0700. Commands change the files directly, and the daemon rereads them the next time it checks a token.
  */
 export class TokenDirectory {
   readonly #directory: string;
@@ -17,14 +17,14 @@ export class TokenDirectory {
     this.#directory = join(dbPath, "tokens");
   }
 
-  /** Saves a new token. Durable once resolved. Returns `false` without changing anything if the name is taken. */
+  /** Saves a new token, and resolves once it is durable. Returns `false` and changes nothing if the name is taken. */
   async add(record: TokenRecord): Promise<boolean> {
     await mkdir(this.#directory, { recursive: true, mode: 0o700 });
     const file = this.#file(record.name);
     const draft = `${file}.${process.pid}.new`;
     try {
       await writeSynced(draft, `${JSON.stringify(record)}\n`);
-      // Use a link instead of a rename: it never replaces a file, and always shows a complete one.
+      // A hard link publishes the complete file atomically and, unlike a rename, never overwrites an existing one.
       await link(draft, file);
       await rm(this.#usedFile(record.name), { force: true });
       await syncDirectory(this.#directory);
@@ -37,7 +37,7 @@ export class TokenDirectory {
     }
   }
 
-  /** Sorted by name. `onUnreadable` receives the reason for each file without a readable token. */
+  /** Lists the tokens by name. `onUnreadable` receives the reason for each file that does not hold a valid token. */
   async list(onUnreadable: (reason: string) => void = () => undefined): Promise<readonly TokenRecord[]> {
     const files = await readdir(this.#directory).catch(missing([]));
     const names = files.filter((file) => file.endsWith(".json")).map((file) => file.slice(0, -".json".length));
@@ -54,7 +54,7 @@ export class TokenDirectory {
     return records.filter((record) => typeof record === "object");
   }
 
-  /** Throws if the file exists but holds no valid token. */
+  /** Returns the token with this name, if it exists. Throws if its file does not hold a valid token. */
   async find(name: string): Promise<TokenRecord | undefined> {
     const bytes = await readFile(this.#file(name)).catch(missing(undefined));
     if (bytes === undefined) return undefined;
@@ -68,7 +68,7 @@ export class TokenDirectory {
     throw new Error(`${this.#file(name)} does not hold a token: revoke ${name}, and create it anew`);
   }
 
-  /** Returns `false` if there is no such token. */
+  /** Removes a token. Returns `false` if it does not exist. */
   async remove(name: string): Promise<boolean> {
     try {
       await rm(this.#file(name));
@@ -85,7 +85,7 @@ export class TokenDirectory {
     await writeFile(this.#usedFile(name), at.toISOString(), { mode: 0o600 });
   }
 
-  /** Accurate to the minute; `undefined` for an unused token. */
+  /** Returns when the token was last used, accurate to the minute, or `undefined` if it has never been used. */
   async lastUsedAt(name: string): Promise<string | undefined> {
     const text = await readFile(this.#usedFile(name), "utf8").catch(missing(undefined));
     return text === "" ? undefined : text;
@@ -115,7 +115,7 @@ const parsed = (bytes: Uint8Array): unknown => {
   }
 };
 
-/** Excludes formats that readers may interpret as different days. */
+/** Accepts only ISO 8601 times, because other formats can be read as different dates. */
 const isTime = (text: unknown): boolean =>
   typeof text === "string" &&
   /^\d{4}-\d\d-\d\d(T[\d:.]+(Z|[+-]\d\d:\d\d))?$/.test(text) &&

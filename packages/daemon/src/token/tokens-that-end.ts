@@ -2,7 +2,10 @@ import type { TokenFacts } from "@concordat/http-api/json";
 import type { TokenCheck } from "@concordat/http-api/tokens";
 import type { TokenDirectory } from "./token-directory.js";
 
-/** The tokens that expire, with their last use. Those that cannot be read are left out: they count for nothing. */
+/**
+ * Lists the tokens that have an expiry date, with their last use. Unreadable tokens are omitted, because they grant no
+ * access.
+ */
 export const tokensThatEnd = async (
   directory: TokenDirectory,
   check: Pick<TokenCheck, "refusedAtMs">,
@@ -28,7 +31,7 @@ export const tokensThatEnd = async (
   return (await Promise.all(facts)).flat();
 };
 
-/** `shop`, `shop-2`, `shop-3`: the first that is free. */
+/** Returns the next free name in the sequence `shop`, `shop-2`, `shop-3`. */
 const nextName = (name: string, taken: ReadonlySet<string>): string => {
   const [, stem = name, number = "1"] = /^(.*?)(?:-(\d{1,4}))?$/.exec(name) ?? [];
   let next = Number(number) + 1;

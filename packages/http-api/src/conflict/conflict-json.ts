@@ -9,7 +9,10 @@ export type ConflictSideJson = v.InferOutput<typeof conflictSideShape>;
 
 export type ConflictPageJson = v.InferOutput<typeof conflictPageShape>;
 
-/** Conflicts with one target follow each other. Only the first has it: it may be large, and they may be many. */
+/**
+ * Converts a page of conflicts to JSON. Conflicts with the same target are adjacent, and only the first includes the
+ * target, because it may be large and the conflicts may be many.
+ */
 export const conflictPageToJson = ({ conflicts, next }: ConflictPage): ConflictPageJson => ({
   conflicts: conflicts.map(({ target, ...conflict }, at) =>
     conflictToJson(target && conflict.cause !== conflicts[at - 1]?.cause ? { ...conflict, target } : conflict),

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { failedCondition, parseEntityTags, preconditionOf } from "./entity-tag.js";
 
 describe("entity tags", () => {
-  it("parses a list", () => {
+  it("parses a comma-separated list of entity tags", () => {
     expect(parseEntityTags(' "a" , ,W/"b","c",', "If-Match")).toEqual([
       { version: "a", weak: false },
       { version: "b", weak: true },
@@ -12,9 +12,12 @@ describe("entity tags", () => {
     expect(parseEntityTags("*", "If-Match")).toBe("any");
   });
 
-  it.each(["", " ", ",", "a", '"a', '"a" "b"', '"a", x', "**", '"a", *'])("refuses %s", (text) => {
-    expect(() => parseEntityTags(text, "If-Match")).toThrow(Problem);
-  });
+  it.each(["", " ", ",", "a", '"a', '"a" "b"', '"a", x', "**", '"a", *'])(
+    "rejects the malformed entity tag list %s",
+    (text) => {
+      expect(() => parseEntityTags(text, "If-Match")).toThrow(Problem);
+    },
+  );
 
   it.each([
     ['"v"', undefined, "v", undefined],
@@ -31,8 +34,11 @@ describe("entity tags", () => {
     [undefined, 'W/"v"', "v", "If-None-Match"],
     [undefined, '"x"', "v", undefined],
     ['"v"', '"v"', "v", "If-None-Match"],
-  ])("If-Match %s, If-None-Match %s at version %s: fails %s", (ifMatch, ifNoneMatch, version, failed) => {
-    const precondition = preconditionOf(ifMatch, ifNoneMatch);
-    expect(precondition && failedCondition(precondition, version)).toBe(failed);
-  });
+  ])(
+    "with If-Match %s and If-None-Match %s at version %s, the failing header is %s",
+    (ifMatch, ifNoneMatch, version, failed) => {
+      const precondition = preconditionOf(ifMatch, ifNoneMatch);
+      expect(precondition && failedCondition(precondition, version)).toBe(failed);
+    },
+  );
 });

@@ -1,7 +1,10 @@
 import { Problem } from "@concordat/json";
 import type { Entry } from "@concordat/replica";
 
-/** The value of `If-Match` or `If-None-Match` (RFC 9110, section 13.1): any version, or certain ones. */
+/**
+ * The parsed value of `If-Match` or `If-None-Match` (RFC 9110, section 13.1), which matches any version or specific
+ * ones.
+ */
 export type EntityTags = "any" | readonly EntityTag[];
 
 interface EntityTag {
@@ -14,17 +17,17 @@ export interface Precondition {
   readonly ifNoneMatch?: EntityTags;
 }
 
-/** The version as a strong `ETag`, because equal versions mean equal answers. */
+/** Formats a version as a strong `ETag`, because equal versions produce equal responses. */
 export const entityTag = (version: string): string => `"${version}"`;
 
-/** What Apache and Caddy add to the tag of an answer that they compress. */
+/** Matches the suffix that Apache and Caddy append to the ETag of a response that they compress. */
 const OF_PROXY = /-(?:gzip|br|zstd|deflate)$/;
 
 /**
- * The versions in a header. A proxy that compresses an answer makes its tag weak, as nginx does, or adds to it. Here a
- * tag stands for the state of an entry, and never for bytes, so it counts as the node gave it.
+ * Parses the entity tags in a header. A compressing proxy either weakens a tag, as nginx does, or appends a suffix.
+ * These changes are ignored, because a tag identifies the state of an entry rather than bytes.
  *
- * @throws Problem `invalid_parameter` with the name of `source`
+ * @throws Problem `invalid_parameter`, naming `source`
  */
 export const parseEntityTags = (text: string, source: string): EntityTags => {
   if (text.trim() === "*") return "any";
@@ -57,10 +60,10 @@ export const versionsIn = ({ ifMatch, ifNoneMatch }: Precondition): string[] =>
     .map((tag) => tag.version);
 
 /**
- * The header that does not hold for an entry at `version`; `undefined` if both hold.
+ * Returns the name of the header whose condition fails for an entry at `version`, or `undefined` if both pass.
  *
- * @param isAt whether an existing entry is at the given version. For a write, it may also accept a version with the
- * same content in everything that the write could overwrite.
+ * @param isAt returns whether an existing entry is at the given version. For a write, it may also accept a version that
+ * differs only in content that the write would not overwrite.
  */
 export const failedCondition = (
   precondition: Precondition,
@@ -74,7 +77,7 @@ export const failedCondition = (
   return ifNoneMatch && names(ifNoneMatch) ? "If-None-Match" : undefined;
 };
 
-/** @throws Problem `precondition_failed` with the entry's tag */
+/** Throws the problem `precondition_failed`, with the entry's current ETag, if a precondition fails. */
 export const demandPrecondition = (
   precondition: Precondition,
   entry: Entry | undefined,

@@ -27,7 +27,7 @@ const { value } = fc.letrec<{ value: Value }>((tie) => ({
 }));
 const name = text.filter((text) => text !== "" && text !== "__proto__");
 
-/** Without types, a schema takes any attribute beside its own. */
+/** A schema without types accepts attributes that it does not declare. */
 const MERGED: Schema = { tags: { merge: "set" }, seen: { merge: "counter" }, labels: { merge: "map" } };
 const merged = fc
   .tuple(
@@ -50,13 +50,13 @@ const dated = fc.record({ at: date, name: text }, { requiredKeys: [] });
 it.each([
   ["any values and merge kinds", MERGED, merged],
   ["dates", DATED, dated],
-] as const)("writes entries with %s as their JSON", async (_, attributes, contents) => {
+] as const)("exports entries with %s exactly as entryToJson would", async (_, attributes, contents) => {
   await fc.assert(
     fc.asyncProperty(fc.array(contents as fc.Arbitrary<Entry["attributes"]>, { maxLength: 8 }), async (all) => {
       const replica = await openReplica({ storage: memoryStorage(), attributes });
       const uuids = [];
       for (const one of all) uuids.push(await replica.create(one));
-      // An entry that was written twice has a later change, with what it had seen.
+      // An entry that was written twice has a later change, which records the earlier changes that it had seen.
       if (uuids[1]) await replica.modify(uuids[1], { at: new Date(5) as never });
       if (uuids[2]) await replica.delete(uuids[2]);
       const expected: string[] = [];

@@ -4,10 +4,12 @@ import { attributesByKind, type Entry, type EntryVisitor, type Replica, visitEnt
 import type { Filter } from "../filter/filter.js";
 import { filterPredicate } from "../filter/filter-predicate.js";
 
-/** Lines are joined up to this length, because writing each alone would cost more than the entry. */
+/**
+ * Lines are batched into chunks of this size, because writing each line separately would cost more than producing it.
+ */
 const CHUNK_BYTES = 64 * 1024;
 
-/** In the order of the uuids. Each chunk holds complete lines. */
+/** Streams entries as NDJSON in UUID order. Each chunk contains only complete lines. */
 export async function* entryLines(replica: Replica, filter: Filter | undefined): AsyncGenerator<Uint8Array> {
   const [shown, accepts] = [attributesByKind(replica), filter && filterPredicate(filter)];
   const lines = new EntryLines(accepts && ((entry) => accepts(shown(entry))));
@@ -28,7 +30,7 @@ class EntryLines implements EntryVisitor {
     return this.#json.take();
   }
 
-  /** Writes the members that `entryToJson` gives a plain entry. */
+  /** Writes a plain entry directly from its stored bytes, with the same properties as `entryToJson`. */
   record(bytes: Uint8Array, start: number, end: number): boolean {
     if (this.accepts) return false;
     const json = this.#json;

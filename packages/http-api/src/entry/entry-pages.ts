@@ -10,16 +10,16 @@ import type { Filter } from "../filter/filter.js";
 import { indexedValueOf, spellingsOf } from "../filter/filter-plan.js";
 import { decodeListCursor, encodeListCursor } from "./list-cursor.js";
 
-/** A filter, and what decides it for each entry. */
+/** A filter together with its compiled predicate. */
 export interface FilterTest {
   readonly filter: Filter;
   readonly accepted: (entry: Entry) => boolean;
 }
 
-/** @throws Problem */
+/** Reads one page of entries. Throws a `Problem` for invalid input. */
 export type ReadPage = (options: { readonly limit: number; readonly after?: string }) => Promise<QueryPage>;
 
-/** The entries that match the filter, in the order of their uuids, from an index if there is one. */
+/** Pages through the entries that match the filter in UUID order, using an index if one applies. */
 export const pagesByUuid =
   (replica: Replica, test: FilterTest | undefined): ReadPage =>
   async ({ limit, after }) => {
@@ -32,7 +32,7 @@ export const pagesByUuid =
     return { entries, next: next && encodeListCursor(next) };
   };
 
-/** `undefined` if no index has the answer. */
+/** Reads a page from an index. Returns `undefined` if no index applies. */
 const indexedPage = async (
   replica: Replica,
   test: FilterTest | undefined,
@@ -46,13 +46,13 @@ const indexedPage = async (
     const pages = await Promise.all(values.map((one) => replica.find({ ...options, attribute, value: one })));
     return merged(pages, options.limit);
   } catch (error) {
-    // The schema changed, or its index could not be built. Reading all entries gives the same answer, only slower.
+    // The schema changed or the index could not be built. A full scan gives the same result, only more slowly.
     if (error instanceof ReplicaError && error.code === "not_indexed") return undefined;
     throw error;
   }
 };
 
-/** Joins pages of different entries that begin at the same place. */
+/** Merges disjoint pages that start at the same cursor. */
 const merged = (pages: readonly EntryPage[], limit = Number.POSITIVE_INFINITY): EntryPage => {
   const [only] = pages;
   if (only !== undefined && pages.length === 1) return only;

@@ -7,22 +7,23 @@ import type { kindPageShape } from "./schema-shape.js";
 
 export type KindPageJson = v.InferOutput<typeof kindPageShape>;
 
-/** The kind of an entry is its attribute of this name. */
+/** The name of the attribute that holds an entry's kind. */
 const KIND = "kind";
 
-/** More different values than a page has room for. */
+/** The maximum number of distinct kinds in one page. */
 const KINDS_MAX = 1_000;
 
-/** The filter, for entries of one kind alone. An index may answer its own conditions, which come first. */
+/** Restricts a filter to one kind. The filter's own conditions come first, so that an index can serve them. */
 export const ofKind = (kind: string, filter: Filter | undefined): Filter => {
   const isOfKind: Filter = { kind: "compare", path: KIND, operator: "eq", operand: kind };
   return filter ? { kind: "and", filters: [filter, isOfKind] } : isOfKind;
 };
 
 /**
- * The kinds of entries, with their numbers: those that the replica's program declares. Without any, if `kind` is
- * ordered, from its index; otherwise counts some 20,000 entries, and continues at `cursor`. @throws Problem
- * `invalid_cursor`
+ * Counts the entries of each kind. If the application declares kinds, those are counted. Otherwise the index is used if
+ * `kind` is ordered. Failing that, each page scans about 20,000 entries, starting at `cursor`.
+ *
+ * @throws Problem `invalid_cursor`
  */
 export const kindPage = async (replica: Replica, cursor: string | undefined): Promise<KindPageJson> => {
   const declared = declaredKinds(replica);
@@ -40,7 +41,9 @@ const numbersOf = async (replica: Replica, declared: readonly DeclaredKind[]): P
 
 const sumOf = (kinds: KindPageJson["kinds"]): number => kinds.reduce((sum, { entries }) => sum + entries, 0);
 
-/** Skips from one value to the next. `undefined` if there are too many. */
+/**
+ * Lists the kinds by skipping through the index from one value to the next. Returns `undefined` if there are too many.
+ */
 const indexedKinds = async (replica: Replica): Promise<KindPageJson | undefined> => {
   const kinds: KindPageJson["kinds"][number][] = [];
   const total = replica.status().totals.liveEntries;
@@ -58,7 +61,7 @@ const indexedKinds = async (replica: Replica): Promise<KindPageJson | undefined>
 const countedKinds = async (replica: Replica, after: Uuid | undefined): Promise<KindPageJson> => {
   const counts = new Map<string, number>();
   let [unnamed, searched] = [0, 0];
-  /** Accepts, and so ends the page, only if there are too many kinds. */
+  /** Counts each entry. It matches an entry, which ends the page, only when there are too many kinds. */
   const filter = ({ attributes: { [KIND]: kind } }: Entry): boolean => {
     searched += 1;
     if (typeof kind === "string") counts.set(kind, (counts.get(kind) ?? 0) + 1);

@@ -3,7 +3,7 @@ import { memoryStorage } from "@concordat/storage";
 import { expect, it } from "vitest";
 import { type ApiUnderTest, openApi, problemOf } from "../testing/api-under-test.js";
 
-/** Two nodes of one domain, of which only the first has the entry. */
+/** Creates two nodes of one domain, of which only the first has the entry. */
 const apart = async (storage = memoryStorage()) => {
   const [a, b] = [await openApi(), await openApi({ storage })];
   await a.create({});
@@ -16,7 +16,7 @@ const apart = async (storage = memoryStorage()) => {
 
 const statusOf = async ({ send }: ApiUnderTest, path: string): Promise<number> => (await send("GET", path)).status;
 
-it("carries out a deletion that came before its entry", async () => {
+it("applies a late deletion when its entry arrives", async () => {
   const { a, b, path } = await apart();
   expect((await b.send("DELETE", path)).status).toBe(404);
   for (const _ of ["first", "again"]) expect((await b.send("DELETE", `${path}?late=true`)).status).toBe(202);
@@ -26,7 +26,7 @@ it("carries out a deletion that came before its entry", async () => {
   expect((await a.replica.conflicts()).conflicts).toEqual([]);
 });
 
-it("keeps it over a restart, and not for an entry that returns", async () => {
+it("keeps a pending deletion across a restart, but does not apply it again to a restored entry", async () => {
   const storage = memoryStorage();
   const { a, b, path } = await apart(storage);
   await b.send("DELETE", `${path}?late=true`);
@@ -41,7 +41,7 @@ it("keeps it over a restart, and not for an entry that returns", async () => {
   expect(await statusOf(again, path)).toBe(200);
 });
 
-it("leaves an entry that this node creates afterwards, and deletes one that is here at once", async () => {
+it("a late deletion spares an entry that this node creates afterwards, and deletes an existing entry immediately", async () => {
   const { b, path } = await apart();
   await b.send("DELETE", `${path}?late=true`);
   await b.send("PUT", path, { attributes: { title: "anew" } });
@@ -50,7 +50,7 @@ it("leaves an entry that this node creates afterwards, and deletes one that is h
   expect((await b.send("DELETE", `${path}?late=true`)).status).toBe(204);
 });
 
-it("refuses other words, and conditions that it could not keep", async () => {
+it("rejects an invalid late parameter, and late combined with a precondition", async () => {
   const { b, path } = await apart();
   const answers = [
     b.send("DELETE", `${path}?late=1`),

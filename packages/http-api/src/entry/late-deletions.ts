@@ -1,25 +1,31 @@
 import type { Uuid } from "@concordat/crdt";
 import { notesIn, type Replica, type Transaction } from "@concordat/replica";
 
-/** Of the note of a deletion that waits, before the uuid. Its text is when it came, in microseconds. */
+/**
+ * The name prefix of the note for a pending deletion, followed by the UUID. The note holds its arrival time in
+ * microseconds.
+ */
 const NOTE = "late-deletion/";
 
-/** An entry that has not come within 30 days was deleted and purged, or never existed. */
+/** An entry that has not arrived within 30 days was either deleted and purged, or never existed. */
 const WAIT_MICROS_MAX = 30 * 86_400 * 1_000_000;
 
 /**
- * Deletions that came before their entries, from clients that had those from another node. They are kept in this node's
- * database, and carried out when the entries arrive.
+ * Handles deletions that arrive before their entries, from clients that read those entries on another node. Each
+ * deletion is stored in this node's database and applied when the entry arrives.
  */
 export class LateDeletions {
   #following = new AbortController();
 
-  /** Goes on with those of an earlier start. */
+  /** Resumes the deletions that were pending before a restart. */
   constructor(private readonly replica: Replica) {
     void this.#follow();
   }
 
-  /** Durable when it resolves. @returns false, and keeps nothing, if the entry is here, or was deleted. */
+  /**
+   * Stores a pending deletion durably. Returns false and stores nothing if the entry exists here or was already
+   * deleted.
+   */
   async keep(uuid: Uuid): Promise<boolean> {
     const { result: isKept } = await this.replica.transact(async (transaction) => {
       if ((await transaction.lookup(uuid)).kind !== "absent") return false;
@@ -30,7 +36,7 @@ export class LateDeletions {
     return isKept;
   }
 
-  /** Reads the change feed only while a deletion waits. Never rejects. */
+  /** Follows the change feed for as long as any deletion is pending. Never rejects. */
   async #follow(): Promise<void> {
     this.#following.abort();
     const following = new AbortController();
@@ -44,12 +50,12 @@ export class LateDeletions {
         if (waiting.size === 0) return;
       }
     } catch {
-      // The replica is closed or takes no writes: the notes stay for the next deletion, or the next start.
+      // The replica is closed or read-only. The notes are kept until the next deletion or the next start.
     }
   }
 }
 
-/** Deletes the entries that have arrived. @returns those that are still missing. */
+/** Deletes the entries that have arrived, and returns the UUIDs that are still missing. */
 const carryOut = async (transaction: Transaction): Promise<ReadonlySet<Uuid>> => {
   const { server, ts } = transaction.changeId;
   const notes = notesIn(transaction);
@@ -59,7 +65,7 @@ const carryOut = async (transaction: Transaction): Promise<ReadonlySet<Uuid>> =>
     const found = await transaction.lookup(uuid);
     if (found.kind === "absent" && ts - Number(sinceMicros) < WAIT_MICROS_MAX) waiting.add(uuid);
     else notes.write(name, undefined);
-    // What this node has created since is not what the client had.
+    // An entry that this node has since created under that UUID is not the one that the client meant.
     if (found.kind === "live" && found.entry.createdAt.server !== server) await transaction.delete(uuid);
   }
   return waiting;

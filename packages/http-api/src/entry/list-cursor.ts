@@ -1,11 +1,11 @@
 import { UUID_BYTES, type Uuid, uuidFromBytes, uuidToBytes } from "@concordat/crdt";
 import { Problem } from "@concordat/json";
 
-/** The position in a list. Opaque to clients, so that it can later hold more than the last uuid. */
+/** Encodes a pagination cursor. It is opaque to clients, so that it can later hold more than the last UUID. */
 export const encodeListCursor = (after: Uuid): string =>
   Buffer.from([FORMAT, ...uuidToBytes(after)]).toString("base64url");
 
-/** @throws Problem `invalid_cursor` */
+/** Decodes a pagination cursor. Throws the problem `invalid_cursor` if this API did not issue it. */
 export const decodeListCursor = (cursor: string): Uuid => {
   const bytes = Buffer.from(cursor, "base64url");
   const isOurs = bytes.length === 1 + UUID_BYTES && bytes[0] === FORMAT && bytes.toString("base64url") === cursor;

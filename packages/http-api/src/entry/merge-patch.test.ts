@@ -2,7 +2,7 @@ import type { Json } from "@concordat/json";
 import { describe, expect, it } from "vitest";
 import { mergePatch } from "./write-entry.js";
 
-/** RFC 7396, appendix A: original, patch, result. */
+/** The examples from RFC 7396, appendix A, as original, patch and result. */
 const APPENDIX: readonly (readonly [Json, Json, Json])[] = [
   [{ a: "b" }, { a: "c" }, { a: "c" }],
   [{ a: "b" }, { b: "c" }, { a: "b", b: "c" }],
@@ -32,7 +32,7 @@ describe("mergePatch", () => {
     expect([original, patch]).toEqual([before, sent]);
   });
 
-  it("replaces objects that stand for bytes or an integer as a whole", () => {
+  it("replaces tagged bytes and integers as a whole instead of merging them", () => {
     expect(mergePatch({ a: { b: 1 } }, { a: { $bytes: "aGk=" } })).toEqual({ a: { $bytes: "aGk=" } });
     expect(mergePatch({ a: { $integer: "9007199254740993" } }, { a: { b: 1 } })).toEqual({ a: { b: 1 } });
   });

@@ -10,10 +10,10 @@ import { filterWhere } from "../filter/filter-where.js";
 import type { FilterTest, ReadPage } from "./entry-pages.js";
 import { queryProblem, type Sorting } from "./sorted-pages.js";
 
-/** Entries that a filter may refuse before the page ends early. */
+/** The page ends early after the filter has rejected this many entries. */
 const REFUSED_MAX = 20_000;
 
-/** The entries of a kind that the replica's program declares, by the rows of the kind. @throws Problem */
+/** Pages through the entries of a declared kind, using that kind's indexes. */
 export const pagesOfKind =
   (replica: Replica, kind: DeclaredKind, test: FilterTest | undefined, sorting: Sorting | undefined): ReadPage =>
   async ({ limit, after }) => {
@@ -37,7 +37,7 @@ export const pagesOfKind =
         next = page.next;
       } catch (error) {
         if (!(error instanceof ReplicaError)) throw error;
-        // The filter compares with a value that the kind cannot have: then it is tried on each entry.
+        // The filter compares with a value that is invalid for this kind, so fall back to testing each entry.
         if (Object.keys(where).length === 0) throw queryProblem(error, next);
         where = {};
       }

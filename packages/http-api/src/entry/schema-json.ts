@@ -7,7 +7,7 @@ export type SchemaJson = v.InferOutput<typeof schemaShape>;
 
 export type AttributeRulesJson = SchemaJson["attributes"][string];
 
-/** The rules that have a name. Validators have none. */
+/** Converts the schema to JSON. Validators are omitted, because they are functions and have no name. */
 export const schemaToJson = (replica: Replica): SchemaJson => {
   const kinds = declaredKinds(replica).map(({ name, schema }) => [name, mapMembers(schema, rulesToJson)]);
   return {

@@ -8,7 +8,10 @@ export interface Sorting {
   readonly reverse: boolean;
 }
 
-/** @throws Problem `invalid_parameter`, `invalid_cursor` */
+/**
+ * Pages through entries sorted by an ordered attribute. Reading throws the problem `invalid_parameter` or
+ * `invalid_cursor`.
+ */
 export const sortedPages = (
   replica: Replica,
   test: FilterTest | undefined,

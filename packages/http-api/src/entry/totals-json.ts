@@ -7,7 +7,7 @@ import type { totalsShape } from "./schema-shape.js";
 
 type TotalsJson = v.InferOutput<typeof totalsShape>;
 
-/** More groups than a person looks at. */
+/** The maximum number of groups, which is more than anyone would read. */
 const GROUPS_MAX = 10_000;
 
 export interface TotalsOptions {
@@ -16,7 +16,10 @@ export interface TotalsOptions {
   readonly by: string | undefined;
 }
 
-/** Reads all entries of one moment. @throws Problem `invalid_parameter` */
+/**
+ * Computes totals by scanning a snapshot of all entries. Throws the problem `invalid_parameter` if there are too many
+ * groups.
+ */
 export const totalsToJson = async (replica: Replica, { filter, of, by }: TotalsOptions): Promise<TotalsJson> => {
   const [shown, accepts, totals] = [
     attributesByKind(replica),

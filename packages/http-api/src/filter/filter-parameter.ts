@@ -3,7 +3,10 @@ import type { Filter } from "./filter.js";
 import { FilterError } from "./filter-error.js";
 import { parseFilter } from "./parse-filter.js";
 
-/** What the parameters `filter` and `search` ask for together. @throws Problem `invalid_filter` */
+/**
+ * Combines the `filter` and `search` parameters into one filter. Throws the problem `invalid_filter` for a syntax
+ * error.
+ */
 export const filterOf = ({
   filter,
   search,
@@ -15,7 +18,7 @@ export const filterOf = ({
   return filters.length > 1 ? { kind: "and", filters } : filters[0];
 };
 
-/** @throws Problem `invalid_filter` with the position of the mistake */
+/** Parses the `filter` parameter. Throws the problem `invalid_filter` with the position of the error. */
 export const filterParameter = (text: string): Filter => {
   try {
     return parseFilter(text);

@@ -23,7 +23,7 @@ describe("indexedValueOf", () => {
     ['tags eq "t" and name eq "x"', "tags", "t"],
     ['title pr and (title ne "b" and (name eq "x" and title co "c"))', "name", "x"],
     ['name eq "x" and (title eq "a" or title eq "b")', "name", "x"],
-  ])("%s uses an index", (text, attribute, value) => {
+  ])("the filter %s uses an index", (text, attribute, value) => {
     expect(indexedValueOf(parseFilter(text), SCHEMA)).toEqual({ attribute, value });
   });
 
@@ -42,7 +42,7 @@ describe("indexedValueOf", () => {
     'name eq "\\ud800"',
     "name eq 18446744073709551616",
     "name eq -9223372036854775809",
-  ])("%s reads all entries", (text) => {
+  ])("the filter %s scans all entries", (text) => {
     expect(indexedValueOf(parseFilter(text), SCHEMA)).toBeUndefined();
   });
 });

@@ -2,13 +2,13 @@ import type { Value } from "@concordat/crdt";
 import type { Schema } from "@concordat/replica";
 import type { Filter, FilterOperand } from "./filter.js";
 
-/** A value that every entry matching a filter has, and that an index finds. */
+/** An indexed attribute value that every entry matching a filter must have. */
 export interface IndexedValue {
   readonly attribute: string;
   readonly value: Value;
 }
 
-/** That of the first `eq` on an indexed attribute that `filter` requires. Without one, all entries have to be read. */
+/** Returns the first required `eq` comparison on an indexed attribute. Without one, all entries have to be scanned. */
 export const indexedValueOf = (filter: Filter, schema: Schema): IndexedValue | undefined => {
   if (filter.kind === "and") return filter.filters.flatMap((part) => indexedValueOf(part, schema) ?? [])[0];
   if (filter.kind !== "compare" || filter.operator !== "eq") return undefined;
@@ -16,14 +16,14 @@ export const indexedValueOf = (filter: Filter, schema: Schema): IndexedValue | u
   return isIndexed(schema, path) && isStorable(operand) ? { attribute: path, value: operand } : undefined;
 };
 
-/** A name with dots may also be a path into a map, which no index covers. */
+/** Returns whether an index covers the path. A name with dots could be a path into a map, which no index covers. */
 const isIndexed = (schema: Schema, path: string): boolean => {
   if (path.includes(".") || !Object.hasOwn(schema, path)) return false;
   const { index, ordered, reference } = schema[path] ?? {};
   return index === true || ordered === true || reference === true;
 };
 
-/** Whether an attribute could hold the operand. Null stands for a missing value. */
+/** Returns whether an attribute could hold the operand. Null means a missing value, so it cannot be stored. */
 export const isStorable = (operand: FilterOperand): operand is Exclude<FilterOperand, null> => {
   if (typeof operand === "string") return !HALF_OF_A_PAIR.test(operand);
   if (typeof operand === "bigint")
@@ -33,7 +33,7 @@ export const isStorable = (operand: FilterOperand): operand is Exclude<FilterOpe
 
 const HALF_OF_A_PAIR = /\p{Surrogate}/u;
 
-/** The Unicode forms of a text. They look alike, and an index keeps each apart. */
+/** Returns the Unicode normalisation forms of a string. They look the same, but an index stores them separately. */
 export const spellingsOf = (text: string): readonly string[] => [
   ...new Set([text, text.normalize("NFC"), text.normalize("NFD")]),
 ];

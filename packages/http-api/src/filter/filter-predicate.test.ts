@@ -57,7 +57,7 @@ describe("filterPredicate", () => {
     ["toString pr", false],
     ["constructor.name pr", false],
     ['not (title pr) or (tags eq "new" and hits eq 3)', true],
-  ])("%s: %s", (text, expected) => {
+  ])("the filter %s evaluates to %s", (text, expected) => {
     expect(filterPredicate(parseFilter(text))(ENTRY)).toBe(expected);
   });
 });

@@ -4,9 +4,11 @@ import { type Attributes, searchTest } from "@concordat/replica";
 import type { Comparison, Filter, FilterOperand } from "./filter.js";
 
 /**
- * Whether attributes match `filter`. An array matches if any element does. `ne` negates `eq`, so a missing value
- * matches as well. Values of another type than the operand never match. `eq`, `co`, `sw` and `ew` take the Unicode
- * forms of a text for the same, as `unique` does; the others compare by UTF-16 code units.
+ * Compiles a filter to a predicate on attributes.
+ *
+ * An array matches if any element matches. `ne` negates `eq`, so it also matches a missing value. A value of a
+ * different type than the operand never matches. Like `unique`, the operators `eq`, `co`, `sw` and `ew` ignore
+ * differences in Unicode normalisation. The other operators compare strings by UTF-16 code units.
  */
 export const filterPredicate = (filter: Filter): ((attributes: Attributes) => boolean) => {
   switch (filter.kind) {
@@ -38,7 +40,7 @@ const isPresent =
   (attributes) =>
     someValue(attributes, path, isNotEmpty);
 
-/** `pr` requires a value that is not empty (RFC 7644). */
+/** The `pr` operator requires a non-empty value (RFC 7644). */
 const isNotEmpty = (value: Value | null): boolean => {
   if (value === null) return false;
   if (typeof value === "string" || value instanceof Uint8Array) return value.length > 0;
@@ -86,7 +88,7 @@ const orderTest = (operator: Comparison, operand: Scalar): ((value: Value) => bo
   return (value) => comparable(value) && holds?.(value, operand) === true;
 };
 
-/** Numbers and bigints compare by value. */
+/** The comparison functions. They avoid `===` so that numbers and bigints compare by value. */
 const ORDERS: Partial<Record<Comparison, (left: Scalar, right: Scalar) => boolean>> = {
   eq: (left, right) => !(left < right) && !(left > right),
   gt: (left, right) => left > right,
@@ -98,8 +100,8 @@ const ORDERS: Partial<Record<Comparison, (left: Scalar, right: Scalar) => boolea
 const isNumeric = (value: Value): value is number | bigint => typeof value === "number" || typeof value === "bigint";
 
 /**
- * Whether any value at `path` passes, element by element for arrays. An attribute whose name contains dots wins over a
- * path into maps.
+ * Returns whether any value at `path` passes the test, checking arrays element by element. An attribute whose name
+ * contains dots takes precedence over a path into a map.
  */
 const someValue = (container: Attributes, path: string, test: (value: Value) => boolean): boolean => {
   if (Object.hasOwn(container, path)) return someElement(container[path] as Value, test);
@@ -115,7 +117,7 @@ const someValue = (container: Attributes, path: string, test: (value: Value) => 
 const someElement = (value: Value, test: (value: Value) => boolean): boolean =>
   Array.isArray(value) ? (value as readonly Value[]).some((one) => test(plain(one))) : test(plain(value));
 
-/** A schema with types returns dates. Clients see them as text, so compare the text. */
+/** Converts a date to a string. A typed schema returns `Date` objects, but clients see and compare strings. */
 const plain = (value: Value): Value => ((value as unknown) instanceof Date ? (valueToJson(value) as string) : value);
 
 const isMap = (value: Value | null): value is Attributes =>

@@ -81,7 +81,7 @@ const nearlyFilter = fc
   .chain((parts) => fc.constantFrom(parts.join(" "), parts.join("")));
 
 describe("a filter as text", () => {
-  it("is parsed back to the same filter", () => {
+  it("a formatted filter parses back to the same filter", () => {
     fc.assert(
       fc.property(filters, (filter) => {
         expect(parseFilter(filterText(filter))).toEqual(filter);
@@ -89,7 +89,7 @@ describe("a filter as text", () => {
     );
   });
 
-  it("is accepted, or refused with a position in the text", () => {
+  it("any filter text is either accepted or rejected with an error position", () => {
     fc.assert(
       fc.property(nearlyFilter, (text) => {
         try {

@@ -3,8 +3,8 @@ import type { Comparison, Filter } from "./filter.js";
 import { isStorable, spellingsOf } from "./filter-plan.js";
 
 /**
- * Conditions that indexes can answer and that every entry matching `filter` meets. Takes only the first comparison of
- * each attribute, because another element may meet the others.
+ * Extracts the indexable conditions that every entry matching `filter` must meet. Only the first comparison on each
+ * attribute is used, because different array elements may satisfy the others.
  */
 export const filterWhere = (filter: Filter, schema: Schema): Readonly<Record<string, ValueComparison>> => {
   if (filter.kind === "and")
@@ -18,7 +18,7 @@ export const filterWhere = (filter: Filter, schema: Schema): Readonly<Record<str
   if (name === undefined || !isIndexed || !isStorable(operand)) return {};
   if (typeof operand === "string" && (name === "eq" || name === "startsWith") && spellingsOf(operand).length > 1)
     return {};
-  // Beyond these characters, the order by code units differs from the order by code points.
+  // From these characters upwards, code unit order differs from code point order.
   if (typeof operand === "string" && name !== "eq" && /[\ud800-\uffff]/.test(operand)) return {};
   return { [path]: { [name]: operand } };
 };

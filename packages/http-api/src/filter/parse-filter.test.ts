@@ -3,7 +3,7 @@ import { FilterError } from "./filter-error.js";
 import { FILTER_CHARACTERS_MAX, FILTER_DEPTH_MAX, parseFilter } from "./parse-filter.js";
 
 describe("parseFilter", () => {
-  it('binds "not" before "and", and "and" before "or"', () => {
+  it('gives "not" precedence over "and", and "and" precedence over "or"', () => {
     expect(parseFilter("a pr or b pr and not (c pr)")).toEqual({
       kind: "or",
       filters: [
@@ -19,7 +19,7 @@ describe("parseFilter", () => {
     });
   });
 
-  it("accepts operators and words in any case, and keeps large integers exact", () => {
+  it("accepts operators and keywords in any case, and keeps large integers exact", () => {
     expect(parseFilter("a EQ 9223372036854775807")).toEqual({
       kind: "compare",
       path: "a",
@@ -42,12 +42,12 @@ describe("parseFilter", () => {
     ["title eq 1e999", 10, "too large"],
     ['emails[type eq "work"]', 7, "expected an operator"],
     ['title eq "\\q"', 10, "not a JSON string"],
-  ])("%s fails at character %i", (text, position, message) => {
+  ])("rejects the filter %s at character %i", (text, position, message) => {
     expect(() => parseFilter(text)).toThrow(expect.objectContaining({ position }));
     expect(() => parseFilter(text)).toThrow(message);
   });
 
-  it("limits length and depth", () => {
+  it("limits the length and nesting depth of a filter", () => {
     const nested = (depth: number): string => `${"(".repeat(depth)}a pr${")".repeat(depth)}`;
     expect(() => parseFilter(nested(FILTER_DEPTH_MAX))).not.toThrow();
     expect(() => parseFilter(nested(FILTER_DEPTH_MAX + 1))).toThrow(FilterError);

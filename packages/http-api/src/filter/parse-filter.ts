@@ -1,22 +1,29 @@
 import type { Comparison, Filter, FilterOperand } from "./filter.js";
 import { FilterError } from "./filter-error.js";
 
-/** In UTF-16 code units. */
+/** The maximum length of a filter, in UTF-16 code units. */
 export const FILTER_CHARACTERS_MAX = 8_192;
-/** The deepest nesting of parentheses. */
+/** The maximum nesting depth of parentheses. */
 export const FILTER_DEPTH_MAX = 32;
 
 /**
- * Parses a filter (RFC 7644, section 3.4.2.2), from the loosest binding to the tightest:
+ * Parses a SCIM filter (RFC 7644, section 3.4.2.2). The grammar, from lowest to highest precedence, is:
  *
  *     or     = and *("or" and)
  *     and    = term *("and" term)
  *     term   = ["not"] "(" or ")" / path "pr" / path operator operand
  *     path   = attribute name, with dots into maps; in double quotes unless it has only letters, digits and _ $ . : -
  *
- * Operators and words may have any case; names are exact. Operands are JSON.
+ * Operators and keywords are case-insensitive, but attribute names are case-sensitive. Operands are JSON values.
  *
- * @throws FilterError
+ * @example
+ * ```ts
+ * import { parseFilter } from "@concordat/http-api/filter";
+ *
+ * const filter = parseFilter('title sw "he" and not (hits gt 3)');
+ * ```
+ *
+ * @throws FilterError if the filter is invalid
  */
 export const parseFilter = (text: string): Filter => {
   if (text.length > FILTER_CHARACTERS_MAX) {

@@ -4,20 +4,26 @@ import { allows, type TokenScope } from "../token/access-token.js";
 import type { TokenCheck } from "../token/token-check.js";
 import { endWhenRevoked } from "./revocable-stream.js";
 
-/** Whether the node answers to this host name, without its port. It answers to every address. */
+/**
+ * Returns whether the node accepts requests for this host name, given without a port. IP addresses are always accepted.
+ */
 export type KnownHost = (host: string) => boolean;
 
 export interface ApiGuard {
   readonly tokens: Pick<TokenCheck, "check">;
   readonly isKnownHost: KnownHost;
-  /** The name of the proxy that ends TLS in front of the node: its pages may send requests. */
+  /**
+   * The host name of the proxy that terminates TLS in front of the node. Web pages served from that host may send
+   * requests.
+   */
   readonly proxyHost?: string | undefined;
 }
 
 /**
- * Passes a request to `answer` if its token allows it and no web page sent it. A change feed ends when its token does.
+ * Passes a request to `answer` if its token allows it and it is not a cross-origin browser request. A change feed is
+ * closed when its token expires or is revoked.
  *
- * @throws Problem `unauthenticated`, `insufficient_scope`, `foreign_host`, `foreign_origin`
+ * @throws Problem `unauthenticated`, `insufficient_scope`, `foreign_host` or `foreign_origin`
  */
 export const guardApi = async (
   { tokens, isKnownHost, proxyHost }: ApiGuard,
@@ -37,14 +43,15 @@ export const guardApi = async (
 };
 
 /**
- * Refuses requests of web pages. A page of another origin can send them from a user's browser, and a page whose name
- * resolves to this address could read the answers. That takes a name: load balancers and Prometheus send an address.
+ * Rejects cross-site request forgery and DNS rebinding. A page from another origin can send requests from a user's
+ * browser, and a page whose host name resolves to this address could also read the responses. Rebinding needs a host
+ * name, so the IP addresses that load balancers and Prometheus send are allowed.
  *
- * @throws Problem `foreign_host`, `foreign_origin`
+ * @throws Problem `foreign_host` or `foreign_origin`
  */
 export const refuseWebPages = (request: Request, isKnownHost: KnownHost, proxyHost?: string): void => {
   const { host, hostname, protocol } = new URL(request.url);
-  // `URL` writes IPv4 addresses in digits, and IPv6 addresses in brackets.
+  // `URL` normalises IPv4 addresses to dotted digits, and puts IPv6 addresses in brackets.
   if (!/^[\d.]+$|^\[/.test(hostname) && !isKnownHost(hostname)) {
     throw new Problem(
       "foreign_host",
@@ -57,7 +64,7 @@ export const refuseWebPages = (request: Request, isKnownHost: KnownHost, proxyHo
   }
 };
 
-/** The proxy's scheme and port differ from the node's. */
+/** Compares only host names, because the proxy's scheme and port differ from the node's. */
 const isPageOf = (origin: string, proxyHost: string | undefined): boolean =>
   proxyHost !== undefined && URL.canParse(origin) && new URL(origin).hostname === proxyHost;
 
@@ -66,7 +73,7 @@ export const isLoopbackName: KnownHost = isLoopbackHost;
 const OPEN_PATHS: ReadonlySet<string> = new Set(["/livez", "/readyz", "/openapi.json"]);
 const MONITOR_PATHS: ReadonlySet<string> = new Set(["/v1/status", "/metrics"]);
 
-/** The scope that a request needs; `undefined` if it needs no token. */
+/** Returns the scope that a request needs, or `undefined` if it needs no token. */
 const neededScope = (method: string, path: string): TokenScope | undefined => {
   const isReading = method === "GET" || method === "HEAD";
   if (!isReading) return "write";
@@ -96,7 +103,10 @@ const unauthenticated = (what: string, error?: "invalid_token"): Problem =>
     { headers: { "WWW-Authenticate": `Bearer realm="concordat"${error === undefined ? "" : `, error="${error}"`}` } },
   );
 
-/** Any client may ask whether the node is ready. The reasons name partners, so they need a token. */
+/**
+ * Strips the reasons from a failed readiness check. Anyone may check readiness, but the reasons name partners and so
+ * require a token.
+ */
 const withoutReasons = async (response: Response): Promise<Response> => {
   if (response.status !== 503) return response;
   return Response.json({ ready: false }, { status: 503, headers: { "cache-control": "no-store" } });

@@ -1,4 +1,4 @@
-/** How often to check the token of a feed, which continues for up to this time after a revocation. */
+/** How often to recheck the token of a change feed. A feed can continue for this long after its token is revoked. */
 const LOOK_AGAIN_MS = 2_000;
 
 export const endWhenRevoked = (response: Response, isValid: () => Promise<boolean>): Response => {

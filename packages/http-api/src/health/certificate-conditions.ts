@@ -10,7 +10,7 @@ export interface KnownCertificates {
   readonly me: string;
   readonly own: CertificateFacts | undefined;
   readonly pins: ReadonlyMap<string, PinFacts>;
-  /** Then the remedy starts the node instead of reloading its configuration. */
+  /** Whether the node is stopped, in which case the remedy starts it instead of reloading its configuration. */
   readonly isStopped?: boolean;
 }
 
@@ -20,12 +20,13 @@ const EXPIRY_NOTICE_MS = 30 * DAY_MS;
 export const certificateConditions = (known: KnownCertificates, nowMs: number): readonly Condition[] => {
   const ofPins = [...known.pins].flatMap(([origin, pins]) => pinConditions(origin, pins, known, nowMs));
   const early = ofPins.filter(({ code }) => code === "pin-not-yet-valid");
-  // Several machines made certificates in this node's future: its clock is behind.
+  // If certificates from several machines are not valid yet, this node's clock is probably behind.
   const isClockBehind = known.own !== undefined && nowMs < known.own.notBeforeMs && early.length > 0;
   const ended = ofPins.filter(({ code }) => code === "pin-expired");
-  // The clock may be ahead. If it is right, the partners still name theirs once this node has renewed its own.
+  // If this node's own certificate has expired, its clock may be ahead. Expired pins are reported once it has been
+  // renewed.
   const isOwnEnded = known.own !== undefined && known.own.notAfterMs <= nowMs;
-  // Several machines at once are seldom forgotten: then the clock is named first, too.
+  // It is unlikely that every partner's certificate has expired, so suggest checking the clock first.
   const isClockDoubted = ended.length > 1 && ended.length === known.pins.size;
   return [
     ...ownConditions(known, nowMs, isClockBehind),
@@ -84,7 +85,7 @@ const pinConditions = (
     );
   const last = theirs.toSorted((one, other) => one.notAfterMs - other.notAfterMs).at(-1);
   if (last === undefined) return [];
-  // One valid certificate is enough: the other one is being replaced.
+  // One valid certificate is enough, because the other is being replaced.
   const isAnyValid = theirs.some(({ notBeforeMs, notAfterMs }) => notBeforeMs <= nowMs && nowMs < notAfterMs);
   const life = stageOf(isAnyValid ? { ...last, notBeforeMs: 0 } : last, nowMs, EXPIRY_NOTICE_MS);
   if (life) {
@@ -113,7 +114,7 @@ const sharedPins = ({ pins, isStopped }: KnownCertificates): Condition[] => {
       if (other === origin) return [];
       const message = `${origin} and ${other} have the same pinned certificate, ${fingerprintSha256}`;
       const steps = [origin, other].flatMap((one) => pinnedHere(one, isStopped).flatMap((way) => way.steps));
-      // Reload once, after both changes.
+      // Reload only once, after both changes.
       const isLast = (index: number): boolean => index === steps.length - 1;
       const once = steps.filter(({ act, on }, index) => act !== "run" || on !== undefined || isLast(index));
       return [conditionOf({ origin }, "pin-shared", message, oneWay(...once))];

@@ -1,25 +1,31 @@
 import { CONDITION_KINDS, type ConditionCode } from "./condition-kinds.js";
 import type { Remedy } from "./remedy.js";
 
-/** `unready`: clients should use another node. `degraded`: the operator has to act. `note`: for information. */
+/**
+ * How serious a condition is. `unready` means that clients should use another node, `degraded` means that the operator
+ * has to act, and `note` is informational.
+ */
 export type Severity = "unready" | "degraded" | "note";
 
 export interface Condition {
-  /** Stable, so that scripts and alerts can branch on it. For a link, its state. */
+  /** A stable code that scripts and alerts can branch on. For a link, the code is the link's state. */
   readonly code: ConditionCode;
-  /** The partner's origin, or another subject. */
+  /** The subject of the condition, such as a partner's origin. */
   readonly about: string;
   /** The origin of the partner, if the condition is about one. */
   readonly partner?: string;
   readonly severity: Severity;
-  /** What happened, as a sentence without a capital letter and a full stop. */
+  /** What happened, in one or more complete sentences. */
   readonly message: string;
   readonly remedy: Remedy;
-  /** For the verdict, if the headline of the code does not fit. */
+  /** A clause for the status summary, if the code's default headline does not fit. */
   readonly headline?: string;
 }
 
-/** @param subject a partner, or what else the condition is about. Without `severity`, that of the kind */
+/**
+ * Creates a condition. `subject` is a partner or a description of another subject. `severity` defaults to that of the
+ * code.
+ */
 export const conditionOf = (
   subject: string | { readonly origin: string },
   code: ConditionCode,

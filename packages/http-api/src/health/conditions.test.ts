@@ -26,7 +26,7 @@ const node = (more: Partial<NodeFacts> = {}): NodeFacts => ({
   ...more,
 });
 
-/** A partner with a complete pull that many seconds ago. Deletions are kept for a week. */
+/** Creates a partner whose last complete pull was that many seconds ago. Deletions are kept for a week. */
 const heard = (origin: string, state: PartnerStatus["state"], seconds: number, more: Partial<PartnerStatus> = {}) =>
   partner(state, {
     origin,
@@ -47,18 +47,18 @@ const reportedOf = (of: ReplicaStatus, facts = node()) =>
 const [MONTH, MINUTE] = [30 * 86_400, 60];
 const refreshFrom = (origin: string) => `concordat refresh-replication-consumer --from ${origin}`;
 
-it("a node whose membership was copied has one remedy, also for the members that refuse it", () => {
+it("reports one remedy for a cloned membership, which also covers the members that reject the node", () => {
   const facts = node({ isInUseElsewhere: true });
   expect(reportedOf(status([heard(B, "certificate-refused", MINUTE)]), facts)).toEqual([
     ["membership-copied", "degraded", "on another member: concordat invite, then concordat join TOKEN"],
   ]);
 });
 
-describe("a node that is no member any more", () => {
+describe("a node that is no longer a member", () => {
   const again = "if it is to be a member again, on";
   const alone = `if it is to stay on its own, concordat members remove ${A}`;
 
-  it("reports who removed it, and both ways on", () => {
+  it("a removed node reports who removed it, and offers both rejoining and running standalone", () => {
     const facts = node({ removal: { atMs: NOW_MS, by: B } });
     const [condition] = healthOf({ status: status([]), node: facts }).conditions;
     expect(condition?.message).toMatch(/^repl:..b:8444 removed this node from the topology at 2026-06-0/);
@@ -67,23 +67,23 @@ describe("a node that is no member any more", () => {
     ]);
   });
 
-  it("needs nothing if it has left by itself", () => {
+  it("a node that left voluntarily reports only a note", () => {
     const [reported] = reportedOf(status([]), node({ removal: { atMs: NOW_MS, by: "itself" } }));
     expect(reported?.slice(0, 2)).toEqual(["membership-ended", "note"]);
   });
 });
 
-describe("a node that returns", () => {
+describe("a node that returns after a long time offline", () => {
   const refresh = { origin: B, entries: 1, entriesEstimate: 9, bytes: 1, bytesEstimate: 9 };
 
-  it("is not ready while it pulls everything, unless it was in touch with another partner", () => {
+  it("a refreshing node is not ready unless it was recently in sync with another partner", () => {
     const returning = heard(B, "refreshing", MONTH);
     expect(reportedOf(status([returning], { refresh }))[0]?.slice(0, 2)).toEqual(["refreshing", "unready"]);
     const inTouch = status([returning, heard(C, "in-sync", MINUTE)], { refresh });
     expect(reportedOf(inTouch)[0]?.slice(0, 2)).toEqual(["refreshing", "note"]);
   });
 
-  it("is to be refreshed if it runs an earlier version", () => {
+  it("advises refreshing a lagging partner that runs an older version", () => {
     const other = status([heard(B, "unwilling", MONTH, { reason: "partner-lags" })]);
     expect(reportedOf(other)).toEqual([["unwilling", "degraded", `on ${B}: ${refreshFrom(A)}`]]);
   });
@@ -108,7 +108,7 @@ it("suggests no refresh of a partner that never pulls from this node", () => {
 describe("a partner in sync", () => {
   const silent = { lastSuppliedAtMicros: undefined };
 
-  it("is reported if it does not pull, unless it has everything from other nodes", () => {
+  it("reports an in-sync partner that does not pull, unless it receives all changes through other nodes", () => {
     expect(reportedOf(status([heard(B, "in-sync", 0, silent)]))[0]?.slice(0, 2)).toEqual([
       "partner-does-not-pull",
       "degraded",
@@ -116,7 +116,7 @@ describe("a partner in sync", () => {
     expect(reportedOf(status([heard(B, "in-sync", 0, { ...silent, hasOwnChanges: true })]))).toEqual([]);
   });
 
-  it("may belong to a one-way ring, or only be pulled from", () => {
+  it("reports no problem for a one-way ring or a pull-only link", () => {
     const ring = [
       heard(B, "in-sync", 0, { type: "pull", ...silent }),
       partner("supply-only", { type: "allow-pull", lastSuppliedAtMicros: secondsAgo(1) }),
@@ -126,11 +126,11 @@ describe("a partner in sync", () => {
   });
 });
 
-describe("a partner that only pulls from this node has to be refreshed", () => {
+describe("a partner that only pulls from this node", () => {
   const copy = { type: "allow-pull", lastPullAtMicros: undefined, lag: undefined } as const;
   const remedy = `on ${B}: ${refreshFrom(A)}`;
 
-  it("if it is new, and holds a database of its own", () => {
+  it("advises refreshing a new allow-pull partner that has its own database", () => {
     const peer = { domainUuid: uuidOf("7"), clockAheadMicros: 0, software: "" } as unknown as PartnerStatus["peer"];
     const fresh = heard(B, "supply-only", 0, { ...copy, lastSuppliedAtMicros: undefined, peer });
     expect(reportedOf(status([fresh]))).toEqual([["partner-does-not-pull", "degraded", remedy]]);
@@ -147,7 +147,7 @@ describe("several effects of one cause are reported once", () => {
   it.each([
     ["own-certificate-expired", certificate(-9, -1)],
     ["own-certificate-not-yet-valid", certificate(1, 900)],
-  ] as const)("%s", (code, own) => {
+  ] as const)("reports %s once instead of once per link", (code, own) => {
     const { conditions, ofLinks } = healthOf({
       status: status([partner("certificate-refused"), partner("certificate-expired", { origin: C })]),
       node: node({ certificate: own }),
@@ -156,7 +156,7 @@ describe("several effects of one cause are reported once", () => {
     expect([...ofLinks.values()].map((one) => one.code)).toEqual([code, code]);
   });
 
-  it("a partner's certificate that is not yet valid is not called expired", () => {
+  it("does not describe a partner's not-yet-valid certificate as expired", () => {
     const pins = new Map([[B, { accepted: [certificate(1, 900, "theirs")], isOutdated: false }]]);
     expect(reportedOf(status([partner("certificate-expired")]), node({ pins }))).toEqual([
       ["pin-not-yet-valid", "degraded", expect.stringContaining("clocks")],
@@ -167,7 +167,7 @@ describe("several effects of one cause are reported once", () => {
     ]);
   });
 
-  it("changes stamped ahead, on several links", () => {
+  it("reports future timestamps once, even if they affect several links", () => {
     const stampedAhead = { untilMicros: 1, message: "stamped", remedy: "wait", mendedBy: "time" } as const;
     const skewed = partner("clock-skew", { reason: "stamped-ahead" });
     expect(reportedOf(status([skewed, { ...skewed, origin: C }], { stampedAhead })).map(([code]) => code)).toEqual([
@@ -191,7 +191,7 @@ describe("with three clocks", () => {
   const sentencesOf = (partners: readonly PartnerStatus[]) =>
     healthOf({ status: status(partners), node: node() }).conditions.map(({ message }) => message.replace(/.*\. /, ""));
 
-  it("finds the wrong one", () => {
+  it("identifies the wrong clock among three nodes", () => {
     expect(sentencesOf([clock(B, 1_200, "clock-skew"), clock(C, 1)])[0]).toBe(
       `Other partners agree with this node: the clock of ${B} is wrong`,
     );
@@ -200,7 +200,7 @@ describe("with three clocks", () => {
     expect(statusJson(status(own), "1", node()).verdict).toMatch(/^Attention: this node's clock is wrong; holding/);
   });
 
-  it("finds it as well if the clocks are only minutes apart", () => {
+  it("identifies the wrong clock even if the clocks are only minutes apart", () => {
     expect(sentencesOf([clock(B, 120), clock(C, 1)])).toEqual([
       `Other partners agree with this node: the clock of ${B} is wrong`,
     ]);

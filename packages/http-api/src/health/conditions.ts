@@ -13,14 +13,14 @@ import { doing, oneWay, run } from "./remedy.js";
 import { serviceConditions } from "./service-conditions.js";
 import { siteConditions, withAreas } from "./site-conditions.js";
 
-/** All conditions of a node, worst first. */
+/** All conditions of a node, most severe first. */
 export interface Health {
   readonly conditions: readonly Condition[];
-  /** For each partner whose link has a problem: that condition, or the one that causes it. */
+  /** For each partner whose link has a problem, the link's condition or the condition that causes it. */
   readonly ofLinks: ReadonlyMap<string, Condition>;
 }
 
-/** Derives all conditions. Every report about a node's health comes from here. */
+/** Derives all conditions from the facts. Every report about a node's health is based on this function. */
 export const healthOf = (facts: HealthFacts): Health => {
   const { status, node } = facts;
   const me = node?.origin ?? "this node's origin";
@@ -37,7 +37,7 @@ export const healthOf = (facts: HealthFacts): Health => {
   const others = node
     ? adapted([...exchangeConditions(status, node, me, ofLinks), ...refusalConditions(node, ofLinks.values())])
     : [];
-  // The state of the link already reports the expired pin.
+  // The link's state already reports the expired pin.
   const isSaid = ({ code, partner }: Condition): boolean =>
     code === "pin-expired" && own.some((link) => link.partner === partner && link.code === "certificate-expired");
   const conditions = [...causes.filter((cause) => !isSaid(cause)), ...own, ...others];
@@ -62,7 +62,7 @@ const CAUSES: Partial<Record<ConditionCode, readonly ConditionCode[]>> = {
 const causeOf = (link: Condition, causes: readonly Condition[], { partners }: ReplicaStatus): Condition | undefined => {
   const reason = partners.find(({ origin }) => origin === link.about)?.reason;
   if (link.code === "clock-skew" && reason !== "stamped-ahead") return undefined;
-  // Where the clock may be wrong, the certificates of partners are not renewed first.
+  // If the clock may be wrong, report that before suggesting that partners renew their certificates.
   const isDoubted = ({ code, partner, remedy }: Condition): boolean =>
     code === "pin-expired" && partner === link.partner && remedy[0]?.steps[0]?.act === "set-clock";
   if (link.code === "certificate-expired" && causes.some(isDoubted)) return causes.find(isDoubted);
@@ -79,7 +79,8 @@ const nodeConditions = ({ status, node }: HealthFacts, links: readonly Condition
   const found: Condition[] = [];
   if (refresh) {
     const message = `everything that ${refresh.origin} has is being pulled`;
-    // One node that returns must not take all others out of service, which may pull everything that it has as well.
+    // Nodes that were up to date stay ready. Otherwise one returning node could take all the others out of service
+    // while they copy its data.
     found.push(conditionOf("node", "refreshing", message, WAIT, isInTouch(status) ? "note" : "unready"));
   } else if (pulled.length > 0 && isNew(status)) {
     const kept = links.find(({ about }) => pulled.some(({ origin }) => origin === about));

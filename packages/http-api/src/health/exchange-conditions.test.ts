@@ -101,13 +101,13 @@ it.each<[string, Partial<PartnerStatus>, string[]]>([
   ],
 ])("reports %s", (_, more, expected) => expect(codes(more)).toEqual(expected));
 
-it("reports a pin that expires or that the partner no longer uses, but no old one beside a valid one", () => {
+it("reports an expiring or unused pin, but not an old pin next to a valid one", () => {
   expect(codes({}, pinned(certificate(-1), certificate(100)))).toEqual([]);
   expect(codes({}, pinned(certificate(29)))).toEqual(["pin-expiring"]);
   expect(codes({}, { ...pinned(certificate(100)), isOutdated: true })).toEqual(["pin-outdated"]);
 });
 
-it("reports certificates that expire, and pins of this node or of two partners", () => {
+it("reports expiring certificates, a pin of this node's own certificate, and a pin shared by two partners", () => {
   const found = (own: CertificateFacts | undefined, ...pins: readonly [string, PinFacts][]) =>
     certificateConditions({ me: "a", own, pins: new Map(pins) }, NOW_MS).map(({ code }) => code);
   const ofB = ["b", pinned(certificate(100, "same"))] as const;
@@ -124,7 +124,7 @@ it("ignores the silence of a partner that also pulls from other nodes", () => {
   expect(codes(silent, undefined, { occasional: new Set([B]) })).toEqual([]);
 });
 
-it("names a clock, and no certificate, if this node's own and a partner's are not valid yet", () => {
+it("blames the clock if both this node's and a partner's certificates are not valid yet", () => {
   const early = (fingerprintSha256: string) => ({ ...certificate(1_000, fingerprintSha256), notBeforeMs: NOW_MS + 1 });
   const found = (own: CertificateFacts) =>
     certificateConditions({ me: "a", own, pins: new Map([["b", pinned(early("theirs"))]]) }, NOW_MS);
@@ -134,7 +134,7 @@ it("names a clock, and no certificate, if this node's own and a partner's are no
   expect(found(certificate(1_000, "own")).map(({ code }) => code)).toEqual(["pin-not-yet-valid"]);
 });
 
-it("has a new certificate pinned by all partners before the first of them reloads its file", () => {
+it("the remedy pins a new certificate on all partners before any of them reloads", () => {
   const pins = new Map(["b", "c"].map((origin) => [origin, pinned(certificate(1_000, origin))]));
   const [expired] = certificateConditions({ me: "a", own: certificate(0, "own"), pins }, NOW_MS);
   expect(expired?.remedy[1]?.steps.map(({ on, argv }) => [on, argv?.[1]])).toEqual([
@@ -147,13 +147,13 @@ it("has a new certificate pinned by all partners before the first of them reload
   ]);
 });
 
-it("takes no port check for a stranger", () => {
+it("does not report a port scan as a refused certificate", () => {
   const facts = { message: "closed", from: "127.0.0.1", partner: undefined, count: 3, lastAtMs: NOW_MS };
   const refused = ["connection_lost", "version", "timeout"].map((code) => ({ ...facts, code }));
   expect(codes({}, undefined, { refused })).toEqual([]);
 });
 
-it("reports a refused certificate once if a partner shows it at its origin as well", () => {
+it("reports a refused certificate once if a partner also presents it at its origin", () => {
   const refusal = { code: "certificate_not_pinned", from: "127.0.0.1", partner: undefined, count: 2, lastAtMs: NOW_MS };
   const refused = [{ ...refusal, message: "got 12:AB, made 2026-06-01T11:00:00.000Z", fingerprintSha256: "12:AB" }];
   expect(codes({}, undefined, { refused })).toEqual(["refused-connections"]);

@@ -1,90 +1,92 @@
 import type { ReplicaStatus } from "@concordat/replica";
 
-/** All facts from which conditions follow. Times are in milliseconds since the Unix epoch. */
+/** The facts from which all conditions are derived. Times are in milliseconds since the Unix epoch. */
 export interface HealthFacts {
   readonly status: ReplicaStatus;
-  /** Only if a daemon runs the replica. */
+  /** Present only if a daemon runs the replica. */
   readonly node?: NodeFacts;
 }
 
-/** What a daemon knows in addition to its replica. */
+/** The facts that a daemon knows in addition to its replica's status. */
 export interface NodeFacts {
   readonly nowMs: number;
-  /** By the monotonic clock. */
+  /** The uptime, measured by the monotonic clock. */
   readonly upSeconds: number;
   readonly version: string;
-  /** Only with `[replication]`. */
+  /** Present only if `[replication]` is configured. */
   readonly origin?: string;
   readonly certificate?: CertificateFacts;
-  /** By the partner's origin. */
+  /** The pinned certificates, by partner origin. */
   readonly pins: ReadonlyMap<string, PinFacts>;
-  /** Partners that pull from this node only occasionally, so their silence means nothing. */
+  /** The partners that pull from this node only occasionally, so their silence is not a problem. */
   readonly occasional?: ReadonlySet<string>;
-  /** The last refusals of the replication port. */
+  /** The connections that the replication port refused most recently. */
   readonly refused: readonly RefusalFacts[];
-  /** Whether the last commit failed for lack of space. */
+  /** Whether the last commit failed for lack of disk space. */
   readonly isDiskFull: boolean;
-  /** Other members know another origin or certificate of this node, and it has to join again. */
+  /**
+   * Whether other members know this node under a different origin or certificate, in which case it has to join again.
+   */
   readonly isInUseElsewhere?: boolean;
-  /** Another machine connects to the members under this node's name. */
+  /** Whether another machine connects to the members under this node's name. */
   readonly isCopied?: boolean;
-  /** The names of members under which two machines connect to this node. */
+  /** The member names under which two different machines connect to this node. */
   readonly copiedCallers?: readonly string[];
-  /** This node's origin, while the machine answers there that this one is a copy of. */
+  /** This node's origin, if this node is a clone and the original machine still answers there. */
   readonly original?: string;
-  /** Only for a member whose topology has no administrator, as far as it knows. */
+  /** Present only if this node knows of no administrator in its cluster. */
   readonly succession?: SuccessionFacts;
-  /** Only for a node that is no member of its topology any more. */
+  /** Present only if this node is no longer a member of its cluster. */
   readonly removal?: RemovalFacts;
-  /** Of the data API, if it has one. */
+  /** The data API's TLS certificate, if it has one. */
   readonly apiCertificate?: CertificateFacts & { readonly file: string };
-  /** The tokens of the data API that expire. */
+  /** The data API tokens that have an expiry date. */
   readonly tokens?: readonly TokenFacts[];
-  /** Why the last reload failed, or the node would not start with its configuration file as it is. */
+  /** The reasons why the last reload failed, or why the node could not start with its current configuration file. */
   readonly configIssues?: readonly string[];
   readonly thresholds: Thresholds;
-  /** Only if the node makes backups by itself. */
+  /** Present only if the node makes scheduled backups. */
   readonly backups?: BackupFacts;
-  /** Only for a member of a topology. */
+  /** Present only if the node is a member of a cluster. */
   readonly topologyBackups?: TopologyBackupFacts;
-  /** The configuration file, if commands need it with `-c`. */
+  /** The configuration file, if commands need `-c` to find it. */
   readonly file?: string;
 }
 
 export interface RemovalFacts {
   readonly atMs: number;
-  /** The origin of the node that removed this one, if it is known, or "itself". */
+  /** The origin of the node that removed this one, if known, or "itself" if this node left. */
   readonly by?: string | undefined;
 }
 
 export interface BackupFacts {
   readonly directory: string;
   readonly everyMs: number;
-  /** Of the last one that is whole; absent if there is none. */
+  /** The time of the last complete backup. Absent if there has been none. */
   readonly lastAtMs?: number | undefined;
   /** Why the last attempt failed. */
   readonly failure?: string | undefined;
-  /** Of that error, like `EROFS`. */
+  /** The error code of that failure, such as `EROFS`. */
   readonly failureCode?: string | undefined;
 }
 
-/** What the members of a topology know of each other's backups. */
+/** The information that the members of a cluster share about their backups. */
 export interface TopologyBackupFacts {
-  /** Whether all of them tell. Versions up to 0.2.0 do not. */
+  /** Whether every member reports its backups. Versions up to 0.2.0 do not. */
   readonly isKnown: boolean;
-  /** The newest good one that any of them knows of. */
+  /** The newest successful backup that any member knows of. */
   readonly last?:
     | {
         readonly origin: string;
         readonly atMs: number;
-        /** 0 for one that a person has made. */
+        /** The backup interval, or 0 for a manual backup. */
         readonly everyMs: number;
       }
     | undefined;
 }
 
 export interface SuccessionFacts {
-  /** A member that made itself an administrator, and waits for the approval of this node. */
+  /** A member that made itself an administrator and is waiting for this node's approval. */
   readonly successor?: string | undefined;
 }
 
@@ -97,23 +99,23 @@ export interface CertificateFacts {
 export interface TokenFacts {
   readonly name: string;
   readonly scope: string;
-  /** A free name for the token that replaces it. */
+  /** An unused name for the token that will replace this one. */
   readonly nextName: string;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
   readonly usedAtMs?: number;
-  /** When a client last sent it after its end. */
+  /** When a client last sent the token after it had expired. */
   readonly refusedAtMs?: number;
 }
 
 export interface PinFacts {
-  /** The certificates that the partner may show. */
+  /** The certificates that the partner may present. */
   readonly accepted: readonly CertificateFacts[];
-  /** Whether server.toml names none of the certificates that the partner still uses. */
+  /** Whether server.toml pins none of the certificates that the partner still uses. */
   readonly isOutdated: boolean;
   /** Whether the partner joined with a token and has no table in server.toml. */
   readonly isMember?: boolean;
-  /** The origin of a member whose table in server.toml has an earlier one. */
+  /** The member's current origin, if its table in server.toml still uses an earlier one. */
   readonly movedTo?: string;
 }
 
@@ -122,20 +124,20 @@ export interface RefusalFacts {
   readonly message: string;
   readonly from: string;
   readonly partner: string | undefined;
-  /** Of the certificate that was shown, if there was one. */
+  /** The fingerprint of the certificate that the client presented, if any. */
   readonly fingerprintSha256?: string | undefined;
   readonly count: number;
   readonly lastAtMs: number;
 }
 
-/** From these values on, a condition is reported. */
+/** The limits above which a condition is reported. */
 export interface Thresholds {
   /** How long changes may be in transit. */
   readonly behindSeconds: number;
-  /** A partner that pulls sends at least one request in this time. */
+  /** A partner that is pulling sends at least one request within this time. */
   readonly silentSeconds: number;
   readonly clockDriftSeconds: number;
-  /** The largest accepted difference between two clocks. */
+  /** The largest tolerated difference between two clocks. */
   readonly clockSkewSeconds: number;
 }
 

@@ -1,6 +1,6 @@
 import type { LinkState, PartnerStatus, ReplicaStatus } from "@concordat/replica";
 
-/** States in which a link does not show that this node is up to date. */
+/** The link states that give no evidence that this node is up to date. */
 const APART: ReadonlySet<LinkState> = new Set([
   "refresh-required",
   "no-overlap",
@@ -10,8 +10,8 @@ const APART: ReadonlySet<LinkState> = new Set([
 ]);
 
 /**
- * Whether this node had all changes of some partner within the time that deletions are kept. Then it lacks none of the
- * deletions that the partner has.
+ * Returns whether this node was fully up to date with some partner within the tombstone lifetime. If so, it cannot have
+ * missed a deletion that the partner has purged.
  */
 export const isInTouch = ({ partners }: Pick<ReplicaStatus, "partners">): boolean => partners.some(isRecent);
 
@@ -21,7 +21,7 @@ const isRecent = ({ state, reason, lag, lastPullAtMicros, forcedRefreshAtMicros 
   return lag.secondsMax * 1_000_000 <= forcedRefreshAtMicros - lastPullAtMicros;
 };
 
-/** Whether this node has no entries and has never received a change. */
+/** Returns whether this node has no entries and has never received a change. */
 export const isNew = ({ serverUuid, ruv, partners, totals }: ReplicaStatus): boolean =>
   totals.liveEntries === 0 &&
   partners.every(({ lastPullAtMicros }) => lastPullAtMicros === undefined) &&

@@ -1,7 +1,7 @@
 import { durationText, localTimeText } from "@concordat/replica/text";
 import { doing, type Remedy, type Step } from "./remedy.js";
 
-/** Of a certificate or a token. */
+/** The validity period of a certificate or a token. */
 export interface Lifetime {
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
@@ -9,11 +9,11 @@ export interface Lifetime {
 
 export interface Stage {
   readonly stage: "not-yet-valid" | "expired" | "expiring";
-  /** What to say of it, as the rest of a sentence. */
+  /** A description of the stage, phrased to follow the subject of a sentence. */
   readonly text: string;
 }
 
-/** `undefined` for what is valid, and does not end within `noticeMs`. */
+/** Returns the stage of a certificate or token, or `undefined` if it is valid and does not expire within `noticeMs`. */
 export const stageOf = ({ notBeforeMs, notAfterMs }: Lifetime, nowMs: number, noticeMs: number): Stage | undefined => {
   const clock = `and this node's clock shows ${timeText(nowMs)}`;
   if (nowMs < notBeforeMs)
@@ -24,7 +24,7 @@ export const stageOf = ({ notBeforeMs, notAfterMs }: Lifetime, nowMs: number, no
   return { stage: "expiring", text };
 };
 
-/** What to do if this node's clock is wrong, or if it is right. */
+/** Returns a remedy with two options: correct this node's clock if it is wrong, or follow `steps` if it is right. */
 export const setClockOr = (wrong: "ahead" | "behind", steps: readonly Step[]): Remedy => [
   { when: `if that clock is ${wrong}`, steps: [doing("set-clock", "set it")] },
   { when: "if it is right", steps },
@@ -32,6 +32,6 @@ export const setClockOr = (wrong: "ahead" | "behind", steps: readonly Step[]): R
 
 export const timeText = (ms: number): string => localTimeText(ms * 1_000);
 
-/** Replaces times in UTC, as certificates have them, by those of this machine. */
+/** Converts the UTC timestamps in a message, such as those from certificates, to this machine's local time. */
 export const withLocalTimes = (text: string): string =>
   text.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (time) => timeText(Date.parse(time)));

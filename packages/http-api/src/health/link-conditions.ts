@@ -10,7 +10,7 @@ import { heardBy } from "./site-conditions.js";
 
 const REFRESH = "refresh-replication-consumer";
 
-/** The problem of each link by itself. `me` is this node's origin as partners know it. */
+/** Returns the problem of each link, considered in isolation. `me` is this node's origin as its partners know it. */
 export const linkConditions = ({ status, node }: HealthFacts, me: string): readonly Condition[] => {
   const skewSeconds = (node?.thresholds ?? DEFAULT_THRESHOLDS).clockSkewSeconds;
   return status.partners
@@ -18,7 +18,7 @@ export const linkConditions = ({ status, node }: HealthFacts, me: string): reado
     .map((partner) => linkCondition({ partner, status, me, skewSeconds }));
 };
 
-/** The problem that a stopped node found when it contacted a partner, if any. */
+/** Returns the problem, if any, that a stopped node found when it probed a partner. */
 export const probedCondition = (report: LinkReport, origin: string, me: string): Condition | undefined => {
   const partner = { ...report, origin, type: "mutual-pull" } as PartnerStatus;
   const totals = { liveEntries: 1, tombstones: 0, recordBytes: 0 };
@@ -43,7 +43,7 @@ const linkCondition = (link: Link): Condition => {
     return { ...condition, severity: "unready" };
   if (state === "clock-skew" && reason !== "stamped-ahead")
     return { ...condition, ...clockAdvice(condition.message, status, partner, skewSeconds, false) };
-  // After an earlier pull, the partner must have had this domain.
+  // An earlier pull succeeded, so the partner must once have belonged to this domain.
   if (state !== "domain-mismatch" || partner.lastPullAtMicros === undefined) return condition;
   const replaced = `${origin} has another database than before, as after the loss of its disk; this node keeps the one that it has`;
   return { ...condition, code: "partner-database-replaced", message: replaced };
@@ -51,11 +51,14 @@ const linkCondition = (link: Link): Condition => {
 
 const refreshHere = ({ partner }: Link): Step => run(REFRESH, "--from", partner.origin);
 
-/** This node never supplies the partner of a `pull` link. */
+/**
+ * Refreshes the partner from this node. On a `pull` link this node never supplies the partner, so it refreshes itself
+ * instead.
+ */
 const refreshThere = (link: Link): Step =>
   link.partner.type === "pull" ? refreshHere(link) : runOn(link.partner.origin, REFRESH, "--from", link.me);
 
-/** Two databases of one domain that cannot supply each other. The operator chooses one. */
+/** The remedy for two databases of one domain that cannot supply each other. The operator has to choose one. */
 const decided = (link: Link): Remedy =>
   link.partner.type === "pull"
     ? oneWay(refreshHere(link))
@@ -73,7 +76,7 @@ const REMEDIES: Readonly<Record<Trouble, (link: Link) => Remedy>> = {
   "refresh-required": (link) => oneWay(refreshHere(link)),
   critical: decided,
   "no-overlap": decided,
-  /** Two databases of different domains. */
+  /** The two databases belong to different domains. */
   "domain-mismatch": ({ partner: { origin, type, peer }, me, status }) => {
     if (isNew(status)) {
       // One refresh is enough for all partners of one domain.
@@ -92,7 +95,7 @@ const REMEDIES: Readonly<Record<Trouble, (link: Link) => Remedy>> = {
       { when: `with that of ${origin}`, steps: [here] },
     ];
   },
-  /** A node heals a fork by itself if it pulls from the partner. */
+  /** A node repairs a fork automatically if it pulls from the partner. */
   "duplicate-server-uuid": (link) => {
     const { partner, me } = link;
     const { origin, type } = partner;
@@ -111,7 +114,7 @@ const REMEDIES: Readonly<Record<Trouble, (link: Link) => Remedy>> = {
     if (reason === "partner-lags" || reason === "partner-empty") return oneWay(refreshThere(link));
     return oneWay(doing("wait", "wait: it is tried again by itself"));
   },
-  /** Of changes that are stamped ahead. If a clock is wrong, `clockAdvice` says which. */
+  /** This remedy is for changes with future timestamps. If a clock is currently wrong, `clockAdvice` says which one. */
   "clock-skew": ({ partner }) =>
     oneWay(runOn(partner.origin, "status"), doing("wait", "do what that says: changes with a wrong time are there")),
   paused: ({ partner }) => oneWay(run("resume", partner.origin)),
@@ -122,7 +125,7 @@ const REMEDIES: Readonly<Record<Trouble, (link: Link) => Remedy>> = {
     return oneWay(doing("make-reachable", words, origin));
   },
   "certificate-not-pinned": ({ partner }) => pinnedHere(partner.origin),
-  /** The partner's file has another certificate of this node, or no table for it. */
+  /** The partner's configuration pins a different certificate for this node, or has no table for it. */
   "certificate-refused": ({ partner: { origin }, me }) => [
     {
       when: `if ${origin} stays a partner`,
@@ -145,7 +148,7 @@ export const ROOM = oneWay(
   doing("make-room", "free space on this node's disk, or give it more: it goes on by itself, and nothing is lost"),
 );
 
-/** Pins the partner's certificate on this node. */
+/** Returns the remedy that pins the partner's certificate on this node. */
 export const pinnedHere = (origin: string, isStopped = false): Remedy =>
   oneWay(
     runOn(origin, "show-replication-certificate"),
@@ -153,7 +156,7 @@ export const pinnedHere = (origin: string, isStopped = false): Remedy =>
     run(isStopped ? "server" : "reload"),
   );
 
-/** Pins the certificate that this node printed on these partners. */
+/** Returns the steps that pin this node's printed certificate on the given partners. */
 export const pinnedThere = (origins: readonly string[], me: string): readonly Step[] => [
   ...origins.map((origin) => {
     const words = `put the line that it prints into the server.toml of ${origin}, in the table of ${me}`;

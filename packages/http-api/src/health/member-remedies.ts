@@ -11,7 +11,7 @@ const rejoined = (origin: string): Remedy => [
   },
 ];
 
-/** After the administrators were replaced on two sides, the members of one side refuse those of the other. */
+/** If administrators were replaced on both sides of a partition, the members on one side reject those on the other. */
 const rejoinedOrJoins = (origin: string): Remedy => [
   ...rejoined(origin),
   {
@@ -22,13 +22,13 @@ const rejoinedOrJoins = (origin: string): Remedy => [
 
 const renewed = (origin: string): Remedy => oneWay(runOn(origin, "renew-replication-certificate", "--now"));
 
-/** A member tells the others of its new origin, unless all have moved at once. */
+/** A member announces its new origin automatically, unless all members have moved at the same time. */
 const reachedOrRenamed = (origin: string, when: string, words: string): Remedy => [
   { when, steps: [doing("make-reachable", words, origin)] },
   { when: "if it has another one", steps: [run("members", "rename", origin, "NEW-ORIGIN")] },
 ];
 
-/** Remedies for members. Only partners in server.toml have a table to edit. */
+/** The remedies for members, which have no table in server.toml to edit. */
 const OF_MEMBERS = {
   "certificate-not-pinned": rejoined,
   "certificate-refused": rejoinedOrJoins,
@@ -48,10 +48,10 @@ const OF_MEMBERS = {
 
 export type MemberCode = keyof typeof OF_MEMBERS;
 
-/** What is wrong with a link to an origin that the partner has left. */
+/** The conditions that occur when a link still uses a partner's old origin. */
 const OF_LEFT_ORIGINS: readonly ConditionCode[] = ["unreachable", "name-not-resolved", "certificate-not-pinned"];
 
-/** Replaces the remedy if the partner is a member. */
+/** Adapts a condition's remedy if the partner is a member or has been renamed. */
 export const forItsPartner = (condition: Condition, pins: ReadonlyMap<string, PinFacts>, me: string): Condition => {
   const { code, partner = "" } = condition;
   const { isMember, movedTo } = pins.get(partner) ?? {};

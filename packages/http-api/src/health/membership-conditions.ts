@@ -4,7 +4,7 @@ import { type Condition, conditionOf } from "./condition.js";
 import type { NodeFacts, RemovalFacts } from "./health-facts.js";
 import { doing, oneWay, run, runOn, type Step } from "./remedy.js";
 
-/** Whether this node still belongs to the topology that it joined with a token. */
+/** Returns the problems with this node's membership in the cluster that it joined with a token. */
 export const membershipConditions = (node: NodeFacts, partners: readonly PartnerStatus[]): readonly Condition[] => {
   const { copiedCallers = [], isCopied, isInUseElsewhere, origin = "", original, removal, succession } = node;
   return [
@@ -19,7 +19,7 @@ export const membershipConditions = (node: NodeFacts, partners: readonly Partner
   ];
 };
 
-/** Seen from either side. */
+/** Creates the `copied-disk` condition, either for the cloned node or for a node that it connects to. */
 const copiedDisk = (name: string, subject: Parameters<typeof conditionOf>[0], steps: readonly Step[]): Condition => {
   const message = `two machines connect as ${name}: both run on copies of one disk`;
   return conditionOf(subject, "copied-disk", message, [{ when: "on one of the two machines alone", steps }]);

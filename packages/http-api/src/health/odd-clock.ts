@@ -2,7 +2,10 @@ import type { PartnerStatus, ReplicaStatus } from "@concordat/replica";
 import type { Condition } from "./condition.js";
 import { doing, oneWay, type Remedy } from "./remedy.js";
 
-/** Whose clock is wrong, judged by other partners' clocks; `undefined` if they do not show it. */
+/**
+ * Determines whose clock is wrong by comparing with the other partners' clocks. Returns `undefined` if they are
+ * inconclusive.
+ */
 const oddClock = (
   partners: readonly PartnerStatus[],
   partner: PartnerStatus,
@@ -17,11 +20,13 @@ const oddClock = (
   return withThisNode > withPartner ? "partner" : "this-node";
 };
 
-/** How far the partner's clock is ahead of this node's now. Negative if it is behind. */
+/** Returns how far the partner's clock is currently ahead of this node's. The result is negative if it is behind. */
 export const aheadSeconds = ({ peer }: Pick<PartnerStatus, "peer">): number | undefined =>
   peer && (peer.clockAheadNowMicros ?? peer.clockAheadMicros) / 1_000_000;
 
-/** Adds to `message` whose clock is wrong, and says what to do there. `isSmall`: replication still works. */
+/**
+ * Extends `message` to say whose clock is wrong, and returns the remedy. `isSmall` means that replication still works.
+ */
 export const clockAdvice = (
   message: string,
   { partners }: Pick<ReplicaStatus, "partners">,

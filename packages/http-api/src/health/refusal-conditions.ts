@@ -5,16 +5,21 @@ import { doing, run, runOn } from "./remedy.js";
 
 const RECENT_MS = 3_600_000;
 
-/** Other refusals say nothing of a certificate: port checks, browsers, and connections that broke. */
+/**
+ * The refusal codes that concern certificates. Other refusals come from port scans, browsers and broken connections.
+ */
 const OF_CERTIFICATES: ReadonlySet<string> = new Set([
   "certificate_not_pinned",
   "certificate_expired",
   "certificate_missing",
 ]);
 
-/** Connections refused within the last hour. `links` are the problems of links. */
+/**
+ * Returns conditions for the connections refused within the last hour. `links` are the conditions already found for
+ * links.
+ */
 export const refusalConditions = ({ nowMs, pins, refused }: NodeFacts, links: Iterable<Condition>): Condition[] => {
-  // The link reports a partner that shows the refused certificate at its origin as well.
+  // If a partner presents the same certificate at its origin, the link's condition already reports it.
   const reported = [...links].filter(({ code }) => code === "certificate-not-pinned").map(({ message }) => message);
   return (
     refused

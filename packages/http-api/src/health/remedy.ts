@@ -1,18 +1,18 @@
-/** One action of an operator. */
+/** One action for an operator to take. */
 export interface Step {
-  /** `run` is a command. No command does the others. */
+  /** The type of action. `run` is a shell command, and all other types are manual. */
   readonly act: Act;
-  /** The origin of the node to act on; absent for this node. */
+  /** The origin of the node to act on. Absent for this node. */
   readonly on?: string;
-  /** For `run`: the program and its arguments, without `-c`. */
+  /** The program and its arguments, without `-c`. Present only for `run`. */
   readonly argv?: readonly string[];
-  /** For all others: what to do, as text. */
+  /** The instruction for a manual action, as a clause without a capital letter or full stop. */
   readonly words?: string;
 }
 
 export type Act =
   | "run"
-  /** Put the printed certificate into a server.toml. */
+  /** Copy the printed certificate into a server.toml file. */
   | "pin-certificate"
   /** Change a setting in server.toml. */
   | "edit-configuration"
@@ -21,32 +21,32 @@ export type Act =
   | "restart"
   | "set-clock"
   | "make-room"
-  /** Have a client send another token. */
+  /** Give a client a new token. */
   | "give-token"
-  /** Choose one of the shown options. */
+  /** Choose one of the options shown. */
   | "decide"
   /** Repeat the command as another user. */
   | "change-user"
-  /** Run another version or another program. */
+  /** Run a different version, or stop or replace a process. */
   | "replace-program"
   /** Replace one of the node's files. */
   | "replace-file"
-  /** The problem ends by itself. */
+  /** Wait, because the problem clears automatically. */
   | "wait";
 
-/** One way to solve a problem, as steps in order. */
+/** One way to solve a problem, as a sequence of steps. */
 export interface Way {
   /** When to choose this way, if there are several. */
   readonly when?: string;
   readonly steps: readonly Step[];
 }
 
-/** Has several ways only if a person has to decide. */
+/** The ways to solve a problem. There are several only if the operator has to choose. */
 export type Remedy = readonly Way[];
 
 export const run = (...args: readonly string[]): Step => ({ act: "run", argv: ["concordat", ...args] });
 
-/** A program other than concordat. */
+/** Creates a step that runs a program other than `concordat`. */
 export const runProgram = (...argv: readonly string[]): Step => ({ act: "run", argv });
 
 export const runOn = (on: string, ...args: readonly string[]): Step => ({ ...run(...args), on });
@@ -60,9 +60,9 @@ export const doing = (act: Exclude<Act, "run">, words: string, on?: string): Ste
 export const oneWay = (...steps: readonly Step[]): Remedy => [{ steps }];
 
 /**
- * The command as text for a shell.
+ * Formats a step's command for a shell.
  *
- * @param file this node's configuration file, if its own commands need it with `-c`
+ * @param file this node's configuration file, if its own commands need `-c`
  */
 export const commandText = ({ argv = [], on }: Step, file?: string): string =>
   [...argv, ...(isOwn(argv) && on === undefined && file !== undefined ? ["-c", file] : [])].map(shellWord).join(" ");

@@ -7,7 +7,10 @@ const DAY_MS = 86_400_000;
 const NOTICE_MS = 14 * DAY_MS;
 const IN_USE_MS = 7 * DAY_MS;
 
-/** What clients of the data API depend on, and others than the node renew. Also whether the node would start again. */
+/**
+ * Returns the conditions about things that the node cannot renew or fix itself: its configuration file, the data API's
+ * certificate and tokens, and backups.
+ */
 export const serviceConditions = (node: NodeFacts): readonly Condition[] => [
   ...configConditions(node),
   ...apiCertificateConditions(node),
@@ -15,7 +18,10 @@ export const serviceConditions = (node: NodeFacts): readonly Condition[] => [
   ...(node.tokens ?? []).flatMap((token) => tokenConditions(token, node.nowMs)),
 ];
 
-/** What is renewed as it should be has more than a fifth of its life left, however short that is. */
+/**
+ * Treats an upcoming expiry as a note while more than a fifth of the lifetime remains, because regular renewal happens
+ * before that.
+ */
 const severityAt = ({ stage }: Stage, { notBeforeMs, notAfterMs }: Lifetime, nowMs: number): Severity =>
   stage === "expiring" && notAfterMs - nowMs >= (notAfterMs - notBeforeMs) / 5 ? "note" : "degraded";
 
@@ -28,7 +34,8 @@ const configConditions = ({ configIssues = [] }: NodeFacts): Condition[] => {
 };
 
 /**
- * One that fails is tried again, so that only a second one that is missing needs somebody; but the first has to work.
+ * Reports late backups. A failed backup is retried, so it is reported only after two intervals. The very first backup
+ * is reported as soon as it fails.
  */
 const backupConditions = ({ backups, nowMs, topologyBackups }: NodeFacts): Condition[] => {
   const { directory = "", everyMs = 0, failure, lastAtMs } = backups ?? {};
@@ -39,7 +46,10 @@ const backupConditions = ({ backups, nowMs, topologyBackups }: NodeFacts): Condi
   return [conditionOf(directory, "backup-late", message, writableAgain(backups))];
 };
 
-/** systemd mounts everything read-only for a service with `ProtectSystem=strict`, also where its user may write. */
+/**
+ * Returns the remedy for a failed backup. With `ProtectSystem=strict`, systemd mounts everything read-only, even
+ * directories that the user may write to.
+ */
 const writableAgain = ({ directory, failureCode }: BackupFacts): Remedy => {
   if (failureCode !== "EROFS")
     return oneWay(doing("make-room", `see that ${directory} can be written to, and has room`), run("reload"));
@@ -49,10 +59,12 @@ const writableAgain = ({ directory, failureCode }: BackupFacts): Remedy => {
 
 const systemdPath = (path: string): string => (/\s/.test(path) ? JSON.stringify(path) : path);
 
-/** A person makes one less often than a timer. */
+/** The expected interval for manual backups, which are less frequent than scheduled ones. */
 const BY_HAND_MS = 7 * DAY_MS;
 
-/** Every member can tell, since the one that made them may be gone. */
+/**
+ * Reports missing backups for the whole cluster. Every member checks this, because the node that made them may be gone.
+ */
 const missingBackups = ({ isKnown, last }: TopologyBackupFacts, nowMs: number): Condition[] => {
   const words = "add a table [backup] to the server.toml of a node that has room for them";
   const remedy = oneWay(doing("edit-configuration", words), run("reload"));
@@ -87,7 +99,10 @@ const tokenConditions = (token: TokenFacts, nowMs: number): Condition[] => {
   return [conditionOf(name, `token-${life.stage}`, message, renewed(token), severityAt(life, token, nowMs))];
 };
 
-/** A client may use the old token until it has the new one. */
+/**
+ * Returns the steps to rotate a token. The old token is revoked last, so the client can use it until it has the new
+ * one.
+ */
 const renewed = ({ name, nextName, scope, notBeforeMs, notAfterMs }: TokenFacts): Remedy => {
   const hours = Math.max(1, Math.round((notAfterMs - notBeforeMs) / 3_600_000));
   const lifetime = hours % 24 === 0 ? `${hours / 24}d` : `${hours}h`;

@@ -4,11 +4,11 @@ import { type Condition, conditionOf } from "./condition.js";
 import type { HealthFacts } from "./health-facts.js";
 import { doing, oneWay, type Remedy, type Way } from "./remedy.js";
 
-/** As in `reads all, shop-7; writes shop-7`. */
+/** Formats a site's areas, as in `reads all, shop-7; writes shop-7`. */
 export const areasText = ({ reads, writes }: Pick<SiteOptions, "reads" | "writes">): string =>
   `reads ${reads.join(", ")}; writes ${writes.join(", ") || "nothing"}`;
 
-/** Of a site: that it has no whole node, or what that one leaves out. */
+/** Returns the conditions of a site that has no full node, or whose full node does not accept some of its writes. */
 export const siteConditions = ({ status: { partners, site }, node }: HealthFacts): readonly Condition[] => {
   if (site && node && node.removal === undefined && partners.length === 0) {
     const remedy = oneWay(
@@ -25,11 +25,14 @@ export const siteConditions = ({ status: { partners, site }, node }: HealthFacts
   return [conditionOf("node", "writes-left-out", `${site.follows} says that ${message}${end}`, heardBy(site.follows))];
 };
 
-/** A whole node takes a site's writes to an entry once it has heard that the entry has moved there. */
+/**
+ * Returns the remedy for writes that are left out. A full node accepts a site's writes to an entry once it learns that
+ * the entry has moved to the site's area.
+ */
 export const heardBy = (wholeNode: string): Remedy =>
   oneWay(doing("make-reachable", `see that ${wholeNode} is in sync with the other whole nodes: it goes on by itself`));
 
-/** A site that joins again is invited with its areas. */
+/** Adds a site's areas to any `invite` command in the remedy, so that the site rejoins with the same areas. */
 export const withAreas = (condition: Condition, { partners, site: own }: ReplicaStatus): Condition => {
   const invitingSite = (way: Way): Way => {
     const join = way.steps.find(({ argv }) => argv?.[1] === "join");

@@ -14,7 +14,7 @@ const text = JSON.stringify(openapiDocument("1.2.3"));
 const document = JSON.parse(text) as Described;
 
 describe("the OpenAPI document", () => {
-  it("is served", async () => {
+  it("serves the OpenAPI document", async () => {
     const { send } = await openApi();
     const response = await send("GET", "/openapi.json");
     expect(response.headers.get("Content-Type")).toBe("application/json");
@@ -22,7 +22,7 @@ describe("the OpenAPI document", () => {
     expect([document.openapi, document.info.version]).toEqual(["3.1.0", "1.2.3"]);
   });
 
-  it("describes every route and nothing else", async () => {
+  it("the OpenAPI document describes every route and nothing else", async () => {
     const { app } = await openApi();
     const routes = app.routes
       .filter(({ method }) => method !== "ALL")
@@ -33,12 +33,12 @@ describe("the OpenAPI document", () => {
     expect(described.sort()).toEqual([...new Set(routes)].sort());
   });
 
-  it("defines exactly the schemas that it refers to", () => {
+  it("the OpenAPI document defines exactly the schemas that it refers to", () => {
     const referred = [...text.matchAll(/"#\/components\/schemas\/(\w+)"/g)].map(([, name]) => name);
     expect([...new Set(referred)].sort()).toEqual(Object.keys(document.components.schemas).sort());
   });
 
-  it("names every problem, and gives each operation a unique id", () => {
+  it("the OpenAPI document lists every problem type, and gives each operation a unique ID", () => {
     for (const code of Object.keys(PROBLEMS)) expect(text).toContain(`urn:concordat:error:${code}`);
     const ids = Object.values(document.paths).flatMap((methods) =>
       Object.values(methods).map((one) => one.operationId),

@@ -4,7 +4,7 @@ import { inHeader, type OpenapiObject } from "./operation.js";
 import { changesPath, conflictPaths, schemaPaths, servicePaths, statusPath } from "./other-paths.js";
 import { schemas } from "./schemas.js";
 
-/** The OpenAPI 3.1 document at `/openapi.json`, with exactly the routes of `createApi`. */
+/** Builds the OpenAPI 3.1 document for `/openapi.json`, which describes exactly the routes of `createApi`. */
 export const openapiDocument = (version: string): OpenapiObject => ({
   openapi: "3.1.0",
   info: {
@@ -21,7 +21,7 @@ export const openapiDocument = (version: string): OpenapiObject => ({
     schemas,
     securitySchemes: { token: { type: "http", scheme: "bearer", description: SECURITY } },
   },
-  // The unix socket needs no token.
+  // The empty alternative is for the Unix socket, which needs no token.
   security: [{ token: [] }, {}],
 });
 

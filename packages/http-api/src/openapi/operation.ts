@@ -30,7 +30,7 @@ export const inHeader = (name: string, description: string, schema: OpenapiObjec
   schema,
 });
 
-/** A body with one schema and any of these media types. */
+/** Describes a body that has the same schema for each of these media types. */
 const content = (schema: string | OpenapiObject, mediaTypes: readonly string[]): OpenapiObject => {
   const described = typeof schema === "string" ? ref(schema) : schema;
   return { content: Object.fromEntries(mediaTypes.map((type) => [type, { schema: described }])) };
@@ -42,7 +42,11 @@ const HEADERS = {
   Location: "The entry's path.",
 };
 
-/** @param schema of the body, by its name, or a text of `mediaType` */
+/**
+ * Describes a response.
+ *
+ * @param schema the name of the body's schema, or an inline schema
+ */
 export const answer = (
   description: string,
   schema?: string | OpenapiObject,
@@ -65,10 +69,10 @@ interface Operation {
   readonly summary: string;
   readonly description?: string;
   readonly parameters?: readonly OpenapiObject[];
-  /** The schema of the request's body, and its media types. */
+  /** The schema of the request body, followed by its media types. */
   readonly body?: readonly [schema: string, ...mediaTypes: string[]];
   readonly answers: OpenapiObject;
-  /** Beside those of any request, and of any with a body. Left out where there are none at all. */
+  /** The problems in addition to those that any request or body can cause. Omit this if the operation cannot fail. */
   readonly problems?: readonly ProblemCode[];
 }
 

@@ -66,13 +66,16 @@ const FROM_SHAPES = toJsonSchemaDefs(
   {
     target: "draft-2020-12",
     typeMode: "input",
-    // Custom checks have no JSON schema. Their metadata describes them.
+    // Custom checks cannot be converted to JSON Schema, so their metadata describes them instead.
     errorMode: "ignore",
     overrideRef: ({ referenceId }) => schemaReference(referenceId).$ref,
   },
 ) as OpenapiObject;
 
-/** A client may send back an entry that it has read, so the read-only members are allowed and ignored. */
+/**
+ * Builds the schema for a new entry. Read-only properties are allowed and ignored, so that a client can send back an
+ * entry that it has read.
+ */
 const newEntry = ({ properties, ...schema }: OpenapiObject): OpenapiObject => ({
   ...schema,
   properties: Object.fromEntries([

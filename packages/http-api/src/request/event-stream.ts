@@ -1,25 +1,25 @@
 export interface EventStreamOptions<Item> {
-  /** The id from which a client continues if the stream breaks before its first event. */
+  /** The event ID from which a client resumes if the stream breaks before its first event. */
   readonly firstId: string;
-  /** One server-sent event with its empty line. */
+  /** Formats one server-sent event, including the blank line that ends it. */
   readonly render: (item: Item) => string;
-  /** Called when the stream has ended for any reason. End the source then. */
+  /** Called when the stream ends for any reason. It should close the source. */
   readonly onEnd: () => void;
   readonly heartbeatIntervalMs: number;
 }
 
-/** A comment that keeps proxies from closing the connection and detects clients that are gone. */
+/** An SSE comment that keeps proxies from closing the connection and detects disconnected clients. */
 const HEARTBEAT = new TextEncoder().encode(":\n\n");
 
 /**
- * Sends an id without data. Clients keep it, but see no event. Parsers that are not strict take the comment for a
- * heartbeat.
+ * Formats an event ID without data. Clients remember the ID but see no event, and lenient parsers treat the leading
+ * comment as a heartbeat.
  */
 const opening = (id: string): string => `:\nid: ${id}\n\n`;
 
 /**
- * Converts `source` to server-sent events (HTML, section 9.2). Takes an item only when the client has room, so at most
- * one event is buffered. Reads the source immediately, and ends with it.
+ * Converts `source` to server-sent events (HTML, section 9.2). It applies backpressure, so at most one event is
+ * buffered. The stream starts reading the source immediately, and ends when the source does.
  */
 export const eventStream = <Item>(
   source: AsyncIterable<Item>,
@@ -28,7 +28,7 @@ export const eventStream = <Item>(
   const encoder = new TextEncoder();
   const items = source[Symbol.asyncIterator]();
   let first: Promise<IteratorResult<Item>> | undefined = items.next();
-  // The stream awaits this when the client reads. Until then, a failure must not count as unhandled.
+  // The stream awaits this promise only when the client reads. Until then, a rejection must not count as unhandled.
   first.catch(() => undefined);
   let heartbeat: NodeJS.Timeout | undefined;
   const end = (): void => {

@@ -1,17 +1,17 @@
 export const HTTP_LIMITS = {
-  /** Four times the largest entry, because base64 and escapes make JSON larger than the record. */
+  /** The limit is four times the largest entry, because base64 and escapes make JSON larger than the stored record. */
   bodyBytesMax: 16 * 1024 * 1024,
-  /** How long a request waits until the node has seen the write of its token, in seconds. */
+  /** How many seconds a request waits by default for the write named in its consistency token. */
   waitDefaultS: 10,
   waitMaxS: 60,
   operationsMax: 10_000,
-  /** So many fit into an address. */
+  /** This many UUIDs fit into a URL. */
   uuidsMax: 200,
   pageEntriesMax: 10_000,
   pageEntriesDefault: 100,
   pageConflictsMax: 1_000,
-  /** A page ends early after this many UTF-16 code units of JSON, so that large entries fit into memory. */
+  /** A page ends early after this many UTF-16 code units of JSON, so that pages of large entries fit into memory. */
   pageCharactersMax: 8 * 1024 * 1024,
-  /** Proxies close a silent connection after 30 s at the earliest. */
+  /** Proxies close an idle connection after 30 s at the earliest. */
   heartbeatIntervalMs: 15_000,
 } as const;

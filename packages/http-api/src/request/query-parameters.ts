@@ -3,8 +3,8 @@ import type { Context } from "hono";
 import { HTTP_LIMITS } from "./http-limits.js";
 
 /**
- * The query of a request, with one value for each parameter. Refuses others than the known ones, because a misspelt
- * filter would list everything.
+ * Returns the query parameters of a request, allowing one value each. Unknown parameters are rejected, because a
+ * misspelt filter would otherwise list everything.
  */
 export const queryOf = <const Name extends string>(
   { req }: Context,
@@ -19,7 +19,7 @@ export const queryOf = <const Name extends string>(
   return Object.fromEntries(queries.map(([name, [value]]) => [name, value])) as { readonly [N in Name]?: string };
 };
 
-/** How many entries or conflicts a page may have. */
+/** Parses the `limit` parameter, which is the page size for entries or conflicts. */
 export const limitOf = (text: string | undefined, max: number): number => {
   if (text === undefined) return HTTP_LIMITS.pageEntriesDefault;
   const limit = /^\d{1,6}$/.test(text) ? Number(text) : 0;

@@ -1,6 +1,9 @@
 import { Problem } from "@concordat/json";
 
-/** @throws Problem if an escape stands for no text in UTF-8: what it was meant to find would not be found */
+/**
+ * Throws a `Problem` if a percent-escape in the URL is not valid UTF-8, because a search for such a string would
+ * silently find nothing.
+ */
 export const expectWholeAddress = (url: string): void => {
   if (!/%[89a-f]/i.test(url)) return;
   const wrong = url.match(/(?:%[89a-f][0-9a-f])+/gi)?.find((escapes) => !isText(escapes));

@@ -6,10 +6,11 @@ import type { Context } from "hono";
 import * as v from "valibot";
 
 /**
- * Reads the request's body as JSON.
+ * Reads the request body as JSON.
  *
- * @param mediaTypes the accepted types. Requiring one also keeps plain HTML forms from writing
- * @throws Problem `unsupported_media_type`, `body_too_large`, `incomplete_body`, `malformed_json`; JsonError
+ * @param mediaTypes the accepted media types. Requiring one also stops plain HTML forms from writing.
+ * @throws Problem `unsupported_media_type`, `body_too_large`, `incomplete_body` or `malformed_json`
+ * @throws JsonError if the JSON is invalid
  */
 export const readJsonBody = async (
   context: Context,
@@ -40,7 +41,7 @@ const checkMediaType = (request: Request, mediaTypes: readonly string[]): void =
 const checkContentEncoding = (request: Request): void => {
   const given = request.headers.get("Content-Encoding")?.trim().toLowerCase() ?? "identity";
   if (given === "identity") return;
-  // RFC 9110, section 15.5.16.
+  // RFC 9110, section 15.5.16, recommends this header.
   const headers = { "Accept-Encoding": "identity" };
   throw new Problem("unsupported_media_type", `send the body as it is, without Content-Encoding: ${given}`, {
     headers,
@@ -51,7 +52,7 @@ const readBytes = async (request: Request, bytesMax: number): Promise<Uint8Array
   const announced = request.headers.get("Content-Length");
   if (Number(announced) > bytesMax) throw tooLarge(bytesMax);
   if (announced === null) return readStream(request, bytesMax);
-  // No server passes on more than was announced, and reading all at once takes no stream.
+  // The server never passes on more than Content-Length, so the body can be read at once without a stream.
   const bytes = await request.arrayBuffer().catch((cause: unknown) => {
     throw incomplete(cause);
   });
@@ -98,7 +99,10 @@ const textOf = (bytes: Uint8Array): string => {
   }
 };
 
-/** @throws Problem `invalid_body` with a pointer to the first mistake, below `pointer` */
+/**
+ * Validates JSON against a schema. Throws the problem `invalid_body` with a JSON pointer to the first error, below
+ * `pointer`.
+ */
 export const parseShape = <Schema extends v.GenericSchema>(
   schema: Schema,
   json: Json,

@@ -3,7 +3,9 @@ import { routePath } from "hono/route";
 
 export interface TimedRequest {
   readonly method: string;
-  /** The pattern of the path, such as `/v1/entries/:uuid`. Their number is fixed. */
+  /**
+   * The route pattern, such as `/v1/entries/:uuid`. The set of patterns is fixed, which keeps metric cardinality low.
+   */
   readonly route: string;
   readonly status: string;
   readonly seconds: number;
@@ -11,7 +13,7 @@ export interface TimedRequest {
 
 export type ObserveRequest = (request: TimedRequest) => void;
 
-/** Measures each request until its answer begins. Mount this first. */
+/** Measures the time until each response starts. Mount this middleware first. */
 export const requestTiming =
   (observe: ObserveRequest): MiddlewareHandler =>
   async (context, next) => {

@@ -1,7 +1,7 @@
 import { parseUuid, type Uuid } from "@concordat/crdt";
 import { Problem } from "@concordat/json";
 
-/** @throws Problem `invalid_uuid` */
+/** Parses a UUID from a path or query parameter. Throws the problem `invalid_uuid` if it is malformed. */
 export const uuidParameter = (text: string): Uuid => {
   const uuid = parseUuid(text);
   if (uuid !== undefined) return uuid;

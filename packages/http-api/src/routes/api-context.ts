@@ -4,24 +4,24 @@ import type { StatusJson } from "../status/status-json.js";
 
 export interface ApiOptions {
   readonly replica: Replica;
-  /** The node's current status, for `/v1/status`. Default: the status of the replica. */
+  /** Returns the node's current status for `/v1/status`. Defaults to the replica's status. */
   readonly status?: () => StatusJson;
-  /** Whether clients should go elsewhere, because the program is about to end. Default: never. */
+  /** Returns whether the process is shutting down, which makes `/readyz` fail. By default it never is. */
   readonly isStopping?: () => boolean;
-  /** Without this, there is no `/metrics`. */
+  /** The source of metrics. Without it, `/metrics` is not served. */
   readonly metrics?: ApiMetrics;
-  /** Default: no log. */
+  /** The log for server errors. By default nothing is logged. */
   readonly log?: Log;
-  /** The program's version, for `/openapi.json` and `/v1/status`. */
+  /** The application's version, as reported by `/openapi.json` and `/v1/status`. */
   readonly version: string;
-  /** The largest body of a request. Default: 16 MiB. */
+  /** The maximum size of a request body. Defaults to 16 MiB. */
   readonly bodyBytesMax?: number;
-  /** The time between heartbeats of a silent change feed. Default: 15,000. */
+  /** The interval between heartbeats on an idle change feed. Defaults to 15,000 ms. */
   readonly heartbeatIntervalMs?: number;
 }
 
 export interface ApiMetrics {
-  /** The Prometheus text format. */
+  /** Returns the metrics in the Prometheus text format. */
   text(): Promise<string>;
   readonly observeRequest: ObserveRequest;
 }

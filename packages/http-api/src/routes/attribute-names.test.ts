@@ -14,7 +14,7 @@ interface Names {
 }
 
 it.each(["__proto__", "constructor", "toString", "hasOwnProperty", "then", "length", "0"])(
-  "allows the name %s for attributes and for members of values",
+  "allows the name %s for attributes and nested properties",
   async (name) => {
     const { send } = await openApi();
     const holding = (value: unknown): string => `{${JSON.stringify(name)}:${JSON.stringify(value)}}`;
@@ -38,7 +38,7 @@ it.each(["__proto__", "constructor", "toString", "hasOwnProperty", "then", "leng
   },
 );
 
-it("the OpenAPI document allows the same names as the node", async () => {
+it("the OpenAPI document allows the same attribute names as the node", async () => {
   const { send } = await openApi();
   const description = (await (await send("GET", "/openapi.json")).json()) as Described;
   const { minLength, maxLength } = description.components.schemas.NewEntry.properties.attributes.propertyNames;

@@ -14,7 +14,7 @@ const eventsOf = (
   response: Response,
 ): {
   next(): Promise<Event>;
-  /** The id that the stream began with. */
+  /** Returns the ID that the stream started with. */
   firstId(): Promise<string>;
   comments: number;
   cancel(): Promise<void>;
@@ -71,7 +71,7 @@ const parseEvent = (block: string): Event => {
 };
 
 describe("the change feed over HTTP", () => {
-  it("sends changes from now on, and continues after the last event", async () => {
+  it("the change feed starts now, and resumes after Last-Event-ID", async () => {
     const { send, create } = await openApi();
     await create({ title: "before" });
     const response = await send("GET", "/v1/changes");
@@ -99,7 +99,7 @@ describe("the change feed over HTTP", () => {
     await Promise.all([resumed.cancel(), last.cancel()]);
   });
 
-  it("begins with a position from which a client can continue if it was cut off before any event", async () => {
+  it("the change feed starts with an ID from which a client can resume before any event", async () => {
     const { send, create } = await openApi();
     await create({ title: "before" });
     const quiet = eventsOf(await send("GET", "/v1/changes"));
@@ -112,7 +112,7 @@ describe("the change feed over HTTP", () => {
     await resumed.cancel();
   });
 
-  it("keeps proxies from delaying events", async () => {
+  it("the change feed sets headers that stop proxies from buffering events", async () => {
     const { send } = await openApi();
     const { headers, body } = await send("GET", "/v1/changes");
     expect(headers.get("X-Accel-Buffering")).toBe("no");
@@ -120,7 +120,7 @@ describe("the change feed over HTTP", () => {
     await body?.cancel();
   });
 
-  it("sends a reset if it cannot continue from a position", async () => {
+  it("the change feed sends a reset event if it cannot resume from a position", async () => {
     const { send, create } = await openApi();
     const { uuid } = await create({ a: 1 });
     const feed = eventsOf(await send("GET", "/v1/changes", undefined, { "Last-Event-ID": "nonsense" }));
@@ -131,7 +131,7 @@ describe("the change feed over HTTP", () => {
     await feed.cancel();
   });
 
-  it("ends with the replica", async () => {
+  it("the change feed ends when the replica closes", async () => {
     const { send, replica } = await openApi();
     const feed = eventsOf(await send("GET", "/v1/changes"));
     const ended = expect(feed.next()).rejects.toThrow("ended");
@@ -139,7 +139,7 @@ describe("the change feed over HTTP", () => {
     await ended;
   });
 
-  it("sends heartbeats while nothing changes", async () => {
+  it("the change feed sends heartbeats while nothing changes", async () => {
     const { send, create } = await openApi({}, { heartbeatIntervalMs: 5 });
     const response = await send("GET", "/v1/changes");
     const feed = eventsOf(response);
@@ -150,7 +150,7 @@ describe("the change feed over HTTP", () => {
     await feed.cancel();
   });
 
-  it("opens no feed for HEAD", async () => {
+  it("a HEAD request does not open a change feed", async () => {
     const { app, replica } = await openApi();
     let opened = 0;
     const { changes } = replica;
@@ -164,7 +164,7 @@ describe("the change feed over HTTP", () => {
 });
 
 describe("eventStream", () => {
-  it("reads its source only as fast as the client reads", async () => {
+  it("an event stream reads its source only as fast as the client reads", async () => {
     let taken = 0;
     let isEnded = false;
     async function* endless(): AsyncGenerator<number> {
@@ -192,7 +192,7 @@ describe("eventStream", () => {
     expect(isEnded).toBe(true);
   });
 
-  it("ends with the error of its source", async () => {
+  it("an event stream fails with the error of its source", async () => {
     const broken: AsyncIterable<string> = {
       [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(new Error("broken")) }),
     };

@@ -5,16 +5,17 @@ import { eventStream } from "../request/event-stream.js";
 import type { ApiContext } from "./api-context.js";
 
 /**
- * The change feed as server-sent events: `put` with the entry, `delete` with the uuid, and `reset` when the client has
- * to read everything again. The id of an event is its position. The feed continues after `Last-Event-ID`, or begins
- * now. It starts with an id, before any event.
+ * Serves the change feed as server-sent events: `put` with the entry, `delete` with the UUID, and `reset` when the
+ * client has to read everything again. Each event's ID is its position in the feed. The feed resumes after
+ * `Last-Event-ID` or starts now, and sends an ID before any event.
  */
 export const registerChangesRoute = (app: Hono, { replica, heartbeatIntervalMs }: ApiContext): void => {
   app.get("/v1/changes", ({ req }) => {
     // Nothing would ever read or cancel the body of a HEAD request.
     if (req.method === "HEAD") return new Response(null, { headers: HEADERS });
     const ended = new AbortController();
-    // An `EventSource` sends the header only when it connects again, and then the header is the later one.
+    // The header takes precedence, because an `EventSource` sends it only on reconnecting, when it is newer than the
+    // query.
     const after = req.header("Last-Event-ID") ?? req.query("after");
     const changes = replica.changes({ signal: ended.signal, ...(after && { after }) });
     const onEnd = (): void => ended.abort();
@@ -25,7 +26,7 @@ export const registerChangesRoute = (app: Hono, { replica, heartbeatIntervalMs }
 
 const HEADERS = {
   "Content-Type": "text/event-stream",
-  // Proxies would delay events to compress them, and nginx until some kilobytes have arrived.
+  // Without these headers, proxies delay events to compress them, and nginx buffers several kilobytes.
   "Cache-Control": "no-store, no-transform",
   "X-Accel-Buffering": "no",
   "Content-Encoding": "identity",

@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { ConflictJson, ConflictPageJson } from "../conflict/conflict-json.js";
 import { type ApiUnderTest, openApi, problemOf } from "../testing/api-under-test.js";
 
-/** Two nodes of one domain that made `left` and `right` while apart, and have synchronized since. */
+/** Creates two nodes of one domain that applied `left` and `right` while disconnected, and have since synchronised. */
 const apart = async (
   shared: Readonly<Record<string, unknown>>,
   left: (api: ApiUnderTest, uuid: string) => Promise<unknown>,
@@ -45,7 +45,7 @@ describe("references to a deleted entry", () => {
     connection.disconnect();
   };
 
-  /** Two nodes that both have a product and two orders of it. */
+  /** Creates two nodes that both have a product and two orders for it. */
   const openShop = async () => {
     const [a, b] = [await openApi({ attributes }), await openApi({ attributes })];
     const tea = (await a.create(ASSAM)).uuid as Uuid;
@@ -57,7 +57,7 @@ describe("references to a deleted entry", () => {
     return { a, b, tea, order, bringBack };
   };
 
-  it("say what it held, once in a page, and bring it back under its uuid", async () => {
+  it("a reference conflict includes the deleted entry once per page, and can restore it under its UUID", async () => {
     const { a, b, tea, order, bringBack } = await openShop();
     await deleted(b, tea);
     await meet(a, b);
@@ -73,7 +73,7 @@ describe("references to a deleted entry", () => {
     expect(await listed(b)).toEqual([]);
   });
 
-  it("give one entry whose counters count once where two nodes bring it back, also a second time", async () => {
+  it("restoring an entry on two nodes yields one entry without double-counting, even a second time", async () => {
     const { a, b, tea, bringBack } = await openShop();
     for (const stock of [9, 11]) {
       await deleted(a, tea);
@@ -92,7 +92,7 @@ describe("references to a deleted entry", () => {
     }
   });
 
-  it("bring back an update that lost to the deletion, which settles that too", async () => {
+  it("restoring a deleted entry also restores an update that lost to the deletion, and resolves that conflict", async () => {
     const { a, b, tea, bringBack } = await openShop();
     await deleted(a, tea);
     await b.replica.modify(tea, { stock: { increment: 3 } });
@@ -102,7 +102,7 @@ describe("references to a deleted entry", () => {
     expect(await listed(a)).toEqual([]);
   });
 
-  it("bring nothing back after the purge, and say why", async () => {
+  it("a purged entry cannot be restored, and the error says why", async () => {
     vi.useFakeTimers({ toFake: ["Date"] });
     onTestFinished(() => void vi.useRealTimers());
     const { a, b, tea, bringBack } = await openShop();
@@ -122,12 +122,12 @@ describe("references to a deleted entry", () => {
 });
 
 describe("/v1/conflicts", () => {
-  it("is empty without conflicts", async () => {
+  it("the conflict list is empty when there are no conflicts", async () => {
     const { send } = await openApi();
     expect(await (await send("GET", "/v1/conflicts")).json()).toEqual({ conflicts: [] });
   });
 
-  it("lists an overwrite on both nodes, and shows it by id", async () => {
+  it("lists an overwrite conflict on both nodes, and returns it by ID", async () => {
     const { a, b, uuid } = await apart({ title: "first" }, patched("by a"), patched("by b"));
     const [conflict] = await listed(a);
     expect(conflict).toEqual({
@@ -145,7 +145,7 @@ describe("/v1/conflicts", () => {
     expect(await (await b.send("GET", `/v1/conflicts/${conflict?.id}`)).json()).toEqual(conflict);
   });
 
-  it("shows a removed attribute as removed", async () => {
+  it("marks a conflict side that removed the attribute as removed", async () => {
     const { a } = await apart({ title: "first" }, patched("by a"), patched(null));
     const [conflict] = await listed(a);
     expect(conflict?.winner).toMatchObject({ removed: true });
@@ -161,7 +161,7 @@ describe("/v1/conflicts", () => {
     expect((await b.replica.get(uuid as Uuid))?.attributes).toEqual({ title: "by a" });
   });
 
-  it("shows changes that a deletion discarded, and restores them", async () => {
+  it("lists the changes that a deletion discarded, and restores them", async () => {
     const { a, b, uuid } = await apart({ title: "first", note: "kept" }, deleted, patched("changed"));
     const [conflict] = await listed(b);
     expect(conflict).toMatchObject({
@@ -176,7 +176,7 @@ describe("/v1/conflicts", () => {
     expect(await listed(b)).toEqual([]);
   });
 
-  it("shows one entry where a uuid was created twice", async () => {
+  it("merges two creations of the same UUID into one entry", async () => {
     const path = "/v1/entries/3f2b8c1e-9d4a-4e6f-8a7b-5c0d1e2f3a4b";
     const put = (attributes: object) => (api: ApiUnderTest) => api.send("PUT", path, { attributes });
     const { a } = await apart({}, put({ title: "earlier", note: "kept" }), put({ title: "later" }));
@@ -188,7 +188,7 @@ describe("/v1/conflicts", () => {
     expect(entries).toHaveLength(2);
   });
 
-  it("settles all that one write has overwritten by their cause", async () => {
+  it("resolves all conflicts from one write by their cause", async () => {
     const both = (text: string) => (api: ApiUnderTest, uuid: string) =>
       api.send("PATCH", `/v1/entries/${uuid}`, { attributes: { title: text, note: text } });
     const { a, uuid } = await apart({ title: "first" }, both("a"), both("b"));
@@ -201,7 +201,7 @@ describe("/v1/conflicts", () => {
     expect((await a.replica.get(uuid as Uuid))?.attributes).toEqual({ title: "a", note: "a" });
   });
 
-  it("comes in pages", async () => {
+  it("paginates the conflict list", async () => {
     const both = (text: string) => (api: ApiUnderTest, uuid: string) =>
       api.send("PATCH", `/v1/entries/${uuid}`, { attributes: { title: text, note: text } });
     const { a } = await apart({ title: "first" }, both("a"), both("b"));
@@ -221,12 +221,12 @@ describe("/v1/conflicts", () => {
     ["GET", "/v1/conflicts?limit=0", undefined, 400, "invalid_parameter"],
     ["GET", "/v1/conflicts?kind=x", undefined, 400, "invalid_parameter"],
     ["DELETE", "/v1/conflicts", undefined, 405, "method_not_allowed"],
-  ])("%s %s with %j answers %i %s", async (method, path, body, status, code) => {
+  ])("%s %s with %j responds with %i %s", async (method, path, body, status, code) => {
     const { send } = await openApi();
     expect(await problemOf(await send(method, path, body))).toMatchObject({ status, code });
   });
 
-  it("refuses an unknown loser", async () => {
+  it("rejects a resolution with a loser index that does not exist", async () => {
     const { a, uuid } = await apart({ title: "first" }, patched("by a"), patched("by b"));
     const body = { action: "keep-loser", loser: 1 };
     expect(await problemOf(await a.send("POST", `/v1/conflicts/overwrite.${uuid}.title/resolve`, body))).toMatchObject({

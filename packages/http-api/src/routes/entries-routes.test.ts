@@ -30,7 +30,7 @@ const fill = async ({ replica }: ApiUnderTest, count: number, text = ""): Promis
 };
 
 describe("listing", () => {
-  it("returns every entry once in the order of the uuids, whatever the page size", async () => {
+  it("returns every entry once in UUID order, whatever the page size", async () => {
     const api = await openApi();
     await fill(api, 45);
     const pages = await listAll(api, { limit: "10" });
@@ -42,7 +42,7 @@ describe("listing", () => {
     expect((await list(api, {})).next).toBeUndefined();
   });
 
-  it("filters", async () => {
+  it("lists only the entries that match a filter", async () => {
     const api = await openApi();
     await fill(api, 30);
     const pages = await listAll(api, { filter: "odd eq true and number lt 20", limit: "3" });
@@ -50,7 +50,7 @@ describe("listing", () => {
     expect(numbers.sort((left, right) => left - right)).toEqual([1, 3, 5, 7, 9, 11, 13, 15, 17, 19]);
   });
 
-  it("searches all values for words, also beside a filter, and in an export", async () => {
+  it("searches all values for words, including with a filter and in an export", async () => {
     const api = await openApi();
     for (const name of ["Zoë Grün", "Zoe Blau", "Ann Grün"]) await api.replica.create({ name, size: name.length });
     const found = async (parameters: Readonly<Record<string, string>>): Promise<unknown[]> =>
@@ -68,7 +68,7 @@ describe("listing", () => {
     ).toEqual(["Ann Grün"]);
   });
 
-  it("reads only entries from an index if a part of the filter is indexed", async () => {
+  it("uses an index if part of the filter is indexed", async () => {
     const api = await openApi({ attributes: { number: { index: true } } });
     await fill(api, 300);
     const [all, find] = [vi.spyOn(api.replica, "list"), vi.spyOn(api.replica, "find")];
@@ -81,7 +81,7 @@ describe("listing", () => {
     expect([all.mock.calls.length > 0, find.mock.calls.length]).toEqual([true, 2]);
   });
 
-  it("reads all entries if the index has disappeared meanwhile", async () => {
+  it("falls back to a full scan if the index has been removed", async () => {
     const api = await openApi({ attributes: { number: { index: true } } });
     await fill(api, 3);
     vi.spyOn(api.replica, "find").mockRejectedValue(new ReplicaError("not_indexed", "no more"));
@@ -118,7 +118,7 @@ describe("listing", () => {
       });
   });
 
-  it("ends a page of large entries early", async () => {
+  it("ends a page early if its entries are large", async () => {
     const api = await openApi();
     await fill(api, 40, "x".repeat(1_000));
     const page = async (cursor?: string): Promise<Page> => {
@@ -147,12 +147,12 @@ describe("listing", () => {
     ["cursor=0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f", "invalid_cursor"],
     ["filter=title", "invalid_filter"],
     ["filter=", "invalid_filter"],
-  ])("refuses ?%s", async (query, code) => {
+  ])("rejects the query ?%s", async (query, code) => {
     const { send } = await openApi();
     expect(await problemOf(await send("GET", `/v1/entries?${query}`))).toMatchObject({ status: 400, code });
   });
 
-  it("reports the position of a mistake in a filter", async () => {
+  it("reports the position of a syntax error in a filter", async () => {
     const { send } = await openApi();
     const problem = await problemOf(await send("GET", `/v1/entries?filter=${encodeURIComponent('a eq "x" nor b pr')}`));
     expect(problem).toMatchObject({ code: "invalid_filter", position: 10 });

@@ -27,7 +27,7 @@ export const registerEntriesRoutes = (app: Hono, { replica, bodyBytesMax }: ApiC
   });
 };
 
-/** Those that are there, in the order in which they were asked for. */
+/** Responds with the requested entries that exist, in the requested order. */
 const entriesResponse = async (replica: Replica, text: string, hasOthers: boolean): Promise<Response> => {
   if (hasOthers) throw invalidParameter("uuids is given without other parameters");
   const uuids = text.split(",").map(uuidParameter);

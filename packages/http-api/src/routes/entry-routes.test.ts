@@ -8,7 +8,7 @@ const TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z$/;
 const WRITTEN = { at: expect.stringMatching(TIME), server: expect.any(String) };
 
 describe("an entry over HTTP", () => {
-  it("is created, read and deleted", async () => {
+  it("creates, reads and deletes an entry over HTTP", async () => {
     const { send } = await openApi();
     const created = await send("POST", "/v1/entries", { attributes: { title: "hello", tags: ["a", "b"] } });
     expect(created.status).toBe(201);
@@ -54,7 +54,7 @@ describe("an entry over HTTP", () => {
     expect(await (await send("GET", path)).json()).toMatchObject({ attributes: { title: "again" } });
   });
 
-  it("is missing before its creation", async () => {
+  it("responds with 404 for an entry that was never created", async () => {
     const { send } = await openApi();
     const path = `/v1/entries/${randomUUID()}`;
     for (const [method, body] of [
@@ -69,7 +69,7 @@ describe("an entry over HTTP", () => {
     });
   });
 
-  it("is created once under a uuid from the client, in small or capital letters", async () => {
+  it("creates an entry only once under a client-supplied UUID, in upper or lower case", async () => {
     const { send } = await openApi();
     const uuid = randomUUID();
     const created = await send("POST", "/v1/entries", { uuid: uuid.toUpperCase(), attributes: { a: 1 } });
@@ -81,7 +81,7 @@ describe("an entry over HTTP", () => {
     expect((await send("GET", `/v1/entries/${uuid.toUpperCase()}`)).status).toBe(200);
   });
 
-  it("is replaced completely by PUT, or created if it is missing", async () => {
+  it("PUT replaces an entry completely, or creates it if it is missing", async () => {
     const { send } = await openApi();
     const path = `/v1/entries/${randomUUID()}`;
     const created = await send("PUT", path, { attributes: { title: "a", gone: true } });
@@ -91,7 +91,7 @@ describe("an entry over HTTP", () => {
     expect(((await replaced.json()) as EntryJson).attributes).toEqual({ title: "b" });
   });
 
-  it("can be sent back as it was read", async () => {
+  it("accepts an entry that is sent back exactly as it was read", async () => {
     const { send, create } = await openApi();
     const entry = await create({ title: "a" });
     const sent = { ...entry, attributes: { ...entry.attributes, title: "b" } };
@@ -101,7 +101,7 @@ describe("an entry over HTTP", () => {
     expect(await problemOf(other)).toMatchObject({ code: "invalid_body" });
   });
 
-  it("takes a merge patch: null removes, objects merge, other values replace", async () => {
+  it("PATCH removes null attributes, merges objects, and replaces other values", async () => {
     const { send, create } = await openApi();
     const { uuid } = await create({ title: "a", gone: 1, kept: [1], place: { city: "Bern", zip: 3000 } });
     const path = `/v1/entries/${uuid}`;
@@ -125,7 +125,7 @@ describe("an entry over HTTP", () => {
     expect(nested).toMatchObject({ status: 422, code: "invalid_body", pointer: "/attributes/list/1/a" });
   });
 
-  it("is modified by element, depending on the merge kind", async () => {
+  it("modifies an attribute element by element, according to its merge type", async () => {
     const { send, create } = await openApi({
       attributes: { tags: { merge: "set" }, settings: { merge: "map" }, hits: { merge: "counter" } },
     });
@@ -150,7 +150,7 @@ describe("an entry over HTTP", () => {
     expect(await problemOf(wrong)).toMatchObject({ status: 422, code: "invalid_change" });
   });
 
-  it("keeps bytes, large integers and dangerous names", async () => {
+  it("preserves bytes, large integers and names such as __proto__", async () => {
     const { send, create } = await openApi();
     const attributes = {
       bytes: { $bytes: "AAEC/w==" },
@@ -171,7 +171,7 @@ describe("an entry over HTTP", () => {
     expect(({} as Record<string, unknown>).polluted).toBeUndefined();
   });
 
-  it("comes with a token that covers everything the node has seen", async () => {
+  it("a write returns a token that covers everything the node has seen", async () => {
     const { send, replica } = await openApi();
     const token = (await send("POST", "/v1/entries", { attributes: { a: 1 } })).headers.get("Concordat-Token");
     const bytes = Buffer.from(token ?? "", "base64url");

@@ -20,7 +20,7 @@ import { Replacement, readEntryBody, SeenShape, seenFromJson } from "./entry-bod
 
 const PATH = "/v1/entries/:uuid";
 
-/** Valibot's objects accept an empty array. */
+/** This check is needed because Valibot's object schemas accept an empty array. */
 const AnyObject = v.custom<JsonObject>(isJsonObject, "must be an object");
 const EntryPatch = v.strictObject({ attributes: v.optional(attributesOf("Patch")) });
 const EntryChanges = v.strictObject({ attributes: attributesOf("Change"), seen: SeenShape });
@@ -52,7 +52,7 @@ export const registerEntryRoutes = (app: Hono, { replica, bodyBytesMax }: ApiCon
   app.patch(PATH, async (context) => {
     const target = targetOf(context);
     const body = await readJsonBody(context, bodyBytesMax, ["application/merge-patch+json", "application/json"]);
-    // `{}` changes nothing (RFC 7396).
+    // An empty patch is valid and changes nothing (RFC 7396).
     const { attributes = {} } = parseShape(EntryPatch, parseShape(AnyObject, body));
     return writeEntry(replica, { op: "patch", ...target, attributes, pointer: "/attributes" });
   });

@@ -29,7 +29,7 @@ it("reports the status of a node without partners", async () => {
   expect((await send("GET", "/readyz")).status).toBe(200);
 });
 
-it("reports that nothing was pulled yet", async () => {
+it("a new node reports that it has not pulled anything yet", async () => {
   const { send } = await openApi({ partners: [unreachable] });
   const response = await send("GET", "/readyz");
   expect(response.status).toBe(503);
@@ -43,7 +43,7 @@ it("reports that nothing was pulled yet", async () => {
     .toBe("unreachable");
 });
 
-it("is not ready, and serves, while the program is about to end", async () => {
+it("reports not ready but keeps serving while the application shuts down", async () => {
   const { send, create } = await openApi({}, { isStopping: () => true });
   const response = await send("GET", "/readyz");
   expect(response.status).toBe(503);

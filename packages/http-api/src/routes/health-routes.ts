@@ -6,7 +6,7 @@ const NEVER_STORED = { "Cache-Control": "no-store" };
 
 const METRICS_CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-/** Status for operators, liveness for supervisors, readiness for load balancers, metrics for Prometheus. */
+/** Registers the status, liveness, readiness and metrics routes. */
 export const registerHealthRoutes = (app: Hono, { replica, status, isStopping, metrics }: ApiContext): void => {
   app.get("/v1/status", () => Response.json(status(), { headers: NEVER_STORED }));
   if (metrics) {
@@ -18,7 +18,7 @@ export const registerHealthRoutes = (app: Hono, { replica, status, isStopping, m
   app.get("/livez", () => Response.json({ live: true }, { headers: NEVER_STORED }));
   app.get("/readyz", () => {
     const current = status();
-    // The status that a program provides may have no conditions.
+    // A status that an application provides may have no conditions.
     const known = current.conditions ? readinessFrom(current) : readinessOf(replica.status());
     const readiness = isStopping() ? { ready: false, reasons: ["the node is stopping"] } : known;
     return Response.json(readiness, { status: readiness.ready ? 200 : 503, headers: NEVER_STORED });

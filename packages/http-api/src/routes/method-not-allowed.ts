@@ -1,11 +1,14 @@
 import { Problem } from "@concordat/json";
 import type { Hono } from "hono";
 
-/** Answers 405 with `Allow` if a path exists, but not for this method. Call this after registering all routes. */
+/**
+ * Responds with 405 and an `Allow` header if a path exists but does not support the method. Call this after registering
+ * all routes.
+ */
 export const refuseOtherMethods = (app: Hono): void => {
   const methodsByPath = new Map<string, Set<string>>();
   for (const { path, method } of app.routes) {
-    // Middleware, which applies to every method.
+    // Skip middleware, which is registered for every method.
     if (method === "ALL") continue;
     const methods = methodsByPath.get(path) ?? new Set();
     methodsByPath.set(path, methods.add(method));

@@ -31,7 +31,7 @@ describe("preconditions", () => {
     expect((await send("GET", path)).headers.get("ETag")).not.toBe(current);
   });
 
-  it("restrict PUT to creating or to replacing", async () => {
+  it("preconditions restrict PUT to only creating or only replacing", async () => {
     const { send } = await openApi();
     const path = `/v1/entries/${randomUUID()}`;
     const body = { attributes: { a: 1 } };
@@ -41,7 +41,7 @@ describe("preconditions", () => {
     expect((await send("PUT", path, body, { "If-Match": "*" })).status).toBe(200);
   });
 
-  it("do not hide that an entry is missing", async () => {
+  it("preconditions do not hide that an entry is missing", async () => {
     const { send, create } = await openApi();
     const headers = { "If-Match": '"0000000000000000"' };
     const absent = `/v1/entries/${randomUUID()}`;
@@ -52,7 +52,7 @@ describe("preconditions", () => {
     expect(await problemOf(put)).toMatchObject({ status: 410 });
   });
 
-  it("save a reader from loading the same version again", async () => {
+  it("If-None-Match responds with 304 for an unchanged entry", async () => {
     const { send, create } = await openApi();
     const path = `/v1/entries/${(await create({ a: 1 })).uuid}`;
     const tag = (await send("GET", path)).headers.get("ETag") ?? "";
@@ -62,7 +62,7 @@ describe("preconditions", () => {
     expect(await problemOf(await send("GET", path, undefined, { "If-Match": '"x"' }))).toMatchObject({ status: 412 });
   });
 
-  it("recognize an entry with hidden values, and one whose visible values have changed", async () => {
+  it("preconditions work with hidden values, and detect a change in the visible values", async () => {
     const { send, create } = await openApi({ attributes: { owner: { reference: true } } });
     const owner = await create({ name: "owner" });
     const path = `/v1/entries/${(await create({ title: "report", owner: owner.uuid })).uuid}`;
@@ -87,7 +87,7 @@ describe("preconditions", () => {
     expect(await problemOf(stale)).toMatchObject({ status: 412 });
   });
 
-  it("let only one of two writers succeed", async () => {
+  it("If-Match lets only one of two concurrent writers succeed", async () => {
     const { send, create } = await openApi();
     const path = `/v1/entries/${(await create({ a: 1 })).uuid}`;
     const tag = (await send("GET", path)).headers.get("ETag") ?? "";

@@ -7,7 +7,7 @@ import { openApi, problemOf } from "../testing/api-under-test.js";
 const VALID = { attributes: { a: 1 } };
 
 describe("problems", () => {
-  it("name unknown paths and wrong methods", async () => {
+  it("returns a problem for an unknown path or an unsupported method", async () => {
     const { send } = await openApi();
     expect(await problemOf(await send("GET", "/v2/entries"))).toMatchObject({ status: 404, code: "route_not_found" });
     const put = await send("PUT", "/v1/entries", VALID);
@@ -18,7 +18,7 @@ describe("problems", () => {
     expect((await send("DELETE", "/v1/status")).status).toBe(405);
   });
 
-  it("remain problems if the API is mounted beside other routes", async () => {
+  it("returns problem+json even if the API is mounted alongside other routes", async () => {
     const { app } = await openApi();
     const outer = new Hono().get("/other", (context) => context.text("other")).route("/", app);
     expect(await (await outer.request("/other")).text()).toBe("other");
@@ -27,7 +27,7 @@ describe("problems", () => {
     expect(await problemOf(await outer.request("/v1/entries/1"))).toMatchObject({ status: 400, code: "invalid_uuid" });
   });
 
-  it("report an invalid uuid", async () => {
+  it("returns a problem for an invalid UUID", async () => {
     const { send } = await openApi();
     expect(await problemOf(await send("GET", "/v1/entries/17"))).toMatchObject({ status: 400, code: "invalid_uuid" });
   });
@@ -37,14 +37,14 @@ describe("problems", () => {
     ["application/x-www-form-urlencoded", "POST"],
     ["application/json; charset=latin1", "POST"],
     ["application/merge-patch+json", "POST"],
-  ])("refuse %s", async (type, method) => {
+  ])("rejects the media type %s", async (type, method) => {
     const { send } = await openApi();
     const response = await send(method, "/v1/entries", VALID, { "Content-Type": type });
     expect(response.headers.get("Accept")).toBe("application/json");
     expect(await problemOf(response)).toMatchObject({ status: 415, code: "unsupported_media_type" });
   });
 
-  it("refuse a compressed body", async () => {
+  it("rejects a compressed request body", async () => {
     const { send } = await openApi();
     const response = await send("POST", "/v1/entries", VALID, { "Content-Encoding": "gzip" });
     expect(response.headers.get("Accept-Encoding")).toBe("identity");
@@ -52,7 +52,7 @@ describe("problems", () => {
     expect((await send("POST", "/v1/entries", VALID, { "Content-Encoding": "identity" })).status).toBe(201);
   });
 
-  it("accept every media type for JSON", async () => {
+  it("accepts every supported JSON media type", async () => {
     const { send } = await openApi();
     for (const type of ["application/json", "Application/JSON; charset=UTF-8", 'application/json;charset="utf-8"']) {
       expect((await send("POST", "/v1/entries", VALID, { "Content-Type": type })).status).toBe(201);
@@ -75,13 +75,13 @@ describe("problems", () => {
     ['"x"', 422, "invalid_body", { pointer: "" }],
     ['{"uuid": "x", "attributes": {}}', 422, "invalid_body", { pointer: "/uuid" }],
     [`{"attributes": {"a": ${"[".repeat(30)}${"]".repeat(30)}}}`, 422, "invalid_change", {}],
-  ])("refuse the body %s", async (body, status, code, members) => {
+  ])("rejects the request body %s", async (body, status, code, members) => {
     const { send, replica } = await openApi();
     expect(await problemOf(await send("POST", "/v1/entries", body))).toMatchObject({ status, code, ...members });
     expect(replica.status().totals.liveEntries).toBe(0);
   });
 
-  it("refuse a body that is not UTF-8", async () => {
+  it("rejects a request body that is not UTF-8", async () => {
     const { app } = await openApi();
     const body = new Uint8Array([...Buffer.from('{"attributes":{"a":"'), 0xff, ...Buffer.from('"}}')]);
     const headers = { "Content-Type": "application/json" };
@@ -89,14 +89,14 @@ describe("problems", () => {
     expect(await problemOf(response)).toMatchObject({ status: 400, code: "malformed_json" });
   });
 
-  it("refuse an address with letters of another encoding, which would find nothing", async () => {
+  it("rejects a URL whose percent-escapes are not UTF-8", async () => {
     const { send } = await openApi();
     const filter = (letter: string): string => `/v1/entries?filter=name%20eq%20%22M${letter}ller%22`;
     expect((await send("GET", filter("%C3%BC"))).status).toBe(200);
     expect(await problemOf(await send("GET", filter("%FC")))).toMatchObject({ status: 400, code: "malformed_request" });
   });
 
-  it("refuse a body over the limit, announced or not", async () => {
+  it("rejects a body over the size limit, with or without Content-Length", async () => {
     const { app, send } = await openApi({}, { bodyBytesMax: 1_000 });
     const large = { attributes: { a: "x".repeat(2_000) } };
     const announced = await send("POST", "/v1/entries", large, { "Content-Length": "2030" });
@@ -119,7 +119,7 @@ describe("problems", () => {
     expect(sent).toBeLessThan(2_000);
   });
 
-  it("distinguish an interrupted body from a failure of the node", async () => {
+  it("does not log an interrupted request body as a server error", async () => {
     const { app, errors } = await openApi();
     const broken = new ReadableStream<Uint8Array>({ pull: (controller) => controller.error(new Error("reset")) });
     const headers = { "Content-Type": "application/json" };
@@ -133,13 +133,13 @@ describe("problems", () => {
     expect(errors).toEqual([]);
   });
 
-  it("refuse an entry over the limit", async () => {
+  it("rejects an entry over the size limit", async () => {
     const { send } = await openApi();
     const response = await send("POST", "/v1/entries", { attributes: { a: "x".repeat(5 * 1024 * 1024) } });
     expect(await problemOf(response)).toMatchObject({ status: 413, code: "entry_too_large" });
   });
 
-  it("report full storage, and when to retry", async () => {
+  it("reports full storage with a Retry-After header", async () => {
     let isFull = false;
     const storage = faultyStorage(memoryStorage(), ({ operation }) =>
       isFull && operation === "commit" ? { kind: "error", code: "store_full" } : undefined,
@@ -154,7 +154,7 @@ describe("problems", () => {
     expect((await send("POST", "/v1/entries", VALID)).status).toBe(201);
   });
 
-  it("hide the details of an internal failure, which are logged", async () => {
+  it("logs an internal error but hides its details from the client", async () => {
     let isBroken = false;
     const storage = faultyStorage(memoryStorage(), ({ operation }) =>
       isBroken && operation === "commit" ? { kind: "error", code: "store_io" } : undefined,
@@ -168,7 +168,7 @@ describe("problems", () => {
     expect(errors).toEqual(["http_request_failed"]);
   });
 
-  it("refuse all writes on a read-only node, but no reads", async () => {
+  it("a read-only node rejects all writes but still serves reads", async () => {
     const { send, create, replica } = await openApi();
     const { uuid } = await create({ a: 1 });
     replica.adjust({ readOnly: true });
@@ -191,7 +191,7 @@ describe("problems", () => {
     expect((await send("DELETE", path)).status).toBe(204);
   });
 
-  it("answer 503 once the replica is closed", async () => {
+  it("responds with 503 once the replica is closed", async () => {
     const { send, replica } = await openApi();
     await replica.close();
     const response = await send("POST", "/v1/entries", VALID);

@@ -7,7 +7,7 @@ import { type ApiUnderTest, openApi, problemOf } from "../testing/api-under-test
 const json = async <T>({ send }: ApiUnderTest, path: string): Promise<T> =>
   (await (await send("GET", path)).json()) as T;
 
-/** The sums of all pages. */
+/** Adds up the counts from all pages. */
 const kindsOf = async (api: ApiUnderTest): Promise<Omit<KindPageJson, "kinds"> & { kinds: object; pages: number }> => {
   const kinds: Record<string, number> = {};
   let [unnamed, searched, pages] = [0, 0, 0];
@@ -27,7 +27,7 @@ const createKinds = ({ replica }: ApiUnderTest, kinds: readonly unknown[]) =>
   });
 
 describe("GET /v1/schema", () => {
-  it("has the rules in their order", async () => {
+  it("returns the attribute settings in schema order", async () => {
     const attributes: Schema = {
       title: { ordered: true, required: true },
       tags: { merge: "set", reference: false },
@@ -47,7 +47,7 @@ describe("GET /v1/schema", () => {
   });
 });
 
-it("orders are saved by their number, and added up by customer", async () => {
+it("upserts orders by their number, and sums them by customer", async () => {
   const order = { number: { type: "integer", unique: true }, total: { type: "number" }, customer: {} } as const;
   const api = await openApi({ kinds: defineKinds({ order }) });
   const save = (attributes: object, more: object = {}) =>
@@ -70,7 +70,7 @@ it("orders are saved by their number, and added up by customer", async () => {
   expect((await save({ number: 1 }, { kind: "invoice" })).status).toBe(422);
 });
 
-it("a filter finds what the kinds of the program show: defaults, and values under new names", async () => {
+it("a filter matches the defaults and renamed attributes of declared kinds", async () => {
   const kinds = defineKinds({
     order: {
       status: { type: "string", default: "open" },
@@ -95,13 +95,13 @@ describe("GET /v1/kinds", () => {
   it.each<[string, Schema]>([
     ["all entries", {}],
     ["an index", { kind: { ordered: true } }],
-  ])("counts %s", async (_, attributes) => {
+  ])("counts the entries of each kind %s", async (_, attributes) => {
     const api = await openApi({ attributes });
     await createKinds(api, some);
     expect(await kindsOf(api)).toEqual(counted);
   });
 
-  it("counts many entries a part at a time, and many kinds as well", async () => {
+  it("paginates the counts when there are many entries or many kinds", async () => {
     const api = await openApi();
     await createKinds(
       api,
@@ -112,13 +112,13 @@ describe("GET /v1/kinds", () => {
   });
 });
 
-describe("kinds that a program declares", () => {
+describe("kinds that an application declares", () => {
   const kinds = defineKinds({
     product: { sku: { type: "string", required: true } },
     order: { product: { reference: "product", stored: "item" }, at: { type: "integer", ordered: true } },
   });
 
-  it("are listed from their own rows, by the names in entries", async () => {
+  it("lists a declared kind from its own indexes, using the stored attribute names", async () => {
     const api = await openApi({ kinds });
     const { uuid: product } = await api.create({ kind: "product", sku: "T1" });
     for (let at = 0; at < 40; at += 1) await api.create({ kind: "order", at, ...(at % 2 && { item: product }) });
@@ -150,7 +150,7 @@ describe("kinds that a program declares", () => {
     });
   });
 
-  it("have problems by the names in entries, too", async () => {
+  it("reports problems in a declared kind using the stored attribute names", async () => {
     const mail = { type: "string", unique: true, stored: "email" } as const;
     const api = await openApi({ kinds: defineKinds({ user: { mail } }) });
     await api.create({ kind: "user", email: "a" });
@@ -163,7 +163,7 @@ describe("kinds that a program declares", () => {
 });
 
 describe("GET /v1/export", () => {
-  it("has the entries that match a filter, one a line", async () => {
+  it("exports the entries that match a filter, one per line", async () => {
     const api = await openApi();
     await createKinds(api, ["order", "product", "order"]);
     const lines = async (query: string): Promise<readonly EntryJson[]> =>
@@ -180,7 +180,7 @@ describe("GET /v1/export", () => {
 });
 
 describe("one entry", () => {
-  it("says when and where each value was written, and can be written back", async () => {
+  it("a single entry says when and where each value was written, and can be written back", async () => {
     const api = await openApi();
     const { uuid, createdAt } = await api.create({ title: "x", floor: 1 });
     const { modifiedAt } = (await (
@@ -192,7 +192,7 @@ describe("one entry", () => {
     expect((await api.send("PUT", `/v1/entries/${uuid}`, entry)).status).toBe(200);
   });
 
-  it("has its own conflicts", async () => {
+  it("lists the conflicts of a single entry", async () => {
     const api = await openApi({ attributes: { owner: { reference: true } } });
     const { uuid: target } = await api.create({});
     const [{ uuid }] = [await api.create({ owner: target }), await api.create({ owner: target })];
@@ -203,7 +203,7 @@ describe("one entry", () => {
   });
 });
 
-it("several entries are read at once, in the order in which they were asked for", async () => {
+it("reads several entries at once, in the requested order", async () => {
   const api = await openApi();
   const [a, b, c] = [await api.create({ n: 1 }), await api.create({ n: 2 }), await api.create({ n: 3 })];
   await api.replica.delete(b.uuid as never);
@@ -214,7 +214,7 @@ it("several entries are read at once, in the order in which they were asked for"
   expect(await problemOf(await read(`${a.uuid}&limit=5`))).toMatchObject({ code: "invalid_parameter" });
 });
 
-it("a filtered page says how many entries it compared", async () => {
+it("a filtered page reports how many entries were searched", async () => {
   const api = await openApi();
   await createKinds(api, ["order", "product", "order"]);
   const page = await json(api, `/v1/entries?filter=${encodeURIComponent('kind eq "none"')}`);

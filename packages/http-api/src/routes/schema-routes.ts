@@ -7,7 +7,7 @@ import { filterOf } from "../filter/filter-parameter.js";
 import { queryOf } from "../request/query-parameters.js";
 import type { ApiContext } from "./api-context.js";
 
-/** What there is in the database as a whole: rules, kinds, and everything as lines. */
+/** Registers the routes that describe the whole database: the schema, kinds, totals and the export. */
 export const registerSchemaRoutes = (app: Hono, { replica }: ApiContext): void => {
   app.get("/v1/schema", () => Response.json(schemaToJson(replica)));
   app.get("/v1/kinds", async (context) => Response.json(await kindPage(replica, queryOf(context, "cursor").cursor)));

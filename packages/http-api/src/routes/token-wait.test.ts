@@ -11,14 +11,14 @@ const written = async ({ send }: Awaited<ReturnType<typeof openApi>>, title = "h
 };
 
 describe("Concordat-Wait", () => {
-  it("answers immediately if this node made the write", async () => {
+  it("Concordat-Wait responds immediately if this node made the write", async () => {
     const api = await openApi();
     const { uuid, token } = await written(api);
     const response = await api.send("GET", `/v1/entries/${uuid}`, undefined, { "Concordat-Wait": token });
     expect(response.status).toBe(200);
   });
 
-  it("waits for a write on another node, and then returns it", async () => {
+  it("Concordat-Wait waits for a write from another node, and then returns it", async () => {
     const [a, b] = [await openApi(), await openApi()];
     const { uuid, token } = await written(a);
     const reading = b.send("GET", `/v1/entries/${uuid}`, undefined, { "Concordat-Wait": token });
@@ -28,7 +28,7 @@ describe("Concordat-Wait", () => {
     expect(await response.json()).toMatchObject({ uuid, attributes: { title: "hello" } });
   });
 
-  it("also applies to lists, conflicts and writes", async () => {
+  it("Concordat-Wait also applies to lists, conflicts and writes", async () => {
     const [a, b] = [await openApi(), await openApi()];
     const { token } = await written(a);
     const headers = { "Concordat-Wait": token, "Concordat-Wait-Timeout": "0" };
@@ -40,7 +40,7 @@ describe("Concordat-Wait", () => {
     expect((await b.replica.list()).entries).toEqual([]);
   });
 
-  it("answers 504 after the timeout, with the missing changes and the time to retry", async () => {
+  it("Concordat-Wait responds with 504 after the timeout, listing the missing changes and when to retry", async () => {
     const [a, b] = [await openApi(), await openApi()];
     const { uuid, token } = await written(a);
     const headers = { "Concordat-Wait": token, "Concordat-Wait-Timeout": "0.05" };
@@ -51,13 +51,13 @@ describe("Concordat-Wait", () => {
     expect(problem.detail).toContain(a.replica.serverUuid);
   });
 
-  it.each(["nonsense", "", "AAAA", "AQ==", "é"])("refuses %j as a token", async (token) => {
+  it.each(["nonsense", "", "AAAA", "AQ==", "é"])("rejects %j as a consistency token", async (token) => {
     const { send } = await openApi();
     const response = await send("GET", "/v1/entries", undefined, { "Concordat-Wait": token });
     expect(await problemOf(response)).toMatchObject({ status: 400, code: "invalid_token" });
   });
 
-  it.each(["-1", "61", "soon", "1e3", ""])("refuses a timeout of %j", async (timeout) => {
+  it.each(["-1", "61", "soon", "1e3", ""])("rejects a wait timeout of %j", async (timeout) => {
     const api = await openApi();
     const { token } = await written(api);
     const headers = { "Concordat-Wait": token, "Concordat-Wait-Timeout": timeout };
@@ -77,7 +77,7 @@ describe("Concordat-Wait", () => {
     expect((await reading).status).toBe(504);
   });
 
-  it("answers 503 if the node closes meanwhile", async () => {
+  it("Concordat-Wait responds with 503 if the node closes during the wait", async () => {
     const a = await openApi();
     const { token } = await written(a);
     const b = await openApi();
@@ -87,7 +87,7 @@ describe("Concordat-Wait", () => {
     expect(await problemOf(await reading)).toMatchObject({ status: 503, code: "shutting_down" });
   });
 
-  it("succeeds on a node that was refreshed after the write", async () => {
+  it("Concordat-Wait succeeds on a node that was refreshed after the write", async () => {
     const a = await openReplica({ storage: memoryStorage() });
     onTestFinished(() => a.close());
     await a.create({ title: "hello" });

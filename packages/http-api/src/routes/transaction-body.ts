@@ -94,7 +94,7 @@ const Body = v.strictObject({
   ),
 });
 
-/** @throws Problem with the index of the invalid operation */
+/** Parses the operations of a transaction. Throws a `Problem` with the index of the first invalid operation. */
 export const parseTransactionBody = (body: Json): EntryOperation[] =>
   parseShape(Body, body).operations.map((json, index) => {
     try {
@@ -104,7 +104,10 @@ export const parseTransactionBody = (body: Json): EntryOperation[] =>
     }
   });
 
-/** Takes what an import mostly sends, a replacement by plain values, without the time that the shapes take. */
+/**
+ * The fast path for a `put` with only primitive values, which is common in bulk loads. It skips schema validation of
+ * the request.
+ */
 const plainPut = (json: Json): EntryOperation | undefined => {
   if (!isJsonObject(json) || json.op !== "put" || Object.keys(json).length !== 3) return undefined;
   const { op, uuid, attributes } = json;

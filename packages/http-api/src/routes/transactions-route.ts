@@ -6,7 +6,9 @@ import { readJsonBody } from "../request/request-body.js";
 import type { ApiContext } from "./api-context.js";
 import { parseTransactionBody } from "./transaction-body.js";
 
-/** Applies several writes in one transaction. Each sees the results of those before it. */
+/**
+ * Registers the route that applies several writes in one transaction. Each write sees the results of the previous ones.
+ */
 export const registerTransactionsRoute = (app: Hono, { replica, bodyBytesMax }: ApiContext): void => {
   app.post("/v1/transactions", async (context) => {
     const operations = parseTransactionBody(await readJsonBody(context, bodyBytesMax));
@@ -33,7 +35,10 @@ const applyAll = async (
   for (const [index, operation] of operations.entries()) results.push(await applyAt(transaction, operation, index));
 };
 
-/** Constraints are checked at the end. Then the last operation that wrote the entry in the error is at fault. */
+/**
+ * Attributes a constraint error to the last operation that wrote the offending entry, because constraints are checked
+ * only at commit.
+ */
 const placed = (error: unknown, results: readonly OperationResult[]): unknown => {
   if (!(error instanceof ReplicaError) || error.entry === undefined) return error;
   return problemOfError(error).with({ operation: results.findLastIndex(({ uuid }) => uuid === error.entry) });

@@ -15,7 +15,7 @@ const words = defineMergeKind<readonly string[]>({
   decode: (encoded) => encoded as readonly string[],
 });
 
-/** Writes within one millisecond are in random order. */
+/** Matches versions in any order, because writes within one millisecond are ordered randomly. */
 const unread = (...versions: readonly (readonly string[])[]) => ({
   words: { merge: "example.com/words", versions: expect.arrayContaining([...versions]) },
 });
@@ -24,7 +24,7 @@ const UNREAD = unread(["a"], ["b"]);
 
 interface Meeting {
   readonly api: ApiUnderTest;
-  /** A program of the same domain that knows the kind. */
+  /** An application in the same domain that knows the merge type. */
   readonly knowing: Replica;
   readonly uuid: Uuid;
   readonly path: string;
@@ -32,13 +32,13 @@ interface Meeting {
 
 const exchange = async (left: Replica, right: Replica): Promise<void> => {
   const connection = connect(left, right);
-  // An empty replica first takes the content of the other one, and changes its server uuid.
+  // An empty replica first copies the other replica's data, and changes its server UUID.
   await right.waitFor(left.token());
   await left.waitFor(right.token());
   connection.disconnect();
 };
 
-/** A node with an entry to which two programs that know the kind have each written. */
+/** Creates a node with an entry that two applications which know the merge type have both written to. */
 const meeting = async (): Promise<Meeting> => {
   const api = await openApi();
   const open = async (): Promise<Replica> => {
@@ -55,8 +55,8 @@ const meeting = async (): Promise<Meeting> => {
   return { api, knowing: programs[0], uuid, path: `/v1/entries/${uuid}` };
 };
 
-describe("an attribute of a merge kind that the node does not know", () => {
-  it("is shown beside the others as it was written", async () => {
+describe("an attribute with a merge type that the node does not know", () => {
+  it("returns an attribute of an unknown merge type as written, next to the other attributes", async () => {
     const { api, path, uuid } = await meeting();
     const response = await api.send("GET", path);
     expect(await response.json()).toMatchObject({ uuid, attributes: { title: "x" }, unread: UNREAD });
@@ -68,7 +68,7 @@ describe("an attribute of a merge kind that the node does not know", () => {
     expect(((await (await api.send("GET", "/v1/conflicts")).json()) as ConflictPageJson).conflicts).toEqual([]);
   });
 
-  it("survives when the entry is read, changed and sent back", async () => {
+  it("keeps an attribute of an unknown merge type when the entry is read, changed and sent back", async () => {
     const { api, path, knowing, uuid } = await meeting();
     const entry = (await (await api.send("GET", path)).json()) as EntryJson;
     const put = await api.send("PUT", path, { ...entry, attributes: { title: "y" } });
@@ -77,7 +77,7 @@ describe("an attribute of a merge kind that the node does not know", () => {
     expect((await knowing.get(uuid))?.attributes).toEqual({ title: "y", words: ["a", "b"] });
   });
 
-  it("cannot be written, but null removes it", async () => {
+  it("rejects writes to an attribute of an unknown merge type, but lets null remove it", async () => {
     const { api, path, knowing, uuid } = await meeting();
     for (const [method, to] of [
       ["PATCH", path],
@@ -94,7 +94,7 @@ describe("an attribute of a merge kind that the node does not know", () => {
     expect((await knowing.get(uuid))?.attributes).toEqual({ title: "x" });
   });
 
-  it("appears in the conflict if it was written while the entry was deleted", async () => {
+  it("includes an attribute of an unknown merge type in a deletion conflict", async () => {
     const { api, path, knowing, uuid } = await meeting();
     await api.send("DELETE", path);
     await knowing.modify(uuid, { words: ["c"] });

@@ -8,8 +8,8 @@ const WAIT_HEADER = "Concordat-Wait";
 const WAIT_TIMEOUT_HEADER = "Concordat-Wait-Timeout";
 
 /**
- * Lets clients read their writes. A request below `/v1` with a token from any node waits until this node has seen the
- * changes that the token covers, or until the timeout of the request.
+ * Implements read-your-writes consistency. A request under `/v1` that carries a token from any node waits until this
+ * node has seen the changes that the token covers, or until its timeout.
  */
 export const registerTokenWait = (app: Hono, { replica }: ApiContext): void => {
   app.use("/v1/*", async ({ req }: Context, next: Next) => {

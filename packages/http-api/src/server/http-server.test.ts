@@ -17,7 +17,7 @@ interface Answer {
   readonly body: string;
 }
 
-/** Sends exactly these bytes, and returns the answer once the connection closes. */
+/** Sends exactly these bytes, and returns the response once the connection closes. */
 const answerTo = (request: string): Promise<Answer> =>
   new Promise((resolve, reject) => {
     let text = "";
@@ -35,7 +35,7 @@ const answerTo = (request: string): Promise<Answer> =>
 const request = (path: string, ...headers: string[]): string =>
   `GET ${path} HTTP/1.1\r\n${["Host: localhost", "Connection: close", ...headers].join("\r\n")}\r\n\r\n`;
 
-describe("an unreadable request gets an answer with the reason", () => {
+describe("malformed requests", () => {
   it.each([
     ["a token with a carriage return", request("/", "Authorization: Bearer secret\r"), 400, "the header Authorization"],
     ["a control character", request("/", "X-Name: a\u0001b"), 400, "the header X-Name"],
@@ -44,7 +44,7 @@ describe("an unreadable request gets an answer with the reason", () => {
     ["no host", "GET / HTTP/1.1\r\nConnection: close\r\n\r\n", 400, "host"],
     ["a host that is none", "GET / HTTP/1.1\r\nHost: a b\r\nConnection: close\r\n\r\n", 400, "names no address"],
     ["too many headers", request("/", `X-Long: ${"x".repeat(200_000)}`), 431, "98304 bytes"],
-  ])("%s", async (_, text, status, detail) => {
+  ])("responds with a problem that explains %s", async (_, text, status, detail) => {
     const answer = await answerTo(text);
     expect(answer.head.toLowerCase()).toContain("content-type: application/problem+json");
     expect(answer.status).toBe(status);
@@ -53,7 +53,7 @@ describe("an unreadable request gets an answer with the reason", () => {
   });
 });
 
-it("accepts the longest filter in any script", async () => {
+it("accepts a filter of the maximum length in any writing system", async () => {
   const path = `/v1/entries?filter=${encodeURIComponent("語".repeat(8_192))}`;
   expect(await answerTo(request(path))).toMatchObject({
     status: 200,
@@ -61,7 +61,7 @@ it("accepts the longest filter in any script", async () => {
   });
 });
 
-it("answers HTTP/1.0 without a host, as load balancers send it", async () => {
+it("serves an HTTP/1.0 request without a Host header, as load balancers send it", async () => {
   expect((await answerTo("GET /readyz HTTP/1.0\r\n\r\n")).status).toBe(200);
 });
 
@@ -70,6 +70,6 @@ it("keeps idle connections for longer than the proxies that docs/guides/deployme
   expect(Number(/^keep-alive: timeout=(\d+)/im.exec(head)?.[1])).toBeGreaterThan(600);
 });
 
-it("ignores an unknown expectation", async () => {
+it("ignores an unknown Expect header", async () => {
   expect((await answerTo(request("/", "Expect: wonders"))).status).toBe(200);
 });

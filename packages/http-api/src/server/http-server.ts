@@ -11,35 +11,36 @@ export type ListenAddress =
   | { readonly path: string }
   | { readonly host: string; readonly port: number; readonly tls?: ServerTls | undefined };
 
-/** PEM. */
+/** A certificate and its key, both in PEM format. */
 export interface ServerTls {
   readonly cert: string;
   readonly key: string;
 }
 
 export interface HttpServer {
-  /** `host:port`, or the path of the unix socket. */
+  /** The listen address, as `host:port` or the path of a Unix socket. */
   readonly address: string;
-  /** Changes the certificate for new connections. Throws if it does not match its key. */
+  /** Changes the certificate for new connections. Throws if the certificate does not match the key. */
   setTls(tls: ServerTls): void;
   /**
-   * Answers as before, and has clients connect anew for each request, so that they find another node. Resolves once
-   * nobody has come for a second and nothing runs, or after `timeoutMs`.
+   * Keeps serving, but disables keep-alive so that clients reconnect and reach another node. Resolves once no request
+   * is running and none has arrived for a second, or after `timeoutMs`.
    */
   leave(timeoutMs: number): Promise<void>;
   /**
-   * Refuses new requests. Resolves when the running ones are answered, or after `timeoutMs`. Event streams continue.
+   * Rejects new requests, and resolves when the running ones have finished or after `timeoutMs`. Event streams stay
+   * open.
    */
   drain(timeoutMs: number): Promise<void>;
-  /** Closes the remaining connections, after delivering streams that have ended. */
+  /** Closes the remaining connections, after a short grace period for flushing streams that have ended. */
   close(): Promise<void>;
 }
 
 const CLOSE_GRACE_MS = 1_000;
 
 /**
- * Serves `fetch` at an address that `key` of server.toml or an option names. Throws a `CommandError` if it cannot
- * listen there.
+ * Serves `fetch` over HTTP or HTTPS. Throws a `CommandError` if the address is unavailable. `key` is the server.toml
+ * key or the option to mention in that error.
  */
 export const listenHttp = async (fetch: Fetch, at: ListenAddress, key: string): Promise<HttpServer> => {
   const running = new RunningRequests();
@@ -70,7 +71,7 @@ export const listenHttp = async (fetch: Fetch, at: ListenAddress, key: string): 
   };
 };
 
-/** Answers a request that never reached the API, because its address or host is invalid. */
+/** Responds to a request that never reached the API because its URL or host is invalid. */
 const toProblem = (error: unknown): Response =>
   problemResponse(
     error instanceof RequestError
@@ -78,7 +79,7 @@ const toProblem = (error: unknown): Response =>
       : problemOfError(error),
   );
 
-/** HTTP/1.0, with which some load balancers check a node, needs no host. */
+/** Adds a Host header to HTTP/1.0 requests, which may omit it. Some load balancers use HTTP/1.0 for health checks. */
 const withHost = (incoming: IncomingMessage): IncomingMessage => {
   if (incoming.httpVersion === "1.0") incoming.headers.host ||= "localhost";
   return incoming;
@@ -86,14 +87,15 @@ const withHost = (incoming: IncomingMessage): IncomingMessage => {
 
 const TLS_HANDSHAKE_TIMEOUT_MS = 10_000;
 /**
- * A proxy may send a request on an idle connection while the node closes it, and the request is lost. So the proxy has
- * to close first: the load balancers of AWS do after 1 minute, Caddy after 2, and those of Google Cloud after 10.
+ * The keep-alive timeout must be longer than a proxy's, or the node could close an idle connection just as the proxy
+ * reuses it and lose a request. AWS load balancers close idle connections after 1 minute, Caddy after 2, and Google
+ * Cloud after 10.
  */
 const KEEP_ALIVE_MS = 11 * 60_000;
 const REQUEST_OPTIONS = {
   maxHeaderSize: HEADER_BYTES_MAX,
   keepAliveTimeout: KEEP_ALIVE_MS,
-  // The host is checked together with the address, so that a missing host gets a readable answer.
+  // The host is validated later with the URL, so that a missing host produces a descriptive error.
   requireHostHeader: false,
 };
 

@@ -3,15 +3,18 @@ import { setTimeout as pause } from "node:timers/promises";
 import { Problem, problemResponse } from "@concordat/json";
 import type { Http2Bindings, HttpBindings } from "@hono/node-server";
 
-/** Like hono's `fetch`. */
+/** A request handler with the signature of Hono's `fetch`. */
 export type Fetch = (request: Request, bindings: HttpBindings | Http2Bindings) => Response | Promise<Response>;
 
-/** Clients that came within this time may come again: load balancers look every few seconds. */
+/** A client seen within this time is expected to return, because load balancers poll every few seconds. */
 const CLIENT_COUNTS_MS = 15_000;
 const QUIET_MS = 1_000;
 const LOOK_EVERY_MS = 50;
 
-/** Excludes event streams, which end with the replica. */
+/**
+ * Tracks running requests for a graceful shutdown. Event streams are excluded, because they end when the replica
+ * closes.
+ */
 export class RunningRequests {
   readonly #running = new Set<ServerResponse>();
   #onEmpty: (() => void) | undefined;
@@ -27,7 +30,7 @@ export class RunningRequests {
       outgoing.once("close", () => this.#ended(outgoing));
       const response = await fetch(request, bindings);
       const isStream = response.headers.get("content-type")?.startsWith("text/event-stream") ?? false;
-      // A connection that stayed open after its stream would delay closing.
+      // A connection that stayed open after its stream ended would delay the shutdown.
       if (isStream || this.#state !== "serving") response.headers.set("connection", "close");
       if (isStream) this.#ended(outgoing);
       return response;

@@ -4,8 +4,8 @@ import { Problem, problemResponse } from "@concordat/json";
 import { codeOf } from "@concordat/system";
 
 /**
- * The limit for a request's address and headers together. A filter has up to 8,192 characters, each of which takes up
- * to nine bytes in an address.
+ * The combined size limit for a request's URL and headers. A filter can have 8,192 characters, each of which takes up
+ * to nine bytes in a URL.
  */
 export const HEADER_BYTES_MAX = 96 * 1024;
 
@@ -15,7 +15,7 @@ interface ReadFailure {
   readonly bytesParsed?: number;
 }
 
-/** Why a request did not reach the API; `undefined` if the connection is gone. */
+/** Returns the problem for a request that could not be parsed, or `undefined` if the connection is gone. */
 export const unreadRequestProblem = (error: Error & ReadFailure): Problem | undefined => {
   const code = codeOf(error) ?? "";
   if (code === "HPE_HEADER_OVERFLOW") {
@@ -34,16 +34,16 @@ export const unreadRequestProblem = (error: Error & ReadFailure): Problem | unde
   );
 };
 
-/** The header at which parsing stopped, without its value, which may be secret. */
+/** Returns the name of the header at which parsing stopped. The value is omitted because it may be secret. */
 const headerAt = ({ rawPacket, bytesParsed = 0 }: ReadFailure): string | undefined => {
   const before = rawPacket?.toString("latin1", 0, bytesParsed + 1) ?? "";
   return /\n([\w-]+):[^\n]*\n?$/.exec(before)?.[1];
 };
 
-/** How long the client may take to read the answer while the rest of its request stays unread. */
+/** How long the client has to read the response before the socket is destroyed. */
 const LINGER_MS = 1_000;
 
-/** Answers an unreadable request and closes the connection. */
+/** Responds to a request that could not be parsed, and closes the connection. */
 export const answerUnreadRequest = async (error: Error, socket: Duplex): Promise<void> => {
   const problem = unreadRequestProblem(error);
   if (problem === undefined || !socket.writable) {

@@ -20,11 +20,14 @@ export const readinessFrom = ({
   const reasons = unready.map(({ code, partner, message, remedy }) =>
     sentence(partner && `${partner} is ${code}`, message, code === "nothing-pulled" ? undefined : remedy),
   );
-  // An empty node waits for a first pull, so give the reason of each link.
+  // An empty node is waiting for its first pull, so also report the state of each link.
   return { ready: false, reasons: isEmpty ? [...reasons, ...partners.filter(isPulled).map(linkReason)] : reasons };
 };
 
-/** Ignore paused links: the operator chose that, and the node still serves its content. */
+/**
+ * Returns whether this node expects to pull from the partner. Paused links are ignored, because the operator chose to
+ * pause them.
+ */
 const isPulled = ({ type, state }: PartnerJson): boolean =>
   type !== "allow-pull" && state !== "paused" && state !== "away";
 

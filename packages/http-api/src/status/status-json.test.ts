@@ -5,7 +5,7 @@ import { readinessOf } from "./readiness.js";
 import { statusJson } from "./status-json.js";
 
 describe("statusJson", () => {
-  it("uses only types that JSON has", () => {
+  it("the status contains only JSON types", () => {
     const refresh = { origin: "repl://b:8444", entries: 50, entriesEstimate: 1_000, bytes: 1, bytesEstimate: 2 };
     const partners = [partner("in-sync", { lastPullAtMicros: 1_769_860_800_000_001, remedy: "none" })];
     const ruv = new Map([
@@ -39,7 +39,7 @@ describe("statusJson", () => {
       "Attention: repl://b:8444 is of another domain, and 1 more needs attention; holding 1,234 entries.",
       "degraded",
     ],
-  ])("summarizes %j", (states, verdict, health) => {
+  ])("summarises the link states %j", (states, verdict, health) => {
     const partners = states.map((state, index) => partner(state, { origin: `repl://${"bcd"[index]}:8444` }));
     expect(statusJson(status(partners), "1")).toMatchObject({ verdict, health });
   });
@@ -65,11 +65,11 @@ describe("readinessOf", () => {
     ["a refresh required", status([partner("refresh-required", PULLED)], RELAYED), false],
     ["a refresh that runs", status([partner("refreshing", PULLED)], RELAYED), false],
     ["a stranger beside a partner in sync", status([partner("domain-mismatch"), partner("in-sync", PULLED)]), true],
-  ])("%s", (_, given, ready) => {
+  ])("decides readiness correctly: %s", (_, given, ready) => {
     expect(readinessOf(given).ready).toBe(ready);
   });
 
-  it("returns the reasons", () => {
+  it("returns the reasons why a node is not ready", () => {
     const refresh = partner("refresh-required", { message: "it has purged more", remedy: "refresh" });
     expect(readinessOf(status([refresh]))).toEqual({
       ready: false,

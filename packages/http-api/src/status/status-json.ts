@@ -32,7 +32,7 @@ import type {
 } from "./status-shape.js";
 import { isTrouble, verdictOf } from "./verdict.js";
 
-/** The status of a replica. Times are ISO 8601 with microseconds. Unknown values are absent. */
+/** The status of a replica as JSON. Times are in ISO 8601 with microseconds, and unknown values are omitted. */
 export type StatusJson = v.InferOutput<typeof statusShape>;
 export type ConditionJson = v.InferOutput<typeof conditionShape>;
 export type PartnerJson = v.InferOutput<typeof partnerShape>;
@@ -41,7 +41,7 @@ export type LagJson = v.InferOutput<typeof lagShape>;
 export type CatchingUpJson = v.InferOutput<typeof catchingUpShape>;
 export type PeerJson = v.InferOutput<typeof peerShape>;
 export type RefreshJson = v.InferOutput<typeof refreshShape>;
-/** The answer to `GET /v1/status` of a daemon. */
+/** A daemon's response to `GET /v1/status`. */
 export type NodeStatusJson = v.InferOutput<typeof nodeStatusShape>;
 export type NodePartnerJson = v.InferOutput<typeof nodePartnerShape>;
 export type CertificateJson = v.InferOutput<typeof certificateShape>;
@@ -50,9 +50,9 @@ export type RefusedConnectionJson = v.InferOutput<typeof refusedConnectionShape>
 export type RenewalJson = v.InferOutput<typeof renewalShape>;
 
 /**
- * Converts a status to types that JSON has.
+ * Converts a replica's status to JSON.
  *
- * @param node what the daemon knows in addition. Without it, remedies are for programs instead of operators
+ * @param node the daemon's additional facts. Without them, remedies name library calls instead of commands.
  */
 export const statusJson = (status: ReplicaStatus, version: string, node?: NodeFacts): StatusJson => {
   const { conditions, ofLinks } = healthOf({ status, ...(node && { node }) });
@@ -87,14 +87,14 @@ export const statusJson = (status: ReplicaStatus, version: string, node?: NodeFa
   };
 };
 
-/** @param file the configuration file, if commands need it with `-c` */
+/** Converts a condition to JSON. `file` is the configuration file, if commands need `-c`. */
 const conditionJson = ({ remedy, headline: _, ...condition }: Condition, file?: string): ConditionJson => ({
   ...condition,
   remedy: remedyText(remedy, file),
   remedies: remedy,
 });
 
-/** Uses the replica's own remedies, which are written for programs. */
+/** Converts a condition to JSON using the replica's own remedies, which are written for application developers. */
 const conditionOfProgram = (
   { remedy, headline: _, ...condition }: Condition,
   { partners }: ReplicaStatus,
@@ -109,7 +109,10 @@ const conditionOfProgram = (
 
 const SERVERS_SHOWN_MAX = 1_000;
 
-/** A domain may have had many servers, most of which are gone. */
+/**
+ * Limits the RUV to the servers that wrote most recently, because a domain may have had many servers that no longer
+ * exist.
+ */
 const lastToWrite = (ruv: Ruv): readonly (readonly [ServerUuid, RuvRow])[] => {
   if (ruv.size <= SERVERS_SHOWN_MAX) return [...ruv];
   return [...ruv].sort(([, one], [, other]) => other.seen - one.seen).slice(0, SERVERS_SHOWN_MAX);

@@ -197,7 +197,7 @@ const backupsShape = shape({
   lastAt: v.pipe(timeShape, v.description("Of the last whole backup; 1970-01-01T00:00:00.000Z if there is none.")),
 });
 
-/** The status of a replica with what the daemon adds: the answer to `GET /v1/status`. */
+/** The response of `GET /v1/status`, which is the replica's status plus the daemon's additions. */
 export const nodeStatusShape = shape({
   ...statusEntries,
   partners: listOf(nodePartnerShape),

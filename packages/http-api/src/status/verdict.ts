@@ -29,7 +29,7 @@ export const verdictOf = (
   return `In sync with ${inSync} of ${all}, the rest on its way; ${holding}.`;
 };
 
-/** More would not fit into the sentence. */
+/** The maximum number of areas to list by name in the summary. */
 const AREAS_NAMED_MAX = 4;
 
 const inAreas = (areas: readonly string[]): string =>
@@ -42,7 +42,7 @@ const headlineOf = ({ code, about, message, headline }: Condition): string => {
   return headline ?? kind.headline?.replace("*", () => about) ?? message;
 };
 
-/** Conditions with one remedy are one task for the operator. */
+/** Counts the additional problems. Conditions that share a remedy count as one. */
 const otherTasks = (worst: Condition, others: readonly Condition[]): number =>
   new Set([worst, ...others].map(({ remedy }) => remedyText(remedy))).size - 1;
 

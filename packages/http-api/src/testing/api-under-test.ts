@@ -10,11 +10,11 @@ import { conflictPageShape, conflictShape, resolvedConflictShape } from "../conf
 import { kindPageShape, schemaShape, totalsShape } from "../entry/schema-shape.js";
 import type { ApiMetrics, ApiOptions } from "../routes/api-context.js";
 
-/** The API on a replica in memory, which closes after the test. */
+/** The API on an in-memory replica, which is closed after the test. */
 export interface ApiUnderTest {
   readonly app: Hono;
   readonly replica: Replica;
-  /** The events of all logged errors. */
+  /** The event names of all logged errors. */
   readonly errors: readonly string[];
   /** Sends `body` as JSON, or unchanged if it is a string. */
   send(method: string, path: string, body?: unknown, headers?: Readonly<Record<string, string>>): Promise<Response>;
@@ -45,7 +45,7 @@ export const openApi = async (
   return { app, replica, errors, send, create };
 };
 
-/** The answers that every test checks against their OpenAPI schemas. */
+/** The responses that every test validates against their declared schemas. */
 const ANSWERS: readonly (readonly [RegExp, v.GenericSchema])[] = [
   [/^GET \/v1\/entries(\?|$)/, entryPageShape],
   [/^(POST|GET|PUT|PATCH) \/v1\/entries/, entryShape],

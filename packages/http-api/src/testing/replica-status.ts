@@ -5,7 +5,7 @@ export const ME = "00000000-0000-4000-8000-000000000001" as ServerUuid;
 export const OTHER = "00000000-0000-4000-8000-000000000002" as ServerUuid;
 export const row = (seen: number, purged = 0): RuvRow => ({ seen, purged, lineage: { at: seen, hash: 1n } });
 
-/** A partner with only its state set. */
+/** Creates a partner status in which only the state is set. */
 export const partner = (state: LinkState, more: Partial<PartnerStatus> = {}): PartnerStatus => ({
   origin: "repl://b:8444",
   type: "mutual-pull",
@@ -30,7 +30,7 @@ export const partner = (state: LinkState, more: Partial<PartnerStatus> = {}): Pa
   ...more,
 });
 
-/** A node with 1,234 entries. */
+/** Creates the status of a node with 1,234 entries. */
 export const status = (partners: readonly PartnerStatus[], more: Partial<ReplicaStatus> = {}): ReplicaStatus => ({
   domainUuid: "00000000-0000-4000-8000-000000000009" as DomainUuid,
   serverUuid: ME,

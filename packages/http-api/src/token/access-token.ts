@@ -1,17 +1,17 @@
 import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
 
-/** The scopes of a token. Each includes the previous ones. */
+/** The scopes that a token can have. Each scope includes the previous ones. */
 export const TOKEN_SCOPES = ["monitor", "read", "write"] as const;
 export type TokenScope = (typeof TOKEN_SCOPES)[number];
 
-/** The stored record of a token: enough to recognize it, but not to recreate it. */
+/** The stored record of a token, which is enough to recognise the token but not to recreate it. */
 export interface TokenRecord {
   readonly name: string;
   readonly scope: TokenScope;
   readonly sha256: string;
-  /** ISO 8601, like `expiresAt`. */
+  /** The creation time in ISO 8601. */
   readonly createdAt: string;
-  /** Absent for a token that never expires. */
+  /** The expiry time in ISO 8601. Absent for a token that never expires. */
   readonly expiresAt?: string;
 }
 
@@ -23,17 +23,20 @@ export const isTokenName = (name: string): boolean => NAME.test(name);
 
 export const isTokenScope = (text: string): text is TokenScope => (TOKEN_SCOPES as readonly string[]).includes(text);
 
-/** `concordat_<name>.<256 random bits>`. Scanners for leaked secrets recognize the prefix. */
+/**
+ * Creates a token of the form `concordat_<name>.<256 random bits>`. The prefix lets secret scanners recognise leaked
+ * tokens.
+ */
 export const createToken = (name: string): string =>
   `concordat_${name}.${randomBytes(SECRET_BYTES).toString("base64url")}`;
 
-/** The name in a token; `undefined` if the text is not a token. */
+/** Extracts the name from a token. Returns `undefined` if the string is not a token. */
 export const tokenName = (token: string): string | undefined => TOKEN.exec(token)?.[1];
 
-/** A fast hash is enough, because 256 random bits cannot be guessed. A slow one would only cost time. */
+/** Hashes a token for storage. A fast hash is sufficient, because 256 random bits cannot be guessed. */
 export const tokenSha256 = (token: string): string => createHash("sha256").update(token).digest("hex");
 
-/** Compares in constant time. */
+/** Returns whether a token matches a record, comparing in constant time. */
 export const isTokenOf = (token: string, { sha256 }: TokenRecord): boolean =>
   timingSafeEqual(Buffer.from(tokenSha256(token), "hex"), Buffer.from(sha256, "hex"));
 

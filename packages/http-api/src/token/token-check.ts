@@ -2,7 +2,7 @@ import { isExpired, isTokenOf, type TokenRecord, tokenName } from "./access-toke
 
 export interface TokenStore {
   find(name: string): Promise<TokenRecord | undefined>;
-  /** Records that the token was used. Called about once a minute. */
+  /** Records that the token was used. This is called at most once a minute per token. */
   noteUse(name: string, at: Date): Promise<void>;
 }
 
@@ -11,11 +11,11 @@ export type TokenVerdict =
   | { readonly kind: "expired"; readonly name: string; readonly expiresAt: string }
   | { readonly kind: "unknown" };
 
-/** How long to cache a token. A revoked one may be accepted for this time. */
+/** How long a token record is cached. A revoked token may still be accepted for this long. */
 const BELIEVED_MS = 1_000;
 const USE_NOTED_EVERY_MS = 60_000;
 
-/** Caches each token for a second, and records its use once a minute. */
+/** Validates access tokens. It caches each token for a second and records its use once a minute. */
 export class TokenCheck {
   readonly #seen = new Map<string, { readonly record: TokenRecord; readonly atMs: number }>();
   readonly #notedAtMs = new Map<string, number>();
@@ -42,7 +42,7 @@ export class TokenCheck {
     return { kind: "valid", record };
   }
 
-  /** When a client last sent this token after it had expired. */
+  /** Returns when a client last sent this token after it had expired. */
   refusedAtMs(name: string): number | undefined {
     return this.#expiredAtMs.get(name);
   }
@@ -53,7 +53,7 @@ export class TokenCheck {
     if (seen !== undefined && Math.abs(nowMs - seen.atMs) < BELIEVED_MS) return seen.record;
     this.#seen.delete(name);
     const record = await this.store.find(name);
-    // Cache only existing tokens, so that invented names need no memory.
+    // Cache only existing tokens, so that made-up names cannot consume memory.
     if (record !== undefined) this.#seen.set(name, { record, atMs: nowMs });
     return record;
   }

@@ -7,19 +7,21 @@ import { pipeline } from "node:stream/promises";
 import { expectBackup } from "./foreign-format.js";
 import { headOf, isGzip, openBytes, sizeOf, unpacked } from "./open-bytes.js";
 
-/** This process and the daemon can read it repeatedly. */
+/** A backup file that both this process and the daemon can read more than once. */
 export interface BackupSource {
   readonly path: string;
-  /** Removes a temporary copy. */
+  /** Removes the temporary copy, if one was made. */
   dispose(): Promise<void>;
 }
 
-/** The number of bytes that show what a file is. */
+/** The number of leading bytes that are used to detect the file format. */
 const HEAD_BYTES = 4096;
 
 /**
- * Opens the backup in `file`, or stdin for `-`. Copies data from a pipe or a gzip file to `directory` first, which the
- * daemon can read and which has space for a database. Throws a `CommandError`.
+ * Opens the backup in `file`, or stdin for `-`. Data from a pipe or a gzip file is first copied to `directory`, which
+ * must be readable by the daemon and large enough for a database.
+ *
+ * @throws CommandError if the file is unreadable or is not a backup
  */
 export const backupSource = async (
   file: string,

@@ -2,31 +2,33 @@ import { type Json, JsonError, parseTypedJson } from "@concordat/json";
 import { type DecimalSign, localNumber } from "./local-number.js";
 
 /**
- * The one notation of cells, for `export --csv` and `import`. A number, true and false, and most texts stand as they
- * are. Everything else is JSON: a list, an object, and a text that a spreadsheet or `import` would take for something
- * else. It then begins with a quote, which keeps it a text in every spreadsheet.
+ * The types of value that a CSV cell can hold without JSON notation.
+ *
+ * `export --csv` and `import` share one notation. Numbers, booleans and most strings are written as they are.
+ * Everything else is written as JSON: arrays, objects, and strings that a spreadsheet or `import` would misread. Such a
+ * string starts with a quote, so every spreadsheet keeps it as text.
  */
 export type CellType = "text" | "number" | "boolean";
 
 export interface Cell {
   /**
-   * `json`: written as JSON, so that the column does not matter. `ambiguous`: countries read the number differently.
-   * `shortened`: a spreadsheet has left out digits.
+   * The type of the cell. `json` is a JSON value, which is read regardless of the column's type. `ambiguous` is a
+   * number whose meaning depends on the locale. `shortened` is a number from which a spreadsheet dropped digits.
    */
   readonly type: CellType | "empty" | "json" | "ambiguous" | "shortened";
-  /** Null if it is empty; as it is written if that is unclear. */
+  /** The value. It is null for an empty cell, and the raw string for an ambiguous or shortened number. */
   readonly json: Json;
 }
 
 export interface CellRules {
-  /** Whether the column stays as it is written. */
+  /** Whether the column's cells are kept as strings. */
   readonly isText: boolean;
   readonly decimal: DecimalSign | undefined;
-  /** Whether words such as WAHR and VRAI are truth values. */
+  /** Whether localised words such as WAHR and VRAI are read as booleans. */
   readonly hasTruths: boolean;
 }
 
-/** Most numbers: whole, and so short that they are exact. */
+/** Matches the common case: a positive integer that is short enough to be exact as a double. */
 const PLAIN_NUMBER = /^[1-9]\d{0,14}$/;
 
 const EMPTY: Cell = { type: "empty", json: null };
@@ -37,14 +39,14 @@ export const readCell = (cell: string, { isText, decimal, hasTruths }: CellRules
   if (!isText && PLAIN_NUMBER.test(cell)) return { type: "number", json: Number(cell) };
   const json = /^["[{]/.test(cell) ? jsonIn(cell) : undefined;
   if (json !== undefined) return { type: "json", json };
-  // Programs write ="01067" to keep the zero in a spreadsheet.
+  // Some applications write ="01067" so that a spreadsheet keeps the leading zero.
   const kept = /^="(.*)"$/s.exec(cell)?.[1];
   if (isText || kept !== undefined) return text(kept ?? cell);
   if (isShortened(cell)) return { type: "shortened", json: cell };
   const number = localNumber(/[０-９]/.test(cell) ? cell.normalize("NFKC") : cell, decimal);
   if (number === "ambiguous") return { type: "ambiguous", json: cell };
   if (number === undefined || isCode(number)) return word(cell, hasTruths);
-  // Fifteen digits are exact.
+  // A double represents up to fifteen digits exactly.
   const isExact = number.length <= 15 && !/e/i.test(number);
   return { type: "number", json: isExact ? Number(number) : parseTypedJson(number) };
 };
@@ -56,19 +58,19 @@ const word = (cell: string, hasTruths: boolean): Cell => {
 
 const text = (cell: string): Cell => ({ type: "text", json: cell });
 
-/** Spreadsheets show numbers with many digits as 4.90154E+14, and save that. */
+/** Detects a long number that a spreadsheet has rounded and saved in scientific notation, such as 4.90154E+14. */
 const isShortened = (cell: string): boolean => {
   const match = /^-?\d(?:[.,](\d+))?E\+(\d\d+)$/.exec(cell);
   return match !== null && (match[1] ?? "").length < Number(match[2]);
 };
 
-/** Integers beyond 64 bits are those of cards and parcels. */
+/** Returns whether an integer exceeds 64 bits. Such values are identifiers, such as card or tracking numbers. */
 const isCode = (number: string): boolean => {
   if (number.length < 19 || !/^-?\d+$/.test(number)) return false;
   return BigInt(number) > 2n ** 64n - 1n || BigInt(number) < -(2n ** 63n);
 };
 
-/** `undefined` if the text is no JSON. */
+/** Parses a cell as JSON. Returns `undefined` if the cell is not valid JSON. */
 export const jsonIn = (cell: string): Json | undefined => {
   try {
     return parseTypedJson(cell);
@@ -78,7 +80,7 @@ export const jsonIn = (cell: string): Json | undefined => {
   }
 };
 
-/** What spreadsheets write for true and false, in the languages of Europe. */
+/** The words that spreadsheets use for true and false in European languages. */
 const TRUTHS =
   "true false|True False|TRUE FALSE|WAHR FALSCH|VRAI FAUX|VERO FALSO|VERDADERO FALSO|VERDADEIRO FALSO|WAAR ONWAAR|SAND FALSK|SANT FALSKT|SANN USANN|TOSI EPÄTOSI|PRAWDA FAŁSZ|PRAVDA NEPRAVDA|IGAZ HAMIS|ADEVĂRAT FALS|ИСТИНА ЛОЖЬ|ІСТИНА ХИБНІСТЬ|DOĞRU YANLIŞ|ΑΛΗΘΕΣ ΨΕΥΔΕΣ"
     .split("|")
@@ -89,11 +91,17 @@ export const truthOf = (cell: string): boolean | undefined => {
   return words && words[0] === cell;
 };
 
-/** Whether a column has both words of a language. One alone may mean something else, as sand and faux do. */
+/**
+ * Returns whether a column contains both boolean words of one language. A single word is not enough, because words such
+ * as "sand" and "faux" have other meanings.
+ */
 export const hasTruths = (cells: readonly string[]): boolean =>
   TRUTHS.some((words) => words.every((word) => cells.includes(word)));
 
-/** The same for every way in which a spreadsheet may save a cell. @param read the cell, not kept as text */
+/**
+ * Returns a canonical form of a cell that is the same however a spreadsheet saved it. The second argument is the cell
+ * parsed without `isText`.
+ */
 export const canonicalCell = (cell: string, { type, json }: Cell): string => {
   if (typeof json !== "string") return type === "empty" ? "" : JSON.stringify(json);
   if (type !== "text" && type !== "json") return cell;
@@ -104,20 +112,24 @@ export const shortened = (text: string): string => (text.length > 40 ? `${text.s
 
 export const quoted = (cell: string): string => JSON.stringify(shortened(cell));
 
-/** @param types of the values in its column, of which one stands as it is */
+/**
+ * Formats a value as a CSV cell.
+ *
+ * @param types the types of all values in the column. Only one of these types is written without JSON notation.
+ */
 export const writeCell = (json: Json, types: ReadonlySet<string>, decimal: DecimalSign): string => {
   const plain = ["boolean", "number"].find((type) => types.has(type)) ?? "text";
   if (typeof json === "string") return plain === "text" && !isAtRisk(json) ? json : JSON.stringify(json);
   if (typeof json === "boolean" && plain === "boolean") return String(json);
   if (typeof json !== "number") return JSON.stringify(json);
   const digits = String(json);
-  // Spreadsheets save no more than eleven characters of a number, and 1.200 may mean thousands.
+  // Spreadsheets keep at most eleven characters of a number, and may read 1.200 as twelve hundred.
   if (plain === "number" && digits.length <= 11 && !/e|\.\d{3}$/.test(digits))
     return decimal === "comma" ? digits.replace(".", ",") : digits;
   return JSON.stringify({ [Number.isInteger(json) ? "$integer" : "$double"]: digits });
 };
 
-/** Whether a spreadsheet may take a text for a formula, a number, a date or a truth value, or may trim it. */
+/** Returns whether a spreadsheet might trim a string, or read it as a formula, a number, a date or a boolean. */
 const isAtRisk = (cell: string): boolean => {
   if (cell !== cell.trim() || /^(?:$|[=+\-@'"[{\\])|[\r\t]/.test(cell) || cell === "NULL") return true;
   if (truthOf(cell.toUpperCase()) !== undefined) return true;
@@ -129,7 +141,7 @@ const isPartOfValue = (word: string): boolean =>
 
 let knownMonths: ReadonlySet<string> | undefined;
 
-/** The first three letters of every month in the languages of Europe. */
+/** Returns the first three letters of every month name in European languages. */
 const months = (): ReadonlySet<string> => {
   knownMonths ??= new Set(
     "en de fr es it pt nl da nb sv fi et lv lt pl cs sk sl hr hu ro bg ru uk el tr".split(" ").flatMap((language) => {
@@ -140,7 +152,10 @@ const months = (): ReadonlySet<string> => {
   return knownMonths;
 };
 
-/** The place that a column names: `address.town` is `town` in `address`. A backslash keeps the next character. */
+/**
+ * Parses a column name as a path, so that `address.town` refers to `town` inside `address`. A backslash escapes the
+ * next character.
+ */
 export const readPath = (name: string, isAttribute: (name: string) => boolean): readonly string[] => {
   if (isAttribute(name)) return [name];
   const parts = name.match(/(?:\\.|[^.\\])+/gsu) ?? [name];

@@ -2,18 +2,18 @@ import { type Cell, type CellRules, type CellType, quoted, readCell, truthOf } f
 import { UnclearFile } from "./import-options.js";
 import { type DecimalSign, localNumber } from "./local-number.js";
 
-/** A column while its cells are read. */
+/** The state of a column while its cells are being read. */
 export interface Column extends CellRules {
   readonly name: string;
-  /** Whether the attribute is a set, of which a cell holds one element or a list. */
+  /** Whether the attribute is a set. A cell then holds either one element or a JSON array. */
   readonly isSet: boolean;
-  /** That of its first value. */
+  /** The column's type, which is the type of its first value. */
   type?: CellType | undefined;
 }
 
 export type CellFault = readonly [message: string, remedy: string];
 
-/** What keeps a cell from being read as its column is. The first value gives the column its type. */
+/** Returns the reason why a cell does not fit its column, if there is one. The first value sets the column's type. */
 export const cellFault = (column: Column, cell: string, { type }: Cell): CellFault | undefined => {
   const found = type === "text" || type === "number" || type === "boolean" ? type : undefined;
   column.type ??= found;
@@ -42,9 +42,12 @@ const asText = ({ name }: Column): string => `--text ${JSON.stringify(name)}`;
 
 const keep = (column: Column): string => `keep the column as it is written: ${asText(column)}`;
 
-/** The decimal sign, where some number of the table can have no other. */
+/**
+ * Detects the decimal separator from numbers that can be read in only one way. Returns `undefined` if the cells are
+ * inconclusive.
+ */
 export const decimalOf = (cells: readonly string[]): DecimalSign | undefined => {
-  // 24.12 may be a day.
+  // Skip values such as 24.12, which may be dates.
   const numbers = cells.filter((cell) => /\d[.,]\d/.test(cell) && !/^[0-3]?\d\.(?:0[1-9]|1[0-2])$/.test(cell));
   const isShown = (sign: DecimalSign, other: DecimalSign): boolean =>
     numbers.some((cell) => localNumber(cell, sign) !== undefined && localNumber(cell, other) === undefined);
@@ -53,7 +56,11 @@ export const decimalOf = (cells: readonly string[]): DecimalSign | undefined => 
   return comma ? "comma" : "point";
 };
 
-/** The first value decides. If another does not fit, the author has to say what was meant. @throws UnclearFile */
+/**
+ * Infers a column's type from its first value.
+ *
+ * @throws UnclearFile if another value does not fit that type, so that the user has to clarify
+ */
 export const typeOf = (column: Column, cells: readonly string[]): CellType | undefined => {
   const unclear = (message: string, remedy: string): UnclearFile =>
     new UnclearFile(`its column ${quoted(column.name)} ${message}`, remedy);
@@ -77,7 +84,7 @@ export const typeOf = (column: Column, cells: readonly string[]): CellType | und
   throw unclear(`has ${quoted(odd)} among numbers`, `${above}empty that cell, or ${keep(column)}`);
 };
 
-/** What a column may have been before a spreadsheet saved it. */
+/** Returns warnings about a column whose values a spreadsheet may have reformatted. */
 export const columnNotes = (name: string, type: CellType | undefined, cells: readonly string[]): readonly string[] => {
   const [first] = cells;
   if (first === undefined) return [];
@@ -87,10 +94,10 @@ export const columnNotes = (name: string, type: CellType | undefined, cells: rea
   return isDay ? [`${name} has numbers such as ${first}: if they were dates, save the column as dates`] : [];
 };
 
-/** Names of columns with dates, in some languages. */
+/** Matches column names that suggest dates, in several languages. */
 const DAY = /dat|day|tag|birth|born|updated|created|since|until|start|end/i;
 
-/** The last line of a sheet often adds up those above. */
+/** Returns a warning if the last row looks like a total of the rows above it. */
 export const totalNotes = (sample: readonly (readonly string[])[]): readonly string[] => {
   const last = sample.at(-1) ?? [];
   const name = last.find((cell) => cell !== "") ?? "";

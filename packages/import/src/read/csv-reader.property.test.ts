@@ -7,7 +7,7 @@ const SIGNS = ["a", "ü", ",", "\t", " ", "\u00a0", "\u2003", "\ufeff", "\f", "\
 const text = fc.string({ unit: fc.constantFrom(...SIGNS), maxLength: 20 });
 const quoted = fc.constantFrom("", '\n"a,\n""b"\n');
 
-it("splits the lines before the first quote as the parser would read them", () => {
+it("the fast path for unquoted lines produces the same rows as the CSV parser", () => {
   fc.assert(
     fc.property(
       text,

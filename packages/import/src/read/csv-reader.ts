@@ -3,14 +3,17 @@ import { ENTRY_BYTES_MAX } from "./row.js";
 
 export interface CsvRow {
   readonly record: readonly string[];
-  /** On which it ends. */
+  /** The number of the line on which the row ends. */
   readonly line: number;
 }
 
-/** Reads a table piece by piece, and collects its rows. A stream or `on_record` would take twice the time. */
+/** Parses CSV chunk by chunk and collects the rows. Using a stream or `on_record` would take twice as long. */
 export class CsvReader extends Parser {
   readonly rows: CsvRow[] = [];
-  /** Up to the first quote, lines are only split, which is five times as fast. This is the one that has not ended. */
+  /**
+   * The incomplete last line, or `undefined` once the full parser has taken control. Until the first quote appears,
+   * lines are simply split, which is five times faster.
+   */
   #unsplit: string | undefined = "";
   #linesSplit = 0;
 
@@ -19,7 +22,12 @@ export class CsvReader extends Parser {
     super({ ...relaxed, delimiter, record_delimiter: ["\r\n", "\n", "\r"], max_record_size: ENTRY_BYTES_MAX });
   }
 
-  /** @param piece `undefined` at the end of the text @returns the code of the mistake, if the text has one */
+  /**
+   * Parses the next chunk.
+   *
+   * @param piece the chunk, or `undefined` at the end of the input
+   * @returns the parser's error code if the input is malformed
+   */
   feed(piece: string | undefined): CsvError["code"] | undefined {
     const text = (this.#unsplit ?? "") + (piece ?? "");
     const isPlain = (this.#unsplit?.length ?? LINE_MAX) < LINE_MAX && piece?.includes('"') === false;
@@ -42,5 +50,5 @@ export class CsvReader extends Parser {
   }
 }
 
-/** The parser takes a longer line, and knows when it is too long. */
+/** Lines longer than this go to the full parser, which enforces the size limit. */
 const LINE_MAX = 64 * 1024;

@@ -2,22 +2,22 @@ import type { ImportSummary } from "../write/import-notes.js";
 import type { Doubt, SentRows } from "./sent-rows.js";
 
 export type Decision =
-  /** The node has all that the file says. */
+  /** The node already has all the data in the file. */
   | { readonly kind: "nothing" }
-  /** No entry changes, but the node notes what the list has said, to compare the next one with. */
+  /** No entry changes, but the node records the file's values as the baseline for the next import. */
   | { readonly kind: "note" }
   | { readonly kind: "write" }
-  /** A person has to say whether rows are the entries with their key. */
+  /** The user has to decide whether rows update the existing entries that have the same key. */
   | { readonly kind: "doubt"; readonly doubt: Doubt }
-  /** An export differs from what is there only because that was changed since. */
+  /** An unedited export differs from the database only because the entries changed after the export. */
   | { readonly kind: "put-back" }
-  /** An export with such differences has been imported once. */
+  /** Like `put-back`, but the same export has already been imported once. */
   | { readonly kind: "imported-before" };
 
 /**
- * What follows from the comparison of a file with the entries. Pure.
+ * Decides what an import should do, based on a comparison of the file with the existing entries. This function is pure.
  *
- * @param imports the earlier ones of the node, the latest first
+ * @param imports the node's earlier imports, newest first
  */
 export const decisionOf = (plan: SentRows, imports: readonly ImportSummary[], file: string): Decision => {
   const { counts, rows } = plan;
@@ -26,10 +26,10 @@ export const decisionOf = (plan: SentRows, imports: readonly ImportSummary[], fi
   const doubt = plan.doubt(ofFile.length > 0);
   if (doubt) return { kind: "doubt", doubt };
   if (plan.badRow || (counts.changed > 0 && plan.isEdited)) return { kind: "write" };
-  // A file that has had other rows since then says these anew.
+  // If the same path has since been imported with different rows, these rows count as new again.
   const isKnown = standing.some((one) => one.print === plan.print && ofFile.indexOf(one) < 1);
   const isBehind = rows.exported > 0 && counts.kept + counts.deleted > 0;
-  // Programs add lines of their own to an export.
+  // Check this before counting new rows, because applications may append their own lines to an export.
   if (isBehind && !isKnown && !plan.isEdited) return { kind: "put-back" };
   if (counts.created + counts.changed > 0) return { kind: "write" };
   if (isBehind && isKnown) return { kind: "imported-before" };

@@ -1,30 +1,30 @@
 import { CommandError } from "@concordat/system";
 import { UnclearFile } from "./import-options.js";
 
-/** What a file is, how it begins, and what to do with it. */
+/** A file format: its description, how its files start, and what the user should do with such a file. */
 type Format = readonly [name: string, beginning: string | RegExp, remedy: string];
 
 const formatOf = (formats: readonly Format[], head: string): Format | undefined =>
   formats.find(([, beginning]) => (typeof beginning === "string" ? head.startsWith(beginning) : beginning.test(head)));
 
-/** @throws UnclearFile for a file that is no text */
+/** Throws `UnclearFile` if the file starts like a known binary format. */
 export const expectText = (head: Buffer): void =>
   refuse(formatOf(BINARY, head.toString("latin1", 0, 20)) ?? (isBson(head) ? BSON : undefined));
 
-/** @throws UnclearFile for a text of another format, which no table begins like */
+/** Throws `UnclearFile` if the text starts like an unsupported format that cannot be mistaken for CSV. */
 export const expectNoOtherText = (head: string): void => refuse(formatOf(TEXTS, head));
 
-/** Of a text that is no table. @throws UnclearFile */
+/** Throws `UnclearFile` if the text looks like YAML. Call this only after ruling out CSV. */
 export const expectNoYaml = (head: string): void => refuse(formatOf([LOOSE_YAML], head));
 
 const refuse = (format: Format | undefined): void => {
   if (format) throw new UnclearFile(`this is ${format[0]}, which import does not take`, format[2]);
 };
 
-/** @throws CommandError for another file, or a damaged backup, as far as the first bytes show it */
+/** Throws a `CommandError` if the first bytes show that the file is not a backup or is damaged. */
 export const expectBackup = (head: Buffer): void => {
   const start = head.toString("latin1");
-  // The length of the first record follows the first line.
+  // Skip the four-byte length of the first record, which follows the magic line.
   if (start.startsWith(MAGIC) && !isText(head.subarray(MAGIC.length + 4))) return;
   const found = formatOf(NO_BACKUPS, start);
   if (found) throw new CommandError(found[0], { relayedCode: "backup_damaged", remedy: found[2] });
@@ -50,7 +50,7 @@ const BINARY: readonly Format[] = [
 ];
 const BSON: Format = ["BSON", "", "run: bsondump FILE | concordat import --bare -"];
 
-/** Ordered, because each pattern also matches some later formats. */
+/** The unsupported text formats. The order matters, because a pattern may also match later formats. */
 const TEXTS: readonly Format[] = [
   ["a code block of Markdown", /^\s*(?:```|~~~)/, "take out the lines that have ``` or ~~~"],
   ["a phone book (vCard)", /^\s*BEGIN:VCARD/i, WRITE_TABLE],
@@ -84,14 +84,20 @@ const NO_BACKUPS: readonly Format[] = [
   ],
 ];
 
-/** A BSON document begins with its length, then the type and the zero-terminated name of its first member. */
+/**
+ * Detects BSON. A document starts with its length, followed by the type and the zero-terminated name of its first
+ * field.
+ */
 const isBson = (head: Buffer): boolean => {
   if (head.length < 7) return false;
   const type = head[4] as number;
   return head.readInt32LE(0) >= 5 && head[3] === 0 && type >= 1 && type <= 0x13 && head.indexOf(0, 5) > 5;
 };
 
-/** Whether a program copied a backup as text. Then all bytes are valid UTF-8, unlike the checksums of a real one. */
+/**
+ * Detects a backup that was re-encoded as text. Such a copy is entirely valid UTF-8, whereas the checksums in a real
+ * backup are not.
+ */
 const isText = (content: Uint8Array): boolean => {
   if (content.every((byte) => byte < 0x80)) return false;
   try {

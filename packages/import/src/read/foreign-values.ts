@@ -2,8 +2,8 @@ import { isJsonObject, isTagged, type Json, type JsonObject, mapMembers, parseTy
 import { UnclearFile } from "./import-options.js";
 
 /**
- * Removes null members, with which tables and programs express a missing value. A null in a list stays, because
- * removing it would move the values behind it.
+ * Removes null properties, which other systems use for missing values. A null in an array is kept, because removing it
+ * would shift the later elements.
  */
 export const presentMembers = (object: JsonObject): JsonObject =>
   mapMembers(Object.fromEntries(Object.entries(object).filter(([, member]) => member !== null)), present);
@@ -13,13 +13,13 @@ const present = (json: Json): Json => {
   if (!isJsonObject(json)) return json;
   if (isTagged(json)) return isJsonObject(json.$object) ? { $object: presentMembers(json.$object) } : json;
   const members = presentMembers(json);
-  // The remaining members may look like a tagged value, so tag the object.
+  // The remaining properties may look like a tagged value, so wrap them in `$object`.
   return isTagged(members) ? { $object: members } : members;
 };
 
-/** Replaces the objects with which MongoDB (Extended JSON) and DynamoDB write a value of a type. */
+/** Converts the typed wrapper objects of MongoDB Extended JSON and DynamoDB to plain values. */
 export const plainValues = (object: JsonObject): JsonObject => {
-  // An export of DynamoDB to S3 has each entry in `Item`.
+  // A DynamoDB export to S3 wraps each entry in `Item`.
   const { Item } = object;
   if (isJsonObject(Item) && Object.keys(object).length === 1 && isDynamo(Item)) return plainValues(Item);
   return mapMembers(object, isDynamo(object) ? dynamoOrNull : mongoValue);
@@ -44,7 +44,10 @@ const unread = (type: string, remedy = "take it out"): never => {
   throw new UnclearFile(`has a ${type} of MongoDB, which is no value here: ${remedy}`);
 };
 
-/** All types of Extended JSON, in both of its versions: mongodb.com/docs/manual/reference/mongodb-extended-json. */
+/**
+ * Converters for all types in both versions of Extended JSON. See
+ * mongodb.com/docs/manual/reference/mongodb-extended-json.
+ */
 const MONGO_TYPES: Readonly<Record<string, (value: Json, object: JsonObject) => Json | undefined>> = {
   $numberInt: number,
   $numberLong: number,
@@ -75,7 +78,7 @@ const MONGO_TYPES: Readonly<Record<string, (value: Json, object: JsonObject) => 
   $maxKey: () => unread("$maxKey"),
 };
 
-/** Such as NaN, which JSON lacks, the text stays. */
+/** Parses a numeric string. Values that JSON cannot represent, such as NaN, are kept as strings. */
 const numberIn = (text: string): Json =>
   /^-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?$/.test(text) ? parseTypedJson(text) : text;
 

@@ -1,20 +1,22 @@
 import type { DecimalSign } from "./local-number.js";
 
-/** What the user says about a file. */
+/** The options with which the user describes a file's format. */
 export interface ImportOptions {
-  /** Each object holds the attributes themselves. */
+  /** Whether each JSON object holds the attributes directly, without an `attributes` wrapper. */
   readonly bare?: boolean | undefined;
-  /** The member of an object that has the list of rows, and perhaps the member of each row with the attributes. */
+  /**
+   * The dotted path of the array of rows, optionally followed by the property of each row that holds the attributes.
+   */
   readonly rows?: string | undefined;
   readonly separator?: string | undefined;
-  /** The names of the columns of a table that has none. */
+  /** The column names for a CSV file without a header row. */
   readonly columns?: readonly string[] | undefined;
-  /** The columns that stay as they are written. */
+  /** The columns to import as strings. */
   readonly text?: readonly string[] | undefined;
   readonly decimal?: DecimalSign | undefined;
 }
 
-/** By attribute. */
+/** The schema settings that affect an import, by attribute name. */
 export type Schema = Readonly<Record<string, { readonly merge: string; readonly unique?: boolean | undefined }>>;
 
 /** A node's schema, as `GET /v1/schema` returns it. */
@@ -23,14 +25,17 @@ export interface NodeSchema {
   readonly kinds?: Readonly<Record<string, Schema>>;
 }
 
-/** The rules for entries of all kinds together. */
+/** Merges the attribute settings of all kinds into one schema. */
 export const rulesOfAll = ({ attributes, kinds = {} }: NodeSchema): Schema =>
   Object.assign({}, ...Object.values(kinds), attributes);
 
-/** The remedy where a message says all. */
+/** The default remedy, for errors whose message already explains what is wrong. */
 export const CORRECT = "correct it";
 
-/** A sentence about a file, or about a row of it, that cannot be read before its author says more. */
+/**
+ * An error about a file or row that cannot be read until the user corrects it or passes more options. The message is a
+ * clause that follows the file name or line number.
+ */
 export class UnclearFile extends Error {
   constructor(
     message: string,

@@ -5,22 +5,26 @@ import { type ImportOptions, UnclearFile } from "./import-options.js";
 
 export interface JsonPlan {
   readonly kind: "json";
-  /** One value a line, or values over any number of lines, perhaps in an array. */
+  /** `lines` means one value per line. `documents` means values that may span lines, optionally inside an array. */
   readonly layout: "lines" | "documents";
-  /** Whether each object holds the attributes themselves. */
+  /** Whether each object holds the attributes directly, without an `attributes` wrapper. */
   readonly isBare: boolean;
-  /** The member with the list of rows, and that of each row with the attributes. */
+  /** The path of the array of rows, followed by the path to the attributes within each row. */
   readonly rows: readonly string[];
 }
 
-/** An array, or an object that continues after its first line. */
+/** Matches an array, or an object that continues past its first line. */
 const DOCUMENTS = /^\s*(?:\[|\{(?:[^\n]*[{,])?[^\S\n]*\n\s*["}]|\{[^\n]*\[[^\S\n]*\n)/;
 
-/** @throws UnclearFile for one object that holds the rows, as databases and tools print them: it is no single entry */
+/**
+ * Decides how to read a JSON file.
+ *
+ * @throws UnclearFile if the file is a single object that wraps the rows, as many databases and tools print them
+ */
 export const planJson = (head: string, isWhole: boolean, { bare = false, rows }: ImportOptions): JsonPlan => {
   const { lists, isOneObject } = listsIn(head.trim(), isWhole);
   if (rows !== undefined) {
-    // `data.users.doc` may be `doc` of each member of `data.users`: the file tells.
+    // In `data.users.doc`, the array may be `data.users` or `data.users.doc`. The file's content decides.
     const list = lists.find(({ path }) => `${rows}.`.startsWith(`${path}.`))?.path ?? rows.replace(/\..*/s, "");
     const members = rows.slice(list.length + 1);
     return { kind: "json", layout: "documents", isBare: true, rows: [list, ...(members ? members.split(".") : [])] };
@@ -29,7 +33,7 @@ export const planJson = (head: string, isWhole: boolean, { bare = false, rows }:
   if (!isOneObject || /^\s*\{\s*"(?:uuid|attributes)"\s*:/.test(head)) return plan;
   if (/^\s*\{\s*"[^"]*"\s*:\s*\{\s*"0"\s*:/.test(head))
     throw oneObject("a member for each column", 'write it by rows: in pandas, to_json(orient="records")');
-  // With --bare, an entry may have a list in one of its maps.
+  // With --bare, a nested array may just be part of one entry, unless it makes up most of the file.
   const taken = lists.filter(({ path, length }) => !bare || !path.includes(".") || length > 0.8 * head.length);
   const [list, table] = ["{", "["].map((sign) => taken.find(({ first }) => first === sign)?.path);
   if (list) {
@@ -49,7 +53,7 @@ export const planJson = (head: string, isWhole: boolean, { bare = false, rows }:
 const oneObject = (content: string, remedy: string): UnclearFile =>
   new UnclearFile(`this is one large object, with ${content}`, remedy);
 
-/** Where the entries are in `{"users": {"u1": {…}, "u2": {…}}}`. */
+/** Returns the jq path of the entries in a document such as `{"users": {"u1": {…}, "u2": {…}}}`. */
 const keyedRows = (json: Json | undefined, path = ""): string | undefined => {
   const members = isJsonObject(json) ? Object.entries(json) : [];
   const sizes = members.map(([, member]) => (isJsonObject(member) ? Object.keys(member).length : 0));
@@ -58,7 +62,10 @@ const keyedRows = (json: Json | undefined, path = ""): string | undefined => {
   return keyedRows(largest, `${path}[${JSON.stringify(name)}]`) ?? (members.length > 1 ? path : undefined);
 };
 
-/** The members of the first object that have a list, the longest first, and whether the text has that object alone. */
+/**
+ * Returns the properties of the first object that hold arrays, longest first, and whether the file contains only that
+ * object.
+ */
 const listsIn = (head: string, isWhole: boolean) => {
   const walk = new MemberWalk();
   const lists: { readonly path: string; readonly first: string | undefined; length: number }[] = [];
@@ -76,9 +83,10 @@ const listsIn = (head: string, isWhole: boolean) => {
 };
 
 /**
- * The bytes of a text. With a `member`, all but the list in it is blanked out, so that lines and columns stay.
+ * Yields the input as bytes. If `member` is given, everything outside that array is replaced with spaces, so that line
+ * and column numbers are preserved.
  *
- * @throws TextError at the end of a text without that list
+ * @throws TextError if the input ends without containing that array
  */
 export async function* listInMember(pieces: AsyncIterable<string>, member?: string): AsyncGenerator<Uint8Array> {
   const walk = new MemberWalk();
@@ -95,14 +103,14 @@ export async function* listInMember(pieces: AsyncIterable<string>, member?: stri
   if (!isFound) throw new TextError(`has no list in ${JSON.stringify(member)}`, 1, "name its member: --rows MEMBER");
 }
 
-/** Follows the members of a JSON text, a character at a time, down to the first list. */
+/** Tracks the current property path in a JSON document, one character at a time. It does not descend into arrays. */
 class MemberWalk {
-  /** The members in which the walk is: `data.users`. */
+  /** The current property path, such as `data.users`. */
   path = "";
-  /** How deep it is in a list. */
+  /** The nesting depth inside the current array, or 0 outside any array. */
   listDepth = 0;
   readonly #names: string[] = [];
-  /** The last string outside of a list. */
+  /** The last string that was read outside an array. */
   #text = "";
   #state: "outside" | "string" | "escape" = "outside";
 
@@ -126,5 +134,5 @@ class MemberWalk {
   }
 }
 
-/** A longer string is no name that somebody types. */
+/** The maximum length of a tracked property name. Nobody would type a longer one as an option. */
 const NAME_MAX = 1_000;

@@ -14,7 +14,11 @@ import { CORRECT, UnclearFile } from "./import-options.js";
 import { type JsonPlan, listInMember } from "./json-plan.js";
 import { ENTRY_BYTES_MAX, inLine, NO_UUID, type Row, typedUuid } from "./row.js";
 
-/** Reads `{"uuid": "…" (optional), "attributes": {…}}`, and lines of an export. @throws TextError */
+/**
+ * Reads rows of the form `{"uuid": "…", "attributes": {…}}`, including the lines of an export. The UUID is optional.
+ *
+ * @throws TextError at the first row that cannot be read
+ */
 export async function* jsonRows(pieces: AsyncIterable<string>, plan: JsonPlan): AsyncGenerator<Row> {
   if (plan.layout === "lines") {
     let line = 0;
@@ -31,7 +35,12 @@ export async function* jsonRows(pieces: AsyncIterable<string>, plan: JsonPlan): 
     yield jsonRow(decoder.decode(bytes), plan, line, columnsBefore);
 }
 
-/** @param columnsBefore the position of the text in its line @throws TextError */
+/**
+ * Parses one JSON row.
+ *
+ * @param columnsBefore the offset of `text` within its line
+ * @throws TextError if the row cannot be read
+ */
 export const jsonRow = (text: string, plan: JsonPlan, line: number, columnsBefore = 0): Row => {
   try {
     return inLine(line, () => rowOf(entryIn(parseTypedJson(text), plan), text, line));
@@ -67,14 +76,14 @@ const rowOf = (json: JsonObject, text: string, line: number): Row => {
   const formerOf = state === undefined && typeof conflictOf === "string" ? typedUuid(conflictOf) : undefined;
   const isWhole = uuid !== undefined && state === undefined && hiddenValues === undefined && !formerOf;
   const [, seconds, micros] = (isWhole && /^(.*)\.(\d{6})Z$/.exec(String(modifiedAt))) || [];
-  // Most lines have no null, in any notation, and need no copy.
+  // Most lines contain no null, so their attributes do not need to be copied.
   const present = /null|undefined/i.test(text) ? presentMembers(attributes) : attributes;
   const isEmptied = uuid === undefined && present !== attributes;
   return {
     line,
     uuid: formerOf ?? uuid,
     isAddition: formerOf && true,
-    // In a list, null is an empty cell.
+    // In a row without a UUID, null is treated like an empty CSV cell.
     attributes: isEmptied ? { ...attributes, ...present } : present,
     identity: isEmptied ? JSON.stringify(present) : undefined,
     hiddenValues,
@@ -85,10 +94,10 @@ const rowOf = (json: JsonObject, text: string, line: number): Row => {
   };
 };
 
-/** An entry with a shorter line is never over the size limit for writes. */
+/** An entry whose line is shorter than this can never exceed the size limit for writes. */
 const LARGE_CHARACTERS_MIN = 1 << 20;
 
-/** All members of an exported entry. This node sets most of them itself. */
+/** All properties that an exported entry can have. The node sets most of them itself. */
 const MEMBERS: ReadonlySet<string> = new Set([...ENTRY_MEMBERS, "deletedAt", "state"]);
 
 const strayMember = (json: JsonObject): string | undefined => Object.keys(json).find((name) => !MEMBERS.has(name));
@@ -104,7 +113,7 @@ const strayWords = (json: JsonObject, name: string): string => {
     : `has ${name} beside "attributes": what belongs to the entry goes inside "attributes", or, if all of it does, run concordat import --bare FILE`;
 };
 
-/** What other formats allow, and JSON does not. */
+/** Recognises syntax that other formats allow but JSON does not, and returns a hint. */
 const slipIn = (text: string): string | undefined => {
   if (/^\s*(?:#|\/\/|\/\*)/.test(text)) return "this is a comment, and JSON has none: take it out";
   if (/\r(?!\n|$)/.test(text)) return "lines end as on an old Mac: tr '\\r' '\\n' < FILE | concordat import -";

@@ -4,14 +4,16 @@ import { textLines } from "@concordat/system";
 import { type Schema, UnclearFile } from "./import-options.js";
 import { ENTRY_BYTES_MAX, inLine, type Row, typedUuid } from "./row.js";
 
-/** Entries of a directory, as LDIF (RFC 2849) has them. */
+/** The plan for reading directory entries in LDIF (RFC 2849). */
 export interface LdifPlan {
   readonly kind: "ldif";
-  /** The attributes that are lists everywhere, since some entry has several values. */
+  /**
+   * The attributes that are always imported as arrays, because they are sets or some entry has several values for them.
+   */
   readonly lists: readonly string[];
 }
 
-/** `undefined` if the text is no LDIF. */
+/** Decides how to read an LDIF file. Returns `undefined` if the text is not LDIF. */
 export const planLdif = (head: string, schema: Schema): LdifPlan | undefined => {
   if (!/^\s*(?:[# ][^\n]*\n|\r?\n|(?:version|ref):[^\n]*\n)*dn::?\s/i.test(head)) return undefined;
   const lists = new Set(Object.keys(schema).filter((name) => schema[name]?.merge === "set"));
@@ -22,7 +24,7 @@ export const planLdif = (head: string, schema: Schema): LdifPlan | undefined => 
   return { kind: "ldif", lists: [...lists] };
 };
 
-/** @throws TextError */
+/** Reads the records of an LDIF file as rows. Throws a `TextError` at the first record that cannot be read. */
 export async function* ldifRows(text: AsyncIterable<string>, plan: LdifPlan): AsyncGenerator<Row> {
   const read = recordReader();
   const rowOf = (record: LdifRecord): Row => inLine(record.line, () => readRecord(record, plan));
@@ -35,11 +37,14 @@ interface LdifRecord {
   readonly fields: readonly string[];
 }
 
-/** Takes lines, and returns a record once it has ended: at an empty line, or at the next dn where files were joined. */
+/**
+ * Returns a function that consumes one line at a time and returns each completed record. A record ends at an empty
+ * line, or at the next `dn` if files were concatenated.
+ */
 const recordReader = (): ((text: string) => readonly LdifRecord[]) => {
   let [number, line] = [0, 0];
   let fields: string[] = [];
-  // Capitals make no other attribute.
+  // LDAP attribute names are case-insensitive, so the first spelling is used throughout.
   const spellings = new Map<string, string>();
   const spelling = (name: string): string => {
     if (!spellings.has(name.toLowerCase())) spellings.set(name.toLowerCase(), name);
@@ -49,14 +54,14 @@ const recordReader = (): ((text: string) => readonly LdifRecord[]) => {
     number += 1;
     const isEnd = text.trim() === "" || (/^dn:/i.test(text) && line > 0);
     const said = isEnd ? fields.filter((field) => !field.startsWith("#")) : [];
-    // The version of the format stands before the first entry of each file.
+    // A version line precedes the first entry of each concatenated file.
     const isBeforeDn = (at: number): boolean => at === 0 || (at === said.length - 1 && text.trim() !== "");
     const own = said.filter((field, at) => !(isBeforeDn(at) && /^version: *1\s*$/i.test(field)));
     const ended = { line, fields: own.map((field) => field.replace(/^[^:]*/, spelling)) };
     if (isEnd) [line, fields] = [0, []];
     if (text.trim() !== "") fields.push(text.startsWith(" ") ? `${fields.pop() ?? ""}${text.slice(1)}` : text);
     if (/^[^#]*\S/.test(text)) line ||= number;
-    // `ldapsearch` ends with what it says of its search.
+    // `ldapsearch` ends its output with a summary of the search.
     const isRemark = /^(?:$|search:|result:|ref:)/.test(ended.fields[0] ?? "");
     return isRemark && !ended.fields.some(isFailure) ? [] : [ended];
   };
@@ -64,7 +69,7 @@ const recordReader = (): ((text: string) => readonly LdifRecord[]) => {
 
 const isFailure = (field: string): boolean => /^result: [1-9]/.test(field);
 
-/** Kanidm, OpenLDAP and 389 Directory Server each have another name for the uuid of an entry. The first counts. */
+/** The names that Kanidm, OpenLDAP and 389 Directory Server use for an entry's UUID, in order of preference. */
 const UUID_NAMES = ["uuid", "entryuuid", "nsuniqueid"];
 
 const readRecord = ({ line, fields }: LdifRecord, { lists }: LdifPlan): Row => {
@@ -100,7 +105,7 @@ const readRecord = ({ line, fields }: LdifRecord, { lists }: LdifPlan): Row => {
   return { line, uuid, isComplete: uuid ? undefined : true, attributes: Object.fromEntries(attributes) };
 };
 
-/** Text in base64, or else bytes. */
+/** Decodes a base64 value to a string if it is valid UTF-8, and to bytes otherwise. */
 const bytesIn = (base64: string): Json => {
   const bytes = Buffer.from(base64, "base64");
   return isUtf8(bytes) ? bytes.toString() : { $bytes: base64 };

@@ -18,18 +18,21 @@ it.each([
   ["+47", undefined, undefined, undefined],
   ["2024-01-31", undefined, undefined, undefined],
   ["31.01.2024", undefined, undefined, undefined],
-])("%s is %s, with a comma %s, with a point %s", (cell, unknown, comma, point) => {
-  expect([undefined, "comma", "point"].map((sign) => localNumber(cell, sign as DecimalSign))).toEqual([
-    unknown,
-    comma,
-    point,
-  ]);
-});
+])(
+  "reads %s as %s by default, as %s with a decimal comma, and as %s with a decimal point",
+  (cell, unknown, comma, point) => {
+    expect([undefined, "comma", "point"].map((sign) => localNumber(cell, sign as DecimalSign))).toEqual([
+      unknown,
+      comma,
+      point,
+    ]);
+  },
+);
 
 it.each([
   ["comma", "de-DE"],
   ["point", "en-US"],
-] as const)("reads what a spreadsheet writes with a decimal %s", (decimal, locale) => {
+] as const)("reads the numbers that a spreadsheet writes with a decimal %s", (decimal, locale) => {
   const format = new Intl.NumberFormat(locale, { maximumFractionDigits: 4 });
   fc.assert(
     fc.property(fc.integer({ min: -(10 ** 12), max: 10 ** 12 }), fc.nat(4), (integer, digits) => {

@@ -1,10 +1,10 @@
-/** The decimal sign. The other one may separate thousands. */
+/** The decimal separator. The other character may be used as a thousands separator. */
 export type DecimalSign = "comma" | "point";
 
-/** Numbers as in JSON. Codes such as 0123, +47 or 12E3 are text. */
+/** Matches JSON-style numbers. Codes such as 0123, +47 or 12E3 do not match, and remain strings. */
 const NUMBER = /^-?(?:0|[1-9]\d*)(?:\.\d+(?:e[+-]?\d+)?|e[+-]\d+)?$/i;
 
-/** Other separators of thousands. */
+/** Additional thousands separators: no-break spaces and apostrophes. */
 const GAPS = "\u00a0\u202f'’";
 const THOUSANDS = new RegExp(`^-?[1-9]\\d{0,2}(?:[${GAPS}]\\d{3})+$`);
 const GROUPED = {
@@ -13,8 +13,8 @@ const GROUPED = {
 };
 
 /**
- * Converts a number to its JSON form. Returns `undefined` for text, and `"ambiguous"` if countries read the number
- * differently, as 12,5 and 1.234, and `decimal` does not say which sign the table has.
+ * Converts a localised number to JSON notation. Returns `undefined` if the cell is not a number. Returns `"ambiguous"`
+ * if `decimal` is unknown and the value depends on the locale, as with 12,5 or 1.234.
  */
 export const localNumber = (cell: string, decimal: DecimalSign | undefined): string | undefined => {
   const isPlain = NUMBER.test(cell);

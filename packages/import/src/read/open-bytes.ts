@@ -5,11 +5,15 @@ import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
 import { CommandError, codeOf, EXIT_CODE, systemReason } from "@concordat/system";
 
-/** The bytes of a file, or of stdin for `-`. */
+/** Opens a file as a byte stream, or returns stdin for `-`. */
 export const openBytes = (file: string): ReadStream | typeof process.stdin =>
   file === "-" ? process.stdin : createReadStream(file);
 
-/** The size of a file; `undefined` for a pipe, which can be read only once. @throws CommandError. */
+/**
+ * Returns the size of a file, or `undefined` for a pipe, which can be read only once.
+ *
+ * @throws CommandError if the file is unreadable or is a directory
+ */
 export const sizeOf = async (file: string): Promise<number | undefined> => {
   if (file === "-") return undefined;
   const options = { exitCode: EXIT_CODE.usage, code: "unreadable" } as const;
@@ -22,9 +26,9 @@ export const sizeOf = async (file: string): Promise<number | undefined> => {
 
 export interface StreamHead {
   readonly first: readonly Uint8Array[];
-  /** Whether nothing follows `first`. */
+  /** Whether `first` contains the entire stream. */
   readonly isWhole: boolean;
-  /** `first` again, and the rest. */
+  /** The whole stream, including `first`. */
   readonly all: AsyncIterable<Uint8Array>;
 }
 
@@ -52,12 +56,14 @@ export const headOf = async (chunks: AsyncIterable<Uint8Array>, length: number):
 
 export const isGzip = (head: Uint8Array): boolean => head[0] === 0x1f && head[1] === 0x8b;
 
-/** Decompresses gzip data, and returns other data unchanged. Throws a `CommandError` if the gzip data is damaged. */
+/**
+ * Decompresses gzip data, and passes other data through unchanged. Throws a `CommandError` if the gzip data is corrupt.
+ */
 export async function* unpacked(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const { first, all } = await headOf(chunks, 2);
   if (!isGzip(Buffer.concat(first, 2))) return yield* all;
   const gunzip = createGunzip();
-  // Errors of the input also end the loop below.
+  // An input error also ends the loop below, so it can be ignored here.
   pipeline(Readable.from(all, { objectMode: false }), gunzip).catch(() => undefined);
   try {
     // The data may be compressed more than once.

@@ -12,32 +12,38 @@ import { columnCalled } from "./table-plan.js";
 export interface PlannedBytes {
   readonly plan: ImportPlan;
   readonly encoding: string;
-  /** The columns that options name, as the daemon knows them. */
+  /** The columns given in --key and --text, translated to attribute names for the daemon. */
   readonly request: Pick<ImportRequest, "key" | "texts">;
   readonly text: AsyncGenerator<string>;
 }
 
-/** A file with its plan, of which nothing has been imported yet. */
+/** An opened file and the plan for reading it. Nothing has been imported yet. */
 export interface OpenedImport extends PlannedBytes {
-  /** Has no total for a pipe. */
+  /** Returns how many bytes have been read. The total is unknown for a pipe. */
   progress(): { readonly bytes: number | undefined; readonly bytesTotal: number | undefined };
-  /** The rows of `text`, to look at them first. Of a long pipe, they end with a `TextError` in no line. */
+  /**
+   * Reads the rows without consuming `text`, for a preview. For a pipe that is too long to buffer, the rows end with a
+   * `TextError` at line 0.
+   */
   rowsBefore(): AsyncIterable<Row>;
 }
 
 export interface OpenOptions extends ImportOptions {
   readonly encoding?: string | undefined;
   readonly key?: string | false | undefined;
-  /** Which of these columns have texts here: they keep that type. */
+  /** Returns those of the given columns that already hold strings in the database. These columns keep that type. */
   readonly textsAmong?: (names: readonly string[]) => Promise<readonly string[]>;
 }
 
-/** The number of bytes from which a plan is made. */
+/** The number of leading bytes that are used to plan an import. */
 const HEAD_BYTES = 256 * 1024;
-/** So much of a pipe can be read twice. */
+/** The maximum number of bytes from a pipe that are buffered so that they can be read twice. */
 const HELD_BYTES_MAX = 64 * 1024 * 1024;
 
-/** Reads enough of a file to say how it is taken. Throws a `CommandError` with what its author has to say first. */
+/**
+ * Opens a file and reads enough of it to plan the import. Throws a `CommandError` if the user has to correct the file
+ * or pass more options.
+ */
 export const openImport = async (file: string, options: OpenOptions, schema: Schema): Promise<OpenedImport> => {
   const bytesTotal = await sizeOf(file);
   const source = openBytes(file);
@@ -57,7 +63,9 @@ export const openImport = async (file: string, options: OpenOptions, schema: Sch
   };
 };
 
-/** Makes a plan from the first bytes. @throws TextError, UnclearFile */
+/**
+ * Plans an import from the first bytes of the input. Throws `TextError` or `UnclearFile` if the input cannot be read.
+ */
 export const planBytes = async (
   bytes: AsyncIterable<Uint8Array>,
   options: OpenOptions,

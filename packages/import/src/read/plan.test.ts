@@ -13,7 +13,7 @@ async function* inPieces(text: string, size = 7): AsyncGenerator<Uint8Array> {
 
 const planOf = (text: string, options: Partial<ImportOptions> = {}) => planImport(text, true, options, SCHEMA);
 
-/** The attributes of each row, or what is asked or wrong. */
+/** Returns the attributes of each row, or the error message. */
 const read = async (text: string, options: Partial<ImportOptions> = {}): Promise<unknown> => {
   try {
     return await rowsIn(text, planOf(text, options));
@@ -92,7 +92,7 @@ it.each<[string, string, Partial<ImportOptions>?]>([
     '{"Items":[{"name":{"S":"Anna"},"town":{"S":"Lund"}},{"name":{"S":"Bo"},"town":{"S":"Oslo"}}]}',
     { rows: "Items" },
   ],
-])("reads a list with %s", async (_, text, options) => {
+])("reads a file with %s", async (_, text, options) => {
   expect(await read(text, options)).toEqual([ANNA, BO]);
 });
 
@@ -141,7 +141,7 @@ it.each<[string, string | RegExp, Partial<ImportOptions>?]>([
   ['{"meta":{"tags":["x"]},"data":{"users":[{"name":"Anna"}]}}', "--rows data.users"],
   ['{"values":[["name"],["Anna"]]}', "jq -r '.values[] | @csv' FILE"],
   ['{"name":{"0":"Anna"},"age":{"0":41}}', 'orient="records"'],
-])("asks before it reads %j", async (text, expected, options) => {
+])("asks for clarification instead of guessing how to read %j", async (text, expected, options) => {
   expect(await read(text, options)).toEqual(expect.stringContaining(expected as string));
 });
 
@@ -178,11 +178,11 @@ it.each<[string, string, unknown, Partial<ImportOptions>?]>([
   ["a number with the mark of a footnote", "a,b\n133883¹,x\n", { a: "133883¹", b: "x" }],
   ["a number with all its digits", "a,b\n3.2005E+03,x\n", { a: 3200.5, b: "x" }],
   ["names with years", "country,2023,2024\nSE,1,2\n", { country: "SE", "2023": 1, "2024": 2 }],
-])("reads %s as its author sees it", async (_, text, expected, options) => {
+])("reads %s as the file's author intended", async (_, text, expected, options) => {
   expect(((await read(text, options)) as unknown[])[0]).toEqual(expected);
 });
 
-it("says that the file has no list where --rows names one", async () => {
+it("reports an error when --rows names an array that does not exist", async () => {
   expect(await read('{"data":[{"a":1}]}', { rows: "dat" })).toEqual([expect.stringContaining('has no list in "dat"')]);
   expect(await read('{"data":[]}', { rows: "data" })).toEqual([]);
 });
@@ -191,7 +191,7 @@ it.each([
   ["name,pay,town\nA,1,x\nB,2,y\nTotal,3,\n", 'its last line begins with "Total"'],
   ["name,pay\nA,$1.50\nB,$2.50\n", "pay stays text"],
   ["name,birthday\nA,29292\nB,33543\n", "if they were dates"],
-])("says what its author may not have meant: %j", (text, expected) => {
+])("warns about content that may be unintended: %j", (text, expected) => {
   expect(planOf(text)).toMatchObject({ notes: [expect.stringContaining(expected)] });
 });
 
@@ -224,7 +224,7 @@ search: 2
 result: 0 Success
 `;
 
-it.each(["\n", "\r\n"])("reads LDIF, with lines that end in %j", async (end) => {
+it.each(["\n", "\r\n"])("reads LDIF with %j line endings", async (end) => {
   const text = LDIF.replaceAll("\n", end);
   expect(await read(text)).toEqual([
     {
@@ -246,7 +246,7 @@ it.each([
   ["dn: a=b\n\nsearch: 2\nresult: 4 Size limit exceeded\n", "line 3 says that entries are missing (result: 4 Size"],
   ["dn: a=b\ncn: x\n\ncn: y\n", "line 4 begins an entry of LDIF without its dn"],
   ["dn: a=b\n\n\tcn: y\n", "line 3 begins an entry of LDIF without its dn"],
-])("names what it does not read of LDIF: %j", async (text, expected) => {
+])("reports unsupported or invalid LDIF: %j", async (text, expected) => {
   expect(await read(text)).toContainEqual(expect.stringContaining(expected));
 });
 
@@ -266,27 +266,27 @@ it.each([
   ['{"$symbol":"a"}', "a"],
   ['{"$timestamp":{"t":1,"i":2}}', { t: 1, i: 2 }],
   ['{"$ref":"people","$id":{"$oid":"65e1"}}', { $ref: "people", $id: "65e1" }],
-])("reads %s of MongoDB", async (json, expected) => {
+])("converts the MongoDB value %s", async (json, expected) => {
   expect(await read(`[{"a":[${json}],"b":${json}}]`, { bare: true })).toEqual([{ a: [expected], b: expected }]);
 });
 
 it.each(['{"$minKey":1}', '{"$maxKey":1}', '{"$binary":{"base64":"c//SZESzTGmQ6OfR38A11A==","subType":"03"}}'])(
-  "names %s of MongoDB, which has no counterpart",
+  "rejects the MongoDB value %s, which has no equivalent",
   async (json) => {
     const [type = ""] = /\$\w+/.exec(json) ?? [];
     expect(await read(`{"a":${json}}\n`, { bare: true })).toEqual([expect.stringContaining(type)]);
   },
 );
 
-it("names --rows for pages in one file", async () => {
+it("suggests --rows for a file of several paginated responses", async () => {
   expect(await read('{"data":[{"a":1}]}\n{"data":[{"a":2}]}\n')).toEqual([expect.stringContaining("--rows data")]);
 });
 
-it("leaves out what MongoDB calls undefined", async () => {
+it("omits MongoDB's undefined values", async () => {
   expect(await read('[{"a":{"$undefined":true},"b":1}]', { bare: true })).toEqual([{ b: 1 }]);
 });
 
-it("reads every type of DynamoDB", async () => {
+it("converts every DynamoDB type", async () => {
   const item =
     '{"s":{"S":"x"},"n":{"N":"1"},"o":{"BOOL":true},"b":{"B":"aGk="},"z":{"NULL":true},"ss":{"SS":["x"]},"ns":{"NS":["1"]},"bs":{"BS":["aGk="]},"l":{"L":[{"N":"1"}]},"m":{"M":{"x":{"S":"y"}}}}';
   const bytes = { $bytes: "aGk=" };
@@ -295,7 +295,7 @@ it("reads every type of DynamoDB", async () => {
   ]);
 });
 
-it("a row that does not fit the plan is named with its line", async () => {
+it("reports the line number of a row that does not match the column types", async () => {
   const plan = planOf("a,b\n1,x\n");
   expect(await rowsIn('a,b\n1,x\n2,"x\ny"\nn/a,y\n', plan)).toContain(
     'line 5 has "n/a", where earlier lines have numbers, in column "a": mend it, or keep the column as it is written: --text "a": correct it',
@@ -308,7 +308,7 @@ it("a row that does not fit the plan is named with its line", async () => {
   ]);
 });
 
-it("says before it writes that a counter adds up", () => {
+it("warns before importing into a counter that each import adds to it", () => {
   const plan = planImport("name,stock\ntea,10\n", true, {}, { stock: { merge: "counter" } });
   expect(plan).toMatchObject({ notes: [expect.stringContaining("stock is a counter")] });
 });

@@ -7,21 +7,21 @@ import type { Row } from "./row.js";
 import { planTable, type TablePlan } from "./table-plan.js";
 import { tableRows } from "./table-rows.js";
 
-/** How a file is read. What it says is what is done. */
+/** Describes exactly how a file will be read. */
 export type ImportPlan = JsonPlan | LdifPlan | TablePlan;
 
 /**
- * How to read a file. Pure: the same head, options and schema give the same plan.
+ * Decides how to read a file. This function is pure: the same arguments always produce the same plan.
  *
  * @param head the beginning of the text
- * @param isWhole whether this is all of it
- * @throws UnclearFile
+ * @param isWhole whether `head` is the entire text
+ * @throws UnclearFile if the format is unsupported or ambiguous
  */
 export const planImport = (head: string, isWhole: boolean, options: ImportOptions, schema: Schema): ImportPlan => {
   const isTable = options.separator !== undefined || options.columns !== undefined;
   if (options.rows !== undefined || (!isTable && /^\s*(?:\[\s*[[{\]]|\{|$)/.test(head)))
     return planJson(head, isWhole, options);
-  // Its reader says best what is wrong with such a line.
+  // The fallback is JSON lines, because that reader gives the most useful error for a malformed line.
   const lines: JsonPlan = { kind: "json", layout: "lines", isBare: options.bare ?? false, rows: [] };
   if (!isTable) {
     const ldif = planLdif(head, schema);
@@ -29,7 +29,7 @@ export const planImport = (head: string, isWhole: boolean, options: ImportOption
     expectNoOtherText(head);
     if (/^\s*(?:\{\s*"|\[\s*\{)/m.test(head)) return lines;
   }
-  // The last line may be cut.
+  // Drop the last line, which may be truncated.
   const table = planTable(isWhole ? head : head.slice(0, head.lastIndexOf("\n") + 1), options, schema);
   if (table) return table;
   expectNoOtherText(head);
@@ -41,7 +41,7 @@ export const planImport = (head: string, isWhole: boolean, options: ImportOption
   );
 };
 
-/** The rows of a text as `plan` reads them. @throws TextError at the first row that it cannot read */
+/** Reads the rows of a text according to `plan`. Throws a `TextError` at the first row that cannot be read. */
 export const rowsOf = (text: AsyncIterable<string>, plan: ImportPlan): AsyncIterable<Row> => {
   if (plan.kind === "table") return tableRows(text, plan);
   return plan.kind === "ldif" ? ldifRows(text, plan) : jsonRows(text, plan);

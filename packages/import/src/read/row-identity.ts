@@ -5,14 +5,15 @@ import type { Row } from "./row.js";
 import { SeenUuids } from "./seen-uuids.js";
 
 /**
- * Gives a row without a uuid one that follows from its values. So a row is the same entry in each file, each time it is
- * imported: after a cut, in another encoding or format, and by two people at once. Equal rows of one file are counted.
+ * Derives a UUID from the values of a row that has none. The same row therefore maps to the same entry in every import:
+ * after an interruption, in another encoding or format, or when two people import it at once. Identical rows within one
+ * file are numbered so that each gets its own UUID.
  */
 export class RowIdentity {
   readonly #seen = new SeenUuids();
   readonly #repeated = new Map<Uuid, number>();
 
-  /** @param file from whose path the uuids of 0.2.0 follow, too */
+  /** @param file the file's path, which version 0.2.0 included in its derived UUIDs */
   constructor(private readonly file: string) {}
 
   of({ attributes, identity = JSON.stringify(attributes), name }: Row): Pick<ImportRow, "uuid" | "former" | "times"> {
@@ -27,6 +28,6 @@ export class RowIdentity {
   }
 }
 
-/** Version 8 (RFC 9562): a way of our own. */
+/** Formats a version 8 (application-defined) UUID, as specified in RFC 9562. */
 const rowUuid = (first: string, rest: string): Uuid =>
   `${first.slice(0, 8)}-${first.slice(8, 12)}-8${rest.slice(0, 3)}-a${rest.slice(3, 6)}-${rest.slice(6, 18)}` as Uuid;

@@ -3,22 +3,24 @@ import { parseUuid, type Uuid } from "@concordat/crdt";
 import type { ImportRow } from "../write/import-request.js";
 import { UnclearFile } from "./import-options.js";
 
-/** An entry as a file has it. It has no uuid if the file names none. */
+/** An entry as read from a file. `uuid` is absent if the file does not provide one. */
 export type Row = { readonly [Name in keyof ImportRow]?: ImportRow[Name] | undefined } & {
   readonly line: number;
   readonly attributes: ImportRow["attributes"];
-  /** Whether it has attributes of custom merge kinds, which this node cannot write. */
+  /** Whether the row has attributes with custom merge types, which this node cannot write. */
   readonly hasUnread?: boolean | undefined;
-  /** What stays the same however a spreadsheet saves the row; the attributes by default. */
+  /**
+   * A canonical form of the row that does not depend on how a spreadsheet saved it. Defaults to the attributes as JSON.
+   */
   readonly identity?: string | undefined;
-  /** The first value of a table's row. */
+  /** The first non-empty value of a CSV row. */
   readonly name?: string | undefined;
 };
 
-/** As much as the daemon takes in one request, and more than any entry may have. */
+/** The daemon's size limit for one request, which is larger than any valid entry. */
 export const ENTRY_BYTES_MAX = 16 * 1024 * 1024;
 
-/** Reads a row. @throws TextError with `line`, for an `UnclearFile` whose subject is that line */
+/** Calls `read`, and converts an `UnclearFile` error to a `TextError` for the given line. */
 export const inLine = (line: number, read: () => Row): Row => {
   try {
     return read();
@@ -29,7 +31,7 @@ export const inLine = (line: number, read: () => Row): Row => {
 
 const UUID = /^(?:urn:uuid:)?(\{?)([0-9a-f]{8})-?([0-9a-f]{4})-?([0-9a-f]{4})-?([0-9a-f]{4})-?([0-9a-f]{12})(\}?)$/i;
 
-/** Parses a uuid as programs write it: also in capitals, in braces, without dashes, or as a URN. */
+/** Parses a UUID in any common notation, including upper case, braces, no dashes, and URNs. */
 export const typedUuid = (text: string): Uuid | undefined => parseUuid(text) ?? otherSpelling(text);
 
 const otherSpelling = (text: string): Uuid | undefined => {

@@ -51,7 +51,7 @@ const WAYS: Readonly<Record<string, (bytes: Buffer) => Buffer>> = {
 it("reads an intact backup however it was copied, and leaves no temporary file", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(fc.constantFrom(...Object.keys(WAYS)), { maxLength: 4 }), async (names) => {
-      // Data after gzip data is ignored only if it is zeros.
+      // Trailing data after a gzip stream is ignored only if it consists of zeros.
       const ways = names.filter(
         (name, index) => name !== "with a new line behind" || !names.slice(0, index).includes("packed by gzip"),
       );
@@ -63,7 +63,7 @@ it("reads an intact backup however it was copied, and leaves no temporary file",
   expect(await readdir(directory)).toEqual(["it's a backup"]);
 });
 
-describe("explains a file that is not a usable backup, and names a remedy", () => {
+describe("a file that is not a usable backup", () => {
   const asText = (encoding: "latin1" | "utf8"): string => backup.toString(encoding);
   it.each<[string, () => Uint8Array]>([
     ["this file is empty", () => new Uint8Array(0)],
@@ -74,7 +74,7 @@ describe("explains a file that is not a usable backup, and names a remedy", () =
     ["an export", () => Buffer.from('{"uuid":"0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f","attributes":{}}\n')],
     ["cut off", () => backup.subarray(0, -40)],
     ["the gzip file is damaged or cut off", () => gzipSync(backup).subarray(0, -40)],
-  ])("%s", async (message, bytes) => {
+  ])("rejects an unusable backup with the message: %s", async (message, bytes) => {
     await expect(read(bytes())).rejects.toThrow(message);
   });
 
@@ -87,7 +87,7 @@ describe("explains a file that is not a usable backup, and names a remedy", () =
     ["a zip archive", "zip", "zip -q - -"],
   ];
   it.each(tools.filter(([, tool]) => spawnSync("sh", ["-c", `command -v ${tool}`]).status === 0))(
-    "%s, and the command unpacks it",
+    "suggests a command that unpacks the backup when the message is: %s",
     async (message, _, pack) => {
       const packed = execFileSync("sh", ["-c", pack], { input: backup, cwd: directory });
       const error = (await read(packed).catch((cause: unknown) => cause)) as { message: string; remedy: string };

@@ -39,7 +39,7 @@ const read = async (bytes: Uint8Array, size: number, options: Partial<OpenOption
   return readRows(rowsOf(text, plan));
 };
 
-it("reads the same entries from a file in any encoding and layout, in pieces of any size", async () => {
+it("reads the same entries from a file in any encoding, layout and chunk size", async () => {
   const layout = fc.constantFrom(...Object.values(LAYOUTS));
   const encode = fc.constantFrom(...Object.values(ENCODINGS));
   const entries = fc.array(attributes, { minLength: 1, maxLength: 5 });
@@ -78,7 +78,7 @@ describe("a CSV table", () => {
     columns: fc.shuffledSubarray([...NAMES], { minLength: NAMES.length }),
   };
 
-  it("gives the same entries as their JSON, however a spreadsheet saved it", async () => {
+  it("a CSV file yields the same entries as the equivalent JSON, however a spreadsheet saved it", async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(row, { minLength: 1, maxLength: 5 }),

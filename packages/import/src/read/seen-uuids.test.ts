@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { SeenUuids } from "./seen-uuids.js";
 
-it("knows each uuid that it has seen, and no other, also of those that count up", () => {
+it("recognises every UUID that was added and no other, even when the UUIDs are sequential", () => {
   const seen = new SeenUuids();
   const uuids = Array.from({ length: 100_000 }, (_, at) => `00000000-0000-4000-8000-${String(at).padStart(12, "0")}`);
   expect(uuids.filter((uuid) => seen.add(uuid))).toEqual([]);

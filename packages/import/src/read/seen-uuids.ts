@@ -1,9 +1,9 @@
-/** The uuids of a file, as hashes of 64 bits in one table. A `Set` takes ten times the memory. */
+/** A set of UUIDs, stored as 64-bit hashes in one open-addressing table. A `Set` would use ten times as much memory. */
 export class SeenUuids {
   #table = new Int32Array(2_048);
   #size = 0;
 
-  /** @returns whether the uuid was there */
+  /** Adds a UUID, and returns whether it was already present. */
   add(uuid: string): boolean {
     return this.#find(uuid, true);
   }

@@ -7,26 +7,35 @@ import { type ImportBatch, type RowText, SentRows } from "./sent-rows.js";
 
 export interface SendOptions {
   readonly request: Omit<ImportRequest, "line" | "rows">;
-  /** Posts to a route below `/imports`. */
+  /** Sends a POST request to a route under `/imports`. */
   readonly post: <Answer>(route: string, body: unknown) => Promise<Answer>;
-  /** The uuids of the entries to import; all by default. */
+  /** The UUIDs of the entries to import. By default, all entries are imported. */
   readonly only?: ReadonlySet<string> | undefined;
   readonly onAnswer?: (sent: SentRows) => void;
-  /** Sends no more batches after it aborts, but waits for the one in transit. */
+  /** When this signal aborts, no more batches are sent, but the batch in flight is awaited. */
   readonly signal?: AbortSignal;
 }
 
 /**
- * Many entries share the cost of a transaction. With more, the daemon holds up other requests for longer, needs more
- * memory, and is no faster.
+ * The maximum number of rows per transaction. Larger batches block other requests for longer and use more memory,
+ * without being faster.
  */
 const BATCH_ROWS_MAX = 500;
-/** In UTF-16 units of JSON. Far below the daemon's limit for a request, unless one entry is larger. */
+/**
+ * The maximum size of a batch, in UTF-16 code units of JSON. This is far below the daemon's request limit. A single
+ * larger entry is sent alone.
+ */
 const BATCH_CHARACTERS_MAX = 1024 * 1024;
-/** Rows that follow from others, as hidden values and additions do, wait for those, up to this much JSON. */
+/**
+ * Rows with hidden values or additions depend on other rows, so they are held back until the end, up to this many
+ * characters of JSON.
+ */
 const HELD_CHARACTERS_MAX = 64 * 1024 * 1024;
 
-/** Sends rows in their order, and reads a batch while the one before is written. Stops at a bad row or a failure. */
+/**
+ * Sends rows in order, reading the next batch while the previous one is being written. Stops at the first bad row or
+ * failed request.
+ */
 export const sendRows = async (rows: AsyncIterable<Row>, options: SendOptions): Promise<SentRows> => {
   const { request, post, onAnswer, signal } = options;
   const sent = new SentRows(request.key);
@@ -43,7 +52,7 @@ export const sendRows = async (rows: AsyncIterable<Row>, options: SendOptions): 
       await inFlight;
       if (sent.failure || signal?.aborted) break;
       inFlight = send(batch).catch((error: unknown) => Object.assign(sent, { failure: { batch, error } }));
-      // The request leaves only when the event loop turns.
+      // Yield to the event loop so that the request is actually sent.
       await setImmediate();
     }
   } finally {
@@ -74,11 +83,11 @@ async function* batchesOf(
   yield* sent.badRow ? ready.all : [...ready.all, ...held.all];
 }
 
-/** A large row is a batch by itself, so that only it fails if it is too large. */
+/** Groups rows into batches. A large row gets its own batch, so that no other row fails if it is too large. */
 class Batches {
   readonly all: RowText[][] = [];
   characters = 0;
-  /** The characters before the last batch. */
+  /** The number of characters in all batches except the last. */
   #before = 0;
 
   add(row: RowText): void {
@@ -96,7 +105,7 @@ const textOfRow = (row: Row, identity: RowIdentity): RowText => {
   const { line, attributes, isPart, isComplete, base, since, isAddition, hiddenValues, exported, state } = row;
   const { uuid, former, times } = row.uuid ? { uuid: row.uuid } : identity.of(row);
   const isDerived = former && true;
-  // An object of one shape is written several times as fast as one that is put together.
+  // An object literal with a fixed shape serialises several times faster than one built with spreads.
   const json = JSON.stringify({
     uuid,
     attributes,

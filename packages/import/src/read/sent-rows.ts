@@ -4,42 +4,45 @@ import type { ImportedRows, RowOutcome, SimilarRow } from "../write/import-reque
 import { hashOf } from "../write/print.js";
 import { SeenUuids } from "./seen-uuids.js";
 
-/** A row as JSON, as the daemon takes it. */
+/** A row serialised as JSON for the daemon. */
 export interface RowText {
   readonly line: number;
   readonly json: string;
-  /** Of a row without a uuid: the one that follows from its values. */
+  /** The UUID derived from the row's values, if the row has no UUID of its own. */
   readonly derived: Uuid | undefined;
   readonly isExported: boolean;
 }
 
-/** Rows that are written together or not at all. */
+/** A group of rows that are written atomically. */
 export type ImportBatch = readonly RowText[];
 
-/** The first new row that may be a changed entry, with its line in `operation`. */
+/** The first new row that could instead be an update to an existing entry. `operation` holds its line number. */
 export type Doubt = Pick<SimilarRow, "operation" | "key" | "differs">;
 
 export const EXAMPLES_MAX = 10;
-/** Enough to tell a key from chance. */
+/** The number of similar rows to keep, which is enough to distinguish a key column from coincidental matches. */
 const SIMILAR_MAX = 10_000;
 
-/** What the rows of a file did, or would do. */
+/** Accumulates the results of importing a file's rows, or of a dry run. */
 export class SentRows {
   readonly counts: Record<RowOutcome, number> = { created: 0, changed: 0, same: 0, kept: 0, deleted: 0 };
-  /** The first of each, with the line in `operation`. */
+  /** The first few examples of each kind. `operation` holds the line number. */
   readonly examples: Pick<ImportedRows, "contested" | "edits"> = { contested: [], edits: [] };
-  /** The lines that have the entry of an earlier line. */
+  /** The lines that refer to the same entry as an earlier line. */
   readonly doubled: { count: number; firstLine: number } = { count: 0, firstLine: 0 };
-  /** The first lines whose entries were deleted, and those with a key that another entry had. */
+  /** The first few lines whose entries were deleted, and the first few whose key used to belong to another entry. */
   readonly lines: Record<"deleted" | "givenAgain", number[]> = { deleted: [], givenAgain: [] };
-  /** Rows without a uuid, those of them with a key, and rows of an export. */
+  /**
+   * The numbers of rows without a UUID (`listed`), of those that have a key (`keyed`), and of rows from an export
+   * (`exported`).
+   */
   readonly rows: Record<"listed" | "keyed" | "exported", number> = { listed: 0, keyed: 0, exported: 0 };
   imported = 0;
   unlike = 0;
   withUnread = 0;
   isEdited = false;
   isKeyRemembered = false;
-  /** Every row up to this line is imported, or part of the failure. */
+  /** Every row up to this line was either imported or is in the failed batch. */
   lastLineSent = 0;
   failure?: { readonly batch: ImportBatch; readonly error: unknown };
   badRow?: TextError;
@@ -73,18 +76,19 @@ export class SentRows {
     }
   }
 
-  /** The same for the same rows, in any order. */
+  /** A fingerprint of the rows that does not depend on their order. */
   get print(): string {
     return `${this.imported}-${this.#sum}-${hashOf(this.key ?? "")}`;
   }
 
   /**
-   * By the column in which most rows find an entry like them. Rows that are entries already speak for the first, as
-   * does an earlier import of the same file. Without such rows, one that begins with another date is another event.
+   * Returns a row that may be an update, using the column in which the most new rows match a similar entry. Rows that
+   * already exist as entries count in favour of the first column, and so does an earlier import of the same file. If no
+   * row exists yet, a row that starts with a different date is treated as a new event.
    */
   doubt(isSameFile: boolean): Doubt | undefined {
     const known = this.imported - this.counts.created;
-    // The entry of a changed row is that of no other row.
+    // An entry that another row already matches cannot be the target of an update.
     const similar = this.#similar.filter(({ uuid, isNext }) => !this.#seen.has(uuid) && (known > 0 || !isNext));
     const columns = [...new Set(similar.map(({ key }) => key))].flatMap((key) => {
       const rows = similar.filter((one) => one.key === key);

@@ -1,22 +1,24 @@
 import { CsvReader, type CsvRow } from "./csv-reader.js";
 
-/** Which lines of a table are rows, and how their cells are separated. */
+/** The structure of a CSV file: its separator, its header row, and where its data starts. */
 export interface TableLayout {
   readonly separator: string;
   readonly names: readonly string[];
-  /** The rows above the names. */
+  /** The title rows above the header row. */
   readonly titles: readonly (readonly string[])[];
-  /** The number of lines before the first row. */
+  /** The number of lines before the first data row. */
   readonly linesAbove: number;
-  /** The first rows below the names. */
+  /** The first data rows. */
   readonly rows: readonly CsvRow[];
 }
 
-/** The first line of some files from Excel names the separator. */
+/** Matches the `sep=` line with which some Excel files declare their separator. */
 const SEPARATOR_LINE = /^"?sep=(.)"?[^\r\n]*/i;
 const UUIDS_ALONE = /^"?uuid"?\r?\n/i;
 
-/** How the table may be laid out: several ways if it can be read so, and none if it is no table. */
+/**
+ * Returns the plausible layouts of a CSV file. There are several if the file is ambiguous, and none if it is not CSV.
+ */
 export const layoutsOf = (
   head: string,
   columns: readonly string[] | undefined,
@@ -28,7 +30,7 @@ export const layoutsOf = (
     const layout = layoutOf(head, one, columns);
     const widest = columns ? Number.POSITIVE_INFINITY : layout.names.length;
     const fitting = layout.rows.filter(({ record }) => record.length > 1 && record.length <= widest).length;
-    // A blank follows the commas of a text, and a name has no separator in it.
+    // In prose, every comma is followed by a space. In a real header row, no name contains a separator.
     const isLoose = one !== "|" && head.split(one).every((after, index) => index === 0 || /^[ \n]/.test(after));
     const isClean = !layout.names.some((name) => /[;\t,|]/.test(name));
     const rank = fitting + (isLoose ? 0 : HEAD_ROWS_MAX) + (isClean ? 2 * HEAD_ROWS_MAX : 0);
@@ -38,7 +40,7 @@ export const layoutsOf = (
   return found.filter(({ rank }) => rank === best).map(({ layout }) => layout);
 };
 
-/** More than there are in the beginning of a file. */
+/** A weight that exceeds the number of rows in any file head. */
 const HEAD_ROWS_MAX = 1e9;
 
 const layoutOf = (head: string, separator: string, columns: readonly string[] | undefined): TableLayout => {
@@ -55,10 +57,10 @@ const layoutOf = (head: string, separator: string, columns: readonly string[] | 
   };
 };
 
-/** Programs write no more lines above a table. */
+/** The maximum number of title lines expected above the header row. */
 const TITLES_MAX = 30;
 
-/** The first line that can have them, unless a wider table stands apart below it. */
+/** Finds the header row: the first line that can be one, unless a wider table starts separately below it. */
 const indexOfNames = (rows: readonly CsvRow[]): number => {
   const isBelowTitles = ({ record }: CsvRow, at: number): boolean =>
     isNames(record) &&
@@ -68,8 +70,8 @@ const indexOfNames = (rows: readonly CsvRow[]): number => {
 };
 
 /**
- * Whether names and most rows below them are wider than all lines above. The names follow an empty line or a comment,
- * or head a column of values.
+ * Returns whether a header row and most rows below it are wider than all lines above. The header row must also follow
+ * an empty line or a comment, or sit above a column of values.
  */
 const standsApart = (above: readonly CsvRow[], [names, ...below]: readonly CsvRow[]): boolean => {
   const [last, width] = [above.at(-1), Math.max(...above.map(({ record }) => filled(record).length))];
@@ -81,14 +83,17 @@ const standsApart = (above: readonly CsvRow[], [names, ...below]: readonly CsvRo
   return firstLine > last.line + 1 || last.record[0]?.startsWith("#") || names.record.some(hasValues);
 };
 
-/** The first rows. If a quote is still open, the rows before it are enough. */
+/** Parses the first rows. If the head ends inside a quoted cell, the rows before that cell are enough. */
 const rowsOf = (head: string, separator: string): readonly CsvRow[] => {
   const reader = new CsvReader(separator);
   if (reader.feed(head) === undefined) reader.feed(undefined);
   return reader.rows.filter(({ record }) => record.some((cell) => cell !== "") && !isDrawn(record));
 };
 
-/** Rows may be shorter or longer than the names, but then these look like names. */
+/**
+ * Returns whether a layout looks like CSV. Rows may differ in length from the header row, but only if the header cells
+ * look like column names.
+ */
 const looksLikeTable = ({ names, rows }: TableLayout, fitting: number, isLoose: boolean): boolean => {
   if (names.length < 2) return false;
   const others = rows.length - fitting;
@@ -100,7 +105,10 @@ const filled = (record: readonly string[]): readonly string[] => record.filter((
 
 const isNames = (record: readonly string[]): boolean => filled(record).length > 1 && strangeName(record) === undefined;
 
-/** What shows that a line has no names of columns: a value, or "As of:" before a date or the only other cell. */
+/**
+ * Returns a cell that shows that a line is not a header row: a data value, or a label such as "As of:" followed by a
+ * date or by the only other cell.
+ */
 export const strangeName = (record: readonly string[]): string | undefined => {
   const isLabel = (name: string, next = ""): boolean =>
     name.endsWith(":") && /[^:]$/.test(next) && (/\d/.test(next) || filled(record).length === 2);
@@ -108,7 +116,8 @@ export const strangeName = (record: readonly string[]): string | undefined => {
 };
 
 /**
- * Whether a line is above the table: a title, which a spreadsheet fills up with empty cells, or "As of:" with a date.
+ * Returns whether a line precedes the table. Such a line is a title that a spreadsheet padded with empty cells, or a
+ * label such as "As of:" with a date.
  */
 const isTitle = ({ record, line }: CsvRow, next: CsvRow, width: number): boolean => {
   const cells = filled(record);
@@ -117,18 +126,21 @@ const isTitle = ({ record, line }: CsvRow, next: CsvRow, width: number): boolean
   return labels > 0 && (cells.length < width || (values > 0 && values <= labels));
 };
 
-/** Whether this is a value, and no name of a column. */
+/** Returns whether a cell looks like a data value rather than a column name. */
 const isValue = (name: string, index = 0): boolean =>
   (/^[-+]?[\d.,' ]*\d%?$/.test(name) && !(index > 0 && /^(?:19|20)\d\d$/.test(name))) ||
   /^\d{1,4}[-./]\d{1,2}[-./]\d{1,4}\b|^\S+@\S+\.\S+$|^(?:NULL|\\N|true|false)$/i.test(name);
 
-/** Whether a line is no row: databases draw one below the names, and count the rows. DOS marks the end. */
+/**
+ * Returns whether a line is decoration: the rule under the header or the row count that database clients print, or a
+ * DOS end-of-file marker.
+ */
 export const isDrawn = (record: readonly string[]): boolean =>
   (record.every((cell) => /^[-+:=]*$/.test(cell)) && record.some((cell) => cell.length > 1)) ||
   (record.length === 1 &&
     (record[0] === "\x1a" || /^(?:\(\d+ [\p{L} ()]+\)|\d+ rows? (?:in set|selected)\b.*)$/u.test(record[0] ?? "")));
 
-/** Whether a line has the names, again where lists were joined. */
+/** Returns whether a line repeats the header row, as happens when files are concatenated. */
 export const isSameRow = (record: readonly string[], names: readonly string[]): boolean =>
   names.every((name, index) => name.toLowerCase() === (record[index] ?? "").toLowerCase()) &&
   record.every((cell, index) => index < names.length || cell === "");

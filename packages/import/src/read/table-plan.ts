@@ -9,24 +9,27 @@ export interface TablePlan extends Pick<TableLayout, "separator" | "linesAbove" 
   readonly kind: "table";
   readonly columns: readonly ColumnPlan[];
   readonly decimal: DecimalSign | undefined;
-  /** Whether separators are missing where the last cells of a row are empty. */
+  /** Whether rows omit the separators of trailing empty cells. */
   readonly hasShortRows: boolean;
-  /** Whether rows name their entries. They then change only what the columns name. */
+  /** Whether rows have a UUID column. Such rows change only the attributes that the columns name. */
   readonly hasUuids: boolean;
-  /** What its author may not have meant. */
+  /** Warnings about content that the user may not have intended. */
   readonly notes: readonly string[];
 }
 
 export interface ColumnPlan extends Omit<Column, "decimal"> {
   readonly use: "uuid" | "attribute" | "nothing" | "mark";
-  /** The attribute, and the members in it. */
+  /** The attribute name, followed by the path within its value. */
   readonly path: readonly string[];
-  /** Whether its numbers are whole, as far as the plan has seen them. */
+  /** Whether all of the column's numbers in the sample are integers. */
   readonly isWhole: boolean;
   readonly sample: string;
 }
 
-/** `undefined` if the text is no table. @throws UnclearFile */
+/**
+ * Decides how to read a CSV file. Returns `undefined` if the text is not CSV, and throws `UnclearFile` if it is
+ * ambiguous.
+ */
 export const planTable = (head: string, options: ImportOptions, schema: Schema): TablePlan | undefined => {
   const [layout, other] = layoutsOf(head, options.columns, options.separator);
   if (layout === undefined) return undefined;
@@ -61,10 +64,11 @@ const columnsOf = (layout: TableLayout, options: ImportOptions, schema: Schema):
       name,
       use,
       path,
-      // An export has sets as lists: a text there is of another kind of entries.
+      // An export writes sets as arrays, so a plain string in an export belongs to a kind in which the attribute is not
+      // a set.
       isSet: !hasMarks && path.length === 1 && schema[path[0] ?? ""]?.merge === "set",
       isText: isText.has(name),
-      // An export has texts like these words in quotes.
+      // An export quotes strings that look like localised booleans, so the unquoted words are real booleans.
       hasTruths: hasTruths(cells) || (hasUuids && wasExported(path)),
       sample: cells[0] ?? "",
     } as const;
@@ -115,7 +119,7 @@ const expectNames = (
     );
 };
 
-/** The column that an option names, in any case. @throws UnclearFile */
+/** Finds the column that an option refers to, ignoring case. Throws `UnclearFile` if there is no unique match. */
 export const columnCalled = (wanted: string, names: readonly string[], option = "--text"): string => {
   if (names.includes(wanted)) return wanted;
   const [name, other] = names.filter((one) => one.toLowerCase() === wanted.trim().toLowerCase());

@@ -10,14 +10,17 @@ import { isDrawn, isSameRow } from "./table-layout.js";
 import type { TablePlan } from "./table-plan.js";
 import { isMarkCell } from "./write-table.js";
 
-/** The rows of a table as its plan reads them. @throws TextError */
+/** Reads the rows of a CSV file according to its plan. Throws a `TextError` at the first row that cannot be read. */
 export async function* tableRows(text: AsyncIterable<string>, plan: TablePlan): AsyncGenerator<Row> {
   const csv = new CsvReader(plan.separator);
   const names = plan.columns.map(({ name }) => name);
   const readRow = rowReader(plan);
   let lineBefore = 0;
   const recordAt = (index: number): readonly string[] => csv.rows[index]?.record ?? [];
-  /** Where lists were joined, the table begins again: with the names, or a title like the one above them. */
+  /**
+   * Returns whether a concatenated file starts at this row, either with the header row or with a title like the first
+   * file's.
+   */
   const isAgain = (index: number): boolean =>
     isSameRow(recordAt(index), names) ||
     plan.titles.some(
@@ -27,7 +30,7 @@ export async function* tableRows(text: AsyncIterable<string>, plan: TablePlan): 
     );
   for await (const piece of withEnd(text)) {
     const mistake = csv.feed(piece);
-    // A row that may be a title waits for those after it.
+    // Hold back the last rows, because only the rows after them show whether they are titles.
     const count = Math.max(csv.rows.length - (mistake || piece === undefined ? 0 : plan.titles.length), 0);
     for (const [index, { record, line: end }] of csv.rows.slice(0, count).entries()) {
       const line = lineBefore + 1;
@@ -54,7 +57,7 @@ const TOO_LARGE = `has more than ${formatBytes(ENTRY_BYTES_MAX)}, more than an e
 const rowReader = ({ columns, decimal, hasShortRows }: TablePlan) => {
   const names = new Set(columns.map(({ name }) => name));
   const [uuidIndex = -1, markIndex = -1] = ["uuid", "mark"].map((one) => columns.findIndex(({ use }) => use === one));
-  // Parents come before their members.
+  // Process parent paths before their nested properties.
   const ofAttributes = columns
     .map((column, index) => ({ ...column, index, decimal }))
     .filter(({ use }) => use === "attribute")
@@ -95,15 +98,15 @@ const rowReader = ({ columns, decimal, hasShortRows }: TablePlan) => {
   };
 };
 
-/** Null for an empty cell. */
+/** Returns the value to store for a cell, or null for an empty cell. */
 const valueIn = (column: Column, text: string, { type, json }: Cell): Json => {
   if (type === "empty") return null;
   const value = column.type === "text" && type !== "text" && type !== "json" ? text : json;
-  // As a whole, not member by member.
+  // Wrapping the object in `$object` makes it replace the old value as a whole instead of being merged into it.
   return type === "json" && isJsonObject(value) && !isTagged(value) ? { $object: value } : value;
 };
 
-/** Sets the member at `path`. Returns `false` if something else is in its way. */
+/** Sets the property at `path`. Returns `false` if a parent on the path already holds a value that is not an object. */
 const place = (object: Record<string, Json>, path: readonly string[], json: Json, depth = 0): boolean => {
   const name = path[depth] ?? "";
   const isLast = depth === path.length - 1;

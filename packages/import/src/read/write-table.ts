@@ -6,8 +6,9 @@ import { writeCell, writePath } from "./cell.js";
 import type { DecimalSign } from "./local-number.js";
 
 /**
- * A table of exported lines that `import` reads back as they were, also after a spreadsheet has saved it. Reads them
- * twice, because the first row has to name every column. Throws an error if a column came in between.
+ * Converts exported NDJSON to CSV that `import` reads back unchanged, even after a spreadsheet has saved it. The input
+ * is read twice, because the header row has to list every column. Throws an error if a new column appears between the
+ * two passes.
  */
 export async function* tableOf(
   lines: () => AsyncIterable<Uint8Array>,
@@ -23,11 +24,11 @@ export async function* tableOf(
   const columns = new Map([...places.values()].flatMap(({ types }) => [...types]));
   const separator = decimal === "comma" ? ";" : ",";
   const encoder = new TextEncoder();
-  // What each row had, so that an import sees what was edited.
+  // This column records each row's exported values, so that an import can detect which cells were edited.
   const mark = columns.has(MARK_COLUMN) ? [] : [MARK_COLUMN];
   const row = (cells: Iterable<string>): string =>
     `${[...cells].map((cell) => quotedCell(cell, separator)).join(separator)}\r\n`;
-  // Spreadsheets know UTF-8 by its mark.
+  // Spreadsheets need a byte order mark to recognise UTF-8.
   let rows = `\ufeff${row(["uuid", ...columns.keys(), ...mark])}`;
   for await (const { uuid, attributes } of entriesIn(lines())) {
     const cells = new Map([...columns.keys()].map((name) => [name, ""]));
@@ -48,12 +49,15 @@ export async function* tableOf(
 }
 
 export const MARK_COLUMN = "exported";
-/** Spreadsheets leave a cell alone that begins with a letter and a blank. */
+/**
+ * The prefix of each cell in the `exported` column. Spreadsheets do not reformat a cell that starts with a letter and a
+ * space.
+ */
 const MARK = "e";
 
 export const isMarkCell = (cell: string): boolean => /^e(?: [\da-z]{1,6}(?:=-?\d+)?)*$/.test(cell);
 
-/** Whether the mark of a row says that it had a value in a column. */
+/** Returns whether a row's `exported` cell shows that the row had a value in the given column. */
 export const hadValue = (mark: string, uuid: string, path: readonly string[]): boolean =>
   mark.includes(` ${printsOfColumn(uuid, path, true)[0]}`);
 
@@ -69,12 +73,15 @@ async function* entriesIn(lines: AsyncIterable<Uint8Array>): AsyncGenerator<Expo
     for (const line of group) yield parseTypedJson(line) as unknown as ExportedEntry;
 }
 
-/** Maps with more columns may have others in each entry, such as serial numbers. */
+/** Above this number of columns, a map may have different keys in every entry, such as serial numbers. */
 const COLUMNS_MAX = 20;
 
-/** Where the values of an attribute go. Those in objects have a column each, unless most entries lack most of them. */
+/**
+ * Assigns the values of an attribute to CSV columns. Each property of an object gets its own column, unless most
+ * entries lack most of the properties.
+ */
 class AttributeColumns {
-  /** The types in each column. */
+  /** The value types found in each column. */
   types = new Map<string, Set<string>>();
   #entries = 0;
   #cells = 0;

@@ -2,10 +2,17 @@ import type { Json } from "@concordat/json";
 import { type Base, type Cell, nameOfCell } from "./cells.js";
 import { otherReading } from "./typed-row.js";
 
-/** Who has changed a cell that differs: the file alone, somebody here, or both. */
+/**
+ * The outcome for a cell that differs. It is `taken` if only the file changed it, `kept` if only the database did, and
+ * `contested` if both did.
+ */
 export type Verdict = "taken" | "kept" | "contested";
 
-/** @param keepsEmpty whether an empty cell says nothing, unless the base had a value there */
+/**
+ * Decides which side changed a cell by comparing both with the base (a three-way merge).
+ *
+ * @param keepsEmpty whether an empty cell is ignored when there is no base
+ */
 export const verdictOf = (cell: Cell, base: Base | undefined, keepsEmpty: boolean): Verdict => {
   const [{ file, here }, name] = [cell, nameOfCell(cell)];
   if (base === undefined) return file === undefined && keepsEmpty ? "kept" : "taken";
@@ -16,19 +23,25 @@ export const verdictOf = (cell: Cell, base: Base | undefined, keepsEmpty: boolea
   return file === undefined ? "kept" : "taken";
 };
 
-/** A cell takes the type of what is there, and LDIF has a value as a list once another entry has several. */
+/**
+ * Returns other forms in which the base may hold the same value. A cell adopts the type of the stored value, and LDIF
+ * turns a single value into an array once another entry has several.
+ */
 const otherForms = (json: Json): readonly Json[] =>
   Array.isArray(json) ? json.slice(0, json.length === 1 ? 1 : 0) : [otherReading(json) ?? json, [json]];
 
-/** A cell of a spreadsheet holds no longer text. */
+/** The maximum length of a spreadsheet cell. */
 const CELL_CHARACTERS_MAX = 32_767;
 
-/** Whether a spreadsheet has cut off a text, or another encoding has made question marks of some of its letters. */
+/**
+ * Returns whether a spreadsheet truncated the string, or an encoding conversion replaced some of its characters with
+ * question marks.
+ */
 export const isSpoilt = ({ file, here }: Cell): boolean => {
   if (typeof file !== "string" || typeof here !== "string") return false;
   if (file.length === CELL_CHARACTERS_MAX && here.startsWith(file)) return true;
   const isLost = (letter: string, own = ""): boolean => letter === own || (letter === "?" && own > "\x7f");
-  // A letter beyond 16 bits becomes one mark, or two.
+  // A character outside the Basic Multilingual Plane becomes either one or two question marks.
   const isLostOf = (own: readonly string[]): boolean =>
     own.length === file.length && own.every((letter, at) => isLost(file.charAt(at), letter));
   return file.includes("?") && (isLostOf([...here]) || isLostOf(here.split("")));

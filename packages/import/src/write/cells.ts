@@ -13,17 +13,17 @@ import type { ImportRow } from "./import-request.js";
 import { placesOf, WITHIN } from "./places.js";
 import { isEqual, printOf, textOf } from "./print.js";
 
-/** A value of a file beside the one that is there. */
+/** A value from a file, paired with the value that is currently in the database. */
 export interface Cell {
   readonly name: string;
   readonly place: string;
-  /** The members within the value of the place, which merges as a whole. */
+  /** The path within the place's value. That value is merged as a whole. */
   readonly path: readonly string[];
   readonly file: Json | undefined;
   readonly here: Json | undefined;
 }
 
-/** All that a row says, and all that the entry has there. */
+/** Splits a row into cells, each paired with the entry's current value at the same place. */
 export const cellsOf = (schema: Schema, { attributes, isPart }: ImportRow, current: JsonObject): readonly Cell[] => {
   const cells: Cell[] = [];
   const addLeaves = ({ name, place, path, file, here }: Cell): void => {
@@ -51,10 +51,13 @@ export const cellsOf = (schema: Schema, { attributes, isPart }: ImportRow, curre
   return cells;
 };
 
-/** Whether a row speaks of the attributes that it lacks, too. */
+/** Returns whether a row describes a whole entry, so that attributes missing from the row are removed. */
 export const isWhole = ({ isDerived, isAddition, isPart }: ImportRow): boolean => !isDerived && !isAddition && !isPart;
 
-/** Whether an entry is surely as a row says. Most rows have only plain values, and need no cells. */
+/**
+ * Returns whether an entry definitely matches a row. Most rows have only plain values and take a fast path without
+ * cells.
+ */
 export const isAsRow = (schema: Schema, row: ImportRow, { attributes, hiddenValues }: Entry): boolean => {
   if ((row.state ?? row.hiddenValues ?? hiddenValues) !== undefined) return false;
   const isAll = isWhole(row) || row.isComplete;
@@ -63,12 +66,12 @@ export const isAsRow = (schema: Schema, row: ImportRow, { attributes, hiddenValu
   try {
     return cellsOf(schema, row, attributesToJson(attributes)).every(({ file, here }) => isEqual(file, here));
   } catch {
-    // Comparing the row in full names it with its fault.
+    // The full comparison will report this row with its error.
     return false;
   }
 };
 
-/** The value of a column: of the attribute with its name, or of a member, as in `address.town`. */
+/** Returns the value for a column name, which is either an attribute or a nested property such as `address.town`. */
 export const valueAt = (attributes: JsonObject, column: string): Json | undefined =>
   memberOf(attributes, column) ?? column.split(".").reduce(memberOf, attributes) ?? undefined;
 
@@ -77,23 +80,29 @@ export const nameOfCell = ({ place, path }: Cell): string => (path.length > 0 ? 
 export const printOfCell = (uuid: string, cell: string, json?: Json): string =>
   printOf(uuid, "\n", cell, "\n", textOf(json));
 
-/** Whether a cell had this value where its row came from; without `json`, whether it had any. */
+/**
+ * Returns whether a cell had this value when its row was produced. Without `json`, it returns whether the cell had any
+ * value.
+ */
 export type Base = (cell: string, json?: Json) => boolean;
 
-/** What the prints beside a row of an exported table say. */
+/** Returns the base that is recorded in the hashes of an exported CSV row's `exported` column. */
 export const exportedBase = ({ uuid, base }: ImportRow): Base | undefined => {
   const prints = base === undefined ? undefined : new Set(base.split(/(?:=-?\d+)?(?: |$)/));
   return prints && ((cell, json) => prints.has(printOfCell(uuid, cell, json)));
 };
 
-/** What a row of a list says: each attribute that it names, and a print of each cell; of a counter, its number. */
+/**
+ * Summarises a row without a UUID for the next comparison. It records each attribute name, a hash of each cell, and the
+ * number of each counter.
+ */
 export const printsOf = (schema: Schema, uuid: string, row: ImportRow): Record<string, string> => {
   const prints: Record<string, string> = {};
   for (const name of Object.keys(row.attributes)) {
     const [json = null, merge] = [row.attributes[name], mergeKindOf(schema, name)];
     prints[name] = merge === "counter" && json !== null ? String(json) : "";
     if (merge === "counter" || json === null) continue;
-    // Most values are plain, and need no cells.
+    // Most values are plain and do not need to be split into cells.
     if (merge === "register" && typeof json !== "object") prints[name] = printOfCell(uuid, name, json);
     else
       for (const cell of cellsOf(schema, { ...row, attributes: { [name]: json } }, {}))
@@ -103,8 +112,9 @@ export const printsOf = (schema: Schema, uuid: string, row: ImportRow): Record<s
 };
 
 /**
- * What `export --csv` writes beside a row for one column: that it has a value, and which. An array may be a set, and an
- * object a map. A whole number may be a counter, and is written out.
+ * Returns the hashes that `export --csv` writes for one column, recording that it has a value and which value. Arrays
+ * and objects are also hashed by element, because they may be sets or maps. An integer may be a counter, so it is
+ * written in full.
  */
 export const printsOfColumn = (uuid: string, path: readonly string[], json: Json): readonly string[] => {
   const name = path.join(WITHIN);
@@ -115,7 +125,7 @@ export const printsOfColumn = (uuid: string, path: readonly string[], json: Json
   return [...filled, ...[...cells].map(([cell, value]) => printOfCell(uuid, cell, value))];
 };
 
-/** `tree` with `json` at `path`, or with nothing there. */
+/** Returns a copy of `tree` with `json` at `path`. If `json` is undefined, the property is removed. */
 export const withMember = (
   tree: Json | undefined,
   [name, ...rest]: readonly string[],
@@ -127,7 +137,10 @@ export const withMember = (
   return member === undefined ? others : { ...others, [name]: member };
 };
 
-/** What a row gives a new entry: no empty cell, and of a table no object that has only such. */
+/**
+ * Returns the attributes for a new entry, dropping empty cells. For CSV it also drops objects whose cells are all
+ * empty.
+ */
 export const filledColumns = (tree: JsonObject, isTable = false): JsonObject => {
   const isColumns = (json: Json): json is JsonObject => isTable && isTree(json);
   if (!Object.values(tree).some((json) => json === null || isColumns(json))) return tree;
@@ -140,6 +153,6 @@ export const isTree = (json: Json | undefined): json is JsonObject => isJsonObje
 export const memberOf = (tree: Json | undefined, name: string): Json | undefined =>
   isJsonObject(tree) && Object.hasOwn(tree, name) ? tree[name] : undefined;
 
-/** As an entry would show it. */
+/** Normalises JSON to the form that reading the stored value would return. */
 const canonical = (json: Json | undefined, name: string): Json | undefined =>
   json && typeof json === "object" ? valueToJson(valueFromJson(json, `/attributes/${name}`)) : (json ?? undefined);

@@ -23,23 +23,23 @@ import { isCounter } from "./places.js";
 import { isEqual } from "./print.js";
 import { typedRow } from "./typed-row.js";
 
-/** The cells in which a row differs from its entry, by who has changed them. */
+/** The cells in which a row differs from its entry, grouped by which side changed them. */
 export interface ComparedRow {
-  /** The file alone. */
+  /** The cells that only the file changed. */
   readonly taken: Cell[];
-  /** Somebody here. */
+  /** The cells that only the database changed. */
   readonly kept: Cell[];
-  /** Both. */
+  /** The cells that both sides changed. */
   readonly contested: Cell[];
-  /** By place, what `taken` makes of it; of a counter, what it adds. */
+  /** The value to write at each place for the `taken` cells. For a counter, this is the increment. */
   readonly writes: Map<string, Json | undefined>;
-  /** Of a list: what to compare its next row with. */
+  /** For a row without a UUID, the hashes to compare with in the next import. */
   readonly prints: Record<string, string> | undefined;
-  /** Of an exported table: what to compare its counters with next time. */
+  /** For an exported CSV row, the counter values to compare with in the next import. */
   readonly edits: readonly CounterEdit[];
-  /** Whether the entry is about something else. */
+  /** Whether the entry seems to be unrelated to the row. */
   readonly isUnlike: boolean;
-  /** Whether the row shows that its file is no export as it was written. */
+  /** Whether the row shows that its file is not an unedited export. */
   readonly isEdited: boolean;
 }
 
@@ -54,8 +54,8 @@ type KeyedRequest = ImportRequest & Pick<ImportedRows, "isKeyRemembered">;
 type Prints = Readonly<Record<string, string>>;
 
 /**
- * Compares what a row came from (its base), what it says, and what its entry has. The base is in the prints beside an
- * exported row, in the time of an exported line, or in what the list said last.
+ * Compares a row with its entry and with their common base (a three-way merge). The base comes from the hashes in an
+ * exported CSV row, from the timestamp of an exported line, or from the previous import of the same data.
  */
 export const compareRow = (
   notes: ImportNotes,
@@ -71,10 +71,10 @@ export const compareRow = (
 class RowComparison {
   readonly #exported: Base | undefined;
   readonly #edits: readonly CounterEdit[];
-  /** Of a list: this row, and the one that it had before. */
+  /** For a row without a UUID, the hashes of this row and of the previously imported row. */
   readonly #own: Record<string, string> | undefined;
   readonly #last: Prints | undefined;
-  /** An entry that has its uuid from this very row began as the row is. */
+  /** Whether the row is its own base, because the entry's UUID was derived from this exact row. */
   readonly #isOwnBase: boolean;
 
   constructor(
@@ -107,11 +107,11 @@ class RowComparison {
       if (verdict === "taken")
         writes.set(place, added ?? withMember((writes.has(place) ? writes : life.here).get(place), path, file));
       if (verdict !== "contested" || prints === undefined) continue;
-      // So that it is told again next time.
+      // Keep the old base for this cell, so that the conflict is reported again next time.
       const [name, listed] = [nameOfCell(cell), this.#listed(cell)];
       prints[name] = listed ? (listed[name] ?? "") : printOfCell(uuid, name, here);
     }
-    // An empty cell says nothing of a counter.
+    // An empty cell leaves a counter's recorded number unchanged.
     for (const name of Object.keys(prints ?? {}))
       if (prints && isCounter(schema, name)) prints[name] ||= notes.lastPrints(note, name)?.[name] ?? "";
     const { since, isDerived = false } = row;
@@ -122,7 +122,11 @@ class RowComparison {
     return { ...byVerdict, writes, prints, edits: this.#edits, isUnlike, isEdited };
   }
 
-  /** @param added what the cell adds, if it is a counter */
+  /**
+   * Decides which side changed a cell.
+   *
+   * @param added the increment, if the cell is a counter
+   */
   #verdictOf(cell: Cell, added: number | undefined): Verdict {
     const { since, isPart, isDerived = false, isAddition = false, attributes } = this.row;
     if (added !== undefined && (isDerived || this.#editOf(cell)))
@@ -130,7 +134,7 @@ class RowComparison {
     if (this.request.replaces) return verdictOf(cell, undefined, isDerived || isAddition);
     if (since !== undefined) return verdictByTime(since, cell, this.#lastWrite(cell));
     const verdict = verdictOf(cell, this.#baseOf(cell), isDerived || isAddition);
-    // Somebody corrects their own edit.
+    // If this same file wrote the current value, the user is correcting their own earlier edit.
     const isTaken =
       verdict === "taken" || (verdict === "contested" && this.#exported && this.#lastWrite(cell).isOfFile);
     if (!isTaken) return verdict;
@@ -140,7 +144,7 @@ class RowComparison {
   #addedBy(cell: Cell): number {
     const [file, here, edit] = [Number(cell.file ?? 0), Number(cell.here ?? 0), this.#editOf(cell)];
     if (edit) return file - countedFrom(edit, here, this.notes.lastEdit(this.entry.note, edit));
-    // From before the attribute became a counter, a list has a print, and no number.
+    // If the attribute became a counter after the last import, the base has a hash instead of a number.
     if (this.#baseOf(cell)?.(cell.name, file) && this.row.isDerived) return 0;
     const listed = this.#listed(cell)?.[cell.name] ?? "";
     return file - (/^-?\d+$/.test(listed) ? Number(listed) : here);
@@ -150,7 +154,7 @@ class RowComparison {
     return this.request.replaces ? undefined : this.#edits.find((one) => one.name === name);
   }
 
-  /** The row of the list that is the base of a cell. */
+  /** Returns the hashes of the imported row that serves as the base for a cell. */
   #listed({ name }: Cell): Prints | undefined {
     if (!this.row.isDerived || this.request.replaces) return undefined;
     return this.#isOwnBase ? this.#own : this.notes.lastPrints(this.entry.note, name);
@@ -163,7 +167,7 @@ class RowComparison {
       json === undefined ? Boolean(listed[name]) : listed[name] === printOfCell(uuid, name, json);
   }
 
-  /** As if the imports that were taken back had never been. */
+  /** Returns the last write to a cell, ignoring imports that were undone. */
   #lastWrite({ place }: Cell): LastWrite {
     const [{ notes }, { file }, { life, note }] = [this, this.request, this.entry];
     const { change } = standingAt(life, note, place, (run) => notes.isUndone(run));
@@ -174,18 +178,18 @@ class RowComparison {
   }
 }
 
-/** Whether any version has given this uuid to this very row. */
+/** Returns whether this or any earlier version derives `uuid` from this exact row. */
 const isUuidOf = ({ uuid: own, former = [] }: ImportRow, uuid: Uuid): boolean =>
   uuid === own || former.some((one) => one === uuid || derivedUuid(one, "deleted") === uuid);
 
-/** With an empty cell for each attribute that a row removes by lacking it. */
+/** Adds an empty cell for each attribute that the row removes by omitting it. */
 const withLacking = (notes: ImportNotes, row: ImportRow, { life, note }: NotedEntry): ImportRow => {
   const had = isWhole(row) ? life.attributes : row.isComplete && notes.lastPrints(note, Object.keys(row.attributes)[0]);
   const lacking = had ? Object.keys(life.attributes).filter((name) => Object.hasOwn(had, name)) : [];
   return { ...row, attributes: { ...Object.fromEntries(lacking.map((name) => [name, null])), ...row.attributes } };
 };
 
-/** Whether a row of an exported table has a cell that is not as it was, or has been added. */
+/** Returns whether an exported CSV row has an edited cell, or was added after the export. */
 export const isEditedRow = (row: ImportRow): boolean => {
   const base = exportedBase(row);
   if (base === undefined) return row.isPart === true;

@@ -3,16 +3,16 @@ import { printOfCell } from "./cells.js";
 import type { ImportRow } from "./import-request.js";
 import { isCounter } from "./places.js";
 
-/** A counter of an exported table: what it was, and what the file has made of it. */
+/** A counter in an exported CSV row, with its exported value and the value now in the file. */
 export interface CounterEdit {
   readonly name: string;
-  /** The same for this cell in each copy of the export. */
+  /** An identifier for this cell that is the same in every copy of the export. */
   readonly cell: string;
   readonly from: number;
   readonly to: number;
 }
 
-/** Exports of 0.3.0 have no numbers in their prints, and so no such edits. */
+/** Returns the counters of an exported CSV row. Exports from 0.3.0 do not record counter values, so they yield none. */
 export const counterEdits = (schema: Schema, { uuid, base, attributes }: ImportRow): readonly CounterEdit[] =>
   Object.entries(base === undefined ? {} : attributes).flatMap(([name, to]) => {
     if (typeof to !== "number" || !isCounter(schema, name)) return [];
@@ -25,6 +25,9 @@ export const counterEdits = (schema: Schema, { uuid, base, attributes }: ImportR
     return Number.isNaN(from) ? [] : { name, cell: printOfCell(uuid, name, base), from, to };
   });
 
-/** An edit adds once: then the number that it had is the base, unless the counter is as it was exported. */
+/**
+ * Returns the base for a counter edit, so that the edit is added only once. The base is the last imported number,
+ * unless the cell or the counter still has its exported value.
+ */
 export const countedFrom = ({ from, to }: CounterEdit, here: number, last = from): number =>
   from === to || from === here ? from : last;

@@ -3,58 +3,58 @@ import type { ChangeId, Entry, Place, Schema, Uuid } from "@concordat/replica";
 import { allPlaces, isCounter, type Places, placeOf } from "./places.js";
 import { isEqual } from "./print.js";
 
-/** What stood at a place before a change. */
+/** The state of a place before a change. */
 interface Before {
-  /** The import that made the change; absent if the change took one back. */
+  /** The import that made the change. Absent if the change was an undo. */
   readonly run?: string;
   readonly value?: Json | undefined;
-  /** The change that had brought the value. */
+  /** The change that had written the previous value. */
   readonly change: string;
 }
 
 /** An exported line that an import has written. */
 export interface ImportedLine {
   readonly since: number;
-  /** Whether only its edits were written, and not all of it. */
+  /** Whether only the line's edits were written, rather than all of its values. */
   readonly isEdit: boolean;
 }
 
-/** A part of a note that holds only as long as the database has the change that it came with. */
+/** A part of a note that is valid only while the database still has the change that it was recorded with. */
 export interface OfChange {
   readonly run: string;
-  /** Absent if nothing was written, or the entry was made. */
+  /** The change. Absent if nothing was written or the entry was newly created. */
   readonly change?: string | undefined;
 }
 
 interface Count extends OfChange {
   readonly name: string;
   readonly by: number;
-  /** The creation of the entry. */
+  /** The change that created the entry. */
   readonly life: string;
   isBack?: true;
 }
 
-/** What a node notes beside an entry that imports have written. */
+/** The local record that a node keeps for each entry that imports have written. */
 export interface EntryNote {
-  /** By creation: the import that made the entry. */
+  /** The import that created the entry, keyed by the creating change. */
   makers: Record<string, string>;
-  /** By place, then by change. */
+  /** The replaced values, keyed by place and then by change. */
   places: Record<string, Record<string, Before>>;
-  /** What imports have added to counters, by creation. */
+  /** The increments that imports have added to counters. */
   counted: Count[];
-  /** What lists have said of it: by attribute and by cell, a print of the value. */
+  /** The imported rows without a UUID that matched this entry, each as a hash per attribute and cell. */
   listed: (OfChange & { readonly prints: Readonly<Record<string, string>> })[];
-  /** What edited exports have said of counters, so that the same file adds nothing again. */
+  /** The counter values imported from edited exports, so that importing the same file again adds nothing. */
   edits?: (OfChange & { readonly cell: string; readonly to: number })[] | undefined;
-  /** By import. */
+  /** The exported lines that were written, keyed by import. */
   lines?: Record<string, ImportedLine> | undefined;
-  /** Prints of the paths of the lists without a key that have brought it. */
+  /** Hashes of the paths of the keyless files that contained this entry. */
   files?: string[];
-  /** It went because the import that had made it was taken back. */
+  /** Set if the entry was deleted because the import that created it was undone. */
   isTakenBack?: true | undefined;
-  /** Somebody had deleted it before an import brought it back. */
+  /** Set if a user had deleted the entry before an import restored it. */
   wasDeleted?: true | undefined;
-  /** Under the name of a row or a key: the entry that a list meant by it last. */
+  /** In the note for a row or a key value, the entry that it most recently referred to. */
   means?: Uuid;
 }
 
@@ -62,7 +62,7 @@ export const blankNote = (): EntryNote => ({ makers: {}, places: {}, counted: []
 
 export const nameOfChange = (change: ChangeId | undefined): string => (change ? `${change.ts} ${change.server}` : "");
 
-/** An entry as it is, with hidden values, and who brought each. */
+/** The current state of an entry, including hidden values, and the change that wrote each value. */
 export class EntryLife {
   readonly created: string;
   readonly hasUnread: boolean;
@@ -88,7 +88,7 @@ export class EntryLife {
   }
 }
 
-/** Notes what an import made of an entry. @returns whether that is anything. */
+/** Records what an import changed in an entry, and returns whether it changed anything. */
 export const noteDifference = (
   run: string,
   note: EntryNote,
@@ -107,7 +107,7 @@ export const noteDifference = (
       note.counted.push({ run, change, name: place, by: Number(is ?? 0) - Number(was ?? 0), life });
     else if (change !== life && change !== before?.changeAt(place)) {
       note.places[place] ??= {};
-      // A recovered value comes with the change that an earlier import had made.
+      // A recovered value keeps the change ID from the earlier import that wrote it.
       if (note.places[place][change]?.run !== run)
         note.places[place][change] = { run, value: was, change: before?.changeAt(place) ?? "" };
     }
@@ -115,7 +115,7 @@ export const noteDifference = (
   return isChanged;
 };
 
-/** What would stand at a place without the imports that `isUndone` names. */
+/** Returns the value that a place would have without the imports for which `isUndone` is true. */
 export const standingAt = (
   life: EntryLife,
   { makers, places }: EntryNote,

@@ -2,10 +2,13 @@ import type { Json, JsonObject } from "@concordat/json";
 import { valueFromJson } from "@concordat/json";
 import { type DeclaredKind, declaredKinds, type Entry, type Replica, type Schema, type Uuid } from "@concordat/replica";
 
-/** A query asks the index for all its values again with each few hundred entries that it finds. */
+/**
+ * The maximum number of values per query, because a query looks up all of its values again for every few hundred
+ * results.
+ */
 const QUERY_VALUES_MAX = 200;
 
-/** The rules for each entry: those for all entries, and beside them those of its kind. */
+/** Resolves the schema for each entry, by combining the global attribute settings with those of the entry's kind. */
 export class EntryRules {
   readonly #schemas: ReadonlyMap<DeclaredKind, Schema>;
 
@@ -23,12 +26,12 @@ export class EntryRules {
     return (kind && this.#schemas.get(kind)) ?? this.replica.schema;
   }
 
-  /** Each list of rules with its kind; without one, that for all entries. */
+  /** Returns each schema with its kind. The global schema has no kind. */
   all(): readonly (readonly [Schema, DeclaredKind?])[] {
     return [[this.replica.schema], ...[...this.#schemas.keys()].map((kind) => [kind.schema, kind] as const)];
   }
 
-  /** The entries, of one kind or of all, that an index finds by any of `values`. */
+  /** Uses an index to find the entries that have any of `values`, optionally within one kind. */
   async entriesWith(name: string, values: readonly Json[], kind?: DeclaredKind): Promise<readonly Entry[]> {
     const found = new Map<Uuid, Entry>();
     for (let at = 0; at < values.length; at += QUERY_VALUES_MAX) {

@@ -1,15 +1,18 @@
 import { UUID_BYTES, type Uuid, uuidFromBytes, writeUuid } from "@concordat/crdt";
 import { hashOf } from "./print.js";
 
-/** A record is a number: 28 bits of the hash of a text, and below them the index of its entry. */
+/** Each record is one number, with 28 bits of a string's hash above the index of its entry. */
 const ENTRIES_MAX = 2 ** 25;
 
 const firstRecordOf = (text: string): number => (hashOf(text) >>> 2) * ENTRIES_MAX;
 
-/** Enough to see that several have a text, even beside those of other texts with its hash. */
+/** The result limit, which is enough to tell that several entries share a string even if hashes collide. */
 const FOUND_MAX = 8;
 
-/** Finds entries by texts, in 16 bytes for each entry and 8 for each text. A `Map` would take ten times as much. */
+/**
+ * A compact index from strings to entries, using 16 bytes per entry and 8 per string. A `Map` would use ten times as
+ * much memory.
+ */
 export class EntryTable {
   private constructor(
     private readonly uuids: Buffer,
@@ -32,7 +35,10 @@ export class EntryTable {
     return new EntryTable(uuids, Float64Array.from(records).sort());
   }
 
-  /** Some entries with `text` in their order, but for the first `skipped`. Rarely one of them has another text. */
+  /**
+   * Returns a few entries that have `text`, in order, after skipping the first `skipped`. A hash collision can
+   * occasionally add an entry with a different string.
+   */
   get(text: string, skipped = 0): readonly Uuid[] {
     const [records, first] = [this.records, firstRecordOf(text)];
     let [from, to] = [0, records.length];

@@ -4,25 +4,25 @@ import type { Cell } from "./cells.js";
 import type { ImportedLine } from "./entry-life.js";
 import { isEqual } from "./print.js";
 
-/** The write that brought what stands at a place. */
+/** The write that produced the current value at a place. */
 export interface LastWrite {
   readonly micros: number;
   readonly isCreation: boolean;
-  /** Whether an earlier import of the file at hand made it. */
+  /** Whether an earlier import of the same file made the write. */
   readonly isOfFile: boolean;
-  /** The exported line that an import took it from, and the value that this replaced. */
+  /** The exported line from which an import took the value. `replaced` is the value that it overwrote. */
   readonly line: ImportedLine | undefined;
   readonly replaced: Json | undefined;
 }
 
 /**
- * Who has changed a cell in which an exported line differs from its entry. A value counts from when it was written,
- * but one that came from an export, from the time of that.
+ * Uses timestamps to decide which side changed a cell in which an exported line differs from its entry. A value dates
+ * from when it was written, but an imported value dates from the time of its export.
  */
 export const verdictByTime = (since: number, { file }: Cell, write: LastWrite): Verdict => {
   const { micros, isCreation, line, replaced, isOfFile } = write;
   if (!(micros > since)) return "taken";
-  // What it has had since it was made here came from an export, too.
+  // A value that dates from the entry's creation on this node also came from an export.
   if (line === undefined) return isCreation ? "taken" : "kept";
   if (line.since > since) return "kept";
   if (line.since < since || !line.isEdit) return "taken";
@@ -31,8 +31,9 @@ export const verdictByTime = (since: number, { file }: Cell, write: LastWrite): 
 };
 
 /**
- * Whether a cell shows that its export is not as it was written: it differs from an older value, or from another edit,
- * or it equals a value that the entry got after the export, and not by being put back.
+ * Returns whether a cell shows that the export was edited. That is the case if it differs from an older value or from
+ * another edit. It is also the case if it equals a value that the entry received after the export, other than by a
+ * revert.
  */
 export const showsEdit = (since: number, { file, here }: Cell, write: LastWrite): boolean => {
   const { micros, isCreation, line, replaced } = write;

@@ -18,20 +18,23 @@ import { isEqual, printOf } from "./print.js";
 
 export interface ImportSummary {
   readonly id: Uuid;
-  /** The absolute path of the file, or `-`. */
+  /** The absolute path of the file, or `-` for stdin. */
   readonly file: string;
   readonly startedAt: string;
-  /** When it last wrote an entry. */
+  /** When the import last wrote an entry. */
   readonly wroteAt?: string;
   /** The last line that was imported. */
   readonly line: number;
   readonly isComplete: boolean;
   readonly undoneAt?: string;
-  /** The same for the same rows. */
+  /** A fingerprint of the imported rows. */
   readonly print?: string | undefined;
 }
 
-/** Runs `work` in a transaction, and commits the notes with what it writes; of a plan, none. */
+/**
+ * Runs `work` in a transaction, and commits the import notes together with its writes. In a dry run, the notes are not
+ * saved.
+ */
 export const withNotes = async <T>(
   replica: Replica,
   work: (notes: ImportNotes) => T | Promise<T>,
@@ -54,8 +57,12 @@ const KEYED = "keyed ";
 const UUID_CHARACTERS = 36;
 
 /**
- * What a node keeps of imports, in notes of its database: `import <id>` for each, `wrote <id> <time>` with the uuids of
- * a transaction, `keyed <print>` or `keyless <print>` for the columns of a list, and an `EntryNote` under each uuid.
+ * The node's local records of imports, stored as notes in its database.
+ *
+ * - `import <id>` summarises an import.
+ * - `wrote <id> <time>` lists the UUIDs that one transaction wrote.
+ * - `keyed <hash>` and `keyless <hash>` record whether files with a given set of columns used a key.
+ * - Each entry's UUID holds an `EntryNote`.
  */
 export class ImportNotes {
   readonly rules: EntryRules;
@@ -79,7 +86,7 @@ export class ImportNotes {
     return this.runs.get(run)?.undoneAt !== undefined;
   }
 
-  /** Notes an import, and the entries that this transaction wrote for it. */
+  /** Records an import, and the entries that this transaction wrote for it. */
   noteRun(
     run: Pick<ImportSummary, "id"> & Partial<ImportSummary>,
     wrote: readonly Uuid[] = [],
@@ -103,7 +110,7 @@ export class ImportNotes {
     notes.write(RUN + id, undefined);
   }
 
-  /** Notes by which key a list with these columns came first, or that it has none any more. */
+  /** Remembers the key for files with these columns, or that such files no longer have a key. */
   async noteList(columns: readonly string[], run: string, key: string | undefined): Promise<void> {
     const [notes, name] = [notesIn(this.transaction), nameOfList(columns, KEYED)];
     if (key === undefined) {
@@ -115,7 +122,7 @@ export class ImportNotes {
     if (known?.slice(UUID_CHARACTERS) !== text) notes.write(name, run + text);
   }
 
-  /** That of the last list with these columns that had one, or else of one with more or fewer. */
+  /** Returns the remembered key for files with these columns, or else the key of a file with more or fewer columns. */
   async keyOfList(columns: readonly string[]): Promise<string | undefined> {
     let similar: string | undefined;
     for await (const [name, text] of notesIn(this.transaction).list(KEYED)) {
@@ -126,13 +133,16 @@ export class ImportNotes {
     return similar;
   }
 
-  /** The key of an import that is taken back may have been the mistake. */
+  /** Forgets the key of an undone import, because that key may have been the mistake. */
   async forgetKeyOf(run: string): Promise<void> {
     const notes = notesIn(this.transaction);
     for await (const [name, text] of notes.list(KEYED)) if (text.startsWith(run)) notes.write(name, undefined);
   }
 
-  /** Whether a table with these columns came without a key. All rows of a transaction have the same. */
+  /**
+   * Returns whether a file with these columns was imported without a key. The result is cached, because all rows in a
+   * transaction have the same columns.
+   */
   hadKeyless(columns: readonly string[]): Promise<boolean> {
     this.#hadKeyless ??= notesIn(this.transaction)
       .read([nameOfList(columns, KEYLESS)])
@@ -140,14 +150,18 @@ export class ImportNotes {
     return this.#hadKeyless;
   }
 
-  /** The uuids with notes that begin with `prefix`. */
+  /** Returns the UUIDs that start with `prefix` and have a note. */
   async uuidsFrom(prefix: string): Promise<readonly Uuid[]> {
     const uuids: Uuid[] = [];
     for await (const [name] of notesIn(this.transaction).list(prefix)) uuids.push(name as Uuid);
     return uuids;
   }
 
-  /** Reads entries and their notes at once, which saves time. @param names of the notes, if they are others */
+  /**
+   * Prefetches entries and their notes in one batch.
+   *
+   * @param names the names of the notes, if they differ from `uuids`
+   */
   async load(uuids: readonly Uuid[], names = uuids): Promise<void> {
     await readAhead(this.transaction, [...new Set(uuids)]);
     const missing = [...new Set(names)].filter((uuid) => !this.#entries.has(uuid));
@@ -155,7 +169,11 @@ export class ImportNotes {
     for (const [at, uuid] of missing.entries()) this.#entries.set(uuid, { text: texts[at] ?? "" });
   }
 
-  /** @param next attributes that it is to get, by whose kind it then goes */
+  /**
+   * Reads the current state of an entry.
+   *
+   * @param next the attributes that the entry is about to receive, whose kind then determines the schema
+   */
   async lifeOf(uuid: Uuid, next?: JsonObject): Promise<EntryLife | undefined> {
     const entry = await this.transaction.get(uuid);
     if (entry === undefined) return undefined;
@@ -164,22 +182,22 @@ export class ImportNotes {
     return new EntryLife(schema, attributes, entry, await lastChangesIn(this.transaction, uuid));
   }
 
-  /** Whether the entry is there, or deleted, or purged after a list had named it. */
+  /** Returns whether the entry exists, is deleted, or was purged after a row without a UUID had matched it. */
   async wasThere(uuid: Uuid): Promise<boolean> {
     const { kind } = await this.transaction.lookup(uuid);
     return kind !== "absent" || (this.#entries.get(uuid)?.text !== "" && (await this.listedAs(uuid)) !== undefined);
   }
 
-  /** The entry that lists meant by `name`. In 0.3.0, an entry had the name of its key as its uuid. */
+  /** Returns the entry that imported rows last referred to by `name`. In 0.3.0, that name was the entry's UUID. */
   async meantBy(name: Uuid): Promise<Uuid | undefined> {
     const isNoted = this.#entries.get(name)?.note !== undefined || this.#entries.get(name)?.text !== "";
     return isNoted ? ((await this.of(name)).means ?? name) : undefined;
   }
 
   /**
-   * What the caller changes in it is saved.
+   * Returns the note for an entry. Changes that the caller makes to it are saved.
    *
-   * @param recovery the import that brings back what a restore has removed, and with it what lists had said
+   * @param recovery the import that is recovering an entry after a restore, and that inherits its recorded rows
    */
   async of(uuid: Uuid, recovery?: string): Promise<EntryNote> {
     if (!this.#entries.has(uuid)) await this.load([uuid]);
@@ -201,7 +219,7 @@ export class ImportNotes {
     return { ...note, listed: held(note.listed, recovery), counted: held(note.counted), edits };
   }
 
-  /** Whether a restore has gone back behind a change, and no partner has brought it again. */
+  /** Returns whether a restore rolled back a change that no partner has replicated back since. */
   #isLost(change: string): boolean {
     const [micros, server] = change.split(" ") as [string, ServerUuid];
     if (server === this.transaction.changeId.server) return false;
@@ -209,20 +227,25 @@ export class ImportNotes {
     return Number(micros) > (this.#ruv.get(server)?.seen ?? Number.POSITIVE_INFINITY);
   }
 
-  /** Of an entry that a list has named, also if it is purged: prints of the columns. */
+  /** Returns the column hashes of the file that matched an entry, even if the entry has been purged. */
   async listedAs(uuid: Uuid): Promise<string | undefined> {
     if (!this.#entries.has(uuid)) await this.load([uuid]);
     return this.#entries.get(uuid)?.text.split("\n", 1)[0] || undefined;
   }
 
-  /** The row of a list that named an attribute last; without `name`, any. */
+  /**
+   * Returns the hashes of the last imported row that had the attribute `name`, or of the last row if `name` is omitted.
+   */
   lastPrints({ listed, makers }: EntryNote, name?: string): Record<string, string> | undefined {
-    // An entry that stays keeps what the import that made it wrote.
+    // An entry that survives an undo keeps the values from the import that created it.
     const counts = (run: string): boolean => !this.isUndone(run) || Object.values(makers).includes(run);
     return listed.findLast(({ run, prints }) => counts(run) && (!name || Object.hasOwn(prints, name)))?.prints;
   }
 
-  /** Notes a row of a list. An earlier one goes once an import that nobody can take back has said all of it anew. */
+  /**
+   * Records an imported row. An earlier row is dropped once an import that can no longer be undone has superseded all
+   * of its cells.
+   */
   notePrints(note: EntryNote, by: OfChange, prints: Record<string, string>): void {
     if (isEqual(this.lastPrints(note), prints)) return;
     const final = note.listed.findLastIndex((one) => !this.runs.has(one.run));
@@ -231,7 +254,7 @@ export class ImportNotes {
     note.listed = [...kept, { ...by, prints }];
   }
 
-  /** The number that an import last found in this cell of an export. */
+  /** Returns the number that an import last read from this cell of an export. */
   lastEdit({ edits }: EntryNote, { cell }: CounterEdit): number | undefined {
     return edits?.findLast((one) => one.cell === cell && !this.isUndone(one.run))?.to;
   }
@@ -246,7 +269,7 @@ export class ImportNotes {
     for (const [uuid, { note, text: before }] of this.#entries) {
       if (note === undefined) continue;
       const names = Object.keys(note.listed.at(-1)?.prints ?? {}).filter((cell) => !cell.includes(WITHIN));
-      // Most rows have the columns of the one before.
+      // Most rows have the same columns as the previous row.
       if (names.join() !== columns) [columns, first] = [names.join(), names.length === 0 ? "" : firstLineOf(names)];
       const json = jsonOf(note);
       const text = json === "{}" ? undefined : `${first}\n${json}`;
@@ -255,7 +278,7 @@ export class ImportNotes {
   }
 }
 
-/** Without its empty members. */
+/** Serialises a note without its empty properties. */
 const jsonOf = (note: EntryNote): string => {
   const filled = <T extends object>(member: T): T | undefined => (Object.keys(member).length > 0 ? member : undefined);
   const { makers, places, counted, listed, edits, lines, files, isTakenBack, wasDeleted, means } = note;
@@ -279,10 +302,13 @@ const nameOfList = (columns: readonly string[], prefix: string): string => prefi
 
 const shortPrints = (names: readonly string[]): readonly string[] => names.map((name) => printOf(name).slice(-2));
 
-/** Stays once the entry is purged, so that its list does not bring it back. It has nothing of any value. */
+/**
+ * Builds the first line of a note. It remains after the entry is purged, so that reimporting the file does not
+ * resurrect the entry. It contains only hashes of column names, and no values.
+ */
 const firstLineOf = (columns: readonly string[]): string => [printOfNames(columns), ...shortPrints(columns)].join(" ");
 
-/** Whether the first line of a note is of a list that has since got more columns or fewer, or has the same. */
+/** Returns whether a note's first line came from a file with the same columns, or with a subset or superset of them. */
 export const isOfList = (firstLine: string | undefined, columns: readonly string[]): boolean => {
   const [[all, ...had], has] = [firstLine?.split(" ") ?? [], shortPrints(columns)];
   const isWithin = (some: readonly string[], others: readonly string[]): boolean =>

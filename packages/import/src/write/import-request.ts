@@ -1,95 +1,103 @@
 import { isJsonObject, type Json, type JsonObject, Problem } from "@concordat/json";
 import { parseUuid, type Uuid } from "@concordat/replica";
 
-/** What a row of a file makes of an entry. By default, it replaces the entry. */
+/** One row of a file, as sent to the node. By default, the row replaces its entry. */
 export interface ImportRow {
   readonly uuid: Uuid;
   readonly attributes: JsonObject;
   readonly hiddenValues?: JsonObject;
-  /** Whether this is the complete content of another entry, which may be larger than a single write allows. */
+  /** Whether this is an exported entry, which may be larger than a single write normally allows. */
   readonly exported?: boolean;
-  /** Changes only the attributes that it names, and their members; null removes one. */
+  /** Whether the row changes only the attributes and nested properties that it names. Null removes one. */
   readonly isPart?: boolean;
-  /** Of a later creation of the uuid: its values count, and it removes none. */
+  /** Whether the row is a later creation of the same UUID. Its values are written, but it removes none. */
   readonly isAddition?: boolean;
-  /** Of an exported table: prints of the cells that the row had. Only what was edited since then counts. */
+  /**
+   * For an exported CSV row, the hashes of its cells at export time. Only cells that were edited since then are
+   * written.
+   */
   readonly base?: string;
-  /** Of an exported line: when the entry was changed last, in microseconds. What was changed later stays. */
+  /** For an exported line, the entry's modification time in microseconds. Later changes in the database are kept. */
   readonly since?: number;
-  /** Whether the uuid follows from the row, which is then compared with what its list said last. */
+  /** Whether the UUID was derived from the row's values. Such a row is compared with the previously imported row. */
   readonly isDerived?: boolean;
-  /** How many equal rows its list has before it. */
+  /** The number of identical rows that precede this one in its file. */
   readonly times?: number;
-  /** Of a list that has whole entries: what it had, and lacks now, goes. */
+  /** Whether the file holds whole entries, so that an attribute that it used to have and now lacks is removed. */
   readonly isComplete?: boolean;
-  /** The uuids that earlier versions gave to such a row. */
+  /** The UUIDs that earlier versions derived for this row. */
   readonly former?: readonly Uuid[];
-  /** The state of an entry that a refresh or a restore discarded, to recover it. */
+  /** The stored state of an entry that a refresh or restore discarded, for recovering it. */
   readonly state?: string;
 }
 
 export interface ImportRequest {
   readonly id: Uuid;
   readonly file: string;
-  /** The last line of the file that is in it. */
+  /** The last line of the file that this request covers. */
   readonly line: number;
   readonly rows: readonly ImportRow[];
-  /** The same in all requests of one command. By default the id, which a cut import keeps when it goes on. */
+  /**
+   * An ID shared by all requests of one command. Defaults to `id`, which an interrupted import keeps when it resumes.
+   */
   readonly attempt?: string | undefined;
-  /** The column by which rows without a uuid find their entries; without it, the node chooses. */
+  /** The column that matches rows without a UUID to entries. If omitted, the node chooses one. */
   readonly key?: string | undefined;
-  /** Whether the file counts, also where somebody has changed or deleted something since. */
+  /** Whether the file's values win even if the entry was changed or deleted in the meantime. */
   readonly replaces?: boolean | undefined;
-  /** Which rows without a uuid or a `key` are added: those that equal no entry, or all that are new in this file. */
+  /**
+   * Which rows without a UUID or key are inserted. `new` inserts rows that equal no entry, and `all` inserts every row
+   * that is new to this file.
+   */
   readonly restarts?: "new" | "all" | undefined;
-  /** The attributes whose cells stay texts, whatever they replace. */
+  /** The attributes whose cells are imported as strings, regardless of the values that they replace. */
   readonly texts?: readonly string[] | undefined;
-  /** Says what it would do, and writes nothing. */
+  /** Whether this is a dry run, which reports what would happen without writing. */
   readonly isPlan?: boolean | undefined;
 }
 
 /**
- * What a row did. `same`: the entry was as the row has it. `kept` and `deleted`: somebody has changed or deleted the
- * entry since, and it stays so.
+ * The outcome of one row. `same` means that the entry already matched the row. `kept` and `deleted` mean that the entry
+ * was changed or deleted in the meantime, and was left that way.
  */
 export type RowOutcome = "created" | "changed" | "same" | "kept" | "deleted";
 
 export interface ImportedRows {
   readonly outcomes: RowOutcome[];
-  /** The entry of each row. */
+  /** The UUID of each row's entry. */
   readonly uuids: Uuid[];
-  /** The first values that stay, though the file has changed them, too. */
+  /** The first few values that were kept although the file changed them too. */
   readonly contested: DifferentValue[];
-  /** The first values that the file changes. */
+  /** The first few values that the file changes. */
   readonly edits: DifferentValue[];
-  /** Of a plan without a key. */
+  /** New rows that resemble existing entries. Reported only by a dry run without a key. */
   readonly similar: SimilarRow[];
-  /** The one that was named, or else chosen. */
+  /** The key column, as given in the request or chosen by the node. */
   key?: string | undefined;
   isKeyRemembered?: boolean | undefined;
-  /** The new rows, by their index, whose key another entry had before. */
+  /** The indexes of new rows whose key used to belong to another entry. */
   readonly givenAgain: number[];
-  /** Rows that have a value for the key. */
+  /** The number of rows that have a value for the key. */
   keyed: number;
-  /** Entries that were found by the key, and are about something else than their rows. */
+  /** The number of entries that matched by key but seem unrelated to their rows. */
   unlike: number;
-  /** Of a plan: whether a row shows that the file is no export as it was written. */
+  /** In a dry run, whether any row shows that the file is not an unedited export. */
   isEdited: boolean;
 }
 
-/** A new row with the value of one entry, in a column that may be the key. */
+/** A new row that shares a value with exactly one entry, in a column that may be the key. */
 export interface SimilarRow {
   /** The index of the row. */
   readonly operation: number;
   readonly uuid: Uuid;
   readonly key: string;
-  /** Whether no column to the left of it may be the key. */
+  /** Whether this is the leftmost column that may be the key. */
   readonly isFirst: boolean;
-  /** Whether the two agree in more than half of what both have, or in all words. */
+  /** Whether the row and the entry agree in more than half of their shared attributes, or differ only in numbers. */
   readonly isAlike: boolean;
-  /** Whether the row begins with another date or number, as the next event does. */
+  /** Whether the row starts with a different date or number, which suggests the next event in a series. */
   readonly isNext: boolean;
-  /** An attribute in which they differ. */
+  /** An attribute in which the row and the entry differ. */
   readonly differs: string;
 }
 
@@ -97,14 +105,14 @@ export interface DifferentValue {
   /** The index of the row. */
   readonly operation: number;
   readonly name: string;
-  /** Null for none. */
+  /** The value in the database, or null if it has no value. */
   readonly here: Json;
   readonly file: Json;
-  /** Whether a program, and no person, seems to have changed the value in the file. */
+  /** Whether the value in the file seems to have been mangled by software rather than edited by a person. */
   readonly isSpoilt?: boolean | undefined;
 }
 
-/** @throws Problem `invalid_body` */
+/** Validates the body of an import request. Throws the problem `invalid_body` if it is malformed. */
 export const readImportRequest = (body: Json): ImportRequest => {
   const { id, file, line, rows } = Object(body) as Partial<ImportRequest>;
   const isRow = (row: Partial<ImportRow> | null) => parseUuid(String(row?.uuid)) && isJsonObject(row?.attributes);

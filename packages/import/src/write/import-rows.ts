@@ -17,10 +17,10 @@ import { typedRow } from "./typed-row.js";
 const EXAMPLES_MAX = 10;
 
 /**
- * Compares the rows with what is there, and writes what the file has changed, in one transaction.
+ * Compares a batch of rows with the database, and writes the file's changes in one transaction.
  *
- * @param search the same for all steps of an import
- * @throws Problem with the index of the row in `operation`
+ * @param search the search state, which all batches of one import share
+ * @throws Problem with the index of the failing row in `operation`
  */
 export const importRows = async (
   replica: Replica,
@@ -52,7 +52,7 @@ class ImportStep {
     unlike: 0,
     isEdited: false,
   };
-  /** What was there before a recovery, whose result shows after the commit. */
+  /** The state of each entry before its recovery, whose result is visible only after the commit. */
   readonly recovered = new Map<Uuid, EntryLife | undefined>();
   /** The index of the row that is being compared. */
   at: number | undefined;
@@ -75,7 +75,7 @@ class ImportStep {
       return key.atSite(typedRow(rules.of(row.attributes), row, undefined, texts));
     });
     this.at = undefined;
-    // Writing reads the entries that rows name by itself.
+    // When writing, rows with a UUID need no search, because the write reads their entries anyway.
     const found = await search.entriesOf(isPlan ? rows : rows.filter(({ isDerived }) => isDerived));
     const open = new Map<number, RowUuid>();
     for (const [at, row] of rows.entries()) {
@@ -101,10 +101,13 @@ class ImportStep {
     answer.similar.push(...(await search.similarTo(created)));
   }
 
-  /** Most rows are as their entries, and need neither notes nor the writer. */
+  /**
+   * Returns whether a row already matches its entry, so that it needs neither notes nor the write lock. This is the
+   * common case.
+   */
   #isSettled(rules: EntryRules, row: ImportRow, hasKey: boolean, entry: Entry): boolean {
     const { isPlan, restarts } = this.request;
-    // In writing, an earlier row may change an entry that a row names, and what a list says by a key is noted.
+    // When writing, an earlier row may change the same entry, and rows that match by key have to be recorded.
     const needsNotes = row.isDerived && !hasKey ? row.uuid !== entry.uuid || restarts : !isPlan;
     if (needsNotes || entry.modifiedAt.ts > (row.since ?? Number.POSITIVE_INFINITY)) return false;
     return isAsRow(rules.of(row.attributes), row, entry);
@@ -135,7 +138,7 @@ class ImportStep {
     }
     this.at = undefined;
     const listed = request.isPlan ? undefined : all.find(({ row }) => row.isDerived)?.row;
-    // A key that nobody has named follows from the rules, or is noted already.
+    // A key that the user did not specify either follows from the schema or is already remembered.
     if (listed && answer.key === request.key)
       await notes.noteList(Object.keys(listed.attributes), request.id, request.key);
     this.#noteRun(notes);
@@ -144,7 +147,7 @@ class ImportStep {
   async noteRecovered(notes: ImportNotes): Promise<void> {
     for (const [uuid, before] of this.recovered) {
       await this.#noteChange(notes, uuid, before);
-      // The version vector does not show the changes that came back.
+      // Recovered changes do not appear in the version vector, so detach the notes from their change IDs.
       const note = await notes.of(uuid);
       note.counted = note.counted.map((one) => (one.run === this.request.id ? { ...one, change: undefined } : one));
     }
@@ -161,7 +164,7 @@ class ImportStep {
       const isDeleted = !note.isTakenBack;
       if (isDeleted && hasBase && !replaces) return "deleted";
       if (isPlan) return "created";
-      // What lists said of it before is not in what returns.
+      // The restored entry no longer contains the values from earlier imports, so forget those rows.
       Object.assign(note, { listed: [], wasDeleted: isDeleted || undefined });
       return this.#put(notes, uuid, row, undefined);
     }
@@ -201,7 +204,7 @@ class ImportStep {
       again: true,
     });
     if (before) return this.#noteChange(notes, uuid, before);
-    // As `noteDifference` does, without the time to read the new entry.
+    // This is equivalent to `noteDifference`, but avoids reading the new entry.
     const [note, run, life] = [await notes.of(uuid), this.request.id, nameOfChange(transaction.changeId)];
     const schema = notes.rules.of(attributes);
     note.makers[life] = run;
@@ -230,7 +233,7 @@ class ImportStep {
   #show(examples: DifferentValue[], cells: readonly Cell[]): void {
     for (const cell of cells.slice(0, EXAMPLES_MAX - examples.length)) {
       const { here = null, file = null } = cell;
-      // The value of an element is in the plan already.
+      // Omit a set element from the name, because the example already shows it as the value.
       const name = nameOfCell(cell)
         .replace(`${WITHIN}${JSON.stringify(here ?? file)}`, "")
         .replaceAll(WITHIN, ".");

@@ -5,16 +5,16 @@ import { type ImportNotes, type ImportSummary, withNotes } from "./import-notes.
 
 export const STEP_ENTRIES = 500;
 
-/** The imports that can be taken back, and those that were; the latest first. */
+/** Lists the recorded imports, including undone ones, newest first. */
 export const listImports = (replica: Replica): Promise<readonly ImportSummary[]> =>
   withNotes(replica, ({ runs }) => [...runs.values()].sort((one, other) => (timeOf(one) < timeOf(other) ? 1 : -1)));
 
 const timeOf = ({ startedAt, wroteAt = startedAt }: ImportSummary): string => wroteAt;
 
 /**
- * Runs `work` on each entry and its note, some of them in each transaction.
+ * Runs `work` on each entry and its note, in batches of one transaction each.
  *
- * @param onRefused gets each entry whose change the rules refuse; the others are then changed without it
+ * @param onRefused receives each entry whose change the schema rejects. The batch is then retried without that entry.
  */
 export const forEachNote = async (
   replica: Replica,
@@ -38,7 +38,10 @@ export const forEachNote = async (
   }
 };
 
-/** Forgets what imports from before `ms` replaced. What lists have said stays, as long as its entry. */
+/**
+ * Forgets the values replaced by imports older than `ms`. The hashes of imported rows are kept for as long as their
+ * entries.
+ */
 export const forgetImports = async (replica: Replica, ms: number): Promise<void> => {
   for (const summary of await listImports(replica)) {
     const { id, undoneAt } = summary;

@@ -3,11 +3,12 @@ import { WITHIN } from "./places.js";
 import { isEqual } from "./print.js";
 
 /**
- * Nothing but the key is equal, and the row replaces several words, or one while it has other columns in place of some.
- * Numbers and dates may all change at once.
+ * Returns whether a row seems unrelated to the entry that has the same key. That is the case if only the key is equal
+ * and the row replaces several words, or replaces one word and has different columns. Numbers and dates are ignored,
+ * because they can all change at once.
  *
- * @param had the columns of the last list, or else the attributes of the entry
- * @param isGuess whether nobody has named the key for this list: then one word is enough
+ * @param had the columns of the previous import, or else the entry's attributes
+ * @param isGuess whether the key was guessed rather than given for this file, in which case one replaced word is enough
  */
 export const isAboutOthers = (cells: readonly Cell[], had: readonly string[], isGuess = false): boolean => {
   const said = cells.filter(({ name, file }) => file !== undefined && name !== "kind");

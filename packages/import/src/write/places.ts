@@ -2,10 +2,12 @@ import { isJsonObject, isTagged, type Json, type JsonObject, valueFromJson } fro
 import { type AttributeChanges, mergeKindOf, type Place, type Schema } from "@concordat/replica";
 import { textOf } from "./print.js";
 
-/** What stands at each place of an entry: a value, an element of a set, or the value of a key of a map. */
+/**
+ * The values of an entry by place. A place is an independently merged unit: an attribute, a set element or a map key.
+ */
 export type Places = ReadonlyMap<string, Json>;
 
-/** Between an attribute and an element, a key or a member of it. No name has this character. */
+/** Separates an attribute name from an element, key or nested property. Names never contain this character. */
 export const WITHIN = "\0";
 
 type Merge = ReturnType<typeof mergeKindOf>;
@@ -30,7 +32,10 @@ export const placeOf = (schema: Schema, place: string): Place => {
   return mergeKindOf(schema, name) === "set" ? { name, element: valueFromJson(JSON.parse(key), name) } : { name, key };
 };
 
-/** The changes that bring `json` to each place, or remove what is there. To a counter, it is added. */
+/**
+ * Builds the changes that write a value to each place, or remove it if the value is undefined. For a counter, the value
+ * is an increment.
+ */
 export const changesOf = (schema: Schema, writes: ReadonlyMap<string, Json | undefined>): AttributeChanges => {
   const changes = new Map<string, unknown>();
   for (const [place, json] of writes) {

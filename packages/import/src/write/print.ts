@@ -1,6 +1,9 @@
 import { isJsonObject, type Json } from "@concordat/json";
 
-/** 30 bits of the text that the pieces make: enough to see a change, too few to tell a value. */
+/**
+ * Returns a 30-bit hash of the concatenated pieces. That is enough to detect a change, but too little to reveal the
+ * value.
+ */
 export const hashOf = (...pieces: readonly string[]): number => {
   let one = 0x811c9dc5 | 0;
   let other = 0x9e3779b9 | 0;
@@ -15,7 +18,7 @@ export const hashOf = (...pieces: readonly string[]): number => {
 
 export const printOf = (...pieces: readonly string[]): string => hashOf(...pieces).toString(36);
 
-/** Equal for equal values, in whichever order their members are. */
+/** Serialises JSON canonically, so that property order does not matter. */
 export const textOf = (json: Json | undefined): string =>
   typeof json !== "object" ? (JSON.stringify(json) ?? "") : JSON.stringify(json, (_, value) => sorted(value));
 
@@ -25,7 +28,10 @@ export const isEqual = (one: Json | undefined, other: Json | undefined): boolean
 const sorted = (json: Json): Json =>
   isJsonObject(json) ? Object.fromEntries(Object.entries(json).sort(([one], [other]) => (one < other ? -1 : 1))) : json;
 
-/** Equal for values that a table cannot tell apart: 7 and "7", and sets in any order. `undefined` for none. */
+/**
+ * Returns a string that is equal for values that CSV cannot distinguish, such as 7 and "7", or sets in a different
+ * order. Returns `undefined` for a missing value.
+ */
 export const looseText = (json: Json | undefined): string | undefined => {
   if (Array.isArray(json)) return json.map(textOf).sort().join();
   return json === null || json === undefined ? undefined : typeof json === "object" ? textOf(json) : String(json);

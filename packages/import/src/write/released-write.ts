@@ -3,20 +3,23 @@ import { type EntryLife, type EntryNote, standingAt } from "./entry-life.js";
 import { allPlaces, isCounter } from "./places.js";
 import { isEqual } from "./print.js";
 
-/** What 0.2.0 kept of a write: its time, and the whole entry before it, if there was one. */
+/** A write as recorded by version 0.2.0: its time, and the entry's previous content if the entry existed. */
 export interface ReleasedWrite {
   readonly run: string;
   readonly atMicros: number;
   readonly before: { readonly attributes: JsonObject; readonly modifiedMicros: number } | undefined;
 }
 
-/** Notes a write as far as it stands, or only imports have replaced it. Call it for the latest first. */
+/**
+ * Records the parts of a 0.2.0 write that are still current or were replaced only by imports. Call this for the newest
+ * write first.
+ */
 export const noteReleasedWrite = (note: EntryNote, life: EntryLife, { run, atMicros, before }: ReleasedWrite): void => {
   const former = allPlaces(life.schema, before?.attributes ?? {});
   for (const place of new Set([...former.keys(), ...life.here.keys()])) {
     const was = former.get(place);
     if (isCounter(life.schema, place)) {
-      // What others have counted since cannot be told from it.
+      // The import's increment cannot be separated from increments that others have made since.
       const later = note.counted.filter(({ name }) => name === place);
       if (later.length === 0 && !life.changeAt(place).startsWith(`${atMicros} `)) continue;
       const after = later.reduce((rest, { by }) => rest - by, Number(life.here.get(place) ?? 0));

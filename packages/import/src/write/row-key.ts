@@ -7,18 +7,18 @@ import { EntryRules } from "./entry-rules.js";
 import type { ImportRow } from "./import-request.js";
 import { looseText, textOf } from "./print.js";
 
-/** What follows from the key of a list: which entries a row may mean, and the uuid of a new one. */
+/** The key of an imported file. It determines which entries a row may match, and the UUID of a new entry. */
 export class RowKey {
-  /** Whether no two entries of any kind or area have the same value. */
+  /** Whether the key is unique across all kinds and areas. */
   readonly isUnique: boolean;
   readonly #status: Pick<ReplicaStatus, "domainUuid" | "site">;
   readonly #rules: EntryRules;
-  /** At a whole node with sites, the attribute with the area. */
+  /** On a full node that has sites, the attribute that holds the area. */
   readonly #area: string | undefined;
 
   /**
-   * @param column `undefined` if each row is its own key
-   * @param isRemembered whether an earlier list has named it, and neither this one nor a rule does
+   * @param column the key column, or `undefined` if each row is identified by all of its values
+   * @param isRemembered whether the key comes from an earlier import rather than from this request or the schema
    */
   constructor(
     replica: Replica,
@@ -31,12 +31,12 @@ export class RowKey {
     this.#rules = new EntryRules(replica);
   }
 
-  /** `undefined` for a row with a uuid, or with an empty cell there. */
+  /** Returns a row's key value, or `undefined` if the row has a UUID or its key cell is empty. */
   valueIn({ isDerived, attributes }: ImportRow): Json | undefined {
     return isDerived && this.column !== undefined ? valueAt(attributes, this.column) : undefined;
   }
 
-  /** As `looseText` has the value of an entry. */
+  /** Returns an entry's key value in the form that `looseText` produces. */
   textIn({ attributes }: Entry): string | undefined {
     const { column = "" } = this;
     const value = attributes[column];
@@ -44,13 +44,16 @@ export class RowKey {
     return isPlain ? String(value) : looseText(valueAt(attributesToJson(attributes), column));
   }
 
-  /** Of a row that has a value. */
+  /** Returns whether a row with a key value matches the entry. */
   finds(row: ImportRow, entry: Entry | undefined): boolean {
     if (entry === undefined || this.textIn(entry) !== looseText(this.valueIn(row))) return false;
     return this.isUnique || this.isNear(row, entry);
   }
 
-  /** Each kind, and each area of a site, may count from 1. */
+  /**
+   * Returns whether a row and an entry have the same kind and area. Each kind and each area may number its entries from
+   * 1.
+   */
   isNear(row: ImportRow, { attributes }: Entry): boolean {
     const [{ kind = null }, { site }] = [row.attributes, this.#status];
     if (kind !== null && kind !== attributes.kind && this.#rules.kindOf(row.attributes)) return false;
@@ -59,16 +62,20 @@ export class RowKey {
     return name === undefined || (site === undefined && area === undefined) || area === attributes[name];
   }
 
-  /** What the node notes the entry of a row under: it follows from the value, or else from the row. */
+  /**
+   * Returns the name under which the node records a row's entry. It is derived from the key value, or else from the
+   * whole row.
+   */
   nameOf(row: ImportRow): Uuid {
     const value = this.valueIn(row);
     return value === undefined ? row.uuid : uuidOfText(`${this.column}\n${textOf(value)}\n0`);
   }
 
   /**
-   * That of a new entry: equal on all nodes, and another one in another domain, area, kind or list.
+   * Derives the UUID for a new entry. It is the same on all nodes, but differs by domain, area, kind and set of
+   * columns.
    *
-   * @param times how often the value was given before
+   * @param times how many other entries have had this key value before
    */
   uuidOf(row: ImportRow, times = 0): Uuid {
     const [value, { attributes }] = [this.valueIn(row), row];
@@ -77,7 +84,10 @@ export class RowKey {
     return uuidOfText(JSON.stringify([list, this.column, looseText(value), times]));
   }
 
-  /** Two sites that import one list without a key make an entry each, in their own areas. */
+  /**
+   * Makes a derived UUID specific to this site, so that two sites importing the same keyless file each create an entry
+   * in their own area.
+   */
   atSite(row: ImportRow): ImportRow {
     const { site } = this.#status;
     if (site === undefined || !row.isDerived || (row.attributes[site.attribute] ?? null) !== null) return row;

@@ -8,17 +8,17 @@ import { RowKey } from "./row-key.js";
 import { SimilarEntries } from "./similar-entries.js";
 import { otherReading } from "./typed-row.js";
 
-/** By row: the entries that it may mean. */
+/** The candidate entries for each row. */
 export type FoundEntries = Map<ImportRow, readonly Entry[]>;
 
-/** To find an entry by an index takes about as long as to read so many in their order. */
+/** One index lookup costs about as much as scanning this many entries. */
 const INDEX_COST = 8;
 
-/** Finds the entries of the rows of one import: by a uuid, by the value of the key, or else by all values of a row. */
+/** Finds the entries for the rows of one import: by UUID, by key value, or else by all of a row's values. */
 export class RowSearch {
   #key: RowKey;
   #mayChooseKey: boolean;
-  /** Until reading all entries once costs less. */
+  /** The number of index lookups left before a single full scan becomes cheaper. */
   #indexedRowsLeft: number;
   readonly #newSteps = new Set<string>();
   #byKey: Promise<EntryTable> | undefined;
@@ -42,7 +42,10 @@ export class RowSearch {
     return new RowSearch(replica, { key, restarts }, first?.result.done === true);
   }
 
-  /** For a list that names none: that of the last one with its columns, a unique attribute, or the `dn` of LDIF. */
+  /**
+   * Returns the key. If the request has none, it uses the key remembered for these columns, a unique attribute, or the
+   * LDIF `dn`.
+   */
   async keyFor(rows: readonly ImportRow[]): Promise<RowKey> {
     const listed = this.#mayChooseKey ? rows.filter(({ isDerived }) => isDerived) : [];
     if (listed.length === 0) return this.#key;
@@ -54,12 +57,12 @@ export class RowSearch {
     return this.#key;
   }
 
-  /** @returns `undefined` if all rows are known to be new */
+  /** Finds the candidate entries for each row. Returns `undefined` if all rows are known to be new. */
   async entriesOf(rows: readonly ImportRow[]): Promise<FoundEntries | undefined> {
     if (this.isBlank || this.#newSteps.has(nameOfStep(rows))) return undefined;
     const [key, found]: [RowKey, FoundEntries] = [this.#key, new Map()];
     const hasValue = (row: ImportRow): boolean => key.valueIn(row) !== undefined;
-    // Most entries have their uuid from their unique value, which no other entry can have.
+    // Try the derived UUID first, because most entries got their UUID from their unique key value.
     const guessed = rows.filter((row) => key.isUnique || !hasValue(row));
     const own = await this.replica.getMany(guessed.map((row) => key.uuidOf(row)));
     for (const [at, row] of guessed.entries())
@@ -74,18 +77,21 @@ export class RowSearch {
     return found;
   }
 
-  /** A plan has found all rows of a step to be new: writing need not search again. */
+  /** Records that a dry run found all rows of a batch to be new, so that the real import does not search again. */
   noteNew(rows: readonly ImportRow[]): void {
     this.#newSteps.add(nameOfStep(rows));
   }
 
-  /** Of the new rows of a list without a key, by their index: those that may be changed entries. */
+  /** Returns the new rows of a keyless file that may be updates to existing entries. `rows` is keyed by row index. */
   async similarTo(rows: ReadonlyMap<number, ImportRow>): Promise<readonly SimilarRow[]> {
     const isOpen = this.#key.column === undefined && !this.request.restarts;
     return (isOpen && (await this.#similar)?.similarTo(rows)) || [];
   }
 
-  /** Of several, the one that finds most entries: the others have changed. */
+  /**
+   * Chooses a unique column as the key. Among several, it picks the one that matches the most entries, because the
+   * others may have changed.
+   */
   async #uniqueColumnOf(rows: readonly ImportRow[]): Promise<string | undefined> {
     const rules = new EntryRules(this.replica);
     const isKey = ({ attributes }: ImportRow, name: string): boolean =>
@@ -119,7 +125,7 @@ export class RowSearch {
     return new Map(rows.map((row, at) => [row, meant(row, at)]));
   }
 
-  /** `undefined` if no one index serves all rows. */
+  /** Finds entries through an index. Returns `undefined` if no single index covers all rows. */
   async #indexedEntries(key: string, rows: readonly ImportRow[]): Promise<readonly Entry[] | undefined> {
     const rules = new EntryRules(this.replica);
     const [only, ...more] = new Set(rows.map(({ attributes }) => attributes.kind && rules.kindOf(attributes)));
@@ -129,7 +135,7 @@ export class RowSearch {
     if (schema === undefined || (kind && more.length > 0) || values.some((json) => typeof json === "object")) return;
     const others = schema[key]?.type === undefined ? values.flatMap((json) => otherReading(json) ?? []) : [];
     return rules.entriesWith(key, [...values, ...others], kind).catch((error: unknown) => {
-      // A value of another type is refused when its row is written, and a new index may not be complete yet.
+      // A value of the wrong type is rejected when its row is written, and a new index may still be incomplete.
       if (!["invalid_argument", "not_indexed"].includes(Object(error).code)) throw error;
       return undefined;
     });

@@ -8,17 +8,17 @@ import { WITHIN } from "./places.js";
 import { looseText, printOf } from "./print.js";
 import type { RowKey } from "./row-key.js";
 
-/** Says which entry a row is, also if that was deleted, and which uuid a new one gets. */
+/** Resolves a row to its entry, even a deleted one, or to the UUID for a new entry. */
 export class RowUuid {
-  /** Under this, the node notes which entry a list meant last. */
+  /** The name under which the node records the entry that this row last referred to. */
   readonly name: Uuid;
-  /** That of a new entry, unless another has it. */
+  /** The UUID for a new entry, unless it is already taken. */
   readonly first: Uuid;
-  /** Whether `uuid` has passed over an entry that had the key. */
+  /** Whether `uuid()` skipped an entry that used to have the same key. */
   isGivenAgain = false;
   readonly #hasKey: boolean;
 
-  /** @param found the entries that have the values of the row; `undefined` if the row is known to be new */
+  /** @param found the entries that have the row's values, or `undefined` if the row is known to be new */
   constructor(
     private readonly key: RowKey,
     readonly row: ImportRow,
@@ -29,7 +29,7 @@ export class RowUuid {
     this.first = found?.[0]?.uuid ?? key.uuidOf(row);
   }
 
-  /** Reads at once what `uuid` will probably read for each of them. */
+  /** Prefetches the data that `uuid()` will probably read for each row. */
   static load(notes: ImportNotes, all: readonly RowUuid[]): Promise<void> {
     const [uuids, names]: [Uuid[], Uuid[]] = [[], []];
     for (const one of all) {
@@ -43,12 +43,12 @@ export class RowUuid {
     return notes.load(uuids, names);
   }
 
-  /** @throws Problem `invalid_body` if several entries have the key of the row */
+  /** Returns the UUID of the row's entry. Throws the problem `invalid_body` if several entries have the row's key. */
   async uuid(notes: ImportNotes): Promise<Uuid> {
     const { row, key, name, found } = this;
     if (!row.isDerived) return renamed(notes, row.uuid);
     const live: Uuid[] = [];
-    // An earlier row may have changed them.
+    // Recheck the entries, because an earlier row may have changed them.
     for (const { uuid } of (this.#hasKey && found) || [])
       if (key.finds(row, await notes.transaction.get(uuid))) live.push(uuid);
     const [only, other] = live;
@@ -57,7 +57,7 @@ export class RowUuid {
       throw new Problem("invalid_body", message);
     }
     if (only) return only;
-    // What any version made of this very row.
+    // Look for an entry that an earlier version created from this exact row.
     for (const uuid of (found && row.former) ?? [])
       if ((await notes.transaction.lookup(uuid)).kind !== "absent") return renamed(notes, uuid);
     if (found && (await notes.wasThere(row.uuid))) return row.uuid;
@@ -72,7 +72,9 @@ export class RowUuid {
     }
   }
 
-  /** What earlier lists without a key made of rows that began with this value: their uuids begin alike. */
+  /**
+   * Returns the entries that keyless imports created from rows with the same first value. Their UUIDs share a prefix.
+   */
   async #withoutKey(notes: ImportNotes): Promise<readonly Uuid[]> {
     const names = Object.keys(this.row.attributes);
     const isFirst = this.row.isPart && names[0] === this.key.column && this.found !== undefined;
@@ -80,8 +82,9 @@ export class RowUuid {
   }
 
   /**
-   * Numbers are given again: a deleted entry that was unlike the row is somebody else. So is one that has another
-   * number now, unless its list had this very row for it.
+   * Returns whether an entry is the one that the row describes, given that key values can be reused. A deleted entry
+   * that is unlike the row is a different entity. So is an entry that now has another key, unless it was imported from
+   * this exact row.
    */
   async #isSame(notes: ImportNotes, uuid: Uuid): Promise<boolean> {
     const { row, key } = this;
@@ -93,7 +96,7 @@ export class RowUuid {
     const known = names.filter((name) => name !== key.column && notes.lastPrints(note, name) !== undefined);
     if (known.length === 0 && found.kind === "live") return false;
     if (known.length === 0) return listedAs === undefined || names.length === 1 || isOfList(listedAs, names);
-    // LDIF has a single value as a list once another entry has several.
+    // LDIF turns a single value into an array once another entry has several.
     const single = mapMembers(row.attributes, (json) => (Array.isArray(json) && json.length === 1 ? json[0] : json));
     const own = [row.attributes, single].map((attributes) => printsOf(schema, uuid, { ...row, attributes }));
     const differs = (name: string): boolean =>
@@ -103,21 +106,24 @@ export class RowUuid {
     return !unlike.includes("kind") && unlike.length * 2 < known.length;
   }
 
-  /** With `--restart`, a row that other files have brought is one more entry, under the uuid that its path gives it. */
+  /**
+   * Implements `--restart`. A row that other files have already imported becomes an additional entry, with a UUID
+   * derived from this file's path.
+   */
   async besideOthers(notes: ImportNotes, uuid: Uuid, file: string): Promise<Uuid> {
     const { files } = await notes.of(uuid);
     return this.#hasKey || !files || files.includes(printOf(file)) ? uuid : (this.row.former?.[0] ?? uuid);
   }
 }
 
-/** Those of an attribute, with its elements and members. */
+/** Joins the hashes of an attribute, including those of its elements and nested properties. */
 const printsAt = (prints: Readonly<Record<string, string>> | undefined, name: string): string =>
   Object.entries(prints ?? {})
     .flatMap(([cell, print]) => (cell.split(WITHIN, 1)[0] === name ? print || [] : []))
     .sort()
     .join();
 
-/** Up to 0.2.0, what had been deleted returned under another uuid. */
+/** Follows a deleted entry to its replacement. Versions up to 0.2.0 restored deleted entries under a different UUID. */
 const renamed = async ({ transaction }: ImportNotes, uuid: Uuid): Promise<Uuid> => {
   if ((await transaction.lookup(uuid)).kind !== "tombstone") return uuid;
   return (await transaction.get(derivedUuid(uuid, "deleted")))?.uuid ?? uuid;

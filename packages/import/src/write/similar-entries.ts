@@ -7,14 +7,21 @@ import type { ImportRow, SimilarRow } from "./import-request.js";
 import { looseText } from "./print.js";
 import type { RowKey } from "./row-key.js";
 
-/** Objects of JSON may have other members in each row. */
+/** The number of attribute names is limited, because JSON rows may each have different properties. */
 const NAMES_MAX = 100;
-/** So many entries show whether a column repeats its values. Some may be there twice by mistake. */
+/**
+ * The sample size for testing whether a column repeats its values, and the tolerated share of accidental duplicates.
+ */
 const [SAMPLE_MAX, REPEATED_MAX] = [1_000, 0.25];
 
-/** For the rows of a list without a key: the entries that equal them, and those that they may be changes of. */
+/**
+ * For the rows of a keyless file, finds the entries that are identical and the entries that the rows may be updates to.
+ */
 export class SimilarEntries {
-  /** @param names the attributes of the first rows @param keys those whose values all differ there */
+  /**
+   * @param names the attributes of the first rows
+   * @param keys the attributes whose values are all distinct in those rows
+   */
   private constructor(
     private readonly replica: Replica,
     private readonly table: EntryTable,
@@ -23,7 +30,7 @@ export class SimilarEntries {
     private readonly rowKey: RowKey,
   ) {}
 
-  /** Reads all entries once. */
+  /** Builds the index by scanning all entries once. */
   static async read(replica: Replica, rows: readonly ImportRow[], rowKey: RowKey): Promise<SimilarEntries> {
     const names = [...new Set(rows.flatMap(({ attributes }) => Object.keys(attributes)))].slice(0, NAMES_MAX);
     const textsIn = (all: readonly JsonObject[], name: string) => all.flatMap((values) => textAt(values, [name]) ?? []);
@@ -38,14 +45,17 @@ export class SimilarEntries {
       const isOfList = sample.length < SAMPLE_MAX && 2 * shared > names.length;
       if (isOfList && rowKey.isNear(rows[0] as ImportRow, entry)) sample.push(values);
       hasSimilar ||= shared > 1;
-      // An entry of another list has a name, at the most.
+      // An entry from unrelated data shares at most one attribute name with the rows.
       return (shared > 1 ? columns : [names]).map((some) => textAt(values, some));
     });
     const unrepeated = keys.filter((key) => hasSimilar && !(repeatedShare(textsIn(sample, key)) > REPEATED_MAX));
     return new SimilarEntries(replica, table, names, unrepeated, rowKey);
   }
 
-  /** The second of two equal rows is the second such entry. A table says nothing of what it has no column for. */
+  /**
+   * Pairs rows with identical entries. The second of two identical rows matches the second such entry. For CSV,
+   * attributes without a column are ignored.
+   */
   async equalTo(rows: readonly ImportRow[]): Promise<(readonly [ImportRow, Entry])[]> {
     const found = await this.#entriesOf(rows, this.names, true);
     return rows.flatMap((row, at) => {
@@ -54,7 +64,7 @@ export class SimilarEntries {
     });
   }
 
-  /** @param rows the new ones, by their index */
+  /** Finds the entries that new rows may be updates to. `rows` is keyed by row index. */
   async similarTo(rows: ReadonlyMap<number, ImportRow>): Promise<SimilarRow[]> {
     const similar: SimilarRow[] = [];
     for (const key of this.keys) {
@@ -82,12 +92,12 @@ export class SimilarEntries {
   }
 }
 
-/** NaN of no texts. */
+/** Returns the share of duplicate strings, or NaN for an empty list. */
 const repeatedShare = (texts: readonly string[]): number => 1 - new Set(texts).size / texts.length;
 
 const valuesOf = ({ attributes, isPart }: ImportRow): JsonObject => filledColumns(attributes, isPart);
 
-/** `undefined` if none of these attributes has a value. */
+/** Combines the values of the given attributes into one string. Returns `undefined` if none of them has a value. */
 const textAt = (values: JsonObject, names: readonly string[]): string | undefined => {
   let text: string | undefined;
   for (const name of names) {
@@ -103,7 +113,7 @@ const differences = (row: ImportRow, entry: Entry): readonly string[] => {
   return names.filter((name) => looseText(memberOf(values, name)) !== looseText(memberOf(here, name)));
 };
 
-/** `undefined` if the two are equal, or have only one attribute in common. */
+/** Describes how similar a row is to an entry. Returns `undefined` if they are equal or share only one attribute. */
 const likenessOf = (row: ImportRow, entry: Entry): Pick<SimilarRow, "differs" | "isAlike" | "isNext"> | undefined => {
   const [values, all] = [valuesOf(row), differences(row, entry)];
   const shared = Object.keys(values).filter((name) => Object.hasOwn(entry.attributes, name));

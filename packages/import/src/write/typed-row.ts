@@ -6,10 +6,11 @@ import type { ImportRow } from "./import-request.js";
 import { WITHIN } from "./places.js";
 
 /**
- * A row with its values as an entry would store them. A cell of a table has no type of its own: it takes the one that
- * it was exported with, else that of its rule, else that of the value that it would replace. Pure.
+ * Converts a row's values to the types that the entry would store. A CSV cell has no type of its own. It takes the type
+ * that it was exported with, or else the schema's type, or else the type of the value that it replaces. This function
+ * is pure.
  *
- * @param texts the attributes whose cells stay as they are, unless they are as they were exported
+ * @param texts the attributes whose cells are kept as strings, unless they are unchanged since the export
  */
 export const typedRow = (
   schema: Schema,
@@ -43,11 +44,11 @@ export const typedRow = (
   return { ...row, attributes };
 };
 
-/** A text for a number or a truth value, and the reverse. */
+/** Converts a number or boolean to a string, or the reverse. */
 export const otherReading = (json: Json, here?: Json): Json | undefined => {
   if (typeof json === "object") return undefined;
   if (typeof json === "string") return PLAIN.test(json) ? JSON.parse(json) : undefined;
-  // A spreadsheet drops the zeros of 007 and 1.10.
+  // Prefer the stored string, because a spreadsheet drops the zeros from 007 and 1.10.
   return typeof here === "string" && /\d/.test(here) && Number(here) === json ? here : String(json);
 };
 
@@ -62,7 +63,9 @@ const storedTexts = (json: Json, type: "date" | "uuid"): Json => {
 const ENTRIES_MAX = 10_000;
 const VALUES_MAX = 100;
 
-/** Which of these columns have texts, as their rules say, or else most of their first values. */
+/**
+ * Returns the columns that hold strings, according to the schema or else to the majority of the first stored values.
+ */
 export const textsAmong = async (replica: Replica, names: readonly string[]): Promise<readonly string[]> => {
   const schemas = new EntryRules(replica).all();
   const columns = names.map((name) => {

@@ -8,13 +8,16 @@ import { changesOf, isCounter, placeOf } from "./places.js";
 import { isEqual } from "./print.js";
 
 export interface UndoAnswer {
-  /** Entries that the import had created. */
+  /** The number of entries that the import had created and that were removed. */
   readonly removed: number;
-  /** Entries that have former values again. */
+  /** The number of entries whose previous values were restored. */
   readonly restored: number;
-  /** Entries in which something stays, because somebody has changed or deleted it since, or the rules demand it. */
+  /**
+   * The number of entries that were not fully reverted, because they were changed or deleted since or the schema
+   * prevents it.
+   */
   readonly left: number;
-  /** The first of them. */
+  /** The first few entries that were not fully reverted. */
   readonly examples: readonly Uuid[];
 }
 
@@ -23,8 +26,9 @@ const EXAMPLES_MAX = 10;
 type IsUndone = (run: string) => boolean;
 
 /**
- * Takes back what an import wrote: each place gets what would stand there without it, unless a later change does. An
- * entry that it made goes, unless others have written into it, or refer to it. May be run again after a cut.
+ * Undoes an import. Restores every attribute, set element and map key that the import wrote to its previous value,
+ * unless it has been modified since. An entry that the import created is deleted, unless others have written to it or
+ * refer to it. It is safe to rerun after an interruption.
  */
 export const undoImport = async (replica: Replica, id: Uuid): Promise<UndoAnswer> => {
   const { written, undo } = await withNotes(replica, async (notes) => {
@@ -54,7 +58,7 @@ export const undoImport = async (replica: Replica, id: Uuid): Promise<UndoAnswer
   };
 };
 
-/** The entries that refer to any of `uuids`, by the rules of any kind. */
+/** Finds the entries that refer to any of `uuids` through a reference attribute of any kind. */
 const referrersOf = async (replica: Replica, uuids: readonly Uuid[]): Promise<ReadonlySet<Uuid>> => {
   const [rules, referrers] = [new EntryRules(replica), new Set<Uuid>()];
   for (const [schema, kind] of rules.all())
@@ -66,7 +70,7 @@ const referrersOf = async (replica: Replica, uuids: readonly Uuid[]): Promise<Re
 };
 
 class Undo {
-  /** Entries that the import wrote, and that others will still refer to. */
+  /** The imported entries that other entries will still refer to after the undo. */
   readonly meant = new Set<Uuid>();
   readonly removed = new Set<Uuid>();
   readonly restored = new Set<Uuid>();
@@ -95,14 +99,14 @@ class Undo {
     if (life === undefined) return;
     if (!this.#stays(uuid, life, note)) {
       await transaction.delete(uuid);
-      // Whom somebody had deleted stays away from lists, as before.
+      // If a user had deleted the entry before, later imports must keep treating it as deleted.
       Object.assign(note, blankNote(), note.wasDeleted ? { listed: note.listed } : { isTakenBack: true });
       this.removed.add(uuid);
       return;
     }
     const maker = note.makers[life.created];
     const writes = new Map<string, Json | undefined>();
-    // Another node may have made it, too, and earlier.
+    // Another node may have created the same entry earlier.
     let isLeft = Object.values(note.makers).some(this.isUndone);
     for (const [place, changes] of Object.entries(note.places)) {
       const { value, change } = standingAt(life, note, place, this.#undoneIn(life, note));
@@ -122,12 +126,15 @@ class Undo {
     this.restored.add(uuid);
   }
 
-  /** An entry that stays keeps what the import that made it wrote. */
+  /**
+   * Exempts the creating import from the undo, because an entry that survives keeps the values that it was created
+   * with.
+   */
   #undoneIn({ created }: EntryLife, { makers }: EntryNote): IsUndone {
     return (run) => this.isUndone(run) && run !== makers[created];
   }
 
-  /** What imports that are taken back have added to counters, but for a number that a later list has corrected. */
+  /** Returns the counter increments of undone imports, except those that a later import has already corrected. */
   #owed({ created }: EntryLife, { counted, listed, makers }: EntryNote): EntryNote["counted"] {
     const open = counted.filter((one) => one.life === created && !one.isBack);
     const ofLists = open.filter(({ run }) => run !== makers[created] && listed.some((one) => one.run === run));

@@ -28,10 +28,10 @@ const MEMBERS: Readonly<Record<keyof EntryJson, true>> = {
   written: true,
 };
 
-/** What an entry may have, to recognize one that was read and is sent back. */
+/** The top-level properties of an entry, which are used to recognise an entry that a client has read and sent back. */
 export const ENTRY_MEMBERS: readonly string[] = Object.keys(MEMBERS);
 
-/** Attributes of merge kinds that this node does not know, by name. */
+/** The attributes whose merge types this node does not know, by name. */
 export type UnreadJson = v.InferOutput<typeof unreadShape>;
 
 export const entryToJson = (entry: Entry): EntryJson => ({
@@ -46,7 +46,7 @@ export const entryToJson = (entry: Entry): EntryJson => ({
   ...(entry.written && { written: mapMembers(entry.written, ({ ts, server }) => ({ at: isoMicros(ts), server })) }),
 });
 
-/** The member `unread` of an entry, if this node cannot read some attributes. */
+/** Returns the `unread` property of an entry, or an empty object if this node can read all attributes. */
 export const unreadMember = (unread: EntryContent["unread"] = {}): { readonly unread?: UnreadJson } =>
   Object.keys(unread).length === 0
     ? {}
@@ -60,25 +60,25 @@ const unreadToJson = ({ merge, versions }: UnreadAttribute): UnreadJson[string] 
 export const attributesToJson = (attributes: Attributes): JsonObject =>
   mapMembers<Value, Json>(attributes, valueToJson);
 
-/** @throws InvalidValue with a pointer below `pointer` */
+/** Converts JSON attributes to values. Throws `InvalidValue` with a JSON pointer below `pointer`. */
 export const attributesFromJson = (json: JsonObject, pointer: string): Attributes =>
   hasOnlyPlainValues(json)
     ? json
-    : // Only objects need their place, which takes longer to write than the value to read.
+    : // Build a pointer only for objects, because building it costs more than reading a plain value.
       mapMembers<Json, Value>(json, (value, name) =>
         typeof value === "object" ? valueFromJson(value, pointerTo(pointer, name)) : value,
       );
 
-/** Whether the values are what they stand for, as in most entries. */
+/** Returns whether all values are primitives that need no conversion, as in most entries. */
 export const hasOnlyPlainValues = (json: JsonObject): json is Readonly<Record<string, string | number | boolean>> => {
   for (const name in json) if (typeof json[name] === "object") return false;
   return true;
 };
 
 /**
- * Changes for `modify`. Null removes an attribute. The merge kind decides what any object means.
+ * Converts JSON to changes for `modify`. Null removes an attribute, and the merge type determines what an object means.
  *
- * @throws InvalidValue with a pointer below `pointer`
+ * @throws InvalidValue with a JSON pointer below `pointer`
  */
 export const changesFromJson = (json: JsonObject, pointer: string): AttributeChanges =>
   mapMembers<Json, AttributeChange>(json, (change, name) =>

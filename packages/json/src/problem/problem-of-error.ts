@@ -4,7 +4,7 @@ import { JsonError } from "../value/json-error.js";
 import { InvalidValue } from "../value/value-json.js";
 import { PROBLEMS, Problem, type ProblemCode } from "./problem.js";
 
-/** Omits messages of unknown errors, which may hold secrets. */
+/** Converts any error to a `Problem`. The messages of unknown errors are omitted, because they may contain secrets. */
 export const problemOfError = (error: unknown): Problem => {
   if (error instanceof Problem) return error;
   if (error instanceof InvalidValue) return ofValue(error);
@@ -15,7 +15,7 @@ export const problemOfError = (error: unknown): Problem => {
   return new Problem(code, detail, { cause: error, headers });
 };
 
-/** Errors of the replica and the storage that are no failure of the node have a problem of the same name. */
+/** Maps an error to a problem code. Most replica and storage errors have a problem with the same name. */
 const codeOf = (error: unknown): ProblemCode => {
   if (NO_ROOM.has(Object(error).code)) return "storage_full";
   if (!(error instanceof ReplicaError || error instanceof StorageError)) return "internal_error";
@@ -24,7 +24,7 @@ const codeOf = (error: unknown): ProblemCode => {
   return RENAMED[code] ?? (error instanceof StorageError ? "storage_failed" : "internal_error");
 };
 
-/** What the system says of a full disk, a used-up quota, and a file that may not grow. */
+/** The system error codes for a full disk, an exhausted quota, and a file size limit. */
 const NO_ROOM: ReadonlySet<unknown> = new Set(["ENOSPC", "EDQUOT", "EFBIG"]);
 
 const RENAMED: Readonly<Partial<Record<ReplicaErrorCode | StorageErrorCode, ProblemCode>>> = {
@@ -36,7 +36,7 @@ const RENAMED: Readonly<Partial<Record<ReplicaErrorCode | StorageErrorCode, Prob
   store_corrupt: "database_corrupt",
 };
 
-/** What clients learn about the node's own failures. The log has the original error. */
+/** The details that clients receive for server errors. The log has the original error. */
 const OWN_FAILURES: Partial<Record<ProblemCode, { readonly detail: string; readonly retryAfterS?: number }>> = {
   internal_error: { detail: "something went wrong inside the node: its log says what" },
   database_corrupt: {

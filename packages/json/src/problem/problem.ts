@@ -1,6 +1,6 @@
 import type { Json } from "../value/json.js";
 
-/** The problems of requests and of this node. Each code is stable and ends the problem's `type`. */
+/** All problems that the API can return. Each code is stable, and forms the last part of the problem's `type`. */
 export const PROBLEMS = {
   malformed_json: { status: 400, title: "The body is not JSON" },
   malformed_request: { status: 400, title: "The request cannot be read" },
@@ -49,12 +49,15 @@ export const PROBLEMS = {
 export type ProblemCode = keyof typeof PROBLEMS;
 
 export interface ProblemOptions extends ErrorOptions {
-  /** Members beyond those of RFC 9457, such as the place of the mistake. */
+  /** Extension members beyond those of RFC 9457, such as the position of the error. */
   readonly members?: Readonly<Record<string, Json>>;
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** The message becomes `detail`. It names the remedy and holds no secrets. */
+/**
+ * An error that is returned to the client as problem+json. Its message becomes `detail`, so it should say what to do
+ * and must not contain secrets.
+ */
 export class Problem extends Error {
   override readonly name = "Problem";
   readonly members: Readonly<Record<string, Json>>;
@@ -82,7 +85,7 @@ export class Problem extends Error {
 
 export const problemType = (code: ProblemCode): string => `urn:concordat:error:${code}`;
 
-/** `application/problem+json` (RFC 9457). */
+/** Builds an `application/problem+json` response (RFC 9457). */
 export const problemResponse = (problem: Problem): Response => {
   const { status, title } = PROBLEMS[problem.code];
   const body = { type: problemType(problem.code), title, status, detail: problem.message, ...problem.members };

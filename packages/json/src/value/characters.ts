@@ -1,4 +1,4 @@
-// The structural characters of JSON (RFC 8259), equal as character codes and as UTF-8 bytes.
+// The structural characters of JSON (RFC 8259). Their character codes are also their UTF-8 bytes.
 export const NEWLINE = 0x0a;
 export const QUOTE = 0x22;
 export const COMMA = 0x2c;

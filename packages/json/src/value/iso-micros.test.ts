@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { isoMicros } from "./iso-micros.js";
 
-it("keeps every microsecond", () => {
+it("formats timestamps without losing microseconds", () => {
   expect(isoMicros(0)).toBe("1970-01-01T00:00:00.000000Z");
   expect(isoMicros(1_769_860_800_000_001)).toBe("2026-01-31T12:00:00.000001Z");
   expect(isoMicros(-1)).toBe("1969-12-31T23:59:59.999999Z");

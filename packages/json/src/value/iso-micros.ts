@@ -1,10 +1,10 @@
 const SECOND = 1_000_000;
 const DAY = 86_400 * SECOND;
 
-/** Most times in an answer are of the same day: the last one, and its date. */
+/** Caches the last day and its date string, because most timestamps in a response fall on the same day. */
 let [lastDay, lastDate] = [0, "1970-01-01"];
 
-/** Most entries were last changed when they were created. */
+/** Caches the last result, because most entries have the same creation and modification time. */
 let [lastMicros, lastText] = [0, "1970-01-01T00:00:00.000000Z"];
 
 /** Converts microseconds since the Unix epoch to ISO 8601 in UTC: `2026-01-31T12:00:00.000001Z`. */
@@ -26,5 +26,5 @@ const textOf = (micros: number): string => {
   return `${lastDate}T${time}.${digits(ofDay % SECOND, SECOND)}Z`;
 };
 
-/** With as many digits as `end` has zeros. */
+/** Pads a number with zeros to as many digits as `end` has zeros. */
 const digits = (number: number, end: number): string => String(end + number).slice(1);

@@ -13,7 +13,7 @@ const documentsOf = async (text: string, size: number) => {
   return found;
 };
 
-it("finds every member of an array across any lines and chunks", async () => {
+it("finds every element of an array regardless of line breaks and chunk boundaries", async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(fc.jsonValue()),
@@ -27,7 +27,7 @@ it("finds every member of an array across any lines and chunks", async () => {
   );
 });
 
-it("returns the place of each member, and an invalid last member for an incomplete array", async () => {
+it("returns each element's position, and an invalid last element for an unterminated array", async () => {
   expect(await documentsOf('[\n  {"a": 1},\n  {\n"b": "]"}, 7', 5)).toEqual([
     { text: '{"a": 1}', line: 2, columnsBefore: 2 },
     { text: '{\n"b": "]"}', line: 3, columnsBefore: 2 },

@@ -2,25 +2,25 @@ import { TextError } from "@concordat/config";
 import { BACKSLASH, CLOSE_ARRAY, CLOSE_OBJECT, COMMA, NEWLINE, OPEN_ARRAY, OPEN_OBJECT, QUOTE } from "./characters.js";
 
 export interface JsonDocument {
-  /** Starts at 1. */
+  /** The document's position in the input, starting at 1. */
   readonly ordinal: number;
-  /** The line on which it begins, from 1. */
+  /** The line on which the document starts, counting from 1. */
   readonly line: number;
-  /** The number of bytes before it on that line. */
+  /** The number of bytes that precede the document on that line. */
   readonly columnsBefore: number;
   readonly bytes: Uint8Array;
-  /** The number of bytes of the text up to its end. */
+  /** The number of input bytes up to the end of the document. */
   readonly bytesRead: number;
 }
 
-/** White space, and the bytes of a byte order mark. */
+/** White space, plus the bytes of a UTF-8 byte order mark. */
 const BLANK: ReadonlySet<number> = new Set([0x20, 0x09, 0x0d, NEWLINE, 0xef, 0xbb, 0xbf]);
 
 /**
- * Splits a text into the members of an array, or into consecutive values, over any number of lines. An incomplete array
- * gives a last member that is invalid JSON. Needs memory for the largest value.
+ * Splits a JSON stream into the elements of an array or into consecutive values, which may span lines. An unterminated
+ * array yields a final document that is invalid JSON. Memory use is bounded by the largest value.
  *
- * @throws TextError for a value with more than `bytesMax`, before all of it is in memory
+ * @throws TextError if a value is larger than `bytesMax`, before the whole value is in memory
  */
 export async function* jsonDocuments(
   chunks: AsyncIterable<Uint8Array>,

@@ -1,11 +1,11 @@
 export type JsonErrorCode =
-  /** Not a JSON text (RFC 8259). */
+  /** The input is not valid JSON (RFC 8259). */
   | "malformed_json"
-  /** An integer literal that a JSON number would round. */
+  /** An integer literal would lose precision as a JavaScript number. */
   | "unsafe_integer"
   /**
-   * JSON, but not to be relied upon (RFC 7493): a repeated or dangerous name, half a character, a number too large, too
-   * deep.
+   * The input is valid JSON but is not interoperable (RFC 7493). It has a duplicate or dangerous name, an unpaired
+   * surrogate, a number that is too large, or nesting that is too deep.
    */
   | "ambiguous_json";
 
@@ -15,12 +15,12 @@ export class JsonError extends Error {
   constructor(
     readonly code: JsonErrorCode,
     message: string,
-    /** In UTF-16 code units from the start of the text. */
+    /** The position of the error, in UTF-16 code units from the start of the input. */
     readonly offset: number,
-    /** Line and column start at 1. */
+    /** The line of the error. Lines and columns start at 1. */
     readonly line: number,
     readonly column: number,
-    /** The message without the place, for callers that add their own. */
+    /** The message without the position, for callers that add their own. */
     readonly reason: string = message,
   ) {
     super(message);

@@ -12,7 +12,7 @@ const native = (text: string): { readonly value: unknown } | undefined => {
   }
 };
 
-/** JSON texts with a few changed characters, most of which are almost valid. */
+/** Generates JSON with a few changed characters, so that most samples are almost valid. */
 const nearlyJson = fc
   .tuple(
     fc.json(),
@@ -26,7 +26,7 @@ const nearlyJson = fc
   );
 
 describe("parseJson against JSON.parse", () => {
-  it("accepts only what JSON.parse accepts, and refuses the rest with a reason", () => {
+  it("accepts only input that JSON.parse accepts, and rejects the rest with a reason", () => {
     fc.assert(
       fc.property(nearlyJson, (text) => {
         const expected = native(text);
@@ -43,7 +43,7 @@ describe("parseJson against JSON.parse", () => {
   });
 });
 
-/** Objects whose names may repeat, with any white space, escapes, and numbers that may be rounded. */
+/** Generates objects with possibly duplicate names, arbitrary white space, escapes, and numbers that may be rounded. */
 const { value: ambiguousJson } = fc.letrec<{ value: string }>((tie) => {
   const space = fc.constantFrom("", "", "", " ", "\n\t");
   const string = fc.constantFrom('"a"', '"b"', '""', '":"', '"\\""', '"\\\\"', '"a\\\\\\":"', '"__proto__"', '"é"');
@@ -75,11 +75,11 @@ describe.each([
     }
   };
 
-  it("reads a text alike with and without JSON.parse", () => {
+  it("gives the same result with and without the JSON.parse fast path", () => {
     let read = 0;
     fc.assert(
       fc.property(ambiguousJson, (text) => {
-        // An escape like the last one needs the reader that checks each character.
+        // The last escape forces the slow reader, which checks each character.
         const expected = outcome(`[${text}, "\\u0061"]`);
         expect(outcome(`[${text}, "a"]`)).toStrictEqual(expected);
         if (typeof expected === "object") read += 1;

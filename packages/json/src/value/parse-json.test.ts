@@ -13,7 +13,7 @@ const refusal = (text: string): JsonError => {
 };
 
 describe("parseJson", () => {
-  it("reports where a text stops being JSON", () => {
+  it("reports the position of a JSON syntax error", () => {
     expect(refusal('{\n  "a": 1,\n  b: 2\n}')).toMatchObject({
       code: "malformed_json",
       offset: 14,
@@ -25,7 +25,7 @@ describe("parseJson", () => {
     expect(refusal('"\\x"')).toMatchObject({ code: "malformed_json", offset: 0 });
   });
 
-  it("keeps each name with an escape, whatever was read before", () => {
+  it("parses escaped property names correctly, whatever was parsed before", () => {
     const names = ["\\", '"', "\n", "a\\", 'a"', "a\nb"];
     for (const before of names) {
       for (const name of names) {
@@ -35,7 +35,7 @@ describe("parseJson", () => {
     }
   });
 
-  it("refuses integers that a number would round, with the right notation", () => {
+  it("rejects integers that would lose precision, and suggests the $integer notation", () => {
     expect(parseJson("9007199254740991")).toBe(Number.MAX_SAFE_INTEGER);
     expect(parseJson("-9007199254740991")).toBe(Number.MIN_SAFE_INTEGER);
     for (const literal of ["9007199254740992", "9007199254740993", "-9007199254740992", "1".repeat(400)]) {
@@ -48,7 +48,7 @@ describe("parseJson", () => {
     expect(parseJson("1e300")).toBe(1e300);
   });
 
-  it("refuses duplicate names and values that could not be written back", () => {
+  it("rejects duplicate names and values that could not be serialised again", () => {
     expect(refusal('{"a": 1, "a": 2}')).toMatchObject({ code: "ambiguous_json", offset: 9 });
     expect(refusal('{"__proto__": 1, "\\u005f_proto__": 2}')).toMatchObject({ code: "ambiguous_json", offset: 17 });
     expect(refusal('"\\ud800"').code).toBe("ambiguous_json");
@@ -56,7 +56,7 @@ describe("parseJson", () => {
     expect(refusal("1e999").code).toBe("ambiguous_json");
   });
 
-  it("keeps names that every object has, such as constructor", () => {
+  it("keeps property names that shadow Object.prototype, such as constructor", () => {
     const parsed = parseJson('{"constructor": 1, "toString": 2, "hasOwnProperty": 3}');
     expect(parsed).toEqual({ constructor: 1, toString: 2, hasOwnProperty: 3 });
     const named = parseJson('{"__proto__": {"admin": true}}') as object;
@@ -64,7 +64,7 @@ describe("parseJson", () => {
     expect(Object.getPrototypeOf(named)).toBe(Object.prototype);
   });
 
-  it("refuses deeper nesting than its limit without a stack overflow", () => {
+  it("rejects excessive nesting without a stack overflow", () => {
     const nested = (depth: number): string => "[".repeat(depth) + "]".repeat(depth);
     expect(() => parseJson(nested(JSON_DEPTH_MAX))).not.toThrow();
     expect(refusal(nested(JSON_DEPTH_MAX + 1)).code).toBe("ambiguous_json");

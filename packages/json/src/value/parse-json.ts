@@ -4,19 +4,19 @@ import { JsonError, type JsonErrorCode } from "./json-error.js";
 import { JSON_DEPTH_MAX, plainJson } from "./plain-json.js";
 
 /**
- * Parses a JSON text (RFC 8259) that must be I-JSON (RFC 7493): numbers hold integers exactly, names are unique, and
- * strings are valid Unicode. `JSON.parse` silently rounds, overwrites and accepts invalid text, and does not report the
- * place of a mistake.
+ * Parses JSON (RFC 8259) and requires it to be I-JSON (RFC 7493): integers are exact, names are unique, and strings are
+ * valid Unicode. By contrast, `JSON.parse` silently rounds numbers, overwrites duplicates, accepts unpaired surrogates,
+ * and does not report the position of an error.
  *
- * @throws JsonError
+ * @throws JsonError if the input is invalid
  */
 export const parseJson = (text: string): Json => plainJson(text) ?? new JsonReader(text, false).document();
 
 /**
- * Like `parseJson`, for text that a user or another program wrote and that will be sent on. Keeps an integer beyond
- * 2^53 - 1 exactly, as the `$integer` or `$double` of `valueFromJson`.
+ * Like `parseJson`, but keeps an integer beyond 2^53 - 1 exact by wrapping it as `$integer` or `$double` for
+ * `valueFromJson`. Use it for input from users or other applications that will be passed on.
  *
- * @throws JsonError
+ * @throws JsonError if the input is invalid
  */
 export const parseTypedJson = (text: string): Json => plainJson(text) ?? new JsonReader(text, true).document();
 
@@ -83,7 +83,7 @@ class JsonReader {
     if (this.#peek() !== COLON) throw this.#malformed("expected a colon");
     this.#offset += 1;
     const value = this.#value(depth);
-    // Assigning to `__proto__` would set the prototype instead of a member.
+    // Assigning to `__proto__` would set the prototype instead of creating a property.
     if (name !== "__proto__") object[name] = value;
     else Object.defineProperty(object, name, { value, enumerable: true, configurable: true, writable: true });
   }
@@ -112,7 +112,7 @@ class JsonReader {
     } catch {
       throw this.#error("malformed_json", "the string holds an escape that JSON does not know", start);
     }
-    // Only an escape can produce half of a pair, because the text was decoded from valid UTF-8.
+    // Only an escape can produce an unpaired surrogate, because the input was decoded from valid UTF-8.
     if (!LONE_SURROGATE.test(string)) return string;
     throw this.#error("ambiguous_json", "the string holds one half of a surrogate pair", start);
   }
@@ -148,7 +148,7 @@ class JsonReader {
     return match;
   }
 
-  /** The next character that is not white space; NaN at the end. */
+  /** Returns the code of the next character that is not white space, or NaN at the end of the input. */
   #peek(): number {
     for (;;) {
       const code = this.text.charCodeAt(this.#offset);

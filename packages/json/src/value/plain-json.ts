@@ -1,13 +1,13 @@
 import { BACKSLASH } from "./characters.js";
 import type { Json, JsonObject } from "./json.js";
 
-/** The deepest nesting of arrays and objects. An entry's values may use 16 levels of it. */
+/** The maximum nesting depth of arrays and objects. An entry's values may use 16 of these levels. */
 export const JSON_DEPTH_MAX = 64;
 
 /**
- * Parses a text that `JSON.parse` reads as `parseJson` does, in half the time. Most texts are of this kind. `undefined`
- * for others: malformed, nested too deep, with a number that may be rounded, a name that occurs twice or has a
- * backslash, or an escape that may be half of a surrogate pair.
+ * The fast path of `parseJson`, which uses `JSON.parse` and takes half the time. It handles most input. It returns
+ * `undefined` if the input is malformed or too deeply nested, has a number that may be rounded, has a duplicate name or
+ * one with a backslash, or has an escape that may be an unpaired surrogate.
  */
 export const plainJson = (text: string): Json | undefined => {
   if (text.includes("\\u")) return undefined;
@@ -17,11 +17,11 @@ export const plainJson = (text: string): Json | undefined => {
   } catch {
     return undefined;
   }
-  // Of two members with one name, only the last is left.
+  // `JSON.parse` keeps only the last of two properties with the same name, so a duplicate shows up as missing strings.
   return 2 * stringsIn(json, 0) === quotesIn(text) ? json : undefined;
 };
 
-/** The number of names and texts in `json`; NaN if something in it may differ from the text. */
+/** Counts the property names and strings in `json`. Returns NaN if any part of it may differ from the source text. */
 const stringsIn = (json: Json, depth: number): number => {
   if (typeof json === "string") return 1;
   if (typeof json === "number") return isExact(json) ? 0 : Number.NaN;
@@ -36,16 +36,16 @@ const stringsIn = (json: Json, depth: number): number => {
 };
 
 /**
- * `JSON.parse` of Node.js 24 and 26 takes some names with an escape, such as "\n", for an earlier name that ends in a
- * backslash (https://github.com/nodejs/node/issues/63785). So only a name without a backslash is surely what was
- * written.
+ * Returns whether a parsed name is certain to match the source. In Node.js 24 and 26, `JSON.parse` confuses some
+ * escaped names, such as "\n", with an earlier name that ends in a backslash
+ * (https://github.com/nodejs/node/issues/63785).
  */
 const isNameSure = (name: string): boolean => !name.includes("\\");
 
 const isExact = (number: number): boolean =>
   Number.isSafeInteger(number) || (Number.isFinite(number) && !Number.isInteger(number));
 
-/** The number of quotes that begin or end a string. */
+/** Counts the quotes that open or close a string. */
 const quotesIn = (text: string): number => {
   let count = 0;
   for (let at = text.indexOf('"'); at >= 0; at = text.indexOf('"', at + 1)) if (!isEscaped(text, at)) count += 1;

@@ -1,10 +1,10 @@
 import * as v from "valibot";
 import { isJsonObject, type Json, type JsonObject } from "./json.js";
 
-// One declaration for each answer: TypeScript infers its type, Valibot checks it, and the OpenAPI document describes
-// it.
+// Each response is declared once. TypeScript infers its type from the declaration, Valibot validates it, and the
+// OpenAPI document is generated from it.
 
-/** An object with exactly these members. */
+/** Declares an object with exactly these properties. */
 export const shape = <const Entries extends v.ObjectEntries>(entries: Entries) =>
   v.pipe(v.strictObject(entries), v.readonly());
 
@@ -12,7 +12,7 @@ export const listOf = <const Item extends v.GenericSchema>(item: Item) => v.pipe
 
 export const schemaReference = (name: string) => ({ $ref: `#/components/schemas/${name}` });
 
-/** A text whose known values have a type; later versions may add others. */
+/** Declares a string whose known values have a TypeScript type. Later versions may add other values. */
 export const textOf = <Text extends string>() =>
   v.pipe(
     v.custom<Text>((text) => typeof text === "string"),
@@ -29,13 +29,16 @@ const isJson = (json: unknown): json is Json => json !== undefined;
 
 export const valueShape = v.pipe(v.custom<Json>(isJson), v.metadata(schemaReference("Value")));
 
-/** Attributes by name, each as the schema describes it. Valibot's records skip names such as `constructor`. */
+/**
+ * Declares an object of attributes whose values follow the named OpenAPI schema. Valibot's `record` is avoided because
+ * it skips names such as `constructor`.
+ */
 export const attributesOf = (schema: "Value" | "Patch" | "Change") =>
   v.pipe(
     v.custom<JsonObject>(isJsonObject, "must be an object of attributes"),
     v.metadata({
       type: "object",
-      // A name has at most 255 bytes, and so at most 255 characters.
+      // A name has at most 255 bytes, and therefore at most 255 characters.
       propertyNames: { minLength: 1, maxLength: 255 },
       additionalProperties: schemaReference(schema),
     }),

@@ -24,7 +24,7 @@ const { value: values } = fc.letrec<{ value: Value }>((tie) => ({
 }));
 
 describe("a value as JSON", () => {
-  it("is the same after a round trip through text", () => {
+  it("a value is unchanged after a round trip through JSON text", () => {
     fc.assert(
       fc.property(values, (value) => {
         expect(valueFromJson(parseJson(JSON.stringify(valueToJson(value))), "")).toEqual(value);
@@ -32,7 +32,7 @@ describe("a value as JSON", () => {
     );
   });
 
-  it("is read from any JSON, or refused with its place", () => {
+  it("any JSON is either converted to a value or rejected with a JSON pointer", () => {
     fc.assert(
       fc.property(fc.jsonValue(), (json) => {
         try {
@@ -45,7 +45,7 @@ describe("a value as JSON", () => {
     );
   });
 
-  it("has the null of a JSON document", () => {
+  it("a null inside a JSON document round-trips as a tagged object", () => {
     const value = { proxy: null, hosts: ["a", null] } as unknown as Value;
     const json = valueToJson(value);
     expect(json).toEqual({ proxy: { $object: null }, hosts: ["a", { $object: null }] });
@@ -53,7 +53,7 @@ describe("a value as JSON", () => {
     expect(valueFromJson(json, "")).toEqual(value);
   });
 
-  it("is refused with the place of a null", () => {
+  it("rejects a plain null with its JSON pointer", () => {
     expect(() => valueFromJson({ "a/b": [1, { "~": null }] }, "/attributes/x")).toThrow(
       expect.objectContaining({ pointer: "/attributes/x/a~1b/1/~0" }),
     );
@@ -69,11 +69,11 @@ describe("a value as JSON", () => {
     [{ $double: "Infinity" }],
     [{ $double: "1e999" }],
     [{ $object: 5 }],
-  ])("is refused if it is %j", (json) => {
+  ])("rejects %j as a value", (json) => {
     expect(() => valueFromJson(json, "")).toThrow(InvalidValue);
   });
 
-  it("keeps a member with the name __proto__", () => {
+  it("keeps a property named __proto__", () => {
     const value = Object.fromEntries([["__proto__", { polluted: true }]]) as Value;
     const json = valueToJson(value) as Record<string, unknown>;
     expect(Object.hasOwn(json, "__proto__")).toBe(true);

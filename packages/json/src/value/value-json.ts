@@ -3,13 +3,13 @@ import { isJsonObject, type Json, type JsonObject } from "./json.js";
 import { pointerTo } from "./json-pointer.js";
 
 /**
- * Values that JSON lacks are objects with one member:
+ * Values that JSON cannot represent are written as objects with a single tag property:
  *
- *     {"$bytes": "aGk="}                    bytes in base64; base64url and missing padding are accepted too
- *     {"$integer": "9223372036854775807"}   an integer of 64 bits
- *     {"$double": "1e+20"}                  a whole number beyond 2^53 - 1 that is not an exact integer of 64 bits
+ *     {"$bytes": "aGk="}                    bytes in base64 (base64url and missing padding are accepted too)
+ *     {"$integer": "9223372036854775807"}   a 64-bit integer
+ *     {"$double": "1e+20"}                  an integral number beyond 2^53 - 1 that is not an exact 64-bit integer
  *     {"$object": {"$bytes": 1}}            an object that would otherwise look like one of these
- *     {"$object": null}                     the null of a JSON document: alone, it stands for no value
+ *     {"$object": null}                     a null inside a JSON document (a plain null means no value)
  */
 const TAGS = new Set(["$bytes", "$integer", "$double", "$object"]);
 
@@ -26,7 +26,7 @@ export class InvalidValue extends Error {
   override readonly name = "InvalidValue";
 
   constructor(
-    /** The place in the body as a JSON pointer (RFC 6901). */
+    /** The location in the request body, as a JSON pointer (RFC 6901). */
     readonly pointer: string,
     message: string,
   ) {
@@ -35,7 +35,7 @@ export class InvalidValue extends Error {
 }
 
 export const valueToJson = (value: Value): Json => {
-  // A schema with types returns dates.
+  // A typed schema returns `Date` objects.
   if ((value as unknown) instanceof Date) return (value as unknown as Date).toISOString();
   switch (typeof value) {
     case "string":
@@ -51,9 +51,9 @@ export const valueToJson = (value: Value): Json => {
 };
 
 /**
- * Converts JSON to a value. `pointer` is the place of `json`, for errors.
+ * Converts JSON to a value. `pointer` is the location of `json`, for error messages.
  *
- * @throws InvalidValue for null, and for a tagged object with the wrong content
+ * @throws InvalidValue for null, and for a tagged object with invalid content
  */
 export const valueFromJson = (json: Json, pointer: string): Value => {
   if (json === null) throw new InvalidValue(pointer, NOT_A_VALUE);
@@ -64,14 +64,14 @@ export const valueFromJson = (json: Json, pointer: string): Value => {
   return tagged(tag, json[tag] as Json, pointerTo(pointer, tag));
 };
 
-/** Whether `json` is an object that stands for another type of value. */
+/** Returns whether `json` is a tagged object, such as `{"$bytes": …}`, that represents another type. */
 export const isTagged = (json: JsonObject): boolean => tagOf(json) !== undefined;
 
 const isArray = (value: unknown): value is readonly unknown[] => Array.isArray(value);
 
 const isSafe = (value: bigint): boolean => BigInt.asIntN(54, value) === value && value !== -(2n ** 53n);
 
-/** Large whole numbers need a tag: printed as integers, this API would refuse to read them. */
+/** Tags large integral numbers, because this API would reject them as input if they were printed as plain integers. */
 const numberToJson = (value: number): Json =>
   Number.isInteger(value) && !Number.isSafeInteger(value) ? { $double: String(value) } : value;
 
@@ -98,7 +98,7 @@ const tagOf = (json: JsonObject): string | undefined => {
 const tagged = (tag: string, content: Json, pointer: string): Value => {
   if (tag === "$object") {
     if (isJsonObject(content)) return objectFromJson(content, pointer);
-    // The type `Value` names no null.
+    // The `Value` type does not include null.
     if (content === null) return content as unknown as Value;
     throw new InvalidValue(pointer, "$object takes an object, or null");
   }
@@ -130,11 +130,11 @@ const doubleOf = (text: string, pointer: string): number => {
 const objectFromJson = (json: JsonObject, pointer: string): Value =>
   mapMembers(json, (member, name) => itemFromJson(member, pointer, name));
 
-/** Builds no pointer for a plain member, as most are. */
+/** Converts a nested value. It builds a pointer only for objects, because most values are primitives. */
 const itemFromJson = (json: Json, parent: string, token: string | number): Value =>
   typeof json === "object" ? valueFromJson(json, pointerTo(parent, token)) : json;
 
-/** Maps the members of an object. One named `__proto__` stays a member. */
+/** Maps the values of an object's properties. A property named `__proto__` remains an ordinary property. */
 export const mapMembers = <From, To>(
   object: Readonly<Record<string, From>>,
   map: (member: From, name: string) => To,

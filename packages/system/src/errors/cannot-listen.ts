@@ -2,7 +2,10 @@ import { CommandError } from "./command-error.js";
 import { codeOf } from "./describe-failure.js";
 import { EXIT_CODE } from "./exit-code.js";
 
-/** The error for an unavailable `address`, which `key` of server.toml or an option such as `--port` names. */
+/**
+ * Creates the error for a listen address that is unavailable. `key` is the server.toml key or the option that set the
+ * address.
+ */
 export const cannotListen = (address: string, key: string, cause: unknown): CommandError => {
   const code = codeOf(cause) ?? "";
   const [reason, remedy] = REASONS[code] ?? [cause instanceof Error ? cause.message : code, "choose another address"];

@@ -1,92 +1,92 @@
 import { EXIT_CODE, type ExitCode } from "./exit-code.js";
 
-/**
- * What the command line and the daemon's own composition refuse; what libraries and the data API refuse keeps their
- * codes.
- */
+/** The error codes of the CLI and the daemon. Errors from the libraries and the data API keep their own codes. */
 export type CommandErrorCode =
-  /** Another failure. The message says what happened. */
+  /** A failure without a more specific code. The message says what happened. */
   | "failed"
-  /** The command does not take such an option or argument. */
+  /** An option or argument is invalid for this command. */
   | "usage"
-  /** Ctrl-C was pressed, or the request ended. Nothing changed, or the message says what did. */
+  /** The user pressed Ctrl-C, or the request was aborted. Nothing changed unless the message says so. */
   | "cancelled"
   /** `server.toml` has errors. `details` lists all of them. */
   | "bad_configuration"
-  /** `server.toml` does not exist, or cannot be read. */
+  /** `server.toml` does not exist or cannot be read. */
   | "configuration_unreadable"
-  /** `init` does not overwrite the existing configuration. */
+  /** `init` will not overwrite an existing configuration file. */
   | "config_exists"
-  /** The command needs `[replication]`, which `server.toml` does not have. */
+  /** The command needs a `[replication]` section, which `server.toml` does not have. */
   | "replication_not_configured"
-  /** `server.toml` has no table for the named partner. */
+  /** `server.toml` has no table for the given partner. */
   | "partner_unknown"
-  /** No daemon answers at `adminbindpath`. */
+  /** No daemon is listening on `adminbindpath`. */
   | "daemon_not_running"
-  /** The daemon ended before its answer was complete. */
+  /** The daemon exited before its response was complete. */
   | "daemon_gone"
-  /** Another daemon serves this `adminbindpath`. */
+  /** Another daemon is already listening on this `adminbindpath`. */
   | "daemon_already_running"
-  /** This user may not use the admin socket. */
+  /** This user does not have permission to use the admin socket. */
   | "denied"
-  /** `adminbindpath` names a file that is not a socket. */
+  /** `adminbindpath` points to a file that is not a socket. */
   | "admin_socket_path"
-  /** Other users could replace the admin socket. */
+  /** Other users could replace the admin socket, because its directory is world-writable. */
   | "admin_directory_writable"
-  /** An address to listen on is taken, or this machine does not have it. */
+  /** A listen address is already in use, or does not belong to this machine. */
   | "cannot_listen"
-  /** The files of `[api]` are not a certificate and its key. */
+  /** The files in `[api]` are not a certificate and its matching key. */
   | "api_certificate"
-  /** Other users may read a private key. */
+  /** Other users can read a private key. */
   | "key_file_permissions"
-  /** The file with the certificates that partners have announced cannot be read. */
+  /** The file of certificates that partners have announced cannot be read. */
   | "learned_certificates_unreadable"
-  /** The file with the members of the topology cannot be read. */
+  /** The file that lists the cluster's members cannot be read. */
   | "membership_unreadable"
-  /** The node is stopped, and has no database yet. */
+  /** The node is stopped and has no database yet. */
   | "no_database"
   /** A file cannot be read. */
   | "unreadable"
   /** A file cannot be written. */
   | "unwritable"
-  /** The file exists already, and was not changed. */
+  /** The file already exists and was not changed. */
   | "file_exists"
-  /** An import stopped at a line, or because of the node's answer. Acknowledged entries stay. */
+  /**
+   * An import stopped at an invalid line or because the node rejected a batch. Entries that were already imported are
+   * kept.
+   */
   | "import_stopped"
-  /** A row may be an entry that has changed, or a new one. */
+  /** It is unclear whether a row updates an existing entry or adds a new one. */
   | "other_import"
-  /** The progress record beside the file cannot be read. */
+  /** The progress record next to the imported file cannot be read. */
   | "journal_damaged"
-  /** A newer version has written the file, and this version cannot read it. */
+  /** The file was written by a newer version, and this version cannot read it. */
   | "newer_format"
-  /** The filter has an error. */
+  /** The filter expression is invalid. */
   | "invalid_filter"
   /** No token has this name. */
   | "token_not_found"
-  /** A token with this name exists already. */
+  /** A token with this name already exists. */
   | "token_exists"
-  /** The partner refused the request. The message says why. */
+  /** The partner rejected the request. The message says why. */
   | "refused"
-  /** Entries that only this node has would be lost. `--discard-local-changes` allows that. */
+  /** Entries that exist only on this node would be lost. `--discard-local-changes` allows this. */
   | "would_discard"
-  /** The partner has a database of another domain. */
+  /** The partner's database belongs to a different domain. */
   | "domain_mismatch"
-  /** The partner's version does not support this. */
+  /** The partner does not support this operation. */
   | "unsupported";
 
 export interface CommandErrorOptions extends ErrorOptions {
   readonly exitCode?: ExitCode;
-  /** What to do: a sentence or a command. */
+  /** What the user should do next. Each line is printed separately below the message. */
   readonly remedy?: string | undefined;
-  /** Stable. Scripts branch on it with `--json`. */
+  /** A stable code that scripts can branch on with `--json`. */
   readonly code?: CommandErrorCode;
-  /** The code of an error that the daemon or a library reported; replaces `code`. */
+  /** The code of an error that the daemon or a library reported. It takes precedence over `code`. */
   readonly relayedCode?: string;
-  /** Further errors, one a line, such as the issues of a configuration file. */
+  /** Additional lines that are printed before the message, such as the errors in a configuration file. */
   readonly details?: readonly string[];
 }
 
-/** Ends a command with one plain sentence, its remedy and an exit code. */
+/** An expected failure that ends a command with a message, a remedy and an exit code, but without a stack trace. */
 export class CommandError extends Error {
   override readonly name = "CommandError";
   readonly exitCode: ExitCode;

@@ -11,8 +11,8 @@ export interface Failure {
 }
 
 /**
- * Errors of the packages already name their remedy, so their messages stay as they are. All others are marked as
- * unexpected.
+ * Converts any error to a `Failure`. Errors with a code keep their message, which already includes a remedy. All other
+ * errors are marked as unexpected.
  */
 export const describeFailure = (error: unknown): Failure => {
   if (error instanceof CommandError) return error;
@@ -24,7 +24,7 @@ export const describeFailure = (error: unknown): Failure => {
   return failure(EXIT_CODE.failed, code, message);
 };
 
-/** The stable code of a package's error, or the operating system's code. */
+/** Returns the `code` property of a library error or an operating system error. */
 export const codeOf = (error: unknown): string | undefined =>
   error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : undefined;
 

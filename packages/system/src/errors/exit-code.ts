@@ -8,13 +8,13 @@ export const EXIT_CODE = {
   confirmationNeeded: 5,
   degraded: 6,
   partnerUnreachable: 7,
-  /** `EX_CONFIG` of sysexits.h. */
+  /** This is `EX_CONFIG` from sysexits.h. */
   badConfiguration: 78,
 } as const;
 
 export type ExitCode = (typeof EXIT_CODE)[keyof typeof EXIT_CODE];
 
-/** The table that `--help` shows. */
+/** The table of exit codes that `--help` shows. */
 export const EXIT_CODE_HELP = `Exit codes:
   0 ok                  3 daemon not running    6 degraded
   1 failed              4 denied                7 partner unreachable

@@ -13,7 +13,7 @@ const failureOf = async (attempt: Promise<unknown>) =>
     ),
   );
 
-test("explains errors of the operating system in words, with their code", async () => {
+test("describes operating system errors in words, with their code", async () => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-system-reason-"));
   try {
     const [file, folder] = [join(directory, "file"), join(directory, "folder")];

@@ -1,13 +1,16 @@
 import { getSystemErrorMap } from "node:util";
 
-/** Why the operating system refused something, with its code: "it is a directory (EISDIR)". */
+/** Describes an operating system error with its code, such as "it is a directory (EISDIR)". */
 export const systemReason = (error: unknown): string => {
   if (!isSystemError(error)) return error instanceof Error ? error.message : String(error);
   const words = WORDS[error.code] ?? getSystemErrorMap().get(error.errno)?.[1] ?? error.message;
   return `${words} (${error.code})`;
 };
 
-/** What the operating system refused and why: "cannot open /a/b: there is no such file or directory (ENOENT)". */
+/**
+ * Describes a failed system call, such as "Cannot open /a/b: no such file or directory (ENOENT)." Returns `undefined`
+ * for other errors.
+ */
 export const systemFailure = (error: unknown): string | undefined => {
   if (!isSystemError(error)) return undefined;
   const { syscall, path, address, port } = error;

@@ -13,8 +13,8 @@ export interface Unreadable {
 }
 
 /**
- * Reads a JSON file that the node keeps beside its database, by `read`, which throws where it makes no sense.
- * `undefined` if there is no file. Throws a `CommandError` if it cannot be read.
+ * Reads one of the JSON files that the node keeps next to its database. `read` validates the content and throws if it
+ * is invalid. Returns `undefined` if the file does not exist, and throws a `CommandError` if it cannot be read.
  */
 export const readKeptFile = async <T>(
   path: string,
@@ -36,7 +36,11 @@ export const readKeptFile = async <T>(
   }
 };
 
-/** Durable once resolved. @param about tells whoever opens the file what it is. */
+/**
+ * Writes a JSON file, and resolves once it is durable.
+ *
+ * @param about a description that is stored in the file for anyone who opens it
+ */
 export const writeKeptFile = (path: string, about: string, content: object): Promise<void> =>
   writeWholeFile(path, { force: true }, (append) =>
     append(new TextEncoder().encode(`${JSON.stringify({ about, ...content }, undefined, 2)}\n`)),

@@ -5,8 +5,8 @@ import { EXIT_CODE } from "../errors/exit-code.js";
 export type Migration = (older: unknown) => unknown;
 
 /**
- * The migrations of the JSON files that a node keeps beside its database. A file names its `format`; without one it has
- * format 1. To change a format, add a migration here and write the next number.
+ * The migrations for the JSON files that a node keeps next to its database. Each file states its `format`, which
+ * defaults to 1. To change a format, add a migration here and write the next number.
  */
 const MIGRATIONS = {
   token: [],
@@ -22,7 +22,7 @@ export type StoredKind = keyof typeof MIGRATIONS;
 
 export type StoredContent =
   | { readonly kind: "readable"; readonly content: unknown }
-  /** Written by a newer version. */
+  /** The file was written by a newer version. */
   | { readonly kind: "newer"; readonly format: number; readonly formatMax: number };
 
 /** Migrates `stored` to the current format. */
@@ -34,7 +34,10 @@ export const migrated = (stored: unknown, migrations: readonly Migration[]): Sto
   return { kind: "readable", content: missing.reduce((content, migrate) => migrate(content), stored) };
 };
 
-/** Migrates the content of the file at `path`; the caller validates it. @throws CommandError `newer_format` */
+/**
+ * Migrates the content of the file at `path`, leaving validation to the caller. Throws a `CommandError` with the code
+ * `newer_format` if the format is too new.
+ */
 export const readableContent = (stored: unknown, kind: StoredKind, path: string): unknown => {
   const outcome = migrated(stored, MIGRATIONS[kind]);
   if (outcome.kind === "readable") return outcome.content;
@@ -42,7 +45,7 @@ export const readableContent = (stored: unknown, kind: StoredKind, path: string)
   throw new CommandError(
     `a newer version has written ${path}: it has format ${format}, and this version reads up to ${formatMax}`,
     {
-      // A restart does not help.
+      // Use this exit code so that a supervisor does not keep restarting the node.
       exitCode: EXIT_CODE.badConfiguration,
       code: "newer_format",
       remedy: "run the version that wrote it; nothing was changed",

@@ -11,14 +11,14 @@ const emptyDirectory = async (): Promise<string> => {
   return directory;
 };
 
-/** The name that a process with this number would give. */
+/** Returns the temporary file name that a process with this PID would use. */
 const nameOf = (directory: string, pid: number, target = "night.backup"): string => {
   const own = beginUnfinished(join(directory, target));
   endUnfinished(own);
   return `${own.slice(0, -8)}${pid.toString(16).padStart(6, "0")}00`;
 };
 
-test("what a process has left that is gone is found, and nothing that somebody is writing", async () => {
+test("finds the temporary files of dead processes, but not files that are being written", async () => {
   const directory = await emptyDirectory();
   const { pid: gone } = spawnSync("true");
   const [dead, alive] = [nameOf(directory, gone), nameOf(directory, process.ppid)];
@@ -27,14 +27,14 @@ test("what a process has left that is gone is found, and nothing that somebody i
     await writeFile(path, "");
   expect(await leftoversIn(directory)).toEqual([dead]);
   expect(await leftoversIn(directory, "another")).toEqual([]);
-  // The same process after a restart in a container.
+  // This simulates a restarted container that has the same PID.
   endUnfinished(own);
   expect((await leftoversIn(directory)).sort()).toEqual([dead, own].sort());
   await removeLeftoversOf(join(directory, "night.backup"));
   expect((await readdir(directory)).sort()).toEqual([".hidden", alive.slice(directory.length + 1), "night.backup"]);
 });
 
-test("what another machine, or the first release, has left is found once nobody has written to it for an hour", async () => {
+test("finds temporary files from another machine or the first release after an hour without writes", async () => {
   const directory = await emptyDirectory();
   const [idle, fresh] = [".a.backup.0123456789ab", ".b.backup.0123456789ab"].map((name) => join(directory, name));
   await writeFile(idle as string, "");

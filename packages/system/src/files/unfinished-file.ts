@@ -3,22 +3,31 @@ import { open, readdir, rm, stat, unlink } from "node:fs/promises";
 import { hostname } from "node:os";
 import { basename, dirname, join } from "node:path";
 
-/** Nobody has written to a file for so long, by the clock of its file system: whoever began it has ended. */
+/**
+ * A temporary file from another machine counts as abandoned after this much idle time, measured by the file system's
+ * clock.
+ */
 const IDLE_MS = 3_600_000;
 
-/** `.NAME.` and 12 hexadecimal digits: 4 of the machine, 6 of the process, 2 of the file. */
+/**
+ * Matches temporary names of the form `.NAME.` plus 12 hex digits: 4 for the machine, 6 for the process and 2 for the
+ * file.
+ */
 const UNFINISHED = /^\.(.+)\.([0-9a-f]{4})([0-9a-f]{6})[0-9a-f]{2}$/;
 
 const machineMark = createHash("sha256").update(hostname()).digest("hex").slice(0, 4);
 const processMark = process.pid.toString(16).padStart(6, "0").slice(-6);
 let fileMark = randomBytes(1)[0] as number;
 
-/** What this process is writing. After a restart in a container, it has the number of the one before. */
+/**
+ * The temporary files that this process is writing. The PID alone is not enough, because a restarted container reuses
+ * it.
+ */
 const begun = new Set<string>();
 
 /**
- * Where `path` is written until it is whole: hidden beside it, under a name that says who writes it. Call
- * `endUnfinished` once it is there, or removed.
+ * Returns a hidden temporary path next to `path`, whose name identifies the writing process. Call `endUnfinished` after
+ * the file has been renamed or removed.
  */
 export const beginUnfinished = (path: string): string => {
   fileMark = (fileMark + 1) % 256;
@@ -30,7 +39,11 @@ export const beginUnfinished = (path: string): string => {
 
 export const endUnfinished = (unfinished: string): void => void begun.delete(unfinished);
 
-/** What killed runs have left in `directory`. @param name of the file that was to be written; any by default */
+/**
+ * Lists the temporary files that killed processes have left in `directory`.
+ *
+ * @param name limits the result to temporary files for this target name
+ */
 export const leftoversIn = async (directory: string, name?: string): Promise<string[]> => {
   const found = (await readdir(directory).catch(() => [])).flatMap((file) => {
     const [, target, machine, owner = ""] = UNFINISHED.exec(file) ?? [];
@@ -45,7 +58,7 @@ export const leftoversIn = async (directory: string, name?: string): Promise<str
   return left;
 };
 
-/** Removes what killed runs have left of the file `path`. */
+/** Removes the temporary files that killed processes have left for `path`. */
 export const removeLeftoversOf = async (path: string): Promise<void> => {
   for (const left of await leftoversIn(dirname(path), basename(path)))
     await rm(left, { recursive: true, force: true }).catch(() => undefined);
@@ -66,7 +79,7 @@ const isIdle = async (path: string, nowMs: number | undefined): Promise<boolean>
   return found !== undefined && nowMs !== undefined && nowMs - found.mtimeMs > IDLE_MS;
 };
 
-/** A disk on the network, or one that was written with a wrong clock, has a time of its own. */
+/** Reads the file system's current time by creating a file, because a network disk has its own clock. */
 const fileSystemTime = async (directory: string): Promise<number | undefined> => {
   const path = beginUnfinished(join(directory, "time"));
   try {

@@ -31,7 +31,7 @@ test("creates the complete file, readable only by its owner", async () => {
   expect(await readdir(directory)).toEqual(["whole"]);
 });
 
-test("leaves no partial file after an error, and keeps an existing one", async () => {
+test("leaves no partial file after an error, and keeps the existing file", async () => {
   const cut = async (append: (some: Uint8Array) => Promise<void>): Promise<never> => {
     await append(bytes("half"));
     throw new Error("cut");
@@ -44,7 +44,7 @@ test("leaves no partial file after an error, and keeps an existing one", async (
   expect(await readFile(file, "utf8")).toBe("before");
 });
 
-test("refuses a directory before writing, with or without force", async () => {
+test("rejects a directory as the target before writing, with or without force", async () => {
   const write = vi.fn();
   for (const force of [false, true]) {
     await expect(writeWholeFile(directory, { force }, write)).rejects.toMatchObject({
@@ -56,7 +56,7 @@ test("refuses a directory before writing, with or without force", async () => {
   expect(write).not.toHaveBeenCalled();
 });
 
-test("replaces another file only with force, even one created meanwhile", async () => {
+test("overwrites a file only with force, even if that file was created during the write", async () => {
   const meanwhile = async (append: (some: Uint8Array) => Promise<void>): Promise<void> => {
     await append(bytes("mine"));
     await writeFile(file, "theirs");

@@ -7,18 +7,19 @@ import { systemReason } from "../errors/system-reason.js";
 import { beginUnfinished, endUnfinished, removeLeftoversOf } from "./unfinished-file.js";
 
 export interface WholeFileOptions {
-  /** Replace an existing file. */
+  /** Whether to replace an existing file. */
   readonly force: boolean;
-  /** The rights of the file; 0600 by default. */
+  /** The file's permissions. Defaults to 0600. */
   readonly mode?: number;
-  /** Reads what was written, before the file has its name. An error leaves nothing behind. */
+  /** Verifies the temporary file before it is renamed. If this throws, nothing is left behind. */
   readonly check?: (path: string) => Promise<unknown>;
 }
 
 /**
- * Writes a file completely or not at all: to a temporary file beside it, synced and then renamed. An
- * error of `write` leaves nothing behind, and what a killed process has left of this file goes. Throws a `CommandError`
- * `file_exists` if the file exists and `force` is false.
+ * Writes a file atomically by writing a temporary file next to it, syncing it, and renaming it. If `write` throws,
+ * nothing is left behind. Temporary files from killed processes are removed first.
+ *
+ * @throws CommandError with the code `file_exists` if the file exists and `force` is false
  */
 export const writeWholeFile = async <T>(
   file: string,
@@ -35,7 +36,7 @@ export const writeWholeFile = async <T>(
     throw cannotWrite(file, cause);
   });
   try {
-    // Root may change a file that the node reads as another user.
+    // Keep the owner, because root may be replacing a file that the node reads as another user.
     if (found && process.getuid?.() === 0) await handle.chown(found.uid, found.gid);
     if (mode !== undefined) await handle.chmod(mode);
     const result = await write(async (bytes) => {
@@ -59,13 +60,15 @@ export const writeWholeFile = async <T>(
   }
 };
 
-/** Creates a link, because a rename would replace a file that another process created meanwhile. */
+/**
+ * Moves a file using a hard link, because a rename would overwrite a file that another process created in the meantime.
+ */
 const renameToNew = async (from: string, to: string): Promise<void> => {
   try {
     await link(from, to);
   } catch (error) {
     if (codeOf(error) === "EEXIST") throw exists(to);
-    // The file system has no links.
+    // The file system does not support hard links.
     return rename(from, to);
   }
   await unlink(from);

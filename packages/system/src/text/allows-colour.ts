@@ -1,3 +1,3 @@
-/** https://no-color.org: any value except an empty one disables colour. */
+/** Returns whether colour is allowed. Any non-empty `NO_COLOR` disables it (https://no-color.org). */
 export const allowsColour = (environment: NodeJS.ProcessEnv): boolean =>
   (environment.NO_COLOR ?? "") === "" && environment.TERM !== "dumb";

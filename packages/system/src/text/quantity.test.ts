@@ -8,7 +8,7 @@ it.each([
   [1_572_864, "1.5 MiB"],
   [5 * 2 ** 40, "5.0 TiB"],
   [2 ** 60, "1048576.0 TiB"],
-])("shows %d bytes as %s", (bytes, text) => expect(formatBytes(bytes)).toBe(text));
+])("formats %d bytes as %s", (bytes, text) => expect(formatBytes(bytes)).toBe(text));
 
 it.each([
   [-5, "0 s"],
@@ -16,9 +16,9 @@ it.each([
   [60_000, "1 min"],
   [3_600_000, "1 h"],
   [86_400_000 * 3, "3 d"],
-])("shows %d ms as %s", (ms, text) => expect(formatDuration(ms)).toBe(text));
+])("formats %d ms as %s", (ms, text) => expect(formatDuration(ms)).toBe(text));
 
-it("counts in English", () => {
+it("formats entry counts with English plurals and thousands separators", () => {
   expect(formatEntries(1)).toBe("1 entry");
   expect(formatEntries(138_398)).toBe("138,398 entries");
 });

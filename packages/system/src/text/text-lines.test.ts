@@ -16,7 +16,7 @@ const linesOf = async (text: string, sizes: readonly number[]): Promise<string[]
   return lines;
 };
 
-it("splits lines in the same way however the text arrives", async () => {
+it("splits text into the same lines however it is chunked", async () => {
   const text = fc.array(fc.string({ unit: "grapheme" }).map((line) => line.replaceAll(/[\r\n]/g, "")));
   await fc.assert(
     fc.asyncProperty(text, fc.array(fc.nat(7)), async (lines, sizes) => {
@@ -25,6 +25,6 @@ it("splits lines in the same way however the text arrives", async () => {
   );
 });
 
-it("accepts carriage returns, and a last line without a newline", async () => {
+it("accepts CRLF line endings and a last line without a newline", async () => {
   expect(await linesOf("a\r\n\r\nb", [2])).toEqual(["a", "", "b"]);
 });

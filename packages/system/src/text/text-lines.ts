@@ -1,10 +1,10 @@
 import { TextError } from "@concordat/config";
 
 /**
- * The lines of a text without their ends. All that end in one piece come at once, because waiting for each takes longer
- * than splitting.
+ * Splits a stream of text into lines, without their line endings. All lines that end in the same chunk are yielded
+ * together, because awaiting each line separately is slower than splitting.
  *
- * @throws TextError for a line with more than `charactersMax`, before all of it is in memory
+ * @throws TextError if a line is longer than `charactersMax`, before the whole line is in memory
  */
 export async function* textLines(
   pieces: AsyncIterable<string>,

@@ -8,7 +8,7 @@ import { type OpenOptions, planBytes, rowsOf, type SendOptions, sendRows, unpack
 import type { ImportRequest, ImportSummary, UndoAnswer } from "@concordat/import/write";
 import type { Replica, Schema as ReplicaSchema } from "@concordat/replica";
 
-/** A node that takes imports, without a process. */
+/** An in-process node that accepts imports, for tests. */
 export interface NodeUnderTest extends Pick<ApiUnderTest, "send"> {
   readonly replica: Replica;
   import(

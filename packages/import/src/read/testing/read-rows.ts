@@ -2,7 +2,7 @@ import { TextError } from "@concordat/config";
 import { presentMembers } from "../foreign-values.js";
 import type { Row } from "../row.js";
 
-/** The attributes of each row, without empty cells, and at last what is wrong with a row. */
+/** Collects the attributes of each row without empty cells. If a row is invalid, its error is the last element. */
 export const readRows = async (rows: AsyncIterable<Row>): Promise<unknown[]> => {
   const found: unknown[] = [];
   try {
