@@ -4,7 +4,14 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { allCommands, commandTree, completionScript, createProgram, SHELLS } from "@concordat/cli/testing";
+import {
+  allCommands,
+  commandTree,
+  completionScript,
+  createProgram,
+  SHELLS,
+  withoutHidden,
+} from "@concordat/cli/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { runCommand } from "./testing/command.js";
 
@@ -24,7 +31,7 @@ describe.each(SHELLS)("completion for %s", (shell) => {
   it("contains every command and option", async () => {
     const { exitCode, stdout } = await runCommand(["completion", shell], { cwd });
     expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: completionScript(shell, tree) });
-    for (const { path, options } of allCommands(tree)) {
+    for (const { path, options } of allCommands(withoutHidden(tree))) {
       expect(stdout).toContain(path.at(-1) ?? "");
       for (const { names } of options) expect(stdout).toContain(names.at(-1)?.slice(2));
     }

@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { commandSummaries, commandsPage, commandTree, createProgram, manPage } from "@concordat/cli/testing";
+import { commandsPage, commandTree, createProgram, manPage } from "@concordat/cli/testing";
 import { VERSION } from "@concordat/daemon/console";
 import { openapiDocument } from "@concordat/http-api/testing";
 import { expect, it } from "vitest";
@@ -24,12 +24,6 @@ it("docs/reference/cli.md matches the program's commands", async () => {
   await expect(commandsPage(commandTree(await createProgram({ uiDirectory: "" })))).toMatchFileSnapshot(
     "../../../docs/reference/cli.md",
   );
-});
-
-it("command-summaries.json has what --help shows of each command", async () => {
-  const summaries = commandSummaries(await createProgram({ uiDirectory: "" }));
-  const text = `${JSON.stringify(summaries, undefined, 2)}\n`;
-  await expect(text).toMatchFileSnapshot("../../../packages/cli/src/reference/command-summaries.json");
 });
 
 it("docs/reference/http-api.md has every route and every error", async () => {

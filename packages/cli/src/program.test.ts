@@ -1,7 +1,64 @@
 import { expect, it } from "vitest";
+import { COMMAND_GROUPS, HIDDEN_COMMANDS } from "./command-list.js";
 import { createProgram } from "./program.js";
+import { allCommands, commandTree } from "./reference/command-tree.js";
+import { commandsPage } from "./reference/commands-page.js";
+import { manPage } from "./reference/man-page.js";
+import { completionScript, SHELLS } from "./reference/shell-completion.js";
+
+const OPTIONS = { uiDirectory: "" };
+const program = await createProgram(OPTIONS);
+const tree = commandTree(program);
+
+const linesWiderThan = (columns: number, text: string): string[] =>
+  text.split("\n").filter((line) => line.length > columns);
 
 it("prints the same help without loading the commands", async () => {
-  const [quick, whole] = await Promise.all(["--help", ""].map((word) => createProgram({ uiDirectory: "" }, word)));
-  expect(quick?.helpInformation()).toBe(whole?.helpInformation());
+  const quick = await createProgram(OPTIONS, "--help");
+  expect(quick.commands).toEqual([]);
+  expect(quick.helpInformation()).toBe(program.helpInformation());
+});
+
+it("registers each command under the name that the command list gives it", async () => {
+  const listed = Object.values(COMMAND_GROUPS).flatMap((commands) => Object.keys(commands));
+  for (const name of [...listed, ...Object.keys(HIDDEN_COMMANDS)]) {
+    const { commands } = await createProgram(OPTIONS, name);
+    expect(commands.map((command) => command.name())).toContain(name);
+  }
+  expect(tree.subcommands.filter(({ isHidden }) => !isHidden).map(({ path }) => path.join())).toEqual(listed);
+});
+
+it("fits the help of the program and of every command into 80 columns", () => {
+  const withSubcommands = (command: (typeof program.commands)[number]): string[] => [
+    command.helpInformation(),
+    ...command.commands.flatMap(withSubcommands),
+  ];
+  expect(withSubcommands(program).flatMap((help) => linesWiderThan(80, help))).toEqual([]);
+});
+
+it("fits every example into 100 columns, including its indentation", () => {
+  const examples = allCommands(tree).flatMap((command) => command.examples);
+  expect(linesWiderThan(98, examples.join("\n"))).toEqual([]);
+});
+
+it("leaves hidden commands out of the help, the reference and the completion scripts", () => {
+  const documents = [
+    program.helpInformation(),
+    commandsPage(tree),
+    manPage(tree, "1.0.0"),
+    ...SHELLS.map((shell) => completionScript(shell, tree)),
+  ];
+  for (const document of documents) {
+    expect(document).toContain("schema");
+    expect(document).not.toMatch(/\brules\b/);
+  }
+});
+
+it("accepts the same subcommands and options under `rules` as under `schema`", () => {
+  const shapeOf = (name: string) =>
+    allCommands(tree)
+      .filter(({ path }) => path[0] === name)
+      .map(({ path, usage, options }) => ({ path: path.slice(1), usage, options }));
+  expect(shapeOf("rules")).toHaveLength(3);
+  expect(shapeOf("rules")).toEqual(shapeOf("schema"));
 });

@@ -37,10 +37,10 @@ export const defineCommand = <Values extends unknown[], Options extends OptionVa
   example: string,
   work: (context: CommandContext, options: Options & CommonOptions, ...values: Values) => Promise<Answer | ExitCode>,
 ): void => {
-  const config = command.createOption("-c, --config <file>", "the node's configuration");
+  const config = command.createOption("-c, --config <file>", "The node's configuration file.");
   command
     .addOption(config.env("CONCORDAT_CONFIG").default("server.toml"))
-    .option("--json", "data as JSON, errors as one line of JSON")
+    .option("--json", "Print data as JSON, and errors as one line of JSON.")
     .addHelpText("after", `\nExample:\n  ${example.split("\n").join("\n  ")}`)
     .action(async (...parameters: unknown[]) => {
       // Accept the common options before and after the subcommand.

@@ -10,7 +10,7 @@ export const addCompact = (program: Command): void => {
   const command = program
     .command("compact")
     .description(
-      "write the database anew, with the node running or stopped: frees its disk, and erases deleted entries from its files",
+      "Rewrite the database to free disk space and erase deleted entries from its files. Works whether the node is running or stopped.",
     );
   defineCommand(command, "concordat compact -c server.toml", async (context) => {
     const job = { label: "compacting", path: "/v1/admin/compact", cancelled: "cancelled: nothing changed" };

@@ -10,8 +10,8 @@ import { writeOutput } from "../terminal/standard-output.js";
 export const addCompletion = (program: Command): void => {
   program
     .command("completion")
-    .description("print a script with which a shell completes commands, options and files")
-    .addArgument(program.createArgument("<shell>", SHELLS.join(", ")).choices(SHELLS))
+    .description("Print a shell completion script for commands, options and file names.")
+    .addArgument(program.createArgument("<shell>", "The shell to generate the script for.").choices(SHELLS))
     .addHelpText("after", "\nExample:\n  concordat completion bash > /etc/bash_completion.d/concordat")
     .action((shell) => writeOutput(completionScript(shell, commandTree(program))));
 };

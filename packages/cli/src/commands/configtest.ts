@@ -6,7 +6,7 @@ import { EXIT_CODE } from "@concordat/system";
 import { defineCommand } from "./command-context.js";
 
 export const addConfigtest = (program: Command): void => {
-  const command = program.command("configtest").description("check the configuration without starting the node");
+  const command = program.command("configtest").description("Check the configuration file without starting the node.");
   defineCommand(command, "concordat configtest -c server.toml", async ({ terminal, file }) => {
     const refused = (issues: readonly object[], lines: readonly string[]) => {
       if (!terminal.json) throw badConfiguration(file, lines);

@@ -13,7 +13,7 @@ import { serverNamesOf } from "./server-names.js";
 export const addConflicts = (program: Command): void => {
   const conflicts = program
     .command("conflicts")
-    .description("list and settle conflicts")
+    .description("List, inspect and resolve conflicts.")
     .addHelpText("after", `\nExample:\n  concordat conflicts list\n  concordat conflicts show ${EXAMPLE_ID}`);
   addList(conflicts);
   addShow(conflicts);
@@ -29,9 +29,9 @@ type Causes = Map<string, ConflictJson[]>;
 const addList = (conflicts: Command): void => {
   const command = conflicts
     .command("list")
-    .description("print the unsettled conflicts, one cause a line")
-    .option("--limit <count>", "print at most this many lines", "100")
-    .option("--after <id>", "go on where the last list ended");
+    .description("List unresolved conflicts. Conflicts with the same cause share one line.")
+    .option("--limit <count>", "The maximum number of lines to print.", "100")
+    .option("--after <id>", "Continue from where the previous page ended.");
   defineCommand(command, "concordat conflicts list", async ({ withDaemon }, { limit, after, json }) => {
     const causes: Causes = new Map();
     let next = after;
@@ -64,7 +64,9 @@ const causeOf = ({ cause, id }: ConflictJson): string => cause ?? id;
 const addShow = (conflicts: Command): void => {
   const command = conflicts
     .command("show")
-    .description("print both sides of a conflict, or all of one cause, and the commands that settle it")
+    .description(
+      "Show both sides of a conflict, or all conflicts with the same cause, and the commands that resolve them.",
+    )
     .argument("<id>");
   const example = `concordat conflicts show ${EXAMPLE_ID}`;
   defineCommand(command, example, async ({ file, terminal, withDaemon }, _, id) => {
@@ -100,14 +102,14 @@ interface Resolved {
 const addResolve = (conflicts: Command): void => {
   const command = conflicts
     .command("resolve")
-    .description("settle conflicts on every node, each by its id or by its cause")
+    .description("Resolve conflicts by ID or by cause. The resolution replicates to every node.")
     .argument("[id...]")
-    .option("--all", "settle all conflicts that there are")
-    .option("--kind <kind>", "settle all of this kind, as conflicts list prints it")
-    .option("--keep <side>", "winner or loser")
-    .option("--restore", "keep the winner, and make the loser a new entry")
-    .option("--bring-back", "bring back the deleted entry that a reference names")
-    .option("--loser <number>", "which of several losers, counted from 0");
+    .option("--all", "Resolve all conflicts.")
+    .option("--kind <kind>", "Resolve all conflicts of this kind, as shown by `concordat conflicts list`.")
+    .option("--keep <side>", "The side to keep: winner or loser.")
+    .option("--restore", "Keep the winner, and save the loser as a new entry.")
+    .option("--bring-back", "Restore the deleted entry that a reference points to.")
+    .option("--loser <number>", "Which loser to use if there are several, starting at 0.");
   const example = `concordat conflicts resolve ${EXAMPLE_ID} --keep loser\nconcordat conflicts resolve --kind overwrite --keep winner`;
   defineCommand(command, example, async ({ withDaemon }, options, ids) => {
     const { keep, restore = false, bringBack = false, loser, all = false, kind } = options;

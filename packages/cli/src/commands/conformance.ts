@@ -12,28 +12,31 @@ export const addConformance = (program: Command): void => {
   const command = program
     .command("conformance")
     .description(
-      "test whether a peer follows the wire protocol, as supplier and as consumer; prints a line for each requirement",
+      "Test whether a peer follows the wire protocol, both as a supplier and as a consumer. Prints one line per requirement.",
     )
     .argument(
       "<repl://host:port>",
-      'the origin of the peer, as in its [replication."…"] table, or the name of a caller',
+      'The origin of the peer, as in its [replication."…"] table, or the name of an outbound-only node.',
     )
     .option(
       "--listen <host:port>",
-      "the address from which the peer pulls; default: [replication] bindaddress",
+      "The address to listen on for the peer's pulls. Defaults to bindaddress in [replication].",
       bindAddress,
     )
-    .option("--wait <seconds>", "how long the peer may take to connect as a consumer", seconds, 30)
-    .option("--only <ids...>", "only requirements whose ids begin like this: merge, consumer.digest")
+    .option("--wait <seconds>", "How long to wait for the peer to connect as a consumer.", seconds, 30)
+    .option(
+      "--only <ids...>",
+      "Test only the requirements whose IDs start with these prefixes, such as merge or consumer.digest.",
+    )
     .addHelpText(
       "after",
-      "\nUse the configuration of a scratch node (concordat init) that is not running. Its table for the peer has the peer's\n" +
-        "certificate. The peer pins this node's certificate, and pulls from its origin.\n" +
-        "If one of the two has joined the other without an open port, it opens all connections here, too.\n" +
-        "With the configuration of a site, --only site plays a site that lies.\n" +
-        "The test creates entries on the peer and deletes them at the end. A few rows stay in the peer's version vector, so\n" +
-        "prefer a scratch peer.\n" +
-        "Exits 0 if no requirement failed, 1 if one did, and 7 if the peer is unreachable.",
+      "\nUse the configuration of a stopped scratch node (see `concordat init`). The\nscratch node and the peer must pin each other's certificates, and the peer must\n" +
+        "pull from the scratch node's origin.\n\n" +
+        "If either node is outbound-only, that node also opens all test connections.\n" +
+        "With a site's configuration, --only site simulates a malicious site.\n\n" +
+        "The test creates entries on the peer and deletes them at the end. A few rows\nremain in the peer's version vector, " +
+        "so prefer a scratch peer.\n\n" +
+        "Exits with 0 if no requirement failed, 1 if any failed, and 7 if the peer is\nunreachable.",
     );
   defineCommand(
     command,

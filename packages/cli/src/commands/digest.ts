@@ -10,8 +10,8 @@ import { done, runJob } from "./run-job.js";
 export const addDigest = (program: Command): void => {
   const command = program
     .command("digest")
-    .description("print the number of entries and a digest of all content, or compare the content with a partner's")
-    .option("--with <origin>", "the partner to compare with; prints the entries that differ, and changes nothing");
+    .description("Print the number of entries and a hash of all data, or compare the data with a partner's.")
+    .option("--with <origin>", "Compare with this partner and list the entries that differ. Changes nothing.");
   const example = "concordat digest\nconcordat digest --with repl://localhost:8444";
   defineCommand(command, example, async (context, { with: origin }) => {
     if (origin !== undefined) return compare(context, origin);

@@ -7,9 +7,9 @@ export const addDoctor = (program: Command): void => {
   const command = program
     .command("doctor")
     .description(
-      "print the node's problems, what they mean and how to solve them, with the node running or stopped; exits 6 if a problem degrades the node",
+      "Diagnose problems and explain how to fix them. Works whether the node is running or stopped. Exits with 6 if a problem degrades the node.",
     )
-    .option("--upgrade", "before the node is stopped: also whether it is ready to run this version of the program");
+    .option("--upgrade", "Also check whether the running node is ready to be upgraded to this version.");
   defineCommand(command, "concordat doctor", async ({ terminal, file }, { upgrade = false }) => {
     const { examine, examineForUpgrade } = await import("../doctor/examine.js");
     const examination = await (upgrade ? examineForUpgrade : examine)(file);

@@ -19,7 +19,7 @@ import { unreadText } from "./unread-text.js";
 export const addEntry = (program: Command): void => {
   const entry = program
     .command("entry")
-    .description("read and write entries")
+    .description("Read and write entries.")
     .addHelpText("after", `\nExample:\n  concordat entry put '{"title": "hello"}'\n  concordat entry list`);
   addGet(entry);
   addPut(entry);
@@ -31,7 +31,7 @@ export const addEntry = (program: Command): void => {
 const addGet = (entry: Command): void => {
   const command = entry
     .command("get")
-    .description("print an entry, with the time and the node of each value")
+    .description("Print an entry, including when and on which node each value was written.")
     .argument("<uuid>");
   defineCommand(command, `concordat entry get ${EXAMPLE_UUID}`, ({ terminal, withDaemon }, _, uuid) =>
     withDaemon(async (daemon) => {
@@ -51,9 +51,9 @@ const addGet = (entry: Command): void => {
 const addPut = (entry: Command): void => {
   const command = entry
     .command("put")
-    .description("replace all attributes of an entry, or create an entry")
-    .argument("[uuid]", "the entry; without it, creates a new one")
-    .argument("[attributes]", "a JSON object; without it, or with -, reads stdin");
+    .description("Create an entry, or replace all attributes of an existing entry.")
+    .argument("[uuid]", "The entry to write. If omitted, a new entry is created.")
+    .argument("[attributes]", "A JSON object. If omitted or -, it is read from stdin.");
   const example = `concordat entry put '{"title": "hello"}'\nconcordat entry put ${EXAMPLE_UUID} '{"title": "hello"}'`;
   defineCommand(command, example, async (context, _, first, second) => {
     const [named, argument] = isAttributes(first) ? [second, first] : [first, second];
@@ -69,17 +69,17 @@ const addPut = (entry: Command): void => {
 const addPatch = (entry: Command): void => {
   const command = entry
     .command("patch")
-    .description("change some attributes with a JSON Merge Patch: null removes an attribute")
+    .description("Change some attributes with a JSON Merge Patch. A null value removes the attribute.")
     .argument("<uuid>")
-    .argument("[attributes]", "a JSON object; without it, or with -, reads stdin");
-  const example = `concordat entry patch ${EXAMPLE_UUID} '{"title": "hello, world", "draft": null}'`;
+    .argument("[attributes]", "A JSON object. If omitted or -, it is read from stdin.");
+  const example = `concordat entry patch ${EXAMPLE_UUID} '{"title": "hi", "draft": null}'`;
   defineCommand(command, example, async (context, _, uuid, argument) =>
     write(context, { method: "PATCH", path: pathOf(uuid), body: { attributes: await readAttributes(argument) } }),
   );
 };
 
 const addDelete = (entry: Command): void => {
-  const command = entry.command("delete").description("delete an entry").argument("<uuid>");
+  const command = entry.command("delete").description("Delete an entry.").argument("<uuid>");
   defineCommand(command, `concordat entry delete ${EXAMPLE_UUID}`, async ({ withDaemon }, _, uuid) => {
     await withDaemon((daemon) => daemon.json({ method: "DELETE", path: pathOf(uuid) }));
     return { json: [{ deleted: uuid }], says: [`deleted ${uuid}`] };
@@ -94,14 +94,16 @@ interface EntryPageJson {
 const addList = (entry: Command): void => {
   const command = entry
     .command("list")
-    .description("print entries, one a line, in the order of their uuids or of an attribute")
-    .option("--filter <filter>", `print only matching entries: 'title sw "hel" and tags pr'`)
+    .description(
+      "List entries, ordered by UUID or by an attribute. Prints a table on a terminal, and one UUID with its JSON attributes per line to a pipe.",
+    )
+    .option("--filter <filter>", `List only matching entries, such as 'title sw "hel" and tags pr'.`)
     .option(
       "--sort <attribute>",
-      "sort by an ordered attribute; -attribute begins with the greatest value, and entries without it are left out",
+      "Sort by an ordered attribute. Prefix it with - for descending order. Entries without the attribute are omitted.",
     )
-    .option("--limit <count>", "print at most this many entries", "100")
-    .option("--cursor <cursor>", "go on where the last list ended");
+    .option("--limit <count>", "The maximum number of entries to print.", "100")
+    .option("--cursor <cursor>", "Continue from where the previous page ended.");
   const example = `concordat entry list --filter 'title eq "hello"' --limit 10`;
   defineCommand(command, example, async ({ withDaemon }, options) => {
     const query = new URLSearchParams();

@@ -11,12 +11,14 @@ import { defineCommand, withDaemonOr, withStoppedReplica } from "./command-conte
 export const addExport = (program: Command): void => {
   const command = program
     .command("export")
-    .description("print all entries as NDJSON, which import can read, with the node running or stopped")
-    .option("--filter <filter>", "print only matching entries, as in entry list")
-    .option("--csv", "print a table for a spreadsheet, which import can read as well")
+    .description(
+      "Print all entries as NDJSON that `concordat import` can read. Works whether the node is running or stopped.",
+    )
+    .option("--filter <filter>", "Export only matching entries. The syntax is the same as for `concordat entry list`.")
+    .option("--csv", "Print CSV for a spreadsheet. `concordat import` can read this format too.")
     .addOption(
       program
-        .createOption("--decimal <sign>", "with --csv: comma for spreadsheets of countries that write 1,5")
+        .createOption("--decimal <sign>", "The decimal separator for --csv. Use comma for locales that write 1,5.")
         .choices(["comma", "point"])
         .default("point"),
     );

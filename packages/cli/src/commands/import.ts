@@ -11,42 +11,55 @@ import { type CommandContext, defineCommand } from "./command-context.js";
 import { type Choices, FileImport, importsOf, nameOfImport, undoCommand } from "./file-import.js";
 
 export const addImport = (program: Command): void => {
-  const file = program.createArgument("<file>", "JSON, a table (CSV) or LDIF, also packed by gzip; - reads stdin");
+  const file = program.createArgument(
+    "<file>",
+    "A JSON, CSV or LDIF file, optionally compressed with gzip, or - for stdin.",
+  );
   const command = program
     .command("import")
-    .description("write many entries from a file, after showing how it is read; may be run again, and taken back")
+    .description(
+      "Import entries from a file, after showing how the file will be read. An import is safe to rerun and can be undone.",
+    )
     .addArgument(file)
-    .option("-y, --yes", "do not ask")
-    .option("--dry-run", "show how the file is read, and write nothing")
+    .option("-y, --yes", "Do not ask for confirmation.")
+    .option("--dry-run", "Show how the file would be read, without writing anything.")
     .addOption(
       program
         .createOption(
           "--undo",
-          "take back the last import, the last one of this file, or the one with this number; later changes stay",
+          "Undo the last import, the last import of the given file, or the import with the given ID. Later changes are kept.",
         )
         .conflicts(["dryRun", "restart", "uuid"]),
     )
     .option(
       "--key <column>",
-      "for lists: a row changes the entry that has its value in this column; the next such list needs no --key",
+      "Match rows without a UUID to existing entries by this column, and update them (upsert). The column is remembered for later files with the same columns.",
     )
-    .option("--no-key", "for lists: a row that equals no entry is a new one")
-    .option("--restart", "for lists: as --no-key, and add the rows that other files have brought once more")
-    .option("--replace", "take what the file has, also where it was changed or deleted here since the last import")
-    .option("--uuid <uuid>", "import only this entry; may be given several times", collected)
-    .option("--bare", 'for JSON: each object holds only attributes, {"title": "hello"}')
-    .option("--rows <member>", "for JSON: the rows are this list, such as data.users; data.users.doc takes doc of each")
-    .option("--separator <sign>", "for tables: what separates the columns, such as ; or tab", knownSeparator)
-    .option("--columns <names>", "for tables without names: those of all columns, with commas between them", listed)
+    .option("--no-key", "Insert every row without a UUID as a new entry, unless an identical entry exists.")
+    .option(
+      "--restart",
+      "Like --no-key, but also insert rows that were already imported from a different file (creates duplicates).",
+    )
+    .option("--replace", "Use the file's values even for entries that were changed or deleted since the last import.")
+    .option("--uuid <uuid>", "Import only this entry. Can be repeated.", collected)
+    .option("--bare", 'JSON only: treat each object as the attributes of an entry, as in {"title": "hello"}.')
+    .option(
+      "--rows <member>",
+      "JSON only: the path of the array that holds the rows, such as data.users. With data.users.doc, the doc property of each element is imported.",
+    )
+    .option("--separator <sign>", "CSV only: the column separator, such as ; or tab.", knownSeparator)
+    .option("--columns <names>", "CSV only: comma-separated column names for a file without a header row.", listed)
     .addOption(
-      program.createOption("--decimal <sign>", "for tables: the decimal sign of numbers").choices(["comma", "point"]),
+      program
+        .createOption("--decimal <sign>", "CSV only: the decimal separator in numbers.")
+        .choices(["comma", "point"]),
     )
     .option(
       "--text <column>",
-      "for tables: keep this column as it is written, even its numbers; may be given several times",
+      "CSV only: import this column as strings, even if it contains numbers. Can be repeated.",
       collected,
     )
-    .option("--encoding <name>", "of a text that is not UTF-8, such as windows-1252", knownEncoding);
+    .option("--encoding <name>", "The file's encoding if it is not UTF-8, such as windows-1252.", knownEncoding);
   const example = "concordat import entries.ndjson\nconcordat import --undo entries.ndjson";
   // Without a file argument, --undo applies to the last import.
   command.on("option:undo", () => file.argOptional());

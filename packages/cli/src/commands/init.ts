@@ -12,10 +12,13 @@ export interface InitOptions {
 export const addInit = (program: Command): void => {
   const command = program
     .command("init")
-    .description("write server.toml and create the node's identity")
-    .requiredOption("--origin <repl://host:port>", "the address at which other nodes connect to this one")
-    .option("--bindaddress <host:port>", "serve the data API over TCP as well")
-    .option("--db-path <directory>", "the directory for the database and the identity; default: data beside the file");
+    .description("Create server.toml and the node's key and certificate.")
+    .requiredOption("--origin <repl://host:port>", "The address that other nodes use to connect to this node.")
+    .option("--bindaddress <host:port>", "Also serve the data API over TCP at this address.")
+    .option(
+      "--db-path <directory>",
+      "The directory for the database and the identity. Defaults to ./data next to the configuration file.",
+    );
   defineCommand(command, "concordat init --origin repl://localhost:8444", async ({ file }, options) => {
     const { config, identity } = await newNode(file, options);
     const { base64, fingerprintSha256 } = identity.certificate;

@@ -106,7 +106,7 @@ const addRename = (members: Command): void => {
     .command("rename")
     .description("change a node's origin; the new one already has to lead to it")
     .argument("<old>", "its origin, or its id as members prints it")
-    .argument("<new>", "repl://host:port");
+    .argument("<new>", "The new origin (repl://host:port).");
   const example = "concordat members rename repl://b.example:8444 repl://b2.example:8444";
   defineCommand(command, example, async (context, _, from, to) => {
     const { replication } = await context.loadConfig();

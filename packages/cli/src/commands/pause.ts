@@ -4,17 +4,21 @@ import { typedPartner, usageError } from "../terminal/usage-error.js";
 import { defineCommand } from "./command-context.js";
 
 export const addPause = (program: Command): void =>
-  addSwitch(program, "pause", "stop replication with a partner until resume, even after a restart");
+  addSwitch(
+    program,
+    "pause",
+    "Pause replication with a partner. It stays paused across restarts until you run `concordat resume`.",
+  );
 
 export const addResume = (program: Command): void =>
-  addSwitch(program, "resume", "continue replication with a paused partner");
+  addSwitch(program, "resume", "Resume replication with a paused partner.");
 
 const addSwitch = (program: Command, name: "pause" | "resume", description: string): void => {
   const command = program
     .command(name)
     .description(description)
-    .argument("[origin]", "the partner, repl://host:port")
-    .option("--all", "every partner");
+    .argument("[origin]", "The partner's origin (repl://host:port).")
+    .option("--all", "Apply to all partners.");
   const example = `concordat ${name} repl://b.example:8444\nconcordat ${name} --all`;
   defineCommand(command, example, async ({ withDaemon }, { all = false }, origin) => {
     if ((origin !== undefined) === all)

@@ -17,20 +17,20 @@ export const addRefresh = (program: Command): void => {
   const command = program
     .command("refresh-replication-consumer")
     .description(
-      "replace this node's content by a partner's, and keep changes that only this node has; asks if it cannot keep them",
+      "Replace this node's data with a full copy from a partner. Changes that exist only on this node are kept. If they cannot be kept, the command asks what to do.",
     )
-    .option("--from <origin>", "the partner; optional if this node pulls from only one")
-    .option("--keep-local-changes", "merge both databases, even of different domains")
+    .option("--from <origin>", "The partner to copy from. Optional if this node pulls from only one partner.")
+    .option("--keep-local-changes", "Merge both databases, even if they belong to different domains.")
     .option(
       "--discard-local-changes",
-      "keep only the partner's content; entries that only this node has go into a file",
+      "Keep only the partner's data. Entries that exist only on this node are saved to a file.",
     )
-    .option("--i-want-to-refresh-this-servers-database", "the same option with the name that kanidmd uses")
+    .option("--i-want-to-refresh-this-servers-database", "Kanidm's name for --discard-local-changes.")
     .addOption(
       program
         .createOption(
           "--local-deletions <what>",
-          "entries that were deleted only on this node: keep also deletes them on the partner, undo restores them here",
+          "What to do with entries that were deleted only on this node: keep deletes them on the partner too, and undo restores them here.",
         )
         .choices(["keep", "undo"]),
     );

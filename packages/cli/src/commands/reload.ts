@@ -8,9 +8,9 @@ export const addReload = (program: Command): void => {
   const command = program
     .command("reload")
     .description(
-      "make the daemon apply its changed configuration: partners, certificates, attributes, intervals, ages and the log level",
+      "Apply configuration changes to the running daemon: partners, certificates, attributes, intervals, retention periods and the log level.",
     )
-    .option("--dry-run", "only print what would change");
+    .option("--dry-run", "Print what would change, without applying it.");
   const example = "concordat reload --dry-run\nconcordat reload";
   defineCommand(command, example, async (context, { dryRun = false }) => {
     const { terminal, file, loadConfig, withDaemon } = context;

@@ -15,10 +15,12 @@ const PATH = "/v1/admin/renew-certificate";
 export const addRenewCertificate = (program: Command): void => {
   const command = program
     .command("renew-replication-certificate")
-    .description("create a new key and certificate, announce it to the partners, and use it once they accept it")
+    .description(
+      "Create a new key and certificate, announce the certificate to all partners, and switch to it once they accept it.",
+    )
     .option(
       "--now",
-      "use it immediately: partners that have not received it refuse this node until they pin it by hand",
+      "Switch immediately. Partners that have not received the new certificate reject this node until you pin it manually.",
     );
   const example = "concordat renew-replication-certificate\nconcordat status";
   defineCommand(command, example, async (context, { now = false }) => {

@@ -10,7 +10,7 @@ import { serverSignals } from "./server-signals.js";
 export const addServer = (program: Command): void => {
   const command = program
     .command("server")
-    .description("run the node until SIGTERM or SIGINT; SIGHUP reloads the configuration");
+    .description("Run the node until it receives SIGTERM or SIGINT. SIGHUP reloads the configuration.");
   defineCommand(command, "concordat server -c server.toml", async ({ terminal, file }) => {
     const signals = serverSignals();
     // If a stop signal arrives now, nothing is open yet, so the process can exit immediately.

@@ -7,7 +7,7 @@ import { defineCommand } from "./command-context.js";
 export const addShowCertificate = (program: Command): void => {
   const command = program
     .command("show-replication-certificate")
-    .description("print this node's certificate, for its partners' configurations");
+    .description("Print this node's certificate, which partners pin in their configuration.");
   defineCommand(command, "concordat show-replication-certificate -c server.toml", async ({ loadConfig }) => {
     const [{ nodeIdentity }, { loadSuccessor }] = await Promise.all([
       import("@concordat/daemon/certificates"),
@@ -31,7 +31,7 @@ export const addShowCertificate = (program: Command): void => {
 export const addShowCertificateMetadata = (program: Command): void => {
   const command = program
     .command("show-replication-certificate-metadata")
-    .description("print the fingerprint, subject and validity of this node's certificate");
+    .description("Print the fingerprint, subject and validity period of this node's certificate.");
   const example = "concordat show-replication-certificate-metadata -c server.toml";
   defineCommand(command, example, async ({ loadConfig }) => {
     const { nodeIdentity } = await import("@concordat/daemon/certificates");

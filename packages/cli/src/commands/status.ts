@@ -9,8 +9,8 @@ import { watchStatus } from "./status-watch.js";
 export const addStatus = (program: Command): void => {
   const command = program
     .command("status")
-    .description("print the state of the node and its partners; exits 6 if something needs attention")
-    .option("--watch", "update until interrupted; without a terminal, print a line for each change of state");
+    .description("Show the state of this node and its partners. Exits with 6 if something needs attention.")
+    .option("--watch", "Keep updating until interrupted. Without a terminal, print one line per state change.");
   const example = "concordat status --watch";
   defineCommand(command, example, async ({ file, terminal, withDaemon }, { watch }) => {
     const read = () => withDaemon((daemon) => daemon.json<NodeStatus>({ method: "GET", path: "/v1/status" }));

@@ -6,9 +6,11 @@ import { defineCommand } from "./command-context.js";
 
 export const addTakeRules = (program: Command): void => {
   const command = program
-    .command("take-rules")
-    .description("only reload: all nodes of a domain have one list of rules now, see rules")
-    .argument("<origin>", "the partner, repl://host:port");
+    .command("take-rules", { hidden: true })
+    .description(
+      "Obsolete: this command now only reloads the configuration, because all nodes share one schema. See `concordat schema`.",
+    )
+    .argument("<origin>", "The partner's origin (repl://host:port).");
   const example = "concordat take-rules repl://b.example:8444";
   defineCommand(command, example, async ({ file, withDaemon }, _, origin) => {
     typedPartner(origin);

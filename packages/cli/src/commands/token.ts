@@ -21,7 +21,7 @@ import { defineCommand } from "./command-context.js";
 export const addToken = (program: Command): void => {
   const token = program
     .command("token")
-    .description("manage tokens for the data API over TCP")
+    .description("Manage access tokens for the data API over TCP.")
     .addHelpText("after", "\nExample:\n  concordat token create backup-job --scope read\n  concordat token list");
   addCreate(token);
   addList(token);
@@ -31,10 +31,13 @@ export const addToken = (program: Command): void => {
 const addCreate = (token: Command): void => {
   const command = token
     .command("create")
-    .description("create a token and print it once; the node keeps only its hash")
-    .argument("<name>", "a-z, 0-9 and -")
-    .requiredOption("--scope <scope>", "monitor (status and metrics), read (also entries) or write (also changes)")
-    .option("--expires <duration>", "when the token expires, such as 90d; default: never");
+    .description("Create a token and print it once. The node stores only its hash.")
+    .argument("<name>", "A name made of the characters a-z, 0-9 and -.")
+    .requiredOption(
+      "--scope <scope>",
+      "The token's permissions: monitor (status and metrics), read (also reads entries) or write (also writes entries).",
+    )
+    .option("--expires <duration>", "The token's lifetime, such as 90d. By default it never expires.");
   const example = "concordat token create backup-job --scope read --expires 90d";
   defineCommand(command, example, async ({ loadConfig }, { scope, expires }, name) => {
     const { dbPath, bindAddress } = await loadConfig();
@@ -74,7 +77,7 @@ const recordOf = (name: string, secret: string, scope: string, expires: string |
 };
 
 const addList = (token: Command): void => {
-  const command = token.command("list").description("print the tokens, one a line, without their secrets");
+  const command = token.command("list").description("List the tokens, without their secrets.");
   defineCommand(command, "concordat token list", async ({ terminal, loadConfig }) => {
     const directory = new TokenDirectory((await loadConfig()).dbPath);
     const tokens = await Promise.all(
@@ -103,7 +106,10 @@ const listLines = (tokens: readonly ShownToken[], nowMs: number): string[] => {
 };
 
 const addRevoke = (token: Command): void => {
-  const command = token.command("revoke").description("revoke a token, and end its change feeds").argument("<name>");
+  const command = token
+    .command("revoke")
+    .description("Revoke a token and close its open change feeds.")
+    .argument("<name>");
   defineCommand(command, "concordat token revoke backup-job", async ({ loadConfig }, _, name) => {
     const directory = new TokenDirectory((await loadConfig()).dbPath);
     if (!isTokenName(name) || !(await directory.remove(name))) {

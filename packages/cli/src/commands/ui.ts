@@ -12,11 +12,11 @@ import { defineCommand } from "./command-context.js";
 export const addUi = (program: Command, { uiDirectory }: { readonly uiDirectory: string }): void => {
   const command = program
     .command("ui")
-    .description("serve the node's page, with its data, to a browser on this machine until Ctrl-C; the link works once")
-    .argument("[folder]", "the data of a program that does not run, instead of a node's")
-    .option("--port <number>", "the port on 127.0.0.1, 0 for any free one; by default that of the last time")
-    .option("--read-only", "a page that changes nothing")
-    .option("--no-open", "only print the link");
+    .description("Serve the web UI to a browser on this machine until you press Ctrl-C. The printed link works once.")
+    .argument("[folder]", "The data directory of a stopped application, to browse instead of a node.")
+    .option("--port <number>", "The port on 127.0.0.1, or 0 for any free port. Defaults to the port used last time.")
+    .option("--read-only", "Disable all changes in the web UI.")
+    .option("--no-open", "Print the link without opening a browser.");
   const example = "concordat ui --port 8446 --no-open\nconcordat ui ./data";
   defineCommand(command, example, async (context, options, folder) => {
     const port = options.port === undefined ? undefined : portOf(options.port);

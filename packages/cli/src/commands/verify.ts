@@ -9,7 +9,7 @@ type Outcome = Exclude<VerifyLine, { kind: "progress" }>;
 export const addVerify = (program: Command): void => {
   const command = program
     .command("verify")
-    .description("check every invariant of the stored database, with the daemon running or stopped");
+    .description("Check the integrity of the stored database. Works whether the node is running or stopped.");
   defineCommand(command, "concordat verify -c server.toml", async (context) => {
     const job = { label: "verifying", path: "/v1/admin/verify", cancelled: "cancelled" };
     const outcome = await runJob<Outcome>(context, job, (control) =>

@@ -1,28 +1,28 @@
 import { EXIT_CODE_HELP } from "@concordat/system";
-import { allCommands, type CommandNode, isRunnable } from "./command-tree.js";
+import { allCommands, type CommandNode, isRunnable, withoutHidden } from "./command-tree.js";
 
 export const commandsPage = (program: CommandNode): string =>
   `${[
     "# Commands",
     "",
-    "Every command with its options and an example; `man concordat` has the same. `pnpm generate` writes this page from the",
-    "program's help.",
+    "This page lists every command with its options and an example. `man concordat` has the same content. The page is",
+    "generated from the command definitions by `pnpm generate`.",
     "",
-    "Every command accepts `-c, --config FILE` (default: `CONCORDAT_CONFIG`, or `server.toml`) and `--json`, except those",
-    "that need no configuration. Data goes to stdout, messages and progress to stderr. Without a terminal, no command asks",
-    "questions.",
+    "Every command that needs a configuration accepts `--json` and `-c, --config FILE`. The file defaults to",
+    "`CONCORDAT_CONFIG`, or else to `server.toml`. Data goes to stdout, and messages and progress go to stderr. Commands ask",
+    "questions only on a terminal.",
     "",
     "```text",
     EXIT_CODE_HELP,
     "```",
-    ...allCommands(program).filter(isRunnable).flatMap(commandSection),
+    ...allCommands(withoutHidden(program)).filter(isRunnable).flatMap(commandSection),
   ].join("\n")}\n`;
 
 const commandSection = (node: CommandNode): string[] => [
   "",
   `## concordat ${[node.path.join(" "), ...node.arguments.map(({ term }) => term.replace("<", "\\<"))].join(" ")}`,
   "",
-  `${node.description.charAt(0).toUpperCase()}${node.description.slice(1)}.`,
+  node.description,
   ...paragraph(node.examples.map((example) => `    ${example}`)),
   ...paragraph([
     ...node.arguments
@@ -38,4 +38,5 @@ const paragraph = (lines: readonly string[]): string[] => (lines.length === 0 ? 
 
 const COMMON: ReadonlySet<string> = new Set(["--config", "--json", "--help"]);
 
-const choicesOf = (choices: readonly string[]): string => (choices.length === 0 ? "" : ` (${choices.join(", ")})`);
+const choicesOf = (choices: readonly string[]): string =>
+  choices.length === 0 ? "" : ` The choices are ${choices.join(", ")}.`;

@@ -1,13 +1,17 @@
 import type { CommandUnknownOpts as Command } from "@commander-js/extra-typings";
 
-/** What the program's help shows of a command. */
+/** The name and description of a command. */
 export interface CommandSummary {
-  /** `import [options] <file>`. */
+  /** The command's name with its arguments, such as `import [options] <file>`. */
   readonly term: string;
   readonly description: string;
 }
 
-/** The content of `command-summaries.json`, from which `--help` is printed without loading the commands. */
+/**
+ * Lists the name and description of each top-level command.
+ *
+ * @deprecated Use `commandTree`.
+ */
 export const commandSummaries = (program: Command): CommandSummary[] =>
   program.commands.map((command) => ({
     term: program.createHelp().subcommandTerm(command),

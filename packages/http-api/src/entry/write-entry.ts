@@ -35,7 +35,7 @@ export type EntryOperation =
       readonly attributes: Attributes;
       readonly by?: string | undefined;
     }
-  /** A merge patch. `pointer` is the place of `attributes` in the body. */
+  /** A JSON Merge Patch. `pointer` is the location of `attributes` in the request body. */
   | (Addressed & { readonly op: "patch"; readonly attributes: JsonObject; readonly pointer: string })
   | (Addressed & { readonly op: "modify"; readonly changes: AttributeChanges; readonly seen: Attributes | undefined })
   | (Addressed & { readonly op: "delete" })
@@ -45,11 +45,11 @@ export type EntryOperation =
 /** The complete content of an entry. */
 export interface WholeContent {
   readonly attributes: Attributes;
-  /** Values that the schema hid where the entry was read. */
+  /** The values that schema constraints hid on the node where the entry was read. */
   readonly hiddenValues?: Attributes;
-  /** Whether this is the complete content of another entry, which may be larger than a single write allows. */
+  /** Whether this is an exported entry, which may be larger than a single write normally allows. */
   readonly exported?: boolean;
-  /** An entry that was deleted returns under its uuid. */
+  /** Whether a deleted entry may be restored under its UUID. */
   readonly again?: boolean;
 }
 
@@ -63,7 +63,10 @@ export interface OperationResult {
   readonly outcome: "created" | "replaced" | "modified" | "deleted" | "recovered" | "saved" | "unchanged";
 }
 
-/** Applies one write in its own transaction. Answers the resulting entry, with 201 if it is new. */
+/**
+ * Applies one write in its own transaction, and responds with the resulting entry. The status is 201 if the entry is
+ * new.
+ */
 export const writeEntry = async (replica: Replica, operation: EntryOperation): Promise<Response> => {
   const { result } = await replica.transact(async (transaction) => {
     const { outcome, uuid } = await applyOperation(transaction, operation);
@@ -77,8 +80,8 @@ export const writeEntry = async (replica: Replica, operation: EntryOperation): P
 };
 
 /**
- * A transaction also shows values that constraints hide. Returns the entry as readers see it, unless it was written
- * again.
+ * Returns the entry as readers see it, because a transaction also exposes values that constraints hide. If the entry
+ * has since been written again, the transaction's version is returned.
  */
 const asShown = async (replica: Replica, entry: Entry): Promise<Entry> => {
   if (!Object.values(replica.schema).some(({ unique, reference }) => unique || reference)) return entry;
@@ -97,11 +100,15 @@ export const entryResponse = (
 
 type HeaderValues = Readonly<Record<string, string>>;
 
-/** The token with which a client can wait, on any node, for everything that `replica` has seen. */
+/**
+ * Returns the header with a consistency token. A client can use the token on any node to wait for everything that
+ * `replica` has seen.
+ */
 export const tokenHeaders = (replica: Replica): HeaderValues => ({ "Concordat-Token": replica.token() });
 
 /**
- * Applies `operation` in `transaction`. @throws Problem, ReplicaError or InvalidValue; then the transaction must fail
+ * Applies `operation` in `transaction`. If this throws a `Problem`, `ReplicaError` or `InvalidValue`, the transaction
+ * must be aborted.
  */
 export const applyOperation = async (transaction: Transaction, operation: EntryOperation): Promise<OperationResult> => {
   if (operation.op === "create") {
@@ -180,8 +187,8 @@ const patchChanges = async (
 };
 
 /**
- * Applies a JSON Merge Patch (RFC 7396, section 2) and changes neither argument. An object that stands for bytes or an
- * integer is a value: it replaces and is replaced as a whole.
+ * Applies a JSON Merge Patch (RFC 7396, section 2) without modifying either argument. A tagged object, such as one for
+ * bytes or a large integer, is treated as a single value and is never merged.
  */
 export const mergePatch = (target: Json | undefined, patch: Json): Json => {
   if (!isMergeable(patch)) return patch;

@@ -6,7 +6,7 @@ import type { Context } from "hono";
 import * as v from "valibot";
 import { parseShape, readJsonBody, UuidText } from "../request/request-body.js";
 
-/** The node ignores these members, so that a client may send back an entry that it has read. */
+/** These properties are ignored, so that a client can send back an entry that it has read. */
 const ReadOnlyMembers = Object.fromEntries(ENTRY_MEMBERS.map((name) => [name, v.optional(v.unknown())]));
 
 export const AGAIN = "An entry that was deleted returns under its uuid, so that references to it hold.";
@@ -22,7 +22,7 @@ export const SeenShape = v.optional(
   ),
 );
 
-/** `seen` of a change or a replacement. */
+/** Converts the `seen` property of a modification or a replacement. */
 export const seenFromJson = (seen: JsonObject | undefined, pointer = "/seen"): Attributes | undefined =>
   seen && attributesFromJson(seen, pointer);
 
@@ -42,7 +42,9 @@ export interface EntryBody {
   readonly seen: Attributes | undefined;
 }
 
-/** Reads the body of a creation or a replacement. @throws Problem, InvalidValue */
+/**
+ * Reads the body of a request that creates or replaces an entry. Throws `Problem` or `InvalidValue` for invalid input.
+ */
 export const readEntryBody = async (
   context: Context,
   bytesMax: number,

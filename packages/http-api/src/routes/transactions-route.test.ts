@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { openApi, problemOf } from "../testing/api-under-test.js";
 
 describe("a transaction over HTTP", () => {
-  it("applies all operations under one change id", async () => {
+  it("a transaction applies all operations under one change ID", async () => {
     const { send, create, replica } = await openApi({ attributes: { tags: { merge: "set" } } });
     const [kept, gone] = [await create({ title: "a", tags: ["x"] }), await create({ title: "b" })];
     const [made, put] = [randomUUID(), randomUUID()];
@@ -42,7 +42,7 @@ describe("a transaction over HTTP", () => {
     expect((await send("GET", `/v1/entries/${gone.uuid}`)).status).toBe(410);
   });
 
-  it("writes only what a client has changed since it read the entry, also if that comes late, and again", async () => {
+  it("with seen, writes only the client's own changes, even if the request is late or repeated", async () => {
     const { send, create } = await openApi({ attributes: { tags: { merge: "set" }, stock: { merge: "counter" } } });
     const { uuid } = await create({ title: "a", owner: "Ann", tags: ["x"], stock: 3 });
     const seen = { title: "a", owner: "Ann", tags: ["x"], stock: 3 };
@@ -57,7 +57,7 @@ describe("a transaction over HTTP", () => {
     expect([refused.status, (await problemOf(refused)).detail]).toEqual([412, expect.stringContaining('"owner"')]);
   });
 
-  it("makes an entry what a client has of it, also where it is missing, and counts once what comes twice", async () => {
+  it("a put with seen creates a missing entry, and does not double-count a repeated request", async () => {
     const nodes = await Promise.all([0, 1].map(() => openApi({ attributes: { stock: { merge: "counter" } } })));
     const uuid = randomUUID();
     const seen = { title: "a", note: "x" };
@@ -91,7 +91,7 @@ describe("a transaction over HTTP", () => {
     expect((await replica.list()).entries).toEqual([]);
   });
 
-  it("takes a replacement by plain values like any other, and refuses what is nearly one", async () => {
+  it("the fast path for plain puts behaves like the normal path, and rejects invalid puts", async () => {
     const { send, replica } = await openApi();
     const uuid = randomUUID();
     const at = (operation: object) => send("POST", "/v1/transactions", { operations: [{ op: "put", ...operation }] });
@@ -110,7 +110,7 @@ describe("a transaction over HTTP", () => {
     });
   });
 
-  it("reports the operation that violates a constraint, although the check runs at the end", async () => {
+  it("reports the operation that violates a constraint, although constraints are checked at commit", async () => {
     const { send, create } = await openApi({ attributes: { name: { unique: true }, title: { required: true } } });
     const { uuid } = await create({ name: "taken", title: "a" });
     const attributes = { title: "b" };
@@ -128,7 +128,7 @@ describe("a transaction over HTTP", () => {
         operation: 1,
       },
     );
-    // A unique value is free if the same transaction releases it.
+    // A unique value is available if the same transaction releases it.
     const swap = [{ op: "patch", uuid, attributes: { name: "free" } }, creation({ name: "taken" })];
     expect((await at(swap)).status).toBe(200);
   });
@@ -144,7 +144,7 @@ describe("a transaction over HTTP", () => {
     ["half a uuid", { op: "delete", uuid: "0190f6e4" }, 422, "invalid_body"],
     ["no attributes", { op: "put", uuid: "SELF" }, 422, "invalid_body"],
     ["no operation", null, 422, "invalid_body"],
-  ])("changes nothing because of %s, and reports the operation", async (_, wrong, status, code) => {
+  ])("rolls back a transaction because of %s, and reports the failing operation", async (_, wrong, status, code) => {
     const { send, create } = await openApi();
     const { uuid } = await create({ title: "a" });
     const second = JSON.parse(JSON.stringify(wrong).replace("SELF", uuid)) as unknown;
@@ -157,7 +157,7 @@ describe("a transaction over HTTP", () => {
   });
 
   it.each([[{}], [[]], [{ operations: [] }], [{ operations: {} }], [{ operations: [], more: 1 }]])(
-    "refuses %j",
+    "rejects the transaction body %j",
     async (body) => {
       const { send } = await openApi();
       const response = await send("POST", "/v1/transactions", body);

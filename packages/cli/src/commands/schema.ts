@@ -4,9 +4,17 @@ import { formatTable } from "../terminal/table.js";
 import { type CommandContext, defineCommand } from "./command-context.js";
 import { serverNamesOf } from "./server-names.js";
 
-export const addRules = (program: Command): void => {
-  const command = program.command("rules").description("print the rules for attributes, which all nodes share");
-  defineCommand(command, "concordat rules", async ({ withDaemon }) => {
+/** Adds `concordat schema`. */
+export const addSchema = (program: Command): void => addSchemaAs(program, "schema");
+
+/** Adds `concordat rules`, the hidden former name of `concordat schema`. */
+export const addRules = (program: Command): void => addSchemaAs(program, "rules");
+
+const addSchemaAs = (program: Command, name: "schema" | "rules"): void => {
+  const command = program
+    .command(name, { hidden: name === "rules" })
+    .description("Print the schema: the merge types and constraints of attributes, which all nodes share.");
+  defineCommand(command, "concordat schema", async ({ withDaemon }) => {
     const [rules, names] = await withDaemon(async (daemon) => [
       await daemon.json<readonly RuleJson[]>({ method: "GET", path: "/v1/admin/rules" }),
       serverNamesOf(await daemon.json<NodeStatus>({ method: "GET", path: "/v1/status" })),
@@ -33,12 +41,15 @@ const addSet = (rules: Command): void => {
   const command = rules
     .command("set")
     .description(
-      "add rules to an attribute: type=number, merge=set, default=…, unique, reference, index, ordered, required",
+      "Add settings to an attribute: type=number, merge=set, default=…, unique, reference, index, ordered or required.",
     )
-    .argument("<attribute>", "with the kind of its entries in front, if it is not for all: product.price")
-    .argument("<rules...>", "unique=false removes one")
-    .option("--dry-run", "only count the entries that break them");
-  const example = "concordat rules set product.price type=number";
+    .argument(
+      "<attribute>",
+      "The attribute name. Prefix it with a kind (a collection) to limit it to that kind, as in product.price.",
+    )
+    .argument("<settings...>", "The settings to add. To remove one, set it to false, as in unique=false.")
+    .option("--dry-run", "Only count the entries that would violate the new settings.");
+  const example = "concordat schema set product.price type=number";
   defineCommand(command, example, async (context, { dryRun = false }, name, words) => {
     const answer = await change(context, { name, rules: words }, true);
     if (!context.terminal.json) context.terminal.say(breaksText(answer));
@@ -50,9 +61,9 @@ const addSet = (rules: Command): void => {
 const addUnset = (rules: Command): void => {
   const command = rules
     .command("unset")
-    .description("take back all rules of an attribute, until a program declares others")
-    .argument("<attribute>", "as rules prints it");
-  defineCommand(command, "concordat rules unset product.price", async (context, _, name) => ({
+    .description("Remove an attribute from the schema, until an application declares new settings for it.")
+    .argument("<attribute>", "The attribute name, as shown by `concordat schema`.");
+  defineCommand(command, "concordat schema unset product.price", async (context, _, name) => ({
     json: [await change(context, { name }, false)],
     says: [`✔ ${name} has no rules`],
   }));
