@@ -124,7 +124,10 @@ export type KindAttributes<K> = { readonly [N in keyof K as K[N] extends Shown ?
 };
 
 /** What a new entry needs. */
-type Needed<R> = R extends { readonly default: unknown } ? false : R extends { readonly required: true } ? true : false;
+type Needed<R> = R extends Supplied ? false : R extends { readonly required: true } ? true : false;
+
+/** The rules of an attribute that has a value even if a new entry gives none. */
+type Supplied = { readonly default: unknown } | { readonly initial: string };
 
 export type NewKindAttributes<K> = {
   readonly [N in keyof K as Needed<K[N]> extends true ? N : never]: GivenOf<K[N]>;
@@ -168,7 +171,13 @@ type FindOptionsOf<S> =
         }[IndexedNames<S>]
     : FindOptions;
 
-type IndexedNames<S> = NamesWith<S, { readonly index: true } | { readonly ordered: true } | { readonly unique: true }>;
+type IndexedNames<S> = NamesWith<
+  S,
+  | { readonly index: true }
+  | { readonly ordered: true }
+  | { readonly unique: true }
+  | { readonly uniqueWith: readonly string[] }
+>;
 
 export type QueryOptionsOf<S> =
   IsTyped<S> extends true

@@ -88,6 +88,8 @@ export interface KindPage<All, K, I> extends Pick<QueryPage, "next"> {
 /** As `LiveResult`. An entry has also changed when one that it includes has. */
 export type KindLiveResult<All, K, I> = { readonly [List in keyof LiveResult]: readonly KindEntry<All, K, I>[] };
 
+type KeyRule = { readonly unique: true } | { readonly uniqueWith: readonly string[] };
+
 /** The entries of one kind, in a transaction. Errors as those of `Transaction`. */
 export interface KindWriter<All, K, Name = never> {
   create(attributes: NewKindAttributes<K>, options?: Pick<CreateOptions, "uuid" | "again" | "defaults">): Promise<Uuid>;
@@ -100,12 +102,16 @@ export interface KindWriter<All, K, Name = never> {
   modify(uuid: Uuid, changes: KindChanges<K>, options?: ModifyOptions): Promise<void>;
   delete(uuid: Uuid, options?: WriteOptions): Promise<void>;
   /**
-   * Changes the entry that has the same unique value, or creates it. Two nodes that create it at once make one entry.
-   * `by` names the unique attribute, if several are given.
+   * Updates the entry that has the same unique key, or creates it (an upsert). The key is an attribute that is
+   * `unique`, or one with `uniqueWith` together with the attributes that it lists. If `attributes` contains several
+   * keys, `by` must name one. Two nodes that create the same key in the same area concurrently create one entry.
+   *
+   * @example
+   * await db.kinds.order.save({ shop: "north", number: 1001, total: 480 });
    */
   save(
     attributes: NewKindAttributes<K>,
-    options?: { readonly by?: { [N in keyof K]: K[N] extends { readonly unique: true } ? N : never }[keyof K] },
+    options?: { readonly by?: { [N in keyof K]: K[N] extends KeyRule ? N : never }[keyof K] },
   ): Promise<Uuid>;
   /** Changes all entries that match, and resolves to their number. */
   modifyAll(where: KindWhere<K>, changes: KindChanges<K>): Promise<number>;

@@ -253,6 +253,23 @@ export const visibleCopy = (
 };
 
 /**
+ * Overwrites everything in `state`, so that the attribute has the value that it had in the earlier state `before`.
+ *
+ * @throws ReplicaError `unknown_merge_kind`, as `oneValue` does.
+ */
+export const revertedAttribute = (
+  name: string,
+  { state, before = {} }: { readonly state: AttributeState; readonly before: AttributeState | undefined },
+  changeId: ChangeId,
+  merge: DeclaredMerge,
+): AttributeState => {
+  const named = shownNamed(shownState(before, merge));
+  if (named) return writeNamed(state, named.kind, oneValue(name, named, merge), changeId);
+  const value = visibleValue(before, merge);
+  return withWhole(state, value === undefined ? undefined : encodeValue(value), changeId);
+};
+
+/**
  * Reduces the versions in an attribute of a program's own kind to one value. Several can be joined only if the schema
  * has the kind.
  *

@@ -1,0 +1,49 @@
+import type { Ruv, ServerUuid } from "@concordat/crdt";
+import type { Cursor } from "@concordat/protocol";
+import type { Database } from "./database.js";
+
+/** The end of a stream from a site that a full node has received but not covered, because some of its writes wait. */
+export interface SiteOffer {
+  readonly cursor: Cursor | undefined;
+  /** The site's own rows of its version vector. */
+  readonly rows: Ruv;
+  /** The servers that made the waiting changes. */
+  readonly uncovered: ReadonlySet<ServerUuid>;
+  /** When the site last offered all its waiting writes. */
+  readonly sinceMicros: number;
+}
+
+/** After this time a site offers its waiting writes again, because a move or new rights may have made them acceptable. */
+const OFFER_AGAIN_MICROS = 60_000_000;
+
+const OFFERS = new WeakMap<Database, SiteOffers>();
+
+/**
+ * Remembers what sites have offered. A full node does not cover waiting writes, so without this it would pull them again
+ * without pause. It is kept in memory only: forgetting an offer merely makes the site repeat it.
+ */
+export class SiteOffers {
+  readonly #byTag = new Map<string, SiteOffer>();
+
+  static of(database: Database): SiteOffers {
+    const offers = OFFERS.get(database) ?? new SiteOffers();
+    OFFERS.set(database, offers);
+    return offers;
+  }
+
+  /** Makes all sites offer their waiting writes again. A stream that is still running cannot undo this. */
+  static forget(database: Database): void {
+    OFFERS.delete(database);
+  }
+
+  /** Returns the last offer of a site; `undefined` if nothing waits, or if it is time to ask for everything again. */
+  recent(tag: string, nowMicros: number): SiteOffer | undefined {
+    const offer = this.#byTag.get(tag);
+    return offer && Math.abs(nowMicros - offer.sinceMicros) < OFFER_AGAIN_MICROS ? offer : undefined;
+  }
+
+  set(tag: string, offer: SiteOffer | undefined): void {
+    if (offer) this.#byTag.set(tag, offer);
+    else this.#byTag.delete(tag);
+  }
+}

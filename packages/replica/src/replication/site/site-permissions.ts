@@ -1,0 +1,99 @@
+import { type EntryState, isUnseen, liveCreations, type Seen, type Uuid } from "@concordat/crdt";
+import { parentOf, parentRulesOf } from "../../content/write/parents.js";
+import type { WriteBatch } from "../../content/write/write-batch.js";
+import { isIn, mayGive, type Placement, placementOf } from "../../database/area.js";
+import { referrersOf } from "../../schema/constraint/dangling-references.js";
+import type { KnownSite } from "./site-rights.js";
+
+/**
+ * Decides whether a full node may apply the changes that a site has sent in one batch. It judges by the areas of the
+ * entries and not by the authors of the changes, because a site also hands back what others wrote. Model, section 10.
+ */
+export class SitePermissions {
+  private constructor(
+    private readonly site: KnownSite,
+    private readonly batch: WriteBatch,
+    /** The changes that the full node covers. */
+    private readonly seen: Seen,
+    /** Absent entries that have children outside the site's areas. Creating one would bring them to the site. */
+    private readonly foreignParents: ReadonlySet<Uuid | undefined>,
+  ) {}
+
+  /** Reads what is needed to judge `states`, which must be loaded in `batch`. */
+  static async load(
+    site: KnownSite,
+    batch: WriteBatch,
+    seen: Seen,
+    states: readonly EntryState[],
+  ): Promise<SitePermissions> {
+    const { database } = batch;
+    if (parentRulesOf(database).size === 0) return new SitePermissions(site, batch, seen, new Set());
+    const names = states.map(({ conflictOf, uuid }) => conflictOf ?? uuid);
+    const absent = new Set(names.filter((uuid) => batch.shown(uuid)?.kind !== "live"));
+    const referrers = [...(await referrersOf(database, [...absent]))];
+    await batch.load(referrers);
+    const foreign = referrers.flatMap((uuid) => batch.shown(uuid) ?? []).filter((entry) => !isRead(site, entry));
+    const parents = foreign.flatMap((entry) => parentOf(database, entry)?.uuid ?? []);
+    return new SitePermissions(site, batch, seen, new Set(parents.filter((uuid) => absent.has(uuid))));
+  }
+
+  /**
+   * @param held the creation as the full node has it, if it does.
+   * @param after the creation with the site's changes.
+   */
+  async allows(held: EntryState | undefined, after: EntryState): Promise<boolean> {
+    // The entry was deleted and purged here, so nothing of it becomes visible.
+    if (held === undefined && !isUnseen(after.createdAt, this.seen)) return true;
+    const isAllowed = held ? this.#allowsChange(held, after) : this.#allowsCreation(after);
+    return isAllowed && (await this.#allowsParent(held, after));
+  }
+
+  #allowsChange(held: EntryState, after: EntryState): boolean {
+    const [from, to] = [this.#placementOf(held), this.#placementOf(after)];
+    return this.#mayHaveBeenOwn(from) && (from.area === to.area || this.#mayMoveTo(to));
+  }
+
+  #allowsCreation(entry: EntryState): boolean {
+    const { batch, site } = this;
+    const name = entry.conflictOf ?? entry.uuid;
+    if (entry.kind === "live" && this.foreignParents.has(name)) return false;
+    // Another creation of this uuid would change an entry that the site may only read.
+    const isReadOnly = (other: EntryState): boolean =>
+      isRead(site, other) && !isIn(site.writes, this.#placementOf(other));
+    if (liveCreations(batch.creationsOf(name)).some(isReadOnly)) return false;
+    const to = this.#placementOf(entry);
+    return isIn(site.was, to) || (to.movedMicros > 0 && this.#mayMoveTo(to));
+  }
+
+  /** A child follows its parent, so giving an entry another parent is a way to move it. */
+  async #allowsParent(held: EntryState | undefined, after: EntryState): Promise<boolean> {
+    const { batch, site } = this;
+    const [before, now] = [held, after].map((entry) => parentOf(batch.database, entry)?.uuid);
+    if (now === before || after.kind !== "live") return true;
+    // The entry has left the site's areas, and a parent of the site's choice would bring it back.
+    if (held && !isIn(site.was, this.#placementOf(held))) return false;
+    if (now === undefined || site.gives === undefined) return true;
+    await batch.load([now]);
+    const parent = batch.shown(now);
+    if (parent?.kind !== "live") return true;
+    const to = this.#placementOf(parent);
+    return this.#mayMoveTo(to) || this.#mayHaveBeenOwn(to);
+  }
+
+  /** A full node does not know where an entry was before its last move, so it gives the site the benefit of the doubt. */
+  #mayHaveBeenOwn(placement: Placement): boolean {
+    return isIn(this.site.was, placement) || placement.movedMicros > this.site.sinceMicros;
+  }
+
+  #mayMoveTo(placement: Placement): boolean {
+    return isIn(this.site.was, placement) || mayGive(this.site, placement);
+  }
+
+  #placementOf(entry: EntryState): Placement {
+    return placementOf(entry, this.site.attribute);
+  }
+}
+
+/** Whether `entry` is in an area that the site reads. */
+export const isRead = ({ attribute, reads }: KnownSite, entry: EntryState): boolean =>
+  isIn(reads, placementOf(entry, attribute));

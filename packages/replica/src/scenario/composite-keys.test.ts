@@ -1,0 +1,202 @@
+// Unique keys of several attributes (`uniqueWith`), and the uuids that `save` derives from keys.
+import { memoryStorage } from "@concordat/storage";
+import { afterEach, describe, expect, test } from "vitest";
+import { defineKinds, domainRules, type Kinds, openReplica } from "../index.js";
+import { kindsAt } from "../testing/kinds.js";
+import { eventually } from "../testing/links.js";
+import { manualClock } from "../testing/manual-clock.js";
+import {
+  closeAll,
+  expectSound,
+  heal,
+  refreshFrom,
+  restart,
+  type TestNode,
+  testNode,
+  topology,
+} from "../testing/test-topology.js";
+
+const kinds = defineKinds({
+  order: {
+    shop: { type: "string" },
+    year: { type: "integer", default: 2026 },
+    number: { type: "integer", uniqueWith: ["shop", "year"] },
+    total: { type: "integer" },
+  },
+  user: { login: { type: "string", unique: true }, name: { type: "string" } },
+  group: { members: { merge: "set", reference: "user" } },
+});
+
+const VIOLATION = { code: "unique_violation" };
+
+let nodes: TestNode[] = [];
+afterEach(async () => {
+  await expectSound(nodes);
+  await closeAll(nodes);
+  nodes = [];
+});
+
+const cluster = async (declared: Kinds = kinds): Promise<[TestNode, TestNode]> => {
+  nodes = await topology(["a", "b"], { attributes: {}, ...{ kinds: declared } });
+  return nodes as [TestNode, TestNode];
+};
+
+const at = (node: TestNode) => kindsAt<typeof kinds>(node);
+
+describe("uniqueWith", () => {
+  test("rejects a duplicate only if all attributes of the key are equal", async () => {
+    const { order } = at((await cluster())[0]);
+    await order.create({ shop: "north", number: 1 });
+    const south = await order.create({ shop: "south", number: 1 });
+    await order.create({ shop: "north", year: 2027, number: 1 });
+    await expect(order.create({ shop: "north", number: 1 })).rejects.toMatchObject(VIOLATION);
+    await expect(order.modify(south, { shop: "north" })).rejects.toThrow('together with "shop" and "year"');
+    expect(await order.count({ number: 1 })).toBe(3);
+  });
+
+  test("treats a default as its value, missing parts as equal, and an entry without the attribute as keyless", async () => {
+    const { order } = at((await cluster())[0]);
+    await order.create({ shop: "north", number: 1 });
+    await expect(order.create({ shop: "north", year: 2026, number: 1 })).rejects.toMatchObject(VIOLATION);
+    await order.create({ number: 1 });
+    await expect(order.create({ number: 1 })).rejects.toMatchObject(VIOLATION);
+    for (const _ of [1, 2]) await order.create({ shop: "north" });
+  });
+
+  test("rejects a key that differs only in its Unicode form", async () => {
+    const { order } = at((await cluster())[0]);
+    await order.create({ shop: "Zürich".normalize("NFC"), number: 1 });
+    await expect(order.create({ shop: "Zürich".normalize("NFD"), number: 1 })).rejects.toMatchObject(VIOLATION);
+  });
+
+  test("lists duplicates from two nodes as a conflict, until one key is changed", async () => {
+    const [a, b] = await cluster();
+    await at(a).order.create({ shop: "north", number: 1 });
+    const second = await at(b).order.create({ shop: "north", number: 1 });
+    await heal(nodes);
+    const { conflicts } = await a.replica.conflicts();
+    expect(conflicts).toMatchObject([{ kind: "unique", attribute: "number", losers: [{ value: [1, "north", 2026] }] }]);
+    await at(b).order.modify(second, { shop: "south" });
+    await heal(nodes);
+    expect((await a.replica.conflicts()).conflicts).toEqual([]);
+  });
+
+  test("rebuilds its rows when the attributes of the key change", async () => {
+    const [a] = await cluster();
+    for (const shop of ["north", "south"]) await at(a).order.create({ shop, number: 1 });
+    await restart(a, { kinds: { order: { ...kinds.order, number: { type: "integer", uniqueWith: ["year"] } } } });
+    await eventually(async () => expect((await a.replica.conflicts()).conflicts).toMatchObject([{ kind: "unique" }]));
+  });
+
+  test("is enforced by a daemon, and is stated under the declared names of renamed attributes", async () => {
+    const renamed = {
+      order: { store: { type: "string", stored: "shop" }, number: { type: "integer", uniqueWith: ["store"] } },
+    } as const;
+    const [a] = await cluster(renamed);
+    await kindsAt<typeof renamed>(a).order.create({ store: "north", number: 1 });
+    const daemon = await testNode("daemon", { attributes: {}, rules: "domain" });
+    nodes.push(daemon);
+    await refreshFrom(daemon, a);
+    await heal(nodes);
+    await daemon.replica.create({ kind: "order", shop: "south", number: 1 });
+    await expect(daemon.replica.create({ kind: "order", shop: "north", number: 1 })).rejects.toMatchObject(VIOLATION);
+    const stated = domainRules(daemon.replica).stated.find(({ attribute }) => attribute === "number");
+    expect(stated?.rules.uniqueWith).toEqual(["store"]);
+  });
+
+  test("can be stated by an operator, with parts that have no rules", async () => {
+    const daemon = await testNode("daemon", { attributes: {}, rules: "domain" });
+    nodes = [daemon];
+    for (const kind of ["order", undefined]) {
+      const attribute = kind ? "number" : "code";
+      await domainRules(daemon.replica).state({ kind, attribute, rules: { uniqueWith: ["shop"] } });
+      await eventually(async () => expect((await daemon.replica.verify()).problems).toEqual([]));
+      const create = (shop: string) => daemon.replica.create({ kind: "order", shop, [attribute]: 1 });
+      for (const shop of ["north", "south"]) await create(shop);
+      await expect(create("north")).rejects.toMatchObject(VIOLATION);
+    }
+  });
+
+  test("works in `attributes`, and after a refresh", async () => {
+    const attributes = { number: { uniqueWith: ["shop"] } };
+    const [a, b] = [await testNode("a", { attributes }), await testNode("b", { attributes })];
+    nodes = [a, b];
+    for (const shop of ["north", "south"]) await a.replica.create({ shop, number: 1 });
+    await refreshFrom(b, a);
+    await expect(b.replica.create({ shop: "north", number: 1 })).rejects.toMatchObject(VIOLATION);
+    expect(await b.replica.count({ number: 1 })).toBe(2);
+  });
+
+  test.each<[object, string]>([
+    [{ uniqueWith: ["shpo"] }, '"shpo", which is not declared'],
+    [{ uniqueWith: ["tags"] }, '"tags", which is not a register'],
+    [{ uniqueWith: ["number"] }, '"number" twice'],
+    [{ uniqueWith: [] }, "non-empty list"],
+    [{ uniqueWith: "shop" }, "non-empty list"],
+    [{ uniqueWith: ["shop"], unique: true }, "cannot be combined"],
+    [{ uniqueWith: ["shop"], default: 1 }, "has no default"],
+    [{ uniqueWith: ["shop"], merge: "set" }, "only be declared for a register"],
+  ])("rejects the declaration %j", (number, message) => {
+    const declared = { order: { shop: {}, tags: { merge: "set" }, number } } as Kinds;
+    expect(() => defineKinds(declared as never)).toThrow(message);
+  });
+});
+
+describe("save", () => {
+  test("finds the entry by the whole key, also within a transaction", async () => {
+    const [a] = await cluster();
+    const { order } = at(a);
+    const keys = [{ shop: "north" }, { shop: "south" }, { shop: "north", year: 2027 }, {}];
+    const uuids = [];
+    for (const key of keys) uuids.push(await order.save({ ...key, number: 1, total: 1 }));
+    expect(new Set(uuids).size).toBe(keys.length);
+    for (const [index, key] of keys.entries()) expect(await order.save({ ...key, number: 1 })).toBe(uuids[index]);
+    expect(await order.save({ shop: "north", year: 2026, number: 1 }, { by: "number" })).toBe(uuids[0]);
+    await a.replica.transact(async (transaction) => {
+      const staged = (transaction as unknown as { kinds: ReturnType<typeof at> }).kinds.order;
+      expect(await staged.save({ shop: "east", number: 1 })).toBe(await staged.save({ shop: "east", number: 1 }));
+    });
+  });
+
+  test("creates one entry on two nodes at once, even if one of them has renamed the key", async () => {
+    const [a, b] = await cluster();
+    const renamed = {
+      order: {
+        store: { stored: "shop" },
+        year: { default: 2026 },
+        no: { stored: "number", uniqueWith: ["store", "year"] },
+      },
+    } as const;
+    await restart(b, { kinds: renamed });
+    const uuid = await at(a).order.save({ shop: "north", year: 2026, number: 1 });
+    expect(await kindsAt<typeof renamed>(b).order.save({ store: "north", no: 1 })).toBe(uuid);
+  });
+
+  test("derives the same uuid from a single attribute as version 0.4.0", async () => {
+    expect(await at((await cluster())[0]).user.save({ login: "jsmith" })).toBe("4273de95-a34c-4ef3-bd40-462c2a797482");
+  });
+
+  test("creates one entry when two nodes save a key again after its deletion", async () => {
+    const [a, b] = await cluster();
+    await at(a).user.delete(await at(a).user.save({ login: "jsmith" }));
+    await heal(nodes);
+    for (const node of [a, b]) await at(node).user.save({ login: "jsmith" });
+    await heal(nodes);
+    expect(await at(a).user.count()).toBe(1);
+  });
+
+  test("does not give a new holder of a key the references to a purged one", async () => {
+    const clock = manualClock();
+    const replica = await openReplica({ storage: memoryStorage(), kinds, clock, changelogMaxAgeMs: 1_000 });
+    const { group, user } = replica.kinds;
+    const john = await user.save({ login: "jsmith", name: "John" });
+    await group.create({ members: [john] });
+    await user.delete(john);
+    clock.advance(86_400_000);
+    await replica.announce();
+    await replica.purge();
+    expect((await replica.lookup(john)).kind).toBe("absent");
+    expect(await user.save({ login: "jsmith", name: "Jane" })).not.toBe(john);
+    await replica.close();
+  });
+});
