@@ -17,13 +17,16 @@ const { vectors } = vectorFile<{ vectors: DecisionVector[] }>("decisions");
 const ruvOf = (rows: readonly ServerLag[]): Ruv =>
   new Map(rows.map(({ server, ...row }) => [server, { ...row, lineage: { at: row.seen, hash: 0n } }]));
 
-test.each(vectors)("$name: $meaning", ({ consumer, supplier, answer, reason, lags }) => {
-  const difference = diffRuv(ruvOf(consumer), ruvOf(supplier));
-  const expected = {
-    NoChanges: { kind: "supply", ranges: [] },
-    Begin: { kind: "supply", ranges: expect.arrayContaining([expect.anything()]) },
-    RefreshRequired: { kind: "consumer-lags", lags },
-    Unwilling: reason === "no-overlap" ? { kind: reason } : { kind: reason, lags },
-  }[answer];
-  expect(difference).toEqual(expected);
-});
+test.each(vectors)(
+  "matches the supply decision vector $name: $meaning",
+  ({ consumer, supplier, answer, reason, lags }) => {
+    const difference = diffRuv(ruvOf(consumer), ruvOf(supplier));
+    const expected = {
+      NoChanges: { kind: "supply", ranges: [] },
+      Begin: { kind: "supply", ranges: expect.arrayContaining([expect.anything()]) },
+      RefreshRequired: { kind: "consumer-lags", lags },
+      Unwilling: reason === "no-overlap" ? { kind: reason } : { kind: reason, lags },
+    }[answer];
+    expect(difference).toEqual(expected);
+  },
+);

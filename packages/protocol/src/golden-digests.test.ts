@@ -37,42 +37,45 @@ const rowOf = ({ lineage: { at, hash }, ...row }: RowNotation): WireRuvRow => ({
 });
 
 describe("digests", () => {
-  test.each(vectorFile<{ vectors: DigestVector[] }>("digests").vectors)("$name: $meaning", (vector) => {
-    switch (vector.of) {
-      case "vector": {
-        const rows = vector.rows.map(rowOf);
-        expect(hexOf(ruvWireBytes(rows))).toBe(vector.bytes);
-        expect(hexOf(ruvDigest(rows, sha256))).toBe(vector.digest);
-        break;
+  test.each(vectorFile<{ vectors: DigestVector[] }>("digests").vectors)(
+    "matches the digest vector $name: $meaning",
+    (vector) => {
+      switch (vector.of) {
+        case "vector": {
+          const rows = vector.rows.map(rowOf);
+          expect(hexOf(ruvWireBytes(rows))).toBe(vector.bytes);
+          expect(hexOf(ruvDigest(rows, sha256))).toBe(vector.digest);
+          break;
+        }
+        case "parted-vector": {
+          const ruv = PartedRuv.EMPTY.with(vector.rows.map(rowOf).map(({ server, ...row }) => [server, row] as const));
+          const digests = hexOf(ruvPartDigests(ruv, sha256)).match(/.{16}/g) ?? [];
+          const expected = digests.map((_, index) => vector.parts[index] ?? "00".repeat(8));
+          expect(digests).toEqual(expected);
+          expect(hexOf(partedRuvDigest(ruv, sha256))).toBe(vector.digest);
+          break;
+        }
+        case "stream":
+          expect(hexOf(sha256(bytesOf(vector.records.join(""))))).toBe(vector.digest);
+          break;
+        case "stream-crc32":
+          expect(
+            crc32(bytesOf(vector.records.join("")))
+              .toString(16)
+              .padStart(8, "0"),
+          ).toBe(vector.digest);
+          break;
+        case "lineage": {
+          const { hash } = vector.changes.reduce(
+            (at, { ts, commit }) => extendLineage(at, ts, bytesOf(commit)),
+            NO_LINEAGE,
+          );
+          expect(hash.toString(16).padStart(16, "0")).toBe(vector.hash);
+          break;
+        }
+        case "derived-uuid":
+          expect(conflictUuid(vector.uuid, vector.createdAt)).toBe(vector.derived);
       }
-      case "parted-vector": {
-        const ruv = PartedRuv.EMPTY.with(vector.rows.map(rowOf).map(({ server, ...row }) => [server, row] as const));
-        const digests = hexOf(ruvPartDigests(ruv, sha256)).match(/.{16}/g) ?? [];
-        const expected = digests.map((_, index) => vector.parts[index] ?? "00".repeat(8));
-        expect(digests).toEqual(expected);
-        expect(hexOf(partedRuvDigest(ruv, sha256))).toBe(vector.digest);
-        break;
-      }
-      case "stream":
-        expect(hexOf(sha256(bytesOf(vector.records.join(""))))).toBe(vector.digest);
-        break;
-      case "stream-crc32":
-        expect(
-          crc32(bytesOf(vector.records.join("")))
-            .toString(16)
-            .padStart(8, "0"),
-        ).toBe(vector.digest);
-        break;
-      case "lineage": {
-        const { hash } = vector.changes.reduce(
-          (at, { ts, commit }) => extendLineage(at, ts, bytesOf(commit)),
-          NO_LINEAGE,
-        );
-        expect(hash.toString(16).padStart(16, "0")).toBe(vector.hash);
-        break;
-      }
-      case "derived-uuid":
-        expect(conflictUuid(vector.uuid, vector.createdAt)).toBe(vector.derived);
-    }
-  });
+    },
+  );
 });

@@ -16,7 +16,7 @@ interface LimitVector {
   readonly reads: "value" | "entry" | "message" | "frame";
   readonly direction?: Direction;
   readonly frameBytesMax?: number;
-  /** Announced by the receiver. */
+  /** The features that the receiver has announced. */
   readonly features?: readonly string[];
   readonly decodeOnly?: true;
   readonly error?: string;
@@ -48,15 +48,21 @@ const readAndWritten = (vector: LimitVector): Uint8Array => {
 };
 
 describe("limits", () => {
-  test.each(vectors.filter(({ error }) => error === undefined))("$name: $meaning", (vector) => {
-    const written = readAndWritten(vector);
-    if (!vector.decodeOnly) expect(Buffer.compare(written, bytesOfPieces(vector.pieces))).toBe(0);
-  });
-  test.each(vectors.filter(({ error }) => error !== undefined))("refused: $name, $meaning", (vector) => {
-    expect(codeOf(() => readAndWritten(vector))).toBe(vector.error);
-  });
+  test.each(vectors.filter(({ error }) => error === undefined))(
+    "accepts the limit vector $name: $meaning",
+    (vector) => {
+      const written = readAndWritten(vector);
+      if (!vector.decodeOnly) expect(Buffer.compare(written, bytesOfPieces(vector.pieces))).toBe(0);
+    },
+  );
+  test.each(vectors.filter(({ error }) => error !== undefined))(
+    "rejects the limit vector $name: $meaning",
+    (vector) => {
+      expect(codeOf(() => readAndWritten(vector))).toBe(vector.error);
+    },
+  );
 
-  test("every limit has a vector at it and one beyond it", () => {
+  test("has one test vector at every limit and one beyond it", () => {
     const onTheWire = Object.keys(DEFAULT_LIMITS).filter((name) => !/Timeout|connections/.test(name));
     const limits = new Set([
       ...onTheWire,
@@ -69,6 +75,6 @@ describe("limits", () => {
   });
 });
 
-test("a repeated piece contains its number", () => {
+test("inserts the repetition number into a repeated piece of a test vector", () => {
   expect(hexOf(bytesOfPieces(["00", { repeat: 2, of: "ff########" }]))).toBe("00ff00000000ff00000001");
 });

@@ -1,40 +1,40 @@
-/** What a node accepts from its partner. Each limit protects memory or time against a faulty or hostile one. */
+/** Limits on the input from a partner. They protect memory and CPU time against a faulty or hostile partner. */
 export interface ProtocolLimits {
-  /** A request contains a version vector and a cursor: 64 KiB are about 1,000 servers. */
+  /** The maximum size of a request, which holds a version vector and a cursor. 64 KiB fits about 1,000 servers. */
   readonly requestFrameBytesMax: number;
-  /** A reply contains a chunk, which must have room for the largest entry. */
+  /** The maximum size of a reply. It must be large enough for a chunk that holds the largest entry. */
   readonly replyFrameBytesMax: number;
   readonly entryBytesMax: number;
-  /** Nesting depth of arrays and maps in a value. */
+  /** The maximum nesting depth of arrays and maps in a value. */
   readonly depthMax: number;
   readonly attributeNameBytesMax: number;
-  /** Rows of a version vector. Each is one row in memory, and its server uuid takes 16 bytes on the wire. */
+  /** The maximum number of rows in a version vector, which has one row per server. */
   readonly serversMax: number;
   /**
-   * The limit with a partner that supports version vectors in parts; default 100,000. Receiving that many new servers
-   * takes some 25 MB.
+   * Replaces `serversMax` if the partner supports version vectors in parts. Defaults to 100,000. Receiving that many
+   * new servers takes about 25 MB of memory.
    */
   readonly partedServersMax?: number | undefined;
   readonly handshakeTimeoutMs: number;
-  /** From the first expected byte of a frame to its last; received bytes do not extend it. */
+  /** The time allowed for receiving a complete frame once it is expected. Partial data does not extend the deadline. */
   readonly frameTimeoutMs: number;
   readonly idleTimeoutMs: number;
   readonly connectionsPerPartnerMax: number;
 }
 
-/** Announced in `Hello.features`: the node supports version vectors in parts, with `partedServersMax` servers. */
+/** The `Hello` feature for exchanging version vectors in parts, with up to `partedServersMax` servers. */
 export const VECTOR_PARTS_FEATURE = "vector-parts";
 
-/** Announced in `Hello.features` by a supplier that answers `Follow`. */
+/** The `Hello` feature of a supplier that supports `Follow` requests. */
 export const FOLLOW_FEATURE = "follow";
 
-/** Announced in `Hello.features` by a node that reads compressed payloads. */
+/** The `Hello` feature of a node that can read compressed payloads. */
 export const DEFLATE_FEATURE = "deflate";
 
-/** Default of `partedServersMax`: that many rows and the server table fit into one reply frame. */
+/** The default for `partedServersMax`. This many rows and their server table fit into one reply frame. */
 export const PARTED_SERVERS_MAX = 100_000;
 
-/** The most servers in a version vector, with a partner that announced `features`. */
+/** Returns the maximum number of servers in a version vector, given the features that the partner announced. */
 export const serversMaxFor = (
   { serversMax, partedServersMax = PARTED_SERVERS_MAX }: Pick<ProtocolLimits, "serversMax" | "partedServersMax">,
   features: readonly string[],
@@ -54,30 +54,30 @@ export const DEFAULT_LIMITS: ProtocolLimits = {
 };
 
 /**
- * How many entries of the greatest size a merge may combine: that many nodes can each fill an entry before they
- * replicate.
+ * A merged entry may be this many times the maximum entry size, because several nodes can each fill the entry before
+ * they replicate.
  */
 const JOINED_ENTRIES_MAX = 32;
 
 /**
- * The greatest size of a merged entry, in bytes. A node that merges, sends or stores one holds it in memory. Model,
- * section 9.
+ * Returns the maximum size of a merged entry in bytes. A node holds the whole entry in memory to merge, send or store
+ * it.
  */
 export const mergedEntryBytesMax = ({ entryBytesMax }: Pick<ProtocolLimits, "entryBytesMax">): number =>
   JOINED_ENTRIES_MAX * entryBytesMax;
 
 /**
- * Limits for a connection to a supplier. Earlier versions send a merged entry in one frame of up to four times the
- * announced size. Memory is allocated as bytes arrive.
+ * Returns the limits for a connection to a supplier. Earlier versions send a merged entry in a single frame of up to
+ * four times the announced limit. Memory for a frame is allocated only as its bytes arrive.
  */
 export const supplierLimits = (limits: ProtocolLimits): ProtocolLimits => ({
   ...limits,
   replyFrameBytesMax: 4 * limits.replyFrameBytesMax,
 });
 
-/** The chunk's cursor and array headers. */
+/** The space reserved in a frame for the chunk's cursor and array headers. */
 const CHUNK_OVERHEAD_BYTES = 1_024;
 
-/** The most record bytes in one chunk, which is one frame. */
+/** Returns the maximum total size of the records in one chunk, which must fit into one frame. */
 export const recordsBytesMax = ({ replyFrameBytesMax }: Pick<ProtocolLimits, "replyFrameBytesMax">): number =>
   Math.max(1, replyFrameBytesMax - CHUNK_OVERHEAD_BYTES);

@@ -1,50 +1,53 @@
 export type ProtocolErrorCode =
-  /** A frame has length 0, is over the limit or cut off, or has bytes left over. */
+  /** A frame is empty, corrupt or has trailing bytes. */
   | "frame"
-  /** A frame exceeds the limit that the receiver announced, or a value fits into no frame. */
+  /** A frame exceeds the limit that the receiver announced, or a value is too large for any frame. */
   | "frame_too_large"
   /** A message, entry or value has the wrong shape. */
   | "shape"
-  /** A message is unknown, or out of turn. */
+  /** A message has an unknown type, or is not allowed at this point in the conversation. */
   | "unexpected_message"
-  /** A change is stamped further ahead than `max_clock_skew` allows. */
+  /** The timestamp of a change is further in the future than `max_clock_skew` allows. */
   | "clock_skew"
   /** The count or digest of a stream does not match its `End`. */
   | "stream_digest"
-  /** A statement of the peer contradicts itself, or what this node knows for certain. */
+  /** The peer sent data that contradicts itself or contradicts facts known to this node. */
   | "false_claim"
-  /** The peer sent `Error`. */
+  /** The peer sent an `Error` message. */
   | "peer_error"
-  /** The connection ended too early. */
+  /** The connection closed unexpectedly. */
   | "connection_lost"
-  /** The peer was silent for too long. */
+  /** The peer did not respond in time. */
   | "timeout"
   /** This side has closed the channel. */
   | "closed"
-  /** The name in the partner's origin does not resolve. */
+  /** The host name in the partner's origin does not resolve. */
   | "name_not_resolved"
-  /** Nothing listens at the partner's origin, or the network does not reach it. */
+  /** Nothing is listening at the partner's origin, or the host is unreachable. */
   | "connection_refused"
-  /** The peer does not use TLS 1.3, or does not know `concordat/1`. */
+  /** The peer does not support TLS 1.3 or `concordat/1`. */
   | "version"
-  /** The peer's certificate is not pinned for it. */
+  /** The peer presented a certificate that is not pinned for it. */
   | "certificate_not_pinned"
-  /** The peer's certificate is pinned, and has expired or is not valid yet. */
+  /** The peer's certificate is pinned, but has expired or is not valid yet. */
   | "certificate_expired"
   /** The peer presented no certificate. */
   | "certificate_missing"
-  /** The peer ended the connection before its `Hello`: it does not accept this node's certificate. */
+  /** The peer closed the connection before its `Hello`, because it does not accept this node's certificate. */
   | "certificate_refused"
   /** Replication with the peer is paused on this node. */
   | "paused"
-  /** A site gave changes of entries that it may not change. The others were applied, and none is covered. */
+  /**
+   * A site sent changes to entries that it may not write. Its other changes were applied, but the version vector was
+   * not advanced.
+   */
   | "left_out"
-  /** The partner has more connections than it may have. */
+  /** The partner has exceeded its connection limit. */
   | "too_many_connections";
 
 export type Blame = "peer" | "caller" | "us" | "network";
 
-/** A failed connection or invalid data. Branch on `code`; the message names the remedy. */
+/** An error for a failed connection or invalid data. Branch on `code`, because messages may change. */
 export class ProtocolError extends Error {
   override readonly name = "ProtocolError";
   readonly blame: Blame;

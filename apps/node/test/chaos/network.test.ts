@@ -17,7 +17,7 @@ const cuts = Number(process.env.CONCORDAT_CHAOS_CUTS ?? 6);
 const CUT_WITHIN_MS = 20_000;
 
 /** An idle connection may be silent for 90 seconds, one that owes an answer for 30. */
-const DEADLINE_PASSED = /was silent for 90000 ms|was not complete within 30000 ms/;
+const DEADLINE_PASSED = /sent nothing for 90000 ms|did not send a complete frame within 30000 ms/;
 
 /** Two nodes, which reach each other through proxies that a test controls. */
 interface ProxiedPair {

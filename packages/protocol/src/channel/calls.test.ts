@@ -5,7 +5,7 @@ import { channelPair } from "./memory-channel.js";
 
 const never = new AbortController().signal;
 
-/** A node without an open port, and the calls that arrive at its partner. */
+/** Sets up an outbound-only node, and collects the connections that it opens to its partner. */
 const calling = () => {
   const calls = new Calls();
   const stop = new AbortController();
@@ -24,7 +24,7 @@ const calling = () => {
   return { calls, served, pauses, stop, ended };
 };
 
-test("a partner has a connection to pull on at any time, and the caller serves it from its first frame on", async () => {
+test("keeps an idle connection open for the partner, and serves it from its first frame", async () => {
   const { calls, served, stop, ended } = calling();
   for (let count = 1; count <= 5; count += 1) {
     const channel = await calls.next("laptop", never);
@@ -42,7 +42,7 @@ test("a partner has a connection to pull on at any time, and the caller serves i
   await ended;
 });
 
-test("a caller that is refused pauses longer each time, and ends when it is told to", async () => {
+test("backs off after each refused connection, and stops when aborted", async () => {
   const stop = new AbortController();
   const pauses: number[] = [];
   await keepCalling({
@@ -61,7 +61,7 @@ test("a caller that is refused pauses longer each time, and ends when it is told
   expect(pauses).toEqual([1, 2, 3, 4]);
 });
 
-test("a caller whose idle connection has ended is back soon, however often that happens", async () => {
+test("reconnects without increasing the backoff when an idle connection is lost", async () => {
   const stop = new AbortController();
   const pauses: number[] = [];
   await keepCalling({
@@ -78,7 +78,7 @@ test("a caller whose idle connection has ended is back soon, however often that 
   expect(pauses).toEqual([1, 1, 1, 1]);
 });
 
-test("only the newest connection of a partner waits, and each goes to the partner that was asked for", async () => {
+test("keeps only the newest idle connection per partner, and returns it for that partner only", async () => {
   const calls = new Calls();
   const pairs = ["a", "a", "b"].map((partner) => channelPair({ partners: ["hub", partner] }));
   for (const [, far] of pairs) calls.arrived(far);
@@ -101,7 +101,7 @@ test("only the newest connection of a partner waits, and each goes to the partne
   calls.arrived(late);
   expect(await wanted).toBe(late);
 
-  // One that has ended meanwhile is not given to anybody.
+  // A connection that closed while it was idle must not be returned.
   const [near, far] = channelPair({ partners: ["hub", "a"] });
   calls.arrived(far);
   await near.close();

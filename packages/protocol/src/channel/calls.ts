@@ -2,11 +2,11 @@ import { ProtocolError } from "../protocol-error.js";
 import type { Channel } from "./channel.js";
 
 /**
- * Connections that partners have opened so that this node can pull from them: nobody can connect to such a partner.
- * `next` stands in for connecting to it.
+ * Holds the connections that outbound-only partners have opened so that this node can pull from them. This node cannot
+ * connect to such a partner, so it calls `next` instead.
  */
 export class Calls {
-  /** The newest connection of each partner that nobody has taken. */
+  /** The newest unused connection from each partner. */
   readonly #waiting = new Map<string, Channel>();
   readonly #takers = new Set<{ readonly partner: string; readonly take: (channel: Channel) => void }>();
 
@@ -18,7 +18,7 @@ export class Calls {
       return;
     }
     void this.#waiting.get(partner)?.close();
-    // The partner sends nothing before this node does. If it ends the connection, nobody should take that any more.
+    // The partner sends nothing until this node does, so this read only detects that the idle connection has closed.
     const first = channel.receive({ idle: true });
     const waiting = withFirst(first, channel);
     this.#waiting.set(partner, waiting);
@@ -30,7 +30,7 @@ export class Calls {
     first.then(forget, forget);
   }
 
-  /** Waits for the next connection of that partner for as long as it takes. */
+  /** Returns the next connection from `partner`. Waits until one arrives or `signal` aborts. */
   next(partner: string, signal: AbortSignal): Promise<Channel> {
     const waiting = this.#waiting.get(partner);
     this.#waiting.delete(partner);
@@ -52,16 +52,18 @@ export class Calls {
 
 export interface CallingOptions {
   readonly connect: (signal: AbortSignal) => Promise<Channel>;
-  /** Serves a connection on which the partner has begun to pull. */
+  /** Serves a connection on which the partner has started to pull. */
   readonly onChannel: (channel: Channel) => void;
-  /** Waits before the next attempt, after so many that failed; ends early with `signal`. */
+  /**
+   * Waits before the next attempt, given the number of consecutive failures. Must return early when `signal` aborts.
+   */
   readonly pause: (failures: number, signal: AbortSignal) => Promise<unknown>;
   readonly signal: AbortSignal;
 }
 
 /**
- * Keeps one connection to a partner open that the partner can begin to pull on, until `signal` aborts. Never rejects.
- * As soon as it does, there is another one: it may need several.
+ * Keeps one idle connection open for a partner to pull on, until `signal` aborts. As soon as the partner starts to use
+ * it, another one is opened, because the partner may need several. Never rejects.
  */
 export const keepCalling = async ({ connect, onChannel, pause, signal }: CallingOptions): Promise<void> => {
   let failures = 0;
@@ -74,8 +76,8 @@ export const keepCalling = async ({ connect, onChannel, pause, signal }: Calling
 };
 
 /**
- * The channel once the partner has sent its first frame. A connection that breaks before is `lost`, as each one is that
- * was idle for too long; one that the partner ends is `refused`.
+ * Connects, and returns the channel once the partner has sent its first frame. Returns `lost` if the connection fails
+ * or times out before that, and `refused` if the partner closes it.
  */
 const begun = async (
   connect: CallingOptions["connect"],
@@ -92,7 +94,7 @@ const begun = async (
   return first ?? "refused";
 };
 
-/** `channel`, of which the next frame was asked for already. */
+/** Wraps a channel whose next frame has already been requested, so that its first `receive` returns that frame. */
 const withFirst = (first: ReturnType<Channel["receive"]>, channel: Channel): Channel => {
   let next: typeof first | undefined = first;
   const receive: Channel["receive"] = (options) => {
@@ -110,7 +112,11 @@ const withFirst = (first: ReturnType<Channel["receive"]>, channel: Channel): Cha
 };
 
 const notCalled = (partner: string): ProtocolError =>
-  new ProtocolError("timeout", `${partner} has not connected to this node: it does so by itself while it is on`, {
-    blame: "network",
-    retryable: true,
-  });
+  new ProtocolError(
+    "timeout",
+    `${partner} is not connected. It is outbound-only, and will reconnect when it is back online.`,
+    {
+      blame: "network",
+      retryable: true,
+    },
+  );

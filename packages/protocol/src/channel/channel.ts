@@ -1,52 +1,56 @@
 /**
- * A connection to one authenticated partner: whole payloads, in order, in both directions. TLS and the in-memory pair
- * implement it.
+ * A connection to one authenticated partner that carries complete payloads, in order, in both directions. `connectTls`,
+ * `listenTls` and `channelPair` provide implementations.
  *
- * One caller at a time per direction. The channel enforces deadlines, frame limits and authentication: a violation
- * closes it, and both directions reject with that `ProtocolError`.
+ * Only one `send` and one `receive` may be pending at a time. The channel enforces timeouts, frame limits and
+ * authentication. A violation closes the channel, and calls in both directions then reject with the same
+ * `ProtocolError`.
  */
 export interface Channel {
   /** The partner's origin, as configured. */
   readonly partner: string;
   readonly traffic: Traffic;
-  /** The partner's authenticated certificate (DER), if the connection uses any. */
+  /** The partner's authenticated certificate in DER, if the transport uses certificates. */
   readonly peerCertificate?: Uint8Array | undefined;
 
   /**
-   * Sends one frame whose payload is the concatenation of `parts`. Await it before the next call: it resolves when
-   * there is room for another frame. Do not change the bytes before then.
+   * Sends one frame whose payload is the concatenation of `parts`. Resolves when the channel can accept another frame.
+   * Until then, do not call `send` again or modify the bytes.
    */
   send(parts: readonly Uint8Array[]): Promise<void>;
 
-  /** Optional. Sends at once what `send` may hold back to let it leave with further frames. */
+  /** Immediately sends any frames that `send` has buffered in order to batch them. */
   flush?(): void;
 
   /**
-   * The payload of the next frame, owned by the caller; `undefined` after a clean end.
+   * Returns the payload of the next frame, or `undefined` after a clean close. The caller owns the payload.
    *
-   * @param options.idle the partner owes no reply now, so the idle timeout applies instead of the frame timeout.
+   * @param options.idle Set this if no reply is outstanding, to apply the idle timeout instead of the frame timeout.
    */
   receive(options?: { readonly idle?: boolean }): Promise<Uint8Array | undefined>;
 
   /**
-   * Optional. Call it when the partner has announced that it reads compressed payloads; the channel decides which to
-   * compress. A channel with this method reads them itself.
+   * Enables compression, after the partner has announced that it supports it. The channel decides which frames to
+   * compress. A channel that has this method must also decompress received frames.
    *
-   * @param bytesPerSecondMax the bandwidth that the caller holds the connection to.
+   * @param bytesPerSecondMax The bandwidth limit that the caller applies to the connection.
    */
   compress?(bytesPerSecondMax?: number): void;
 
   /**
-   * Returns the payload that contains `bytes` for reuse; its memory may be overwritten. Optional: the garbage collector
-   * frees payloads as well.
+   * Releases the payload that contains `bytes`, so that its memory can be reused. Calling this is optional, because the
+   * garbage collector also frees payloads.
    */
   release?(bytes: Uint8Array): void;
 
-  /** Ends the connection, cleanly unless `reason` is given. Delivers frames already sent first. Never rejects. */
+  /**
+   * Closes the connection after delivering the frames already sent. The close is clean unless `reason` is given. Never
+   * rejects.
+   */
   close(reason?: Error): Promise<void>;
 }
 
-/** Bytes since the channel opened, with frame headers and without TLS overhead. */
+/** The bytes transferred since the channel opened, including frame headers but excluding TLS overhead. */
 export interface Traffic {
   readonly bytesSent: number;
   readonly bytesReceived: number;

@@ -37,17 +37,20 @@ const conversations = (queueFramesMax = 4) => {
 const messageOn = async (channel: Channel) => decodeMessage((await channel.receive()) as Uint8Array, "request", limits);
 
 describe("exchangeHello", () => {
-  test.each([1, 4])("lets both sides send first, even if only %i frame fits into the queue", async (queueFramesMax) => {
-    const { consumer, supplier } = conversations(queueFramesMax);
-    const [theirs, ours] = await Promise.all([
-      exchangeHello(consumer, helloOf(1)),
-      exchangeHello(supplier, helloOf(2)),
-    ]);
-    expect(theirs).toEqual(helloOf(2));
-    expect(ours).toEqual(helloOf(1));
-  });
+  test.each([1, 4])(
+    "exchanges Hello messages without deadlock when the queue capacity is %i",
+    async (queueFramesMax) => {
+      const { consumer, supplier } = conversations(queueFramesMax);
+      const [theirs, ours] = await Promise.all([
+        exchangeHello(consumer, helloOf(1)),
+        exchangeHello(supplier, helloOf(2)),
+      ]);
+      expect(theirs).toEqual(helloOf(2));
+      expect(ours).toEqual(helloOf(1));
+    },
+  );
 
-  test("reports a refused certificate if the partner ends before its first message", async () => {
+  test("reports a refused certificate if the partner closes the connection before its first message", async () => {
     const { consumer, far } = conversations();
     const exchange = exchangeHello(consumer, helloOf(1));
     await far.close();
@@ -55,14 +58,14 @@ describe("exchangeHello", () => {
     await expect(exchange).rejects.toThrow(/repl:\/\/far .*show-replication-certificate.*partner_cert/);
   });
 
-  test("reports a lost connection if it breaks before the partner's first message", async () => {
+  test("reports a lost connection if the connection fails before the partner's first message", async () => {
     const { consumer, far } = conversations();
     const exchange = exchangeHello(consumer, helloOf(1));
     await far.close(new Error("reset"));
     await expect(exchange).rejects.toThrow(code("connection_lost"));
   });
 
-  test("reports any other first message to the partner, and ends the conversation", async () => {
+  test("sends an error and closes the conversation if the first message is not Hello", async () => {
     const { consumer, supplier, far } = conversations();
     const exchange = expect(exchangeHello(consumer, helloOf(1))).rejects.toThrow(code("unexpected_message"));
     await supplier.send({ type: "pong" });
@@ -84,23 +87,23 @@ describe("a conversation", () => {
     expect(await supplier.receive()).toBeUndefined();
   });
 
-  test("throws a partner's error with its code and text, without control characters", async () => {
+  test("throws an error from the partner with its code and message, replacing control characters", async () => {
     const { consumer, supplier } = conversations();
     await supplier.send({ type: "error", code: "shape", message: "bad\u001b[2J\nrow", retryable: true });
     const received = consumer.receive();
     await expect(received).rejects.toThrow(code("peer_error"));
-    await expect(received).rejects.toThrow("the partner reports shape: bad\uFFFD[2J\uFFFDrow");
+    await expect(received).rejects.toThrow("The partner reported shape: bad\uFFFD[2J\uFFFDrow");
     await expect(received).rejects.toMatchObject({ retryable: true, cause: { type: "error", code: "shape" } });
     await expect(consumer.receive()).rejects.toThrow(code("peer_error"));
   });
 
-  test("throws it also for a message that the partner does not wait for any more", async () => {
+  test("throws the partner's last error from send after the partner has closed the connection", async () => {
     const { consumer, supplier } = conversations();
     await supplier.close(new ProtocolError("paused", "not now", { blame: "us" }));
-    await expect(consumer.send({ type: "ping" })).rejects.toThrow("the partner reports paused: not now");
+    await expect(consumer.send({ type: "ping" })).rejects.toThrow("The partner reported paused: not now");
   });
 
-  test("refuses an unexpected message, reports it to the partner, and ends", async () => {
+  test("rejects an unexpected message, reports it to the partner and closes the conversation", async () => {
     const { supplier, near } = conversations();
     await near.send([Uint8Array.of(0x91, 0x10)]);
     await expect(supplier.receive()).rejects.toThrow(code("unexpected_message"));
@@ -109,25 +112,25 @@ describe("a conversation", () => {
     await expect(near.receive()).rejects.toThrow(code("connection_lost"));
   });
 
-  test("refuses a second hello", async () => {
+  test("rejects a second Hello message", async () => {
     const { supplier, near } = conversations();
     await near.send(encodeMessage(helloOf(1)));
     await expect(supplier.receive()).rejects.toThrow(code("unexpected_message"));
   });
 
-  test("reports only the code of an internal error when it closes", async () => {
+  test("sends only the code of an internal error to the partner, not its message", async () => {
     const { supplier, near } = conversations();
     await supplier.close(Object.assign(new Error("/var/secret"), { code: "database_corrupt" }));
     const answer = decodeMessage((await near.receive()) as Uint8Array, "reply", limits);
     expect(answer).toEqual({
       type: "error",
       code: "database_corrupt",
-      message: "the other side could not go on",
+      message: "An internal error occurred. See that node's log for details.",
       retryable: true,
     });
   });
 
-  test("sends no error over a lost connection", async () => {
+  test("does not send an error message when the connection has timed out", async () => {
     const { consumer, far } = conversations();
     await consumer.close(new ProtocolError("timeout", "silent", { blame: "peer" }));
     await expect(far.receive()).rejects.toThrow(code("connection_lost"));

@@ -7,7 +7,7 @@ import { ERROR_CODE_BYTES_MAX } from "../messages/message-bounds.js";
 import { ProtocolError, type ProtocolErrorCode } from "../protocol-error.js";
 import type { Channel, Traffic } from "./channel.js";
 
-/** The consumer sends requests, the supplier replies. */
+/** A node's role in a conversation. The consumer sends requests, and the supplier replies. */
 export type Role = "consumer" | "supplier";
 
 interface RoleMessages {
@@ -15,10 +15,10 @@ interface RoleMessages {
   readonly supplier: { readonly sends: Reply; readonly receives: Request };
 }
 
-/** `serversMax` rises after `Hello` if both sides support larger vectors. */
+/** The limits of a conversation. `serversMax` is raised after `Hello` if both sides support larger version vectors. */
 type ConversationLimits = MessageLimits & Pick<ProtocolLimits, "partedServersMax">;
 
-/** One caller at a time per direction. */
+/** Exchanges typed messages over a channel. Only one `send` and one `receive` may be pending at a time. */
 export interface Conversation<R extends Role> {
   readonly role: R;
   /** The partner's origin, as configured. */
@@ -27,31 +27,47 @@ export interface Conversation<R extends Role> {
   readonly traffic: Traffic;
 
   /**
-   * Resolves when there is room for the next message. Rejects with the errors of `encodeMessage` and `Channel.send`,
-   * and with `peer_error` if the partner sent an `ErrorMessage` before it ended the connection.
+   * Sends a message, and resolves when the channel can accept the next one. Rejects with the errors of `encodeMessage`
+   * and `Channel.send`, or with `peer_error` if the partner sent an `ErrorMessage` before it closed the connection.
    */
   send(message: Hello | RoleMessages[R]["sends"] | ErrorMessage): Promise<void>;
 
   /**
-   * The next message; `undefined` after a clean end.
+   * Returns the next message, or `undefined` after a clean close.
    *
-   * Rejects with the errors of `decodeMessage` and `Channel.receive`, and with `peer_error` if the partner sent an
-   * `ErrorMessage`, which is its `cause`. An invalid message is reported to the partner, and closes the conversation.
+   * Rejects with the errors of `decodeMessage` and `Channel.receive`. If the partner sends an `ErrorMessage`, rejects
+   * with `peer_error` and sets that message as the `cause`. An invalid message is reported to the partner and closes
+   * the conversation.
    *
-   * @param options.idle the partner owes no reply now, so the idle timeout applies instead of the frame timeout.
+   * @param options.idle Set this if no reply is outstanding, to apply the idle timeout instead of the frame timeout.
    */
   receive(options?: { readonly idle?: boolean }): Promise<RoleMessages[R]["receives"] | undefined>;
 
   receiveHello(): Promise<Hello | undefined>;
 
-  /** Returns the memory of the chunk's records for reuse; a later message may overwrite it. */
+  /** Releases the memory of a chunk's records, so that a later message can overwrite it. */
   release(chunk: Chunk): void;
 
-  /** Ends the conversation. Sends `reason` to the partner, unless the connection itself failed. Never rejects. */
+  /**
+   * Closes the conversation, and sends `reason` to the partner unless the connection itself has failed. Never rejects.
+   */
   close(reason?: Error): Promise<void>;
 }
 
-/** Speaks `concordat/1` over `channel`. Reads a message only when asked for one. */
+/**
+ * Opens a `concordat/1` conversation over `channel`. Messages are read only when `receive` is called.
+ *
+ * @example
+ * ```ts
+ * import { channelPair, DEFAULT_LIMITS, openConversation } from "@concordat/protocol";
+ *
+ * const [near, far] = channelPair();
+ * const consumer = openConversation(near, { role: "consumer", limits: DEFAULT_LIMITS });
+ * const supplier = openConversation(far, { role: "supplier", limits: DEFAULT_LIMITS });
+ * await consumer.send({ type: "ping" });
+ * console.log(await supplier.receive()); // { type: 'ping' }
+ * ```
+ */
 export const openConversation = <R extends Role>(
   channel: Channel,
   options: { readonly role: R; readonly limits: ConversationLimits },
@@ -62,9 +78,9 @@ class ChannelConversation<R extends Role> implements Conversation<R> {
   readonly #channel: Channel;
   #limits: ConversationLimits;
   #isSending = false;
-  /** Stays true after a failure. */
+  /** Whether a receive is pending. It stays `true` after a receive has failed. */
   #isReceiving = false;
-  /** Features that this side has announced. */
+  /** The features that this side has announced. */
   #features: readonly string[] = [];
 
   constructor(channel: Channel, role: R, limits: ConversationLimits) {
@@ -91,7 +107,7 @@ class ChannelConversation<R extends Role> implements Conversation<R> {
     this.#isSending = true;
     try {
       const sending = this.#channel.send(parts);
-      // The partner waits for it, and other work of this turn may take longer.
+      // Flush now, because the partner is waiting for `End` and other work in this event loop tick may be slow.
       if (message.type === "end") this.#channel.flush?.();
       await sending;
     } catch (error) {
@@ -102,7 +118,7 @@ class ChannelConversation<R extends Role> implements Conversation<R> {
     }
   }
 
-  /** The partner may have said why it ended the connection. Messages before that have no answer any more. */
+  /** Discards the remaining messages, and throws the error that the partner sent before closing, if there is one. */
   async #throwLastError(): Promise<void> {
     while (!this.#isReceiving && (await this.#next()) !== undefined);
   }
@@ -115,7 +131,7 @@ class ChannelConversation<R extends Role> implements Conversation<R> {
   async receive(options?: { readonly idle?: boolean }): Promise<RoleMessages[R]["receives"] | undefined> {
     const message = await this.#next(options);
     if (message?.type !== "hello") return message as RoleMessages[R]["receives"] | undefined;
-    return this.#refuse(unexpected("the partner sent hello a second time"));
+    return this.#refuse(unexpected("The partner sent a second hello message."));
   }
 
   async receiveHello(): Promise<Hello | undefined> {
@@ -126,7 +142,7 @@ class ChannelConversation<R extends Role> implements Conversation<R> {
       if (message.features.includes(DEFLATE_FEATURE)) this.#channel.compress?.();
     }
     if (message === undefined || message.type === "hello") return message;
-    return this.#refuse(unexpected(`the partner began with ${message.type} in place of hello`));
+    return this.#refuse(unexpected(`Expected hello as the partner's first message, but got ${message.type}.`));
   }
 
   release({ records }: Chunk): void {
@@ -135,7 +151,8 @@ class ChannelConversation<R extends Role> implements Conversation<R> {
 
   async close(reason?: Error): Promise<void> {
     const errorMessage = reason && errorMessageFor(reason);
-    // Do not await: a partner that stops reading must not delay closing. Never send in the middle of another message.
+    // The send is not awaited, so that a partner that stops reading cannot delay the close. It is skipped if another
+    // message is being sent.
     if (errorMessage && !this.#isSending) this.#channel.send(encodeMessage(errorMessage)).catch(() => undefined);
     await this.#channel.close(reason);
   }
@@ -166,7 +183,7 @@ class ChannelConversation<R extends Role> implements Conversation<R> {
   }
 }
 
-/** The connection is gone, or the partner ended it: there is no one to report to. */
+/** These errors mean that the connection is already gone, so they cannot be reported to the partner. */
 const UNREPORTED_CODES: ReadonlySet<ProtocolErrorCode> = new Set([
   "peer_error",
   "connection_lost",
@@ -174,10 +191,15 @@ const UNREPORTED_CODES: ReadonlySet<ProtocolErrorCode> = new Set([
   "timeout",
 ]);
 
-/** Reports a protocol error in full, and only the code of any other error. */
+/** Builds the error message for the partner. Protocol errors are sent in full, and other errors only by their code. */
 const errorMessageFor = (reason: Error): ErrorMessage | undefined => {
   if (!(reason instanceof ProtocolError)) {
-    return { type: "error", code: codeOf(reason), message: "the other side could not go on", retryable: true };
+    return {
+      type: "error",
+      code: codeOf(reason),
+      message: "An internal error occurred. See that node's log for details.",
+      retryable: true,
+    };
   }
   if (UNREPORTED_CODES.has(reason.code)) return undefined;
   return { type: "error", code: reason.code, message: reason.message, retryable: reason.retryable };
@@ -189,13 +211,13 @@ const codeOf = (error: Error): string => {
 };
 
 const peerError = (message: ErrorMessage): ProtocolError =>
-  new ProtocolError("peer_error", `the partner reports ${printable(message.code)}: ${printable(message.message)}`, {
+  new ProtocolError("peer_error", `The partner reported ${printable(message.code)}: ${printable(message.message)}`, {
     blame: "peer",
     retryable: message.retryable,
     cause: message,
   });
 
-/** Removes control characters, which could manipulate logs and terminals. */
+/** Replaces control characters, which could manipulate logs and terminals. */
 const printable = (text: string): string => text.replace(/[\p{Cc}\p{Cf}\u2028\u2029]/gu, "\uFFFD");
 
 const unexpected = (what: string): ProtocolError => new ProtocolError("unexpected_message", what, { blame: "peer" });

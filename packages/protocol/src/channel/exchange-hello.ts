@@ -3,18 +3,18 @@ import { ProtocolError } from "../protocol-error.js";
 import type { Conversation, Role } from "./conversation.js";
 
 /**
- * Sends `hello` and waits for the partner's. Both sides send theirs first, without waiting.
+ * Sends `hello` and returns the partner's `Hello`. Both sides send without waiting for the other.
  *
- * @param receiving the result of `conversation.receiveHello`, if the caller has already called it.
- * @throws ProtocolError `certificate_refused` if the connection ends cleanly before the partner's `Hello`, which is how
- * TLS 1.3 shows a refused certificate; `unexpected_message` if the partner sends another message first.
+ * @param receiving The result of `conversation.receiveHello`, if the caller has already called it.
+ * @throws ProtocolError `certificate_refused` if the connection closes cleanly before the partner's `Hello`, which is
+ * how a rejected certificate appears in TLS 1.3. Throws `unexpected_message` if another message arrives first.
  */
 export const exchangeHello = async (
   conversation: Conversation<Role>,
   hello: Hello,
   receiving: Promise<Hello | undefined> = conversation.receiveHello(),
 ): Promise<Hello> => {
-  // Awaited below. A lost connection rejects both promises.
+  // A lost connection rejects both promises, so mark them as handled. They are awaited below.
   receiving.catch(() => undefined);
   const sending = conversation.send(hello);
   sending.catch(() => undefined);
@@ -27,7 +27,7 @@ export const exchangeHello = async (
 const refused = (partner: string): ProtocolError =>
   new ProtocolError(
     "certificate_refused",
-    `${partner} ended the connection before its first message: it does not accept this node's certificate. ` +
-      "Give it the line that show-replication-certificate prints here, as its partner_cert for this node",
+    `${partner} closed the connection before its first message, because it does not accept this node's certificate. ` +
+      "Run show-replication-certificate on this node, and set the result as partner_cert on the partner.",
     { blame: "peer", retryable: true },
   );

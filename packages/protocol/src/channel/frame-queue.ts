@@ -1,17 +1,19 @@
 import { ProtocolError } from "../protocol-error.js";
 
-/** Frames in transit in one direction. `put` waits while there are too many. */
+/** A bounded queue of the frames in transit in one direction. `put` waits while the queue is full. */
 export class FrameQueue {
   readonly #frames: Uint8Array[] = [];
   #writer: Waiting<void> | undefined;
   #reader: Waiting<Uint8Array | undefined> | undefined;
   #closedToWriter: Error | undefined;
-  /** What the reader gets after the remaining frames. */
+  /** The error or clean close that the reader gets after the remaining frames. */
   #closedToReader: { readonly error: Error | undefined } | undefined;
 
   constructor(private readonly framesMax: number) {}
 
-  /** Resolves when there is room for the next frame. Throws if the frame is not accepted. */
+  /**
+   * Adds a frame, and resolves when the queue can accept another. Throws if the queue is closed or a `put` is pending.
+   */
   put(frame: Uint8Array): Promise<void> {
     if (this.#closedToWriter) throw this.#closedToWriter;
     if (this.#writer) throw twoAtOnce("send");
@@ -42,7 +44,7 @@ export class FrameQueue {
     });
   }
 
-  /** Ends the writer's side. The reader still gets the queued frames, then `readerError` or a clean end. */
+  /** Closes the writing side. The reader still gets the queued frames, followed by `readerError` or a clean close. */
   finish(writerError: Error, readerError: Error | undefined): void {
     this.#closeWriter(writerError);
     if (this.#closedToReader) return;
@@ -52,7 +54,7 @@ export class FrameQueue {
     this.#reader = undefined;
   }
 
-  /** Ends the reader's side and drops queued frames. */
+  /** Closes the reading side and discards the queued frames. */
   abandon(readerError: Error, writerError: Error): void {
     this.#frames.length = 0;
     this.#closedToReader = { error: readerError };
@@ -74,6 +76,10 @@ interface Waiting<T> {
 }
 
 const twoAtOnce = (call: string): ProtocolError =>
-  new ProtocolError("unexpected_message", `${call} while another ${call} waits: one caller at a time`, {
-    blame: "caller",
-  });
+  new ProtocolError(
+    "unexpected_message",
+    `${call}() was called while another ${call}() was pending. Await each call before making the next.`,
+    {
+      blame: "caller",
+    },
+  );

@@ -23,7 +23,7 @@ const codeOf = (run: () => void): string => {
 };
 
 describe("FrameReader", () => {
-  test("finds the same frames wherever the stream is split, read at once or later", () => {
+  test("returns the same frames regardless of how the byte stream is split", () => {
     const payload = fc.oneof(
       fc.uint8Array({ minLength: 1, maxLength: 30 }),
       fc.uint8Array({ minLength: 1000, maxLength: 3000 }),
@@ -57,7 +57,7 @@ describe("FrameReader", () => {
     expect(reader.next()).toEqual(new Uint8Array(5000).fill(1));
   });
 
-  test("reuses the buffer of a released payload, and no other", () => {
+  test("reuses a payload's buffer only after the payload is released", () => {
     const reader = new FrameReader({ frameBytesMax: 300_000 });
     const next = (length: number, byte: number): Uint8Array => {
       reader.push(framed([new Uint8Array(length).fill(byte)]));
@@ -83,7 +83,7 @@ describe("FrameReader", () => {
     expect(Buffer.compare(reader.next() as Uint8Array, Buffer.concat([Uint8Array.of(1), rest]))).toBe(0);
   });
 
-  test("counts pending bytes", () => {
+  test("counts the bytes of frames that have not been returned yet", () => {
     const reader = new FrameReader({ frameBytesMax: 100 });
     reader.push(Uint8Array.of(0, 0));
     expect(reader.pendingBytes).toBe(2);
@@ -95,13 +95,13 @@ describe("FrameReader", () => {
     expect(reader.pendingBytes).toBe(1);
   });
 
-  test("refuses a header over the limit before the payload arrives", () => {
+  test("rejects an oversized frame from its header, before the payload arrives", () => {
     const reader = new FrameReader({ frameBytesMax: 100 });
     reader.push(Uint8Array.of(0, 0, 0));
     expect(codeOf(() => reader.push(Uint8Array.of(101)))).toBe("frame_too_large");
   });
 
-  test("refuses a frame of length 0", () => {
+  test("rejects a frame of length 0", () => {
     const reader = new FrameReader({ frameBytesMax: 100 });
     expect(codeOf(() => reader.push(new Uint8Array(4)))).toBe("frame");
   });
@@ -113,7 +113,7 @@ describe("FrameReader", () => {
     expect(codeOf(() => reader.next())).toBe("frame_too_large");
   });
 
-  test("needs no object for each byte of a slow peer", () => {
+  test("does not allocate an object per byte when a peer sends one byte at a time", () => {
     const bytes = 1_000_000;
     const reader = new FrameReader({ frameBytesMax: bytes });
     reader.push(frameHeader(bytes));
@@ -123,7 +123,7 @@ describe("FrameReader", () => {
     const payload = reader.next();
     expect(payload?.length).toBe(bytes);
     expect(payload?.[999_999]).toBe(999_999 & 0xff);
-    // Includes memory not yet collected: one object per byte would take twice as much.
+    // The measurement includes uncollected garbage. One object per byte would take twice this limit.
     expect(after.heapUsed + after.arrayBuffers - before.heapUsed - before.arrayBuffers).toBeLessThan(60 * bytes);
   });
 });

@@ -1,7 +1,7 @@
 import { ProtocolError } from "../protocol-error.js";
-import { FrameRoom } from "./frame-room.js";
+import { FrameBufferPool } from "./frame-buffer-pool.js";
 
-/** The payload length: unsigned, big-endian. */
+/** The size of the frame header, which holds the payload length as an unsigned big-endian integer. */
 export const FRAME_HEADER_BYTES = 4;
 
 export const frameHeader = (payloadBytes: number): Uint8Array => {
@@ -13,14 +13,14 @@ export const frameHeader = (payloadBytes: number): Uint8Array => {
 /**
  * Splits a byte stream into frame payloads.
  *
- * Memory grows with the received bytes, not with the announced length. Each payload has its own buffer, which is reused
- * after `release`.
+ * Memory use grows with the bytes received, not with the announced length. Each payload has its own buffer, which is
+ * reused after `release`.
  *
- * After an error the frame boundaries are lost: close the connection.
+ * After an error, the frame boundaries are lost and the caller must close the connection.
  */
 export class FrameReader {
   readonly #frameBytesMax: number;
-  readonly #room = new FrameRoom();
+  readonly #pool = new FrameBufferPool();
   readonly #payloads: Uint8Array[] = [];
   readonly #header = new DataView(new ArrayBuffer(FRAME_HEADER_BYTES));
   #headerBytes = 0;
@@ -28,20 +28,20 @@ export class FrameReader {
   #payload: Uint8Array = NOTHING;
   #filledBytes = 0;
   #pendingBytes = 0;
-  /** An invalid header behind the last whole frame. */
+  /** The error for an invalid header that follows the last complete frame. */
   #failure: ProtocolError | undefined;
 
   constructor(options: { readonly frameBytesMax: number }) {
     this.#frameBytesMax = options.frameBytesMax;
   }
 
-  /** Bytes of frames that `next` has not returned yet, with headers. */
+  /** The number of received bytes, including headers, that `next` has not returned yet. */
   get pendingBytes(): number {
     return this.#pendingBytes;
   }
 
   /**
-   * Adds received bytes; keeps no reference to them.
+   * Adds received bytes. The bytes are copied.
    *
    * @throws ProtocolError `frame` or `frame_too_large` if the next frame's header is invalid.
    */
@@ -54,9 +54,9 @@ export class FrameReader {
   }
 
   /**
-   * The payload of the next frame; `undefined` until it is complete.
+   * Returns the payload of the next frame, or `undefined` if the frame is not complete yet.
    *
-   * @throws ProtocolError as `push`.
+   * @throws ProtocolError `frame` or `frame_too_large` if the next frame's header is invalid.
    */
   next(): Uint8Array | undefined {
     const payload = this.#payloads.shift();
@@ -65,9 +65,9 @@ export class FrameReader {
     return payload;
   }
 
-  /** Returns the payload that contains `bytes` for reuse; its memory may be overwritten. */
+  /** Releases the payload that contains `bytes`, so that its memory can be reused. */
   release(bytes: Uint8Array): void {
-    this.#room.giveBack(bytes.buffer);
+    this.#pool.giveBack(bytes.buffer);
   }
 
   #assertFramed(): void {
@@ -82,14 +82,14 @@ export class FrameReader {
   }
 
   #begin(payloadBytes: number): void {
-    if (payloadBytes === 0) this.#failure = new ProtocolError("frame", "frame of length 0", { blame: "peer" });
+    if (payloadBytes === 0) this.#failure = new ProtocolError("frame", "Received an empty frame.", { blame: "peer" });
     else if (payloadBytes > this.#frameBytesMax) this.#failure = frameTooLarge(payloadBytes, this.#frameBytesMax);
     this.#payloadBytes = payloadBytes;
     this.#payload = NOTHING;
     this.#filledBytes = 0;
   }
 
-  /** @returns the number of bytes consumed. */
+  /** Copies bytes into the current payload, and returns the number of bytes consumed. */
   #fill(bytes: Uint8Array, at: number): number {
     if (this.#filledBytes === this.#payload.length) this.#grow();
     const count = Math.min(bytes.length - at, this.#payload.length - this.#filledBytes);
@@ -104,16 +104,20 @@ export class FrameReader {
 
   #grow(): void {
     const full = this.#payload;
-    const wanted = Math.max(ROOM_BYTES_FIRST, 2 * full.length);
-    this.#payload = this.#room.take(Math.min(this.#payloadBytes, wanted));
+    const wanted = Math.max(INITIAL_BUFFER_BYTES, 2 * full.length);
+    this.#payload = this.#pool.take(Math.min(this.#payloadBytes, wanted));
     this.#payload.set(full);
   }
 }
 
 const NOTHING = new Uint8Array(0);
 
-/** Initial buffer size, whatever length the header announces; most payloads fit. */
-const ROOM_BYTES_FIRST = 512 << 10;
+/** The maximum initial buffer size, regardless of the announced length. Most payloads fit into it. */
+const INITIAL_BUFFER_BYTES = 512 << 10;
 
 const frameTooLarge = (payloadBytes: number, frameBytesMax: number): ProtocolError =>
-  new ProtocolError("frame_too_large", `frame of ${payloadBytes} bytes, limit ${frameBytesMax}`, { blame: "peer" });
+  new ProtocolError(
+    "frame_too_large",
+    `Received a frame of ${payloadBytes} bytes, but the limit is ${frameBytesMax}.`,
+    { blame: "peer" },
+  );

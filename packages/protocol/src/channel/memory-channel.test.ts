@@ -4,7 +4,7 @@ import { channelPair } from "./memory-channel.js";
 
 const code = (expected: string) => expect.objectContaining({ code: expected });
 
-/** Whether `promise` settles without further input. */
+/** Returns whether `promise` resolves or rejects without further input. */
 const isSettled = async (promise: Promise<unknown>): Promise<boolean> => {
   let settled = false;
   const note = () => {
@@ -16,7 +16,7 @@ const isSettled = async (promise: Promise<unknown>): Promise<boolean> => {
 };
 
 describe("channelPair", () => {
-  test("carries frames in order, in both directions, as copies", async () => {
+  test("delivers copies of frames in order, in both directions", async () => {
     const [left, right] = channelPair({ partners: ["right", "left"] });
     expect([left.partner, right.partner]).toEqual(["right", "left"]);
     const bytes = Uint8Array.of(1, 2);
@@ -49,7 +49,7 @@ describe("channelPair", () => {
     expect(await right.receive()).toEqual(Uint8Array.of(2));
   });
 
-  test("delivers sent frames before a clean end", async () => {
+  test("delivers sent frames before a clean close", async () => {
     const [left, right] = channelPair();
     await left.send([Uint8Array.of(1)]);
     await left.close();
@@ -60,14 +60,14 @@ describe("channelPair", () => {
     await expect(left.receive()).rejects.toThrow(code("closed"));
   });
 
-  test("ends a waiting receive cleanly", async () => {
+  test("resolves a pending receive with undefined when the other side closes", async () => {
     const [left, right] = channelPair();
     const waiting = right.receive();
     await left.close();
     expect(await waiting).toBeUndefined();
   });
 
-  test("rejects waiting calls when closed with a reason, but delivers sent frames", async () => {
+  test("rejects pending calls when closed with a reason, but delivers sent frames", async () => {
     const [left, right] = channelPair({ queueFramesMax: 1 });
     const reason = new ProtocolError("shape", "broken", { blame: "peer" });
     const outcomes = Promise.allSettled([
@@ -78,7 +78,7 @@ describe("channelPair", () => {
     await left.close(reason);
     const [send, receive, theirs] = await outcomes;
     expect(send).toEqual({ status: "rejected", reason });
-    // The other side's frame had arrived before the end.
+    // The frame reached the other side before the channel was closed.
     expect(receive).toEqual({ status: "fulfilled", value: Uint8Array.of(2) });
     expect(theirs.status).toBe("fulfilled");
     expect(await right.receive()).toEqual(Uint8Array.of(1));
@@ -96,14 +96,14 @@ describe("channelPair", () => {
     await Promise.all([here, there]);
   });
 
-  test("rejects a waiting send when the other side closes", async () => {
+  test("rejects a pending send when the other side closes", async () => {
     const [left, right] = channelPair({ queueFramesMax: 1 });
     const waiting = expect(left.send([Uint8Array.of(1)])).rejects.toThrow(code("connection_lost"));
     await right.close();
     await waiting;
   });
 
-  test("refuses invalid frames, and goes on", async () => {
+  test("rejects an empty or oversized frame and keeps the channel usable", async () => {
     const [left, right] = channelPair({ frameBytesMax: 3 });
     await expect(left.send([])).rejects.toThrow(code("frame"));
     await expect(left.send([new Uint8Array(4)])).rejects.toThrow(code("frame_too_large"));

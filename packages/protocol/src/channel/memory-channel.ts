@@ -6,17 +6,17 @@ import { FRAME_HEADER_BYTES } from "./frame.js";
 import { FrameQueue } from "./frame-queue.js";
 
 export interface ChannelPairOptions {
-  /** What the first and the second channel report as `partner`. */
+  /** The values of `partner` for the first and the second channel. */
   readonly partners?: readonly [string, string];
-  /** Queued frames per direction before `send` waits; at least 1. */
+  /** The number of frames that each direction queues before `send` waits. It must be at least 1. */
   readonly queueFramesMax?: number;
   readonly frameBytesMax?: number;
 }
 
 /**
- * Two connected channels in one process, for replicas in the same process, tests and simulations.
+ * Creates two channels that are connected in memory, for tests, simulations and replicas in the same process.
  *
- * Bytes are copied, as on a network. There are no deadlines.
+ * Payloads are copied, as they would be on a network. The channels have no timeouts.
  */
 export const channelPair = (options: ChannelPairOptions = {}): readonly [Channel, Channel] => {
   const { partners = ["memory://second", "memory://first"], queueFramesMax = 4 } = options;
@@ -65,10 +65,14 @@ class MemoryChannel implements Channel {
   async close(reason?: Error): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    const here = reason ?? new ProtocolError("closed", "the channel was closed on this side", { blame: "caller" });
-    const there = new ProtocolError("connection_lost", `${this.partner}: the other end closed the connection`, {
-      blame: "network",
-    });
+    const here = reason ?? new ProtocolError("closed", "The channel was closed locally.", { blame: "caller" });
+    const there = new ProtocolError(
+      "connection_lost",
+      `The connection to ${this.partner} was closed by the other side.`,
+      {
+        blame: "network",
+      },
+    );
     this.outgoing.finish(here, reason && there);
     this.incoming.abandon(here, there);
   }
@@ -77,9 +81,13 @@ class MemoryChannel implements Channel {
 const copyOf = (parts: readonly Uint8Array[], frameBytesMax: number): Uint8Array => {
   const payload = joinedBytes(parts);
   const { length } = payload;
-  if (length === 0) throw new ProtocolError("frame", "a frame without a payload", { blame: "caller" });
+  if (length === 0) throw new ProtocolError("frame", "Cannot send an empty frame.", { blame: "caller" });
   if (length > frameBytesMax) {
-    throw new ProtocolError("frame_too_large", `frame of ${length} bytes, limit ${frameBytesMax}`, { blame: "caller" });
+    throw new ProtocolError(
+      "frame_too_large",
+      `Cannot send a frame of ${length} bytes, because the limit is ${frameBytesMax}.`,
+      { blame: "caller" },
+    );
   }
   return payload;
 };

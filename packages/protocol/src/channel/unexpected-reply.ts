@@ -1,11 +1,14 @@
 import { ProtocolError } from "../protocol-error.js";
 
 /**
- * The partner has answered a request with a message that is no answer to it, or ended the connection.
+ * Creates the error for a request that got the wrong type of reply, or no reply at all.
  *
- * @param type of the message. @param request like "a pull"
+ * @param type The type of the received message, or `undefined` if the connection was closed.
+ * @param request Describes the request in the error message, such as "a pull".
  */
 export const unexpectedReply = (type: string | undefined, request: string): ProtocolError =>
   type === undefined
-    ? new ProtocolError("connection_lost", "the partner ended the connection without an answer", { blame: "network" })
-    : new ProtocolError("unexpected_message", `the partner answered ${request} with ${type}`, { blame: "peer" });
+    ? new ProtocolError("connection_lost", "The partner closed the connection without replying.", { blame: "network" })
+    : new ProtocolError("unexpected_message", `The partner replied to ${request} with an unexpected ${type} message.`, {
+        blame: "peer",
+      });

@@ -2,9 +2,11 @@ import { type DomainUuid, type ServerUuid, UUID_BYTES, type Uuid, writeUuid } fr
 import { malformed } from "./malformed.js";
 import { hasLoneSurrogate } from "./utf8.js";
 
-/** Results share blocks of this size: a buffer for each record would cost more than its bytes. */
+/**
+ * Results share blocks of this size, because allocating a buffer per record would cost more than writing the record.
+ */
 const BLOCK_BYTES = 64 * 1024;
-/** A token and a 32-bit length. */
+/** The largest header consists of a type byte and a 32-bit length. */
 const HEADER_BYTES_MAX = 5;
 const TWO_TO_THE_32 = 0x1_0000_0000;
 /** Up to this many characters, a loop is faster than calling the encoder. */
@@ -16,9 +18,11 @@ const encoder = new TextEncoder();
 
 let spare: ByteWriter | undefined;
 
-/** Returns the bytes that `write` writes, owned by the caller. The writer is shared: `write` must not keep it. */
+/**
+ * Calls `write` and returns the bytes that it wrote, which the caller owns. `write` must not keep the shared writer.
+ */
 export const writtenBytes = (write: (writer: ByteWriter) => void): Uint8Array => {
-  // Take the shared writer while in use: a getter of a value being encoded may encode another value.
+  // Mark the shared writer as in use, because a getter on the value being encoded may encode another value.
   const writer = spare ?? new ByteWriter();
   spare = undefined;
   try {
@@ -34,7 +38,7 @@ export const writtenBytes = (write: (writer: ByteWriter) => void): Uint8Array =>
 export class ByteWriter {
   #bytes = new Uint8Array(BLOCK_BYTES);
   #view = new DataView(this.#bytes.buffer);
-  /** Start of the current result; earlier bytes belong to callers. */
+  /** The offset at which the current result starts. Earlier bytes have already been returned to callers. */
   #start = 0;
   #at = 0;
 
@@ -44,7 +48,7 @@ export class ByteWriter {
     return taken;
   }
 
-  /** Discards what was written since the last `take`. */
+  /** Discards the bytes written since the last `take`. */
   drop(): void {
     this.#at = this.#start;
   }
@@ -57,21 +61,22 @@ export class ByteWriter {
     this.#byte(value ? 0xc3 : 0xc2);
   }
 
-  /** `value` must be a safe integer. */
+  /** Writes `value`, which must be a safe integer. */
   integer(value: number): void {
     this.#reserve(9);
     if (value >= 0) this.#unsigned(value);
     else this.#negative(value);
   }
 
-  /** Throws `Malformed` unless `value` is an integer from 0 to 2^53 - 1. */
+  /** Writes a non-negative integer. Throws `Malformed` unless `value` is an integer from 0 to 2^53 - 1. */
   count(value: number): void {
-    if (!(Number.isSafeInteger(value) && value >= 0)) malformed(`${value} is not an integer from 0 to 2^53 - 1`);
+    if (!(Number.isSafeInteger(value) && value >= 0))
+      malformed(`expected an integer from 0 to 2^53 - 1, but got ${value}`);
     this.#reserve(9);
     this.#unsigned(value);
   }
 
-  /** `value` must be beyond the safe integers and fit into 64 bits. */
+  /** Writes `value`, which must be outside the safe integer range and fit into 64 bits. */
   bigInteger(value: bigint): void {
     this.#byte(value < 0n ? 0xd3 : 0xcf);
     this.#reserve(8);
@@ -94,10 +99,10 @@ export class ByteWriter {
     this.#header(count, 0x80, 16, undefined, 0xde);
   }
 
-  /** Throws `Malformed` if `text` has a lone surrogate. */
+  /** Writes a string. Throws `Malformed` if it contains a lone surrogate. */
   text(text: string): void {
     if (text.length <= SHORT_TEXT_LENGTH && this.#shortAscii(text)) return;
-    if (hasLoneSurrogate(text)) malformed("text with half of a surrogate pair");
+    if (hasLoneSurrogate(text)) malformed("the string contains a lone surrogate");
     this.#reserve(HEADER_BYTES_MAX + text.length * 3);
     const start = this.#at;
     const content = start + HEADER_BYTES_MAX;
@@ -119,7 +124,7 @@ export class ByteWriter {
     this.#at += UUID_BYTES;
   }
 
-  /** Writes eight bytes of binary, big-endian. */
+  /** Writes a 64-bit integer as eight big-endian bytes of binary. */
   binary64(value: bigint): void {
     this.#header(8, 0, 0, 0xc4, 0xc5);
     this.#reserve(8);
@@ -127,7 +132,7 @@ export class ByteWriter {
     this.#at += 8;
   }
 
-  /** Copies bytes that are MessagePack already. */
+  /** Copies bytes that are already encoded as MessagePack. */
   raw(bytes: Uint8Array, start = 0, end = bytes.length): void {
     const length = end - start;
     this.#reserve(length);
@@ -137,7 +142,7 @@ export class ByteWriter {
     this.#at += length;
   }
 
-  /** Like `raw`, with one byte per character (latin1). */
+  /** Copies already encoded bytes from a Latin-1 string, which has one character per byte. */
   rawLatin1(text: string): void {
     this.#reserve(text.length);
     for (let index = 0; index < text.length; index += 1) this.#bytes[this.#at + index] = text.charCodeAt(index);
@@ -146,7 +151,7 @@ export class ByteWriter {
 
   #shortAscii(text: string): boolean {
     const { length } = text;
-    // Reserve room for the header, too, so that it cannot move the text, written first, to another block.
+    // Reserve space for the header too. The content is written first, and must not be left behind in an old block.
     this.#reserve(HEADER_BYTES_MAX + length);
     const bytes = this.#bytes;
     const content = this.#at + (length < 32 ? 1 : 2);
@@ -160,7 +165,9 @@ export class ByteWriter {
     return true;
   }
 
-  /** Writes a length in its shortest form: in the token, or in 8 (if there is a `code8`), 16 or 32 bits. */
+  /**
+   * Writes a length in its shortest form: inside the type byte, or in 8 bits (if `code8` is given), 16 bits or 32 bits.
+   */
   #header(count: number, fixed: number, fixedBelow: number, code8: number | undefined, code16: number): void {
     this.#reserve(HEADER_BYTES_MAX);
     if (count < fixedBelow) {
@@ -237,7 +244,7 @@ export class ByteWriter {
     if (count > this.#bytes.length - this.#at) this.#move(this.#at - this.#start + count);
   }
 
-  /** Continues in a new block with at least `needed` bytes; large results get a block of their own. */
+  /** Moves the current result to a new block of at least `needed` bytes. Large results get a block of their own. */
   #move(needed: number): void {
     const bytes = new Uint8Array(needed <= BLOCK_BYTES / 4 ? BLOCK_BYTES : 2 * needed);
     bytes.set(this.#bytes.subarray(this.#start, this.#at));

@@ -2,7 +2,8 @@ import { malformed } from "./malformed.js";
 import { isContainer, isMap, isText } from "./token.js";
 
 /**
- * What follows a token: an item of fixed size, a length in bytes, a number of items or pairs, or an unsupported item.
+ * These constants describe the data after a type byte: a fixed-size item, a length in bytes, a count of items, a count
+ * of pairs, or an unsupported item.
  */
 const FIXED = 0;
 const LENGTH = 1;
@@ -11,9 +12,9 @@ const PAIRS = 3;
 const UNKNOWN = 4;
 
 const KIND = new Uint8Array(256);
-/** For `FIXED`, the size of the item with its token; otherwise the size of the number behind the token. */
+/** For `FIXED`, the size of the item including its type byte. Otherwise, the size of the length or count field. */
 const SIZE = new Uint8Array(256).fill(1);
-/** For `FIXED`, the number of nested items. */
+/** For `FIXED`, the number of nested items that follow. */
 const ITEMS = new Uint8Array(256);
 
 const opens = (token: number, kind: number, size: number): void => {
@@ -46,16 +47,17 @@ opens(0xde, PAIRS, 2);
 opens(0xdf, PAIRS, 4);
 
 /**
- * Returns the end of the MessagePack item at `offset`. The item may have any shape and depth, but must end by `end` and
- * contain no extension type. Does not validate texts and numbers: use it for bytes that are validated elsewhere.
+ * Returns the end offset of the MessagePack item at `offset`. Strings and numbers are not validated, so use this only
+ * for bytes that are validated elsewhere.
  *
- * Throws `Malformed`.
+ * Throws `Malformed` if the item extends past `end` or contains an extension type.
  */
 export const itemEnd = (bytes: Uint8Array, offset: number, end: number): number => {
   let at = offset;
   let itemsLeft = 1;
   while (itemsLeft > 0) {
-    if (itemsLeft > end - at) malformed(at < end ? "a count beyond the end" : "cut off", at);
+    if (itemsLeft > end - at)
+      malformed(at < end ? "an element count exceeds the remaining data" : "the data is truncated", at);
     const token = bytes[at] as number;
     const kind = KIND[token] as number;
     const size = SIZE[token] as number;
@@ -65,27 +67,28 @@ export const itemEnd = (bytes: Uint8Array, offset: number, end: number): number 
       itemsLeft += ITEMS[token] as number;
       continue;
     }
-    if (kind === UNKNOWN) malformed(token === 0xc1 ? "the unused code 0xc1" : "an extension type", at);
-    if (size >= end - at) malformed("cut off", at);
+    if (kind === UNKNOWN)
+      malformed(token === 0xc1 ? "the reserved type code 0xc1 is not allowed" : "extension types are not allowed", at);
+    if (size >= end - at) malformed("the data is truncated", at);
     const number = unsigned(bytes, at + 1, size);
     at += 1 + size;
     if (kind === LENGTH) at += number;
     else itemsLeft += kind === PAIRS ? 2 * number : number;
   }
-  if (at > end) malformed("cut off", end);
+  if (at > end) malformed("the data is truncated", end);
   return at;
 };
 
 /**
- * Like `itemEnd`, for message fields that a later version has added. Also checks that map keys are texts and that
- * nesting does not exceed `depthMax`.
+ * Returns the end offset of a message field that a later version has added. In addition to the checks of `itemEnd`, map
+ * keys must be strings and nesting must not exceed `depthMax`.
  */
 export const checkedItemEnd = (bytes: Uint8Array, offset: number, end: number, depthMax: number): number => {
   itemEnd(bytes, offset, end);
   return nestedEnd(bytes, offset, 0, depthMax);
 };
 
-/** Checks only nesting and keys: the caller has checked the bounds. */
+/** Checks the nesting depth and map keys of an item whose bounds the caller has already checked. */
 const nestedEnd = (bytes: Uint8Array, start: number, depth: number, depthMax: number): number => {
   const token = bytes[start] as number;
   const kind = KIND[token] as number;
@@ -93,10 +96,10 @@ const nestedEnd = (bytes: Uint8Array, start: number, depth: number, depthMax: nu
   const number = kind === FIXED ? (ITEMS[token] as number) : unsigned(bytes, start + 1, size);
   const items = kind === LENGTH ? 0 : kind === PAIRS ? 2 * number : number;
   let at = start + size + (kind === FIXED ? 0 : 1) + (kind === LENGTH ? number : 0);
-  if (isContainer(token) && depth >= depthMax) malformed(`nested deeper than ${depthMax}`, start);
+  if (isContainer(token) && depth >= depthMax) malformed(`the value is nested deeper than ${depthMax} levels`, start);
   const hasKeys = isMap(token);
   for (let index = 0; index < items; index += 1) {
-    if (hasKeys && index % 2 === 0 && !isText(bytes[at] as number)) malformed("a map key that is not a text", at);
+    if (hasKeys && index % 2 === 0 && !isText(bytes[at] as number)) malformed("a map key is not a string", at);
     at = nestedEnd(bytes, at, depth + 1, depthMax);
   }
   return at;

@@ -1,12 +1,12 @@
 import { type Blame, ProtocolError } from "../protocol-error.js";
 
-/** Bytes or a value that violate the format. Internal: `shapeError` turns it into a `ProtocolError`. */
+/** An internal error for bytes or values that violate the format. `shapeError` converts it to a `ProtocolError`. */
 export class Malformed extends Error {
   override readonly name = "Malformed";
 
   constructor(
     readonly problem: string,
-    /** Byte offset of the problem, when reading. */
+    /** The byte offset of the problem. It is set only when decoding. */
     readonly offset?: number,
   ) {
     super(problem);
@@ -17,9 +17,9 @@ export function malformed(problem: string, offset?: number): never {
   throw new Malformed(problem, offset);
 }
 
-/** Turns `Malformed` into a `shape` error that names the place; returns any other error unchanged. */
+/** Converts `Malformed` to a `shape` error that includes the location. Any other error is returned unchanged. */
 export const shapeError = (error: unknown, where: () => string, blame: Blame): unknown => {
   if (!(error instanceof Malformed)) return error;
-  const place = error.offset === undefined ? "" : ` at byte ${error.offset}`;
+  const place = error.offset === undefined ? "" : ` (at byte ${error.offset})`;
   return new ProtocolError("shape", `${where()}: ${error.problem}${place}`, { blame });
 };

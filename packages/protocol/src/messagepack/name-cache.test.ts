@@ -8,13 +8,13 @@ const decoded = (text: string): string => {
   return decodeName(bytes, 1, bytes.length - 1);
 };
 
-test("more names than the cache holds decode correctly", () => {
+test("decodes names correctly when there are more than the cache can hold", () => {
   for (let round = 0; round < 3; round += 1) {
     for (let index = 0; index < 5_000; index += 1) expect(decoded(`name${index}`)).toBe(`name${index}`);
   }
 });
 
-test("a name is not confused with another whose characters equal its bytes", () => {
+test("does not confuse a name with another whose character codes equal its UTF-8 bytes", () => {
   let met = 0;
   for (let index = 0; index < 40_000; index += 1) {
     const name = `${index % 20}${String.fromCharCode(0x80 + (index % 1_900))}`;
@@ -24,7 +24,10 @@ test("a name is not confused with another whose characters equal its bytes", () 
   expect(met).toBe(40_000);
 });
 
-test.each(["", "x".repeat(32), "x".repeat(33), "\uFEFFbom", "Ωmega", "__proto__"])("%j", (name) => {
-  expect(decoded(name)).toBe(name);
-  expect(decoded(name)).toBe(name);
-});
+test.each(["", "x".repeat(32), "x".repeat(33), "\uFEFFbom", "Ωmega", "__proto__"])(
+  "decodes the name %j correctly before and after it is cached",
+  (name) => {
+    expect(decoded(name)).toBe(name);
+    expect(decoded(name)).toBe(name);
+  },
+);

@@ -1,16 +1,16 @@
 import { decodeText } from "./utf8.js";
 
-/** A power of two, because a mask selects the slot. */
+/** The cache size must be a power of two, because a bit mask selects the slot. */
 const SLOTS = 1024;
 const CACHED_BYTES_MAX = 32;
 
 /**
- * Caches up to 1,024 recently decoded short names. The entries of a database share a few names: each is then one string
- * in memory, whose hash every map already knows. Without the cache, a pull takes a tenth longer.
+ * Caches up to 1,024 recently decoded short names. The entries of a database share a few names, so each name becomes a
+ * single string whose hash is already computed. Without this cache, a pull takes 10% longer.
  */
 const names: string[] = new Array<string>(SLOTS).fill("");
 
-/** Like `decodeText`, for texts that recur often. */
+/** Decodes UTF-8 like `decodeText`, with a cache for strings that occur often. */
 export const decodeName = (bytes: Uint8Array, start: number, end: number): string => {
   if (end - start > CACHED_BYTES_MAX) return decodeText(bytes, start, end);
   const slot = slotOf(bytes, start, end);
@@ -27,7 +27,7 @@ const slotOf = (bytes: Uint8Array, start: number, end: number): number => {
   return (hash ^ (hash >>> 16)) & (SLOTS - 1);
 };
 
-/** Whether the bytes are `text`, in ASCII only. */
+/** Returns whether `text` is ASCII and equals the given bytes. */
 const isAscii = (text: string, bytes: Uint8Array, start: number, end: number): boolean => {
   if (text.length !== end - start) return false;
   for (let index = 0; index < text.length; index += 1) {

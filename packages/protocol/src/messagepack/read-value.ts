@@ -9,7 +9,7 @@ import type { WireReader } from "./wire-reader.js";
  */
 export const NULL_BYTES = Uint8Array.of(0x74, 0x23, 0x4e, 0x98, 0xaf, 0xe7, 0x49, 0x8f);
 
-/** Reads a value that `scanValue` has accepted, which also limited the depth of the recursion. */
+/** Reads a value that `scanValue` has accepted. That check also bounds the depth of the recursion here. */
 export const takeValue = (reader: WireReader): Value => {
   const token = reader.peek();
   if (token < 0x80 || (token >= 0xcc && token <= 0xce)) return reader.integer();
@@ -25,7 +25,7 @@ export const takeValue = (reader: WireReader): Value => {
   return readWideNumber(reader, token);
 };
 
-/** The type names no null, so that programs compile as they did before there was any. */
+/** Reads binary data or null. The `Value` type omits null, so that existing applications still compile. */
 const readBytes = (reader: WireReader): Value => {
   const start = reader.binary();
   if (compareSpans(reader.bytes, start, reader.at, 0, NULL_BYTES.length, NULL_BYTES) === 0)
@@ -57,7 +57,7 @@ const readKey = (reader: WireReader): string => {
   return decodeName(reader.bytes, start, reader.at);
 };
 
-/** Assigning `__proto__` would set the prototype instead of a property. */
+/** Sets an own property. A plain assignment to `__proto__` would change the prototype instead. */
 const setOwn = (object: Record<string, Value>, key: string, value: Value): void => {
   if (key !== "__proto__") object[key] = value;
   else Object.defineProperty(object, key, { value, enumerable: true, configurable: true, writable: true });
@@ -83,7 +83,7 @@ const readWideNumber = (reader: WireReader, token: number): number | bigint => {
   }
 };
 
-/** Size of each number type with its token. */
+/** The encoded size of each number type, including its type byte. */
 const WIDE_BYTES = new Map([
   [0xcb, 9],
   [0xcf, 9],

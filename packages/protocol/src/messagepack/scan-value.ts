@@ -4,16 +4,18 @@ import { compareSpans } from "./utf8.js";
 import type { WireReader } from "./wire-reader.js";
 
 /**
- * Limits the arrays and maps in one value, nested ones included. An empty map takes 1 byte on the wire and some 60 in
- * memory, so a limit on bytes is not enough. A 4 MiB list of coordinate pairs has fewer.
+ * The maximum number of arrays and maps in one value, including nested ones. A limit on bytes is not enough, because an
+ * empty map takes 1 byte on the wire but about 60 in memory.
  */
 export const VALUE_CONTAINERS_MAX = 262_144;
 
-/** For each open array or map, by depth: the number of values still to come, and the range of a map's previous key. */
+/**
+ * The scanner's stack. For each open array or map, it holds the number of remaining values and the previous map key.
+ */
 const valuesLeft: number[] = [];
 const keyStart: number[] = [];
 const keyEnd: number[] = [];
-/** Values of `keyStart` without a previous key. */
+/** Special values of `keyStart` for containers that have no previous key. */
 const NO_KEY_YET = -1;
 const IS_ARRAY = -2;
 
@@ -37,12 +39,13 @@ const scanContainer = (reader: WireReader, depthMax: number): void => {
   for (;;) {
     const token = reader.peek();
     if (isContainer(token)) {
-      if (depth >= depthMax) malformed(`nested deeper than ${depthMax}`, reader.at);
+      if (depth >= depthMax) malformed(`the value is nested deeper than ${depthMax} levels`, reader.at);
       containers += 1;
-      if (containers > VALUE_CONTAINERS_MAX) malformed(`more than ${VALUE_CONTAINERS_MAX} arrays and maps`, reader.at);
+      if (containers > VALUE_CONTAINERS_MAX)
+        malformed(`the value contains more than ${VALUE_CONTAINERS_MAX} arrays and maps`, reader.at);
       const count = isMap(token) ? reader.map() : reader.array();
       depth += 1;
-      // Count one more: the step below is the same for opening a container and for finishing a value in it.
+      // Add one, because the decrement below also runs right after a container is opened.
       valuesLeft[depth] = count + 1;
       keyStart[depth] = isMap(token) ? NO_KEY_YET : IS_ARRAY;
     } else {
@@ -54,7 +57,7 @@ const scanContainer = (reader: WireReader, depthMax: number): void => {
   }
 };
 
-/** Returns the depth after an item at `depth` has ended, with every array and map that it completes. */
+/** Finishes an item at `depth`, closes every array and map that the item completes, and returns the new depth. */
 const depthAfterItem = (valuesLeft: number[], depth: number): number => {
   let open = depth;
   while (open > 0) {
@@ -70,13 +73,13 @@ const scanKey = (reader: WireReader, depth: number): void => {
   const start = reader.text();
   const before = keyStart[depth] as number;
   if (before !== NO_KEY_YET && compareSpans(reader.bytes, before, keyEnd[depth] as number, start, reader.at) >= 0) {
-    malformed("map keys out of order, or twice the same", start);
+    malformed("map keys are out of order or duplicated", start);
   }
   keyStart[depth] = start;
   keyEnd[depth] = reader.at;
 };
 
-/** Checks the item that starts with `token`, which is no array or map. */
+/** Checks the item that starts with `token`, which must not be an array or a map. */
 export const scanScalar = (reader: WireReader, token: number): void => {
   if (token < 0x80 || token >= 0xe0 || token === 0xc2 || token === 0xc3) {
     reader.at += 1;
@@ -91,14 +94,14 @@ export const scanScalar = (reader: WireReader, token: number): void => {
   } else if (token >= 0xcf && token <= 0xd3) {
     scanWideOrNegative(reader, token);
   } else {
-    malformed(FORBIDDEN.get(token) ?? "an extension type", reader.at);
+    malformed(FORBIDDEN.get(token) ?? "extension types are not allowed", reader.at);
   }
 };
 
 const FORBIDDEN = new Map([
-  [0xc0, "nil: there is no null"],
-  [0xc1, "the unused code 0xc1"],
-  [0xca, "a number in 32 bits of floating point"],
+  [0xc0, "nil is not allowed as a value"],
+  [0xc1, "the reserved type code 0xc1 is not allowed"],
+  [0xca, "32-bit floating-point numbers are not allowed"],
 ]);
 
 const scanFloat64 = (reader: WireReader): void => {
@@ -107,8 +110,8 @@ const scanFloat64 = (reader: WireReader): void => {
   float.setUint32(0, reader.unsigned(4));
   float.setUint32(4, reader.unsigned(4));
   const value = float.getFloat64(0);
-  if (!Number.isFinite(value)) malformed("a number that is not finite", start);
-  if (Number.isSafeInteger(value)) malformed("an integer in floating point", start);
+  if (!Number.isFinite(value)) malformed("a number is not finite", start);
+  if (Number.isSafeInteger(value)) malformed("an integer is encoded as floating point", start);
 };
 
 const scanWideOrNegative = (reader: WireReader, token: number): void => {
@@ -118,7 +121,7 @@ const scanWideOrNegative = (reader: WireReader, token: number): void => {
     case 0xcf: {
       const high = reader.unsigned(4);
       reader.unsigned(4);
-      if (high === 0) malformed("not in its shortest form", start);
+      if (high === 0) malformed("an integer is not in its shortest form", start);
       return;
     }
     case 0xd0:
@@ -133,17 +136,17 @@ const scanWideOrNegative = (reader: WireReader, token: number): void => {
     default: {
       const high = reader.unsigned(4);
       const low = reader.unsigned(4);
-      if (high === 0xffff_ffff && low >= 0x8000_0000) malformed("not in its shortest form", start);
-      if (high < 0x8000_0000) malformed("an integer of 0 or more in a signed form", start);
+      if (high === 0xffff_ffff && low >= 0x8000_0000) malformed("an integer is not in its shortest form", start);
+      if (high < 0x8000_0000) malformed("a non-negative integer uses a signed encoding", start);
     }
   }
 };
 
 /**
- * `value` is two's complement, read as unsigned. It is negative from `least` on, and fits a shorter form from `short`
- * on.
+ * Checks a two's complement integer that was read as unsigned. Values below `least` are not negative, and values of
+ * `short` or more fit into a shorter encoding.
  */
 const requireNegative = (value: number, least: number, short: number, start: number): void => {
-  if (value < least) malformed("an integer of 0 or more in a signed form", start);
-  if (value >= short) malformed("not in its shortest form", start);
+  if (value < least) malformed("a non-negative integer uses a signed encoding", start);
+  if (value >= short) malformed("an integer is not in its shortest form", start);
 };

@@ -1,6 +1,6 @@
 /**
- * Compares by UTF-8 bytes. The operator `<` compares UTF-16 code units, which differs for surrogates and characters
- * from U+E000 on.
+ * Compares two strings by their UTF-8 bytes. The `<` operator compares UTF-16 code units, which gives a different order
+ * for surrogates and for characters from U+E000.
  */
 export const compareUtf8 = (left: string, right: string): number => {
   const length = Math.min(left.length, right.length);
@@ -11,15 +11,13 @@ export const compareUtf8 = (left: string, right: string): number => {
   return left.length - right.length;
 };
 
-/** Moves surrogates, which encode U+10000 and beyond, behind U+FFFF. */
+/** Ranks a UTF-16 code unit so that surrogates, which encode U+10000 and above, sort after U+FFFF. */
 const rankOfUnit = (unit: number): number => {
   if (unit < 0xd800) return unit;
   return unit < 0xe000 ? unit + 0x2000 : unit - 0x800;
 };
 
-/**
- * Compares the bytes from `left` to `leftEnd` with those from `right` to `rightEnd`, which lie in `others` if given.
- */
+/** Compares two byte ranges lexicographically. The second range is in `others`, which defaults to `bytes`. */
 export const compareSpans = (
   bytes: Uint8Array,
   left: number,
@@ -36,7 +34,7 @@ export const compareSpans = (
   return leftEnd - left - (rightEnd - right);
 };
 
-/** RFC 3629: no surrogates, no overlong forms. */
+/** Returns whether the bytes are valid UTF-8 (RFC 3629), which excludes surrogates and overlong forms. */
 export const isWellFormedUtf8 = (bytes: Uint8Array, start: number, end: number): boolean => {
   let at = start;
   while (at < end) {
@@ -51,7 +49,7 @@ export const isWellFormedUtf8 = (bytes: Uint8Array, start: number, end: number):
   return true;
 };
 
-/** Skips ASCII four bytes at a time, and may stop up to three bytes early. Most texts are all ASCII. */
+/** Skips ASCII four bytes at a time, because most strings are pure ASCII. It may stop up to three bytes early. */
 const asciiEnd = (bytes: Uint8Array, start: number, end: number): number => {
   let at = start;
   for (; at + 4 <= end; at += 4) {
@@ -62,7 +60,7 @@ const asciiEnd = (bytes: Uint8Array, start: number, end: number): number => {
   return at;
 };
 
-/** Length of the well-formed multi-byte sequence at `at`; 0 if there is none. */
+/** Returns the length of the multi-byte sequence at `at`, or 0 if the sequence is invalid. */
 const lengthOfSequence = (bytes: Uint8Array, at: number, end: number): number => {
   const first = bytes[at] as number;
   if (first < 0xc2 || first > 0xf4) return 0;
@@ -77,10 +75,10 @@ const lengthOfSequence = (bytes: Uint8Array, at: number, end: number): number =>
   return length;
 };
 
-/** Keep a leading U+FEFF: it is a character of the text. */
+/** This decoder keeps a leading U+FEFF, because that character is part of the string. */
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
-/** In Node.js, these methods of `Buffer` take a fraction of the decoder's time. */
+/** In Node.js, these `Buffer` methods are several times faster than `TextDecoder`. */
 const { latin1Slice, utf8Slice } =
   (globalThis as { readonly Buffer?: { readonly prototype: Slicing } }).Buffer?.prototype ?? {};
 
@@ -94,7 +92,7 @@ type Slice = (this: Uint8Array, start: number, end: number) => string;
 const encoder = new TextEncoder();
 const { Buffer: NodeBuffer } = globalThis as { readonly Buffer?: { from(text: string): Uint8Array } };
 
-/** The bytes may share their `ArrayBuffer` with others: on Node.js, that takes a fraction of the time. */
+/** Encodes a string as UTF-8. On Node.js, the result may share a pooled `ArrayBuffer`, which is much faster. */
 export const encodeText: (text: string) => Uint8Array = NodeBuffer
   ? (text) => NodeBuffer.from(text)
   : (text) => encoder.encode(text);
@@ -104,13 +102,13 @@ export const decodeText: (bytes: Uint8Array, start: number, end: number) => stri
   ? (bytes, start, end) => utf8Slice.call(bytes, start, end)
   : (bytes, start, end) => decoder.decode(bytes.subarray(start, end));
 
-/** Like `decodeText`, of the bytes that `view` shows from their start. Takes a third less time for ASCII. */
+/** Decodes UTF-8 like `decodeText`, but a third faster for ASCII. `view` must cover the same memory as `bytes`. */
 export const decodeSeen: (view: DataView, bytes: Uint8Array, start: number, end: number) => string = latin1Slice
   ? (view, bytes, start, end) =>
       isAscii(view, start, end) ? latin1Slice.call(bytes, start, end) : decodeText(bytes, start, end)
   : (_, bytes, start, end) => decodeText(bytes, start, end);
 
-/** Reads sixteen bytes at a time, then four. */
+/** Returns whether a byte range is pure ASCII, checking sixteen bytes at a time where possible. */
 export const isAscii = (view: DataView, start: number, end: number): boolean => {
   let bits = 0;
   let at = start;
@@ -121,5 +119,5 @@ export const isAscii = (view: DataView, start: number, end: number): boolean => 
   return (bits & 0x80808080) === 0;
 };
 
-/** A lone surrogate has no UTF-8 encoding. */
+/** Returns whether a string contains a lone surrogate, which cannot be encoded as UTF-8. */
 export const hasLoneSurrogate = (text: string): boolean => /\p{Surrogate}/u.test(text);

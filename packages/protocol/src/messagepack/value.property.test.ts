@@ -9,12 +9,12 @@ import { mutated, seededRandom } from "../testing/mutate.js";
 import { compareUtf8 } from "./utf8.js";
 import { decodeValue, encodeValue, readValue } from "./value.js";
 
-/** Converts bigints in the safe range to numbers: both are the same value. */
-const settled = (value: Value): Value => {
+/** Converts bigints in the safe integer range to numbers, because both represent the same value. */
+const normalized = (value: Value): Value => {
   if (typeof value === "bigint") return Number.isSafeInteger(Number(value)) ? Number(value) : value;
-  if (Array.isArray(value)) return value.map(settled);
+  if (Array.isArray(value)) return value.map(normalized);
   if (typeof value !== "object" || value instanceof Uint8Array) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, settled(inner)]));
+  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, normalized(inner)]));
 };
 
 /** Rebuilds the value with object keys in another order. */
@@ -26,35 +26,37 @@ const shuffled = (value: Value): Value => {
 };
 
 describe("a value", () => {
-  test("decodes to what was encoded", () => {
+  test("round-trips any value through encodeValue and decodeValue", () => {
     fc.assert(
-      fc.property(arbitraryValue, (value) => isDeepStrictEqual(decodeValue(encodeValue(value)), settled(value))),
+      fc.property(arbitraryValue, (value) => isDeepStrictEqual(decodeValue(encodeValue(value)), normalized(value))),
     );
   });
 
-  test("reads the same without validation", () => {
-    fc.assert(fc.property(arbitraryValue, (value) => isDeepStrictEqual(readValue(encodeValue(value)), settled(value))));
+  test("returns the same value from readValue, which skips validation", () => {
+    fc.assert(
+      fc.property(arbitraryValue, (value) => isDeepStrictEqual(readValue(encodeValue(value)), normalized(value))),
+    );
   });
 
-  test("has one encoding, whatever the order of its keys and the type of its integers", () => {
+  test("encodes a value identically regardless of key order and integer type", () => {
     fc.assert(
       fc.property(arbitraryValue, (value) => {
         const bytes = encodeValue(value);
-        return sameBytes(encodeValue(shuffled(value)), bytes) && sameBytes(encodeValue(settled(value)), bytes);
+        return sameBytes(encodeValue(shuffled(value)), bytes) && sameBytes(encodeValue(normalized(value)), bytes);
       }),
     );
   });
 
-  test("is readable by another MessagePack decoder", () => {
+  test("produces bytes that an independent MessagePack decoder can read", () => {
     const other = new Unpackr({ useRecords: false, mapsAsObjects: false, copyBuffers: true });
     fc.assert(
       fc.property(arbitraryValue, (value) =>
-        isDeepStrictEqual(plain(other.unpack(encodeValue(value))), settled(value)),
+        isDeepStrictEqual(plain(other.unpack(encodeValue(value))), normalized(value)),
       ),
     );
   });
 
-  test("is accepted only in its canonical encoding, when its bytes are damaged", () => {
+  test("accepts a corrupted value only if its bytes are still a canonical encoding", () => {
     let accepted = 0;
     fc.assert(
       fc.property(arbitraryValue, fc.integer(), (value, seed) => {
@@ -66,7 +68,7 @@ describe("a value", () => {
     expect(accepted).toBeGreaterThan(1_000);
   });
 
-  test("is accepted only in its canonical encoding, when its bytes are random", () => {
+  test("accepts random bytes only if they are the canonical encoding of a value", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 12 }), (bytes) => {
         checkBytes(bytes);
@@ -75,7 +77,7 @@ describe("a value", () => {
   });
 });
 
-/** @returns 1 if `bytes` were accepted. */
+/** Checks that accepted bytes encode back to themselves. Returns 1 if `bytes` were accepted, and 0 otherwise. */
 const checkBytes = (bytes: Uint8Array): number => {
   let value: Value;
   try {
@@ -95,7 +97,7 @@ const plain = (value: unknown): unknown => {
   return value instanceof Map ? Object.fromEntries([...value].map(([key, inner]) => [key, plain(inner)])) : value;
 };
 
-test("compareUtf8 sorts texts by their UTF-8 bytes", () => {
+test("compareUtf8 sorts strings by their UTF-8 bytes", () => {
   const text = fc.string({
     unit: fc.constantFrom("a", "b", "é", "\uD7FF", "\uE000", "\uFFFF", "𐀀", "\u{10FFFF}"),
     maxLength: 5,

@@ -28,12 +28,12 @@ describe("canonical encoding", () => {
     ["a number that would fit 32-bit floating point", 0.5, "cb3fe0000000000000"],
     ["keys sorted by their bytes, not by UTF-16 units", { 𐀀: 1, "\uE000": 2 }, "82a3ee808002a4f090808001"],
     ["keys that look like indexes, which objects list first", { 10: 1, 9: 2, "!": 3 }, "83a12103a2313001a13902"],
-  ])("%s", (_, value, hex) => {
+  ])("uses the canonical encoding: %s", (_, value, hex) => {
     expect(hexOf(value)).toBe(hex);
     expect(hexOf(decodeValue(fromHex(hex)))).toBe(hex);
   });
 
-  test.each([15, 16, 31, 32, 255, 256, 65_535, 65_536])("lengths of %i use the shortest header", (length) => {
+  test.each([15, 16, 31, 32, 255, 256, 65_535, 65_536])("uses the shortest header for a length of %i", (length) => {
     const text = "x".repeat(length);
     const bytes = new Uint8Array(length).fill(1);
     const array = new Array<number>(length).fill(0);
@@ -45,7 +45,7 @@ describe("canonical encoding", () => {
     expect(encodeValue("é".repeat(length)).length).toBe(encodeValue("xx".repeat(length)).length);
   });
 
-  test("a Buffer encodes as bytes, and decoded bytes are a copy", () => {
+  test("encodes a Buffer as binary, and decodes binary into a copy", () => {
     const encoded = encodeValue(Buffer.from([1, 2, 3]));
     const decoded = decodeValue(Buffer.from(encoded)) as Uint8Array;
     encoded.fill(0);
@@ -53,12 +53,12 @@ describe("canonical encoding", () => {
     expect(decoded.constructor).toBe(Uint8Array);
   });
 
-  test("a byte order mark is part of the text", () => {
+  test("preserves a byte order mark at the start of a string", () => {
     const text = `\uFEFF${"é".repeat(200)}`;
     expect(decodeValue(encodeValue(text))).toBe(text);
   });
 
-  test("a key __proto__ changes no prototype", () => {
+  test("decodes a __proto__ key as an own property without changing the prototype", () => {
     const bytes = encodeValue(JSON.parse('{"__proto__": {"polluted": true}, "a": 1}') as Value);
     const decoded = decodeValue(bytes) as Record<string, Value>;
     expect(Object.keys(decoded)).toEqual(["__proto__", "a"]);
@@ -67,13 +67,13 @@ describe("canonical encoding", () => {
     expect(encodeValue(decoded)).toEqual(bytes);
   });
 
-  test("leaves out what is undefined in an object, as JSON does", () => {
+  test("omits object properties that are undefined, as JSON does", () => {
     expect(encodeValue({ a: 1, b: undefined, c: [{ d: undefined }] } as object as Value)).toEqual(
       encodeValue({ a: 1, c: [{}] }),
     );
   });
 
-  test("a getter may encode another value meanwhile", () => {
+  test("allows a getter to encode another value during encoding", () => {
     const value = {
       get a(): string {
         return Buffer.from(encodeValue("inner")).toString("hex");
@@ -84,7 +84,7 @@ describe("canonical encoding", () => {
   });
 });
 
-describe("encodeValue refuses", () => {
+describe("encodeValue with invalid input", () => {
   test.each<[unknown, string]>([
     [undefined, "attributes: undefined"],
     [{ tags: ["a", "b", "c", undefined] }, "attributes.tags[3]: undefined"],
@@ -92,27 +92,27 @@ describe("encodeValue refuses", () => {
     [[Number.POSITIVE_INFINITY], "attributes[0]: Infinity"],
     [[1, 2n ** 64n], "attributes[1]: 18446744073709551616"],
     [[-(2n ** 63n) - 1n], "attributes[0]: -9223372036854775809"],
-    ["half \uD800 pair", "attributes: text with half of a surrogate pair"],
-    [{ ok: 1, "\uDC00": 1 }, "attributes.\uDC00: text with half of a surrogate pair"],
-    [{ ok: [[], {}], when: new Date(0) }, "attributes.when: Date is not a value"],
-    [[new Map()], "attributes[0]: Map is not a value"],
-    [[new Uint16Array(2)], "attributes[0]: Uint16Array is not a value"],
-    [[() => 1], "attributes[0]: function is not a value"],
-    [[Symbol("s")], "attributes[0]: symbol is not a value"],
-    [new Array(2), "attributes[0]: undefined is not a value"],
-  ])("%o", (value, message) => {
+    ["half \uD800 pair", "attributes: the string contains a lone surrogate"],
+    [{ ok: 1, "\uDC00": 1 }, "attributes.\uDC00: the string contains a lone surrogate"],
+    [{ ok: [[], {}], when: new Date(0) }, "attributes.when: Date cannot be stored"],
+    [[new Map()], "attributes[0]: Map cannot be stored"],
+    [[new Uint16Array(2)], "attributes[0]: Uint16Array cannot be stored"],
+    [[() => 1], "attributes[0]: function cannot be stored"],
+    [[Symbol("s")], "attributes[0]: symbol cannot be stored"],
+    [new Array(2), "attributes[0]: undefined cannot be stored"],
+  ])("rejects the unsupported value %o", (value, message) => {
     const error = errorOf(() => encodeValue(value as Value, "attributes"));
     expect(error).toMatchObject({ code: "shape", blame: "caller" });
     expect(error.message).toContain(message);
   });
 
-  test("a value that contains itself", () => {
+  test("rejects a value that contains itself", () => {
     const cycle: Value[] = [];
     cycle.push(cycle);
     expect(errorOf(() => encodeValue(cycle)).message).toContain("nested deeper than 16");
   });
 
-  test("too many arrays in one value", () => {
+  test("rejects a value that contains too many arrays", () => {
     const error = errorOf(() => encodeValue(new Array<Value>(262_144).fill([])));
     expect(error.message).toContain("262144 arrays");
   });
@@ -132,8 +132,8 @@ test("nesting is limited to the same depth when encoding and decoding", () => {
   expect(decodeValue(encodeValue(nested(40), "value", 40), 40)).toEqual(nested(40));
 });
 
-/** From attackers, or from encoders that are not canonical. */
-describe("decodeValue refuses", () => {
+/** These inputs could come from an attacker or from a non-canonical encoder. */
+describe("decodeValue with invalid input", () => {
   test.each([
     ["nothing", ""],
     ["nil", "c0"],
@@ -160,7 +160,7 @@ describe("decodeValue refuses", () => {
     ["200 in signed 16 bits", "d100c8"],
     ["2^40 in signed 64 bits", "d30000010000000000"],
     ["a short text with a long header", "d90161"],
-    ["a text of 40 bytes with a 16-bit header", `da0028${"61".repeat(40)}`],
+    ["a string of 40 bytes with a 16-bit header", `da0028${"61".repeat(40)}`],
     ["short binary with a 16-bit header", "c5000100"],
     ["a short array with a 16-bit header", "dc000101"],
     ["a short map with a 16-bit header", "de0001a16101"],
@@ -170,41 +170,41 @@ describe("decodeValue refuses", () => {
     ["a key twice", "82a16101a16102"],
     ['1 and "1" as keys', "820101a13102"],
     ["a byte left over", "0101"],
-    ["cut off in a text", "a361"],
-    ["cut off in an array", "9201"],
-    ["cut off in a map, after a key", "81a161"],
-    ["cut off in a number", "cd01"],
+    ["truncated in a string", "a361"],
+    ["truncated in an array", "9201"],
+    ["truncated in a map, after a key", "81a161"],
+    ["truncated in a number", "cd01"],
     ["an overlong UTF-8 form", "a2c0af"],
     ["a surrogate in UTF-8", "a3eda080"],
     ["beyond U+10FFFF", "a4f4908080"],
     ["a continuation byte alone", "a180"],
-    ["UTF-8 cut off at the end of a text", "a1c3"],
+    ["UTF-8 cut off at the end of a string", "a1c3"],
     ["an array that claims 4 billion elements", "ddffffffff"],
     ["a map that claims 4 billion keys", "dfffffffff"],
-    ["a text that claims 4 GiB", "dbffffffff61"],
+    ["a string that claims 4 GiB", "dbffffffff61"],
     ["binary that claims 4 GiB", "c6ffffffff00"],
     ["a map of more keys than bytes", "8fa16101"],
-  ])("%s", (_, hex) => {
+  ])("rejects an invalid encoding: %s", (_, hex) => {
     expect(errorOf(() => decodeValue(fromHex(hex)))).toMatchObject({ code: "shape", blame: "peer" });
   });
 
-  test("72 KiB of nested arrays at little cost", () => {
+  test("rejects 72 KiB of nested arrays without decoding them", () => {
     const bomb = new Uint8Array(72 * 1024).fill(0x91);
     expect(errorOf(() => decodeValue(bomb)).message).toContain("nested deeper than 16");
-    expect(errorOf(() => decodeValue(bomb, 1_000_000)).message).toContain("beyond the end");
+    expect(errorOf(() => decodeValue(bomb, 1_000_000)).message).toContain("exceeds the remaining data");
   });
 
-  test("a million empty maps without building them", () => {
+  test("rejects a million empty maps without allocating them", () => {
     const bomb = new Uint8Array(5 + 1_000_000).fill(0x80);
     bomb.set([0xdd, 0x00, 0x0f, 0x42, 0x40]);
     expect(errorOf(() => decodeValue(bomb)).message).toContain("more than 262144 arrays and maps");
   });
 
-  test("an extra byte after 16 MiB, with a short message", () => {
+  test("rejects a trailing byte after 16 MiB of data with a short error message", () => {
     const bytes = new Uint8Array(16 * 1024 * 1024 + 6);
     bytes.set([0xc6, 0x01, 0x00, 0x00, 0x00]);
     const error = errorOf(() => decodeValue(bytes));
-    expect(error.message).toContain("bytes left over");
+    expect(error.message).toContain("trailing bytes");
     expect(error.message.length).toBeLessThan(200);
   });
 });

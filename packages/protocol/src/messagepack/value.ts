@@ -26,16 +26,16 @@ export const encodeValue = (value: Value, where = "value", depthMax: number = DE
 };
 
 /**
- * Decodes `bytes` to a value that the caller owns, without references to `bytes`. Integers beyond the safe range become
- * bigints. Objects are plain, and every key is an own property, even `__proto__`.
+ * Decodes a value. The result shares no memory with `bytes`. Integers outside the safe range become bigints. Objects
+ * are plain, and every key is an own property, including `__proto__`.
  *
- * @throws ProtocolError `shape`, blame `peer`, unless `bytes` are the canonical encoding of a value.
+ * @throws ProtocolError `shape` unless `bytes` are the canonical encoding of a value.
  */
 export const decodeValue = (bytes: Uint8Array, depthMax: number = DEFAULT_LIMITS.depthMax): Value => {
   try {
     const scanner = new WireReader(bytes);
     scanValue(scanner, depthMax);
-    if (scanner.at !== bytes.length) malformed("bytes left over", scanner.at);
+    if (scanner.at !== bytes.length) malformed("the value is followed by trailing bytes", scanner.at);
   } catch (error) {
     throw shapeError(error, () => "value", "peer");
   }
@@ -43,8 +43,8 @@ export const decodeValue = (bytes: Uint8Array, depthMax: number = DEFAULT_LIMITS
 };
 
 /**
- * Like `decodeValue`, without checks: only for bytes that passed it before, or that lie in a validated entry. For other
- * bytes the result is undefined.
+ * Decodes a value without validating it. Use this only for bytes that have passed `decodeValue` or are part of a
+ * validated entry. The behavior for other bytes is undefined.
  */
 export const readValue = (bytes: Uint8Array): Value => {
   try {
@@ -62,7 +62,7 @@ class ValueEncoder {
 
   constructor(private readonly depthMax: number) {}
 
-  /** The current place in the value: `[3].name`. */
+  /** The path to the element that is being encoded, such as `[3].name`. */
   get path(): string {
     const steps = this.#keys.slice(0, this.#depth);
     return steps.map((key) => (typeof key === "number" ? `[${key}]` : `.${key}`)).join("");
@@ -86,7 +86,7 @@ class ValueEncoder {
         this.#writeObject(writer, value, depth);
         break;
       default:
-        malformed(`${typeof value} is not a value`);
+        malformed(`${typeof value} cannot be stored`);
     }
   }
 
@@ -97,12 +97,16 @@ class ValueEncoder {
   }
 
   #writeContainer(writer: ByteWriter, value: object, depth: number): void {
-    if (depth >= this.depthMax) malformed(`nested deeper than ${this.depthMax}`);
+    if (depth >= this.depthMax) malformed(`the value is nested deeper than ${this.depthMax} levels`);
     this.#containers += 1;
-    if (this.#containers > VALUE_CONTAINERS_MAX) malformed(`more than ${VALUE_CONTAINERS_MAX} arrays and objects`);
+    if (this.#containers > VALUE_CONTAINERS_MAX)
+      malformed(`the value contains more than ${VALUE_CONTAINERS_MAX} arrays and objects`);
     if (Array.isArray(value)) this.#writeArray(writer, value, depth);
     else if (isPlainObject(value)) this.#writePlainObject(writer, value, depth);
-    else malformed(`${value.constructor?.name || "such an object"} is not a value: plain objects only`);
+    else
+      malformed(
+        `${value.constructor?.name || "this object"} cannot be stored, because only plain objects are supported`,
+      );
   }
 
   #writeArray(writer: ByteWriter, values: readonly unknown[], depth: number): void {
@@ -134,7 +138,7 @@ class ValueEncoder {
 }
 
 const writeNumber = (writer: ByteWriter, value: number): void => {
-  if (!Number.isFinite(value)) malformed(`${value} is not a value: finite numbers only`);
+  if (!Number.isFinite(value)) malformed(`${value} cannot be stored, because numbers must be finite`);
   if (Number.isSafeInteger(value)) writer.integer(value);
   else writer.float64(value);
 };
@@ -143,16 +147,17 @@ const INT64_MIN = -(2n ** 63n);
 const UINT64_MAX = 2n ** 64n - 1n;
 
 const writeBigInt = (writer: ByteWriter, value: bigint): void => {
-  if (value < INT64_MIN || value > UINT64_MAX) malformed(`${value} is not a value: integers of 64 bits only`);
+  if (value < INT64_MIN || value > UINT64_MAX)
+    malformed(`${value} cannot be stored, because integers must fit into 64 bits`);
   if (value >= Number.MIN_SAFE_INTEGER && value <= Number.MAX_SAFE_INTEGER) writer.integer(Number(value));
   else writer.bigInteger(value);
 };
 
-/** Checks the tag, so that byte arrays from other realms count. */
+/** Detects a `Uint8Array` by its string tag, so that arrays from other JavaScript realms are accepted. */
 const isBytes = (value: object): value is Uint8Array =>
   ArrayBuffer.isView(value) && (value as Uint8Array)[Symbol.toStringTag] === "Uint8Array";
 
-/** Accepts object literals of any realm, and objects without a prototype. */
+/** Returns whether a value is an object literal from any realm, or an object without a prototype. */
 const isPlainObject = (value: object): value is Record<string, unknown> => {
   const prototype: object | null = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null;

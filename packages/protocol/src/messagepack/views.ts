@@ -1,7 +1,7 @@
 let lastBytes: Uint8Array = new Uint8Array(0);
 let lastView = new DataView(lastBytes.buffer);
 
-/** Keeps the last view: stores and chunks have one entry after the other in the same buffer. */
+/** Returns a `DataView` of `bytes`. The last view is cached, because consecutive entries usually share a buffer. */
 export const viewOf = (bytes: Uint8Array): DataView => {
   if (bytes === lastBytes) return lastView;
   lastBytes = bytes;
@@ -9,7 +9,7 @@ export const viewOf = (bytes: Uint8Array): DataView => {
   return lastView;
 };
 
-/** Compares at least four bytes, four at a time. */
+/** Returns whether two byte ranges are equal, comparing four bytes at a time. `length` must be at least 4. */
 export const isSame = (one: DataView, oneAt: number, other: DataView, otherAt: number, length: number): boolean => {
   if (oneAt + length > one.byteLength) return false;
   const last = length - 4;

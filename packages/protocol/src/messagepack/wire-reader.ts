@@ -8,8 +8,8 @@ const TWO_TO_THE_32 = 0x1_0000_0000;
 const SAFE_HIGH_MAX = 0x1f_ffff;
 
 /**
- * Reads MessagePack in its shortest forms, one token at a time. Methods throw `Malformed` if another item comes next.
- * Allocates nothing for the lengths that headers announce.
+ * Reads canonical MessagePack one item at a time. Each method throws `Malformed` if the next item has a different type.
+ * No memory is allocated for the lengths that headers announce.
  */
 export class WireReader {
   constructor(
@@ -18,7 +18,7 @@ export class WireReader {
     public end = bytes.length,
   ) {}
 
-  /** Steps over the next `length` bytes if they are those from `start` on. */
+  /** Skips the next `length` bytes if they equal the bytes at `start`, and returns whether they did. */
   repeats(start: number, length: number): boolean {
     const view = viewOf(this.bytes);
     if (length < 4 || !isSame(view, this.at, view, start, length)) return false;
@@ -26,13 +26,13 @@ export class WireReader {
     return true;
   }
 
-  /** The next byte, which tells the type of the next item. */
+  /** Returns the type byte of the next item without consuming it. */
   peek(): number {
-    if (this.at >= this.end) malformed("cut off", this.at);
+    if (this.at >= this.end) malformed("the data is truncated", this.at);
     return this.bytes[this.at] as number;
   }
 
-  /** Consumes a nil if one is next. */
+  /** Consumes the next item if it is nil, and returns whether it was. */
   nil(): boolean {
     if (this.peek() !== 0xc0) return false;
     this.at += 1;
@@ -41,12 +41,12 @@ export class WireReader {
 
   boolean(): boolean {
     const token = this.peek();
-    if (token !== 0xc2 && token !== 0xc3) malformed("not a boolean", this.at);
+    if (token !== 0xc2 && token !== 0xc3) malformed("expected a boolean", this.at);
     this.at += 1;
     return token === 0xc3;
   }
 
-  /** An integer from 0 to 2^53 - 1. */
+  /** Reads an integer from 0 to 2^53 - 1. */
   integer(): number {
     const start = this.at;
     const token = this.peek();
@@ -62,50 +62,51 @@ export class WireReader {
       case 0xcf:
         return this.#atLeast(TWO_TO_THE_32, this.#safe64(start), start);
       default:
-        return malformed("not an integer from 0 to 2^53 - 1", start);
+        return malformed("expected an integer from 0 to 2^53 - 1", start);
     }
   }
 
-  /** Opens an array and returns its number of elements. */
+  /** Reads an array header and returns the number of elements. */
   array(): number {
     const start = this.at;
     return this.#items(this.#length(0x90, 16, 0xdc, 2, "an array"), 1, start);
   }
 
-  /** Opens a map and returns its number of keys. */
+  /** Reads a map header and returns the number of keys. */
   map(): number {
     const start = this.at;
     return this.#items(this.#length(0x80, 16, 0xde, 2, "a map"), 2, start);
   }
 
-  /** Reads a well-formed UTF-8 text and returns the start of its content, which ends at `at`. */
+  /** Reads a string, validates its UTF-8, and returns the offset of its content. The content ends at `at`. */
   text(): number {
     const start = this.at;
     const content = this.knownText();
     if (!isAscii(viewOf(this.bytes), content, this.at) && !isWellFormedUtf8(this.bytes, content, this.at))
-      malformed("text that is not UTF-8", start);
+      malformed("a string is not valid UTF-8", start);
     return content;
   }
 
-  /** Like `text`, for a text that was validated before. */
+  /** Reads a string like `text`, but skips the UTF-8 check because the string has already been validated. */
   knownText(): number {
     const start = this.at;
-    return this.#content(this.#length(0xa0, 32, 0xd9, 1, "a text"), start);
+    return this.#content(this.#length(0xa0, 32, 0xd9, 1, "a string"), start);
   }
 
-  /** Reads binary and returns the start of its content, which ends at `at`. */
+  /** Reads binary data and returns the offset of its content. The content ends at `at`. */
   binary(): number {
     const start = this.at;
     return this.#content(this.#length(0, 0, 0xc4, 1, "binary"), start);
   }
 
-  /** Like `binary`, of exactly `length` bytes. */
+  /** Reads binary data of exactly `length` bytes and returns the offset of its content. */
   binaryOf(length: number): number {
     const start = this.at;
     const token = this.peek();
-    if (token < 0xc4 || token > 0xc6) malformed(`not ${length} bytes of binary`, start);
+    if (token < 0xc4 || token > 0xc6) malformed(`expected ${length} bytes of binary data`, start);
     const content = this.binary();
-    if (this.at - content !== length) malformed(`binary of ${this.at - content} bytes instead of ${length}`, start);
+    if (this.at - content !== length)
+      malformed(`expected ${length} bytes of binary data, but got ${this.at - content}`, start);
     return content;
   }
 
@@ -113,18 +114,18 @@ export class WireReader {
     return this.binaryOf(UUID_BYTES);
   }
 
-  /** Big-endian. */
+  /** Reads an unsigned big-endian integer of `byteCount` bytes. */
   unsigned(byteCount: 1 | 2 | 4): number {
     const { at, bytes } = this;
-    if (byteCount > this.end - at) malformed("cut off", at);
+    if (byteCount > this.end - at) malformed("the data is truncated", at);
     this.at = at + byteCount;
     if (byteCount === 4) return unsigned32(bytes, at);
     return byteCount === 2 ? (bytes[at] as number) * 0x100 + (bytes[at + 1] as number) : (bytes[at] as number);
   }
 
   /**
-   * Reads a length in its shortest form. Those below `fixedBelow` are in the token, from `fixed` on; others come behind
-   * the token `wide`, in `wideBytes` bytes, or behind one of the next tokens, in twice as many each.
+   * Reads a length, which must be in its shortest form. Lengths below `fixedBelow` are added to the type byte `fixed`.
+   * Larger lengths follow the type byte `wide` in `wideBytes` bytes, and each subsequent type byte doubles that width.
    */
   #length(fixed: number, fixedBelow: number, wide: number, wideBytes: 1 | 2, what: string): number {
     const start = this.at;
@@ -133,35 +134,36 @@ export class WireReader {
     if (token >= fixed && token < fixed + fixedBelow) return token - fixed;
     const power = token - wide;
     const byteCount = wideBytes << power;
-    if (power < 0 || power > 2 || byteCount > 4) return malformed(`not ${what}`, start);
+    if (power < 0 || power > 2 || byteCount > 4) return malformed(`expected ${what}`, start);
     const least = byteCount === wideBytes ? fixedBelow : byteCount === 2 ? 0x100 : 0x10000;
     return this.#atLeast(least, this.unsigned(byteCount as 1 | 2 | 4), start);
   }
 
   #content(length: number, start: number): number {
     const content = this.at;
-    if (length > this.end - content) malformed(`a length of ${length}, beyond the end`, start);
+    if (length > this.end - content) malformed(`a length of ${length} exceeds the remaining data`, start);
     this.at = content + length;
     return content;
   }
 
   #items(count: number, bytesEach: number, start: number): number {
-    if (count * bytesEach > this.end - this.at) malformed(`a count of ${count}, beyond the end`, start);
+    if (count * bytesEach > this.end - this.at)
+      malformed(`an element count of ${count} exceeds the remaining data`, start);
     return count;
   }
 
   #safe64(start: number): number {
     const { at, bytes } = this;
-    if (this.end - at < 8) malformed("cut off", at);
+    if (this.end - at < 8) malformed("the data is truncated", at);
     this.at = at + 8;
     const high = unsigned32(bytes, at);
     const low = unsigned32(bytes, at + 4);
-    if (high > SAFE_HIGH_MAX) malformed("not an integer from 0 to 2^53 - 1", start);
+    if (high > SAFE_HIGH_MAX) malformed("expected an integer from 0 to 2^53 - 1", start);
     return high * TWO_TO_THE_32 + low;
   }
 
   #atLeast(least: number, value: number, start: number): number {
-    if (value < least) malformed("not in its shortest form", start);
+    if (value < least) malformed("an integer or length is not in its shortest form", start);
     return value;
   }
 }

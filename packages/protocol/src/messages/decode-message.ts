@@ -10,19 +10,19 @@ import { belongsTo, type Direction, messageTypeOf } from "./message-type.js";
 import { scanFields, skipItems } from "./scan-fields.js";
 
 /**
- * Decodes the message in `payload`, and builds nothing from invalid input. The records of a chunk stay views of it, and
- * are not validated: use `decodeEntry` or `validateEntry`.
+ * Decodes the message in `payload`. The structure is checked before any objects are allocated. A chunk's records remain
+ * views of `payload` and are not validated, so pass them to `decodeEntry` or `validateEntry`.
  *
- * @param direction the accepted messages: a consumer's requests or a supplier's replies. `hello` and `error` are both.
- * @throws ProtocolError blame `peer`: `shape`; `frame` for extra bytes; `unexpected_message` for a message of the other
- * direction or of an unknown type.
+ * @param direction Whether to accept requests or replies. `hello` and `error` are accepted in both directions.
+ * @throws ProtocolError `shape` for an invalid message, `frame` for trailing bytes, or `unexpected_message` if the
+ * message has an unknown type or the wrong direction.
  */
 export const decodeMessage = (payload: Uint8Array, direction: Direction, limits: MessageLimits): Message => {
   const reader = new WireReader(payload);
   let type: Message["type"] | undefined;
   try {
     const count = reader.array();
-    if (count === 0) malformed("an array without a type", reader.at);
+    if (count === 0) malformed("the message type is missing", reader.at);
     type = readType(reader, direction);
     const message = readMessage(reader, type, count - 1, limits);
     if (reader.at !== reader.end) throw leftOver(type, reader.end - reader.at);
@@ -35,7 +35,7 @@ export const decodeMessage = (payload: Uint8Array, direction: Direction, limits:
 const readType = (reader: WireReader, direction: Direction): Message["type"] => {
   const number = reader.integer();
   const type = messageTypeOf(number);
-  if (type === undefined) throw unexpected(`a message of the unknown type ${number}`);
+  if (type === undefined) throw unexpected(`a message of unknown type ${number}`);
   if (!belongsTo(type, direction)) throw unexpected(`${type}, which is not a ${direction}`);
   return type;
 };
@@ -49,17 +49,17 @@ const readMessage = (reader: WireReader, type: Message["type"], count: number, l
     skipItems(reader, later, limits);
     return { type, ...fields } as Message;
   }
-  if (later < 1) malformed("without records", reader.at);
+  if (later < 1) malformed("the records are missing", reader.at);
   const records = readRecords(reader, limits.entryBytesMax);
   skipItems(reader, later - 1, limits);
   return { type, ...fields, records } as Message;
 };
 
-/** Integers beyond 2^53 lose digits here, but `MESSAGE_FIELDS` rejects them anyway. */
+/** Integers above 2^53 lose precision in this decoder, but `MESSAGE_FIELDS` rejects them anyway. */
 const unpackr = new Unpackr({ useRecords: false, int64AsType: "number" });
 
 const unexpected = (what: string): ProtocolError =>
-  new ProtocolError("unexpected_message", `the partner sent ${what}`, { blame: "peer" });
+  new ProtocolError("unexpected_message", `The partner sent ${what}.`, { blame: "peer" });
 
 const leftOver = (type: string, bytes: number): ProtocolError =>
-  new ProtocolError("frame", `${type}: ${bytes} bytes left over after the message`, { blame: "peer" });
+  new ProtocolError("frame", `The ${type} message is followed by ${bytes} trailing bytes.`, { blame: "peer" });

@@ -6,11 +6,11 @@ import { MESSAGE_FIELDS } from "./message-fields.js";
 import { MESSAGE_TYPES } from "./message-type.js";
 
 /**
- * Encodes `message` as the parts of one frame's payload. A chunk's records are not copied: do not change them before
- * the frame is sent. The text of an `error` is truncated to its limit.
+ * Encodes `message` as the parts of one frame's payload. A chunk's records are not copied, so do not modify them until
+ * the frame is sent. The text of an `error` message is truncated to its limit.
  *
- * @throws ProtocolError `shape`, blame `caller`: a number that is not an integer from 0 to 2^53 - 1, a commit or digest
- * of the wrong length, or a text over its limit.
+ * @throws ProtocolError `shape` if a number is not an integer from 0 to 2^53 - 1, a commit or digest has the wrong
+ * length, or a string exceeds its limit.
  */
 export const encodeMessage = (message: Message): readonly Uint8Array[] => {
   const fields = MESSAGE_FIELDS[message.type] as ArrayField<object>;

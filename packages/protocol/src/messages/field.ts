@@ -12,18 +12,18 @@ export const boundOf = (bound: Bound, limits: MessageLimits): number =>
 
 /** The MessagePack structure of a field. `scanFields` checks it before anything is decoded. */
 export type Shape =
-  /** Where another kind of item may stand, it is read as nil. */
+  /** If `isLenient` is set, an array or map in this position is read as nil instead of being rejected. */
   | { readonly kind: "scalar"; readonly isLenient?: boolean }
   | { readonly kind: "optional"; readonly of: Shape }
   | { readonly kind: "list"; readonly of: Shape; readonly countMax: Bound; readonly what: string }
-  /** This version knows all `elements`; earlier ones may send only the first `countMin`. */
+  /** `elements` lists the fields that this version knows. Earlier versions may send only the first `countMin`. */
   | { readonly kind: "array"; readonly elements: readonly Shape[]; readonly countMin: number };
 
 export interface Field<T, S extends Shape = Shape> {
   readonly shape: S;
-  /** Throws `Malformed` for a wrong type, length or range. */
+  /** Converts a decoded item. Throws `Malformed` if its type, length or range is wrong. */
   readonly read: (decoded: unknown, limits: MessageLimits) => T;
-  /** Throws `Malformed` for a wrong length or range, as far as it does not depend on limits. */
+  /** Encodes a value. Throws `Malformed` if it violates a fixed bound. Configurable limits are not checked. */
   write(writer: ByteWriter, value: T): void;
 }
 
@@ -37,42 +37,42 @@ export const integer = scalar(
   (decoded) =>
     typeof decoded === "number" && Number.isSafeInteger(decoded) && decoded >= 0
       ? decoded
-      : malformed("not an integer from 0 to 2^53 - 1"),
+      : malformed("expected an integer from 0 to 2^53 - 1"),
   (writer, value) => writer.count(value),
 );
 
 export const boolean = scalar(
-  (decoded) => (typeof decoded === "boolean" ? decoded : malformed("not a boolean")),
+  (decoded) => (typeof decoded === "boolean" ? decoded : malformed("expected a boolean")),
   (writer, value) => writer.boolean(value),
 );
 
 const utf8 = new TextEncoder();
 
 const textWithin = (given: string, bytesMax: number): string => {
-  // A UTF-16 unit takes at most three bytes.
+  // A UTF-16 code unit takes at most three bytes in UTF-8.
   if (3 * given.length <= bytesMax) return given;
   const { length } = utf8.encode(given);
-  return length <= bytesMax ? given : malformed(`a text of ${length} bytes, limit ${bytesMax}`);
+  return length <= bytesMax ? given : malformed(`the string has ${length} bytes, but the limit is ${bytesMax}`);
 };
 
 /**
- * `scanFields` puts it before texts that begin with a byte order mark, or with this character. Otherwise msgpackr would
- * drop the mark, depending on the text's length and on whether the program has loaded its native decoder.
+ * `scanFields` prepends this character to strings that start with a byte order mark or with this character. Without it,
+ * msgpackr may drop the byte order mark, depending on the string's length and on whether its native decoder is loaded.
  */
 export const TEXT_GUARD = "\0";
 
-/** A text of at most `bytesMax` UTF-8 bytes. */
+/** Defines a string field of at most `bytesMax` UTF-8 bytes. */
 export const text = (bytesMax: Bound): Field<string> =>
   scalar(
     (scanned, limits) => {
-      if (typeof scanned !== "string") return malformed("not a text");
+      if (typeof scanned !== "string") return malformed("expected a string");
       const decoded = scanned.startsWith(TEXT_GUARD) ? scanned.slice(TEXT_GUARD.length) : scanned;
       return textWithin(decoded, boundOf(bytesMax, limits));
     },
     (writer, value) => writer.text(typeof bytesMax === "number" ? textWithin(value, bytesMax) : value),
   );
 
-/** Truncates what is written to whole characters; lone surrogates become U+FFFD. */
+/** Defines a string field that is truncated at a character boundary when written. Lone surrogates become U+FFFD. */
 export const cutText = (bytesMax: number): Field<string> => ({
   ...text(bytesMax),
   write: (writer, value) => {
@@ -84,19 +84,20 @@ export const cutText = (bytesMax: number): Field<string> => ({
 
 export const oneOf = <T extends string>(texts: readonly T[]): Field<T> =>
   scalar(
-    (decoded) => texts.find((one) => one === decoded) ?? malformed(`not one of ${texts.join(", ")}`),
+    (decoded) => texts.find((one) => one === decoded) ?? malformed(`expected one of ${texts.join(", ")}`),
     (writer, value) => writer.text(value),
   );
 
-const bytesIn = (decoded: unknown): Uint8Array => (decoded instanceof Uint8Array ? decoded : malformed("not binary"));
+const bytesIn = (decoded: unknown): Uint8Array =>
+  decoded instanceof Uint8Array ? decoded : malformed("expected binary data");
 
 const exactly = (decoded: unknown, lengths: readonly number[]): Uint8Array => {
   const bytes = bytesIn(decoded);
   if (lengths.includes(bytes.length)) return bytes;
-  return malformed(`binary of ${bytes.length} bytes instead of ${lengths.join(" or ")}`);
+  return malformed(`expected ${lengths.join(" or ")} bytes of binary data, but got ${bytes.length}`);
 };
 
-/** Binary of one of these lengths. Copied, so that the result does not keep the whole frame in memory. */
+/** Defines a binary field with one of the given lengths. Reading copies the bytes, so that the frame can be freed. */
 export const binary = (...lengths: readonly number[]): Field<Uint8Array> =>
   scalar(
     (decoded) => new Uint8Array(exactly(decoded, lengths)),
@@ -104,23 +105,25 @@ export const binary = (...lengths: readonly number[]): Field<Uint8Array> =>
   );
 
 const bytesWithin = (bytes: Uint8Array, bytesMax: number): Uint8Array =>
-  bytes.length <= bytesMax ? bytes : malformed(`binary of ${bytes.length} bytes, limit ${bytesMax}`);
+  bytes.length <= bytesMax
+    ? bytes
+    : malformed(`the binary data has ${bytes.length} bytes, but the limit is ${bytesMax}`);
 
-/** Copied. */
+/** Defines a binary field of at most `bytesMax` bytes. Reading copies the bytes. */
 export const binaryUpTo = (bytesMax: number): Field<Uint8Array> =>
   scalar(
     (decoded) => new Uint8Array(bytesWithin(bytesIn(decoded), bytesMax)),
     (writer, value) => writer.binary(bytesWithin(value, bytesMax)),
   );
 
-/** Like `binaryUpTo`, for what a node can do without: anything else counts as absent, and so does no byte. */
+/** Defines a non-essential binary field. An empty, oversized or non-binary item is read as `undefined`. */
 export const binaryOrAbsent = (bytesMax: number): Field<Uint8Array | undefined> => ({
   shape: { kind: "scalar", isLenient: true },
   read: (decoded) =>
     decoded instanceof Uint8Array && decoded.length <= bytesMax && decoded.length > 0
       ? new Uint8Array(decoded)
       : undefined,
-  // Released versions refuse nil here.
+  // Write empty binary data for an absent value, because released versions reject nil here.
   write: (writer, value) => writer.binary(value ?? new Uint8Array(0)),
 });
 
@@ -132,7 +135,7 @@ export const uuid = <U extends Uuid | ServerUuid | DomainUuid>(): Field<U> =>
     (writer, value) => writer.uuid(value),
   );
 
-/** An unsigned 64-bit number, big-endian, in eight bytes of binary. */
+/** A field that holds an unsigned 64-bit integer as eight big-endian bytes. */
 export const binary64 = scalar(
   (decoded) => {
     const bytes = exactly(decoded, [8]);
@@ -141,26 +144,26 @@ export const binary64 = scalar(
   (writer, value) => writer.binary64(value),
 );
 
-/** Nil stands for `undefined`. */
+/** Makes a field optional. `undefined` is encoded as nil. */
 export const optional = <T>({ shape, read, write }: Field<T>): Field<T | undefined> => ({
   shape: { kind: "optional", of: shape },
   read: (decoded, limits) => (decoded === null || decoded === undefined ? undefined : read(decoded, limits)),
   write: (writer, value) => (value === undefined ? writer.nil() : write(writer, value)),
 });
 
-/** At most `countMax` elements; `what` names them in errors. */
+/** Defines a list of at most `countMax` elements. `what` names the elements in error messages. */
 export const list = <T>(countMax: Bound, what: string, { shape, read, write }: Field<T>): Field<readonly T[]> => ({
   shape: { kind: "list", of: shape, countMax, what },
   read: (decoded, limits) => (decoded as readonly unknown[]).map((one) => read(one, limits)),
   write: (writer, values) => {
     if (typeof countMax === "number" && values.length > countMax)
-      malformed(`${values.length} ${what}, limit ${countMax}`);
+      malformed(`got ${values.length} ${what}, but the limit is ${countMax}`);
     writer.array(values.length);
     for (const value of values) write(writer, value);
   },
 });
 
-/** Adds a check of what is read, which throws `Malformed` if the value contradicts itself. */
+/** Adds a consistency check to a field. `check` runs after reading, and throws `Malformed` for an invalid value. */
 export const checked = <T, F extends Field<T>>(field: F & Field<T>, check: (value: T) => void): F => ({
   ...field,
   read: (decoded, limits) => {
@@ -183,15 +186,15 @@ export const mapped = <T, U>(
 export type ArrayShape = Extract<Shape, { kind: "array" }>;
 
 export interface ArrayField<T> extends Field<T, ArrayShape> {
-  /** How many elements `writeElements` writes: the last ones are left out where earlier versions do not know them. */
+  /** Returns how many elements `writeElements` writes. Trailing optional elements that are `undefined` are omitted. */
   countOf(value: T): number;
   writeElements(writer: ByteWriter, value: T): void;
 }
 
 /**
- * An array with one element for each of `fields`, in order. Ignores elements that a later version has added.
+ * Defines an array with one element for each of `fields`, in order. Elements added by a later version are ignored.
  *
- * @param countMin the elements that earlier versions send; the others may be missing, and are then `undefined`.
+ * @param countMin The number of elements that earlier versions send. Any missing elements after these are `undefined`.
  */
 export const array = <T extends object>(
   fields: { readonly [K in keyof T]-?: Field<T[K]> },

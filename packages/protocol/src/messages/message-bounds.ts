@@ -1,28 +1,28 @@
-/** Limits on texts in messages, in UTF-8 bytes, and on their number: the receiver stores and shows them. */
+/** Limits on the strings in messages, in UTF-8 bytes. They are needed because the receiver stores and displays them. */
 export const SOFTWARE_BYTES_MAX = 255;
 export const FEATURE_BYTES_MAX = 255;
 export const FEATURES_MAX = 64;
 export const ERROR_CODE_BYTES_MAX = 64;
 export const ERROR_MESSAGE_BYTES_MAX = 1_000;
 
-/** Size of an announced certificate (DER); those of this version have about 500 bytes. */
+/** The maximum DER size of an announced certificate. This version issues certificates of about 500 bytes. */
 export const SUCCESSOR_BYTES_MAX = 4_096;
 export const SIGNATURE_BYTES = 64;
-/** Certificates that a partner accepts from the receiver. */
+/** The maximum number of accepted certificates that a partner can list in its `Hello`. */
 export const ACCEPTED_CERTIFICATES_MAX = 16;
 
-/** Also the size of a lineage hash. */
+/** The size of a commit ID, and also of a lineage hash. */
 export const COMMIT_BYTES = 8;
-/** Truncated SHA-256: of a range of entries or one entry, and of one attribute. */
+/** The size of the truncated SHA-256 digest of an entry or a range of entries. */
 export const RANGE_DIGEST_BYTES = 16;
 export const ATTRIBUTE_DIGEST_BYTES = 8;
-/** Ranges, entries, and attributes of an entry in one `Digests` reply. */
+/** The maximum number of ranges in one `Digests` reply. The next two constants limit its entries and attributes. */
 export const DIGEST_RANGES_MAX = 1_024;
 export const DIGEST_ENTRIES_MAX = 64;
 export const DIGEST_ATTRIBUTES_MAX = 256;
-/** For each part of a version vector, an 8-byte digest, or one bit. */
+/** The size of the part digests of a version vector, which has 256 parts with an 8-byte digest each. */
 export const VECTOR_PARTS_BYTES = 256 * 8;
 export const VECTOR_PARTS_BITS_BYTES = 256 / 8;
 export const DIGEST_BYTES = 32;
-/** The digest of a stream if both sides support `crc32`. */
+/** The size of a stream's checksum if both sides support `crc32`. */
 export const CRC32_BYTES = 4;

@@ -64,7 +64,7 @@ const entryUuid = uuid<Uuid>();
 const digest = binary(DIGEST_BYTES);
 
 const requireDistinct = (servers: readonly ServerUuid[]): void => {
-  if (new Set(servers).size !== servers.length) malformed("a server twice");
+  if (new Set(servers).size !== servers.length) malformed("a server is listed twice");
 };
 
 export const ruvRow = array<WireRuvRow>({
@@ -96,7 +96,7 @@ const cursor = checked(
     3,
   ),
   ({ scan, sequence }) => {
-    if (scan && sequence > 0) malformed("a scan beside a feed number");
+    if (scan && sequence > 0) malformed("a cursor cannot have both a scan position and a feed sequence number");
   },
 );
 

@@ -1,8 +1,8 @@
 import type { Message } from "./message.js";
 
 /**
- * The first element of every message. Never reuse or change a number: requests start at 1, replies at 16; `hello` and
- * `error` take the ends of the range.
+ * The type numbers that start each message. Never reuse or change a number. Requests start at 1 and replies at 16,
+ * while `hello` and `error` use the two ends of the range.
  */
 export const MESSAGE_TYPES = {
   hello: 0,
@@ -34,7 +34,7 @@ const TYPE_NAMES = new Map<number, Message["type"]>(
 
 export const messageTypeOf = (number: number): Message["type"] | undefined => TYPE_NAMES.get(number);
 
-/** The messages after `Hello` by sender; both sides may send `error`. */
+/** The direction of a message after `Hello`. Either side may send `error`. */
 export type Direction = "request" | "reply";
 
 export const belongsTo = (type: Message["type"], direction: Direction): boolean => {

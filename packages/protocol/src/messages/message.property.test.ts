@@ -22,7 +22,7 @@ const arbitraryMessage: fc.Arbitrary<{ message: Message; direction: Direction }>
 );
 
 describe("a message", () => {
-  test("decodes to what was encoded", () => {
+  test("round-trips any message through encodeMessage and decodeMessage", () => {
     fc.assert(
       fc.property(arbitraryMessage, ({ message, direction }) => {
         const back = decodeMessage(payloadOf(message), direction, DEFAULT_LIMITS);
@@ -31,7 +31,7 @@ describe("a message", () => {
     );
   });
 
-  test("of the other direction is refused", () => {
+  test("rejects a request where a reply is expected, and vice versa", () => {
     const either = fc.oneof(
       arbitraryRequest.map((message) => ({ message, direction: "reply" as const })),
       arbitraryReply.map((message) => ({ message, direction: "request" as const })),
@@ -45,7 +45,7 @@ describe("a message", () => {
     );
   });
 
-  test("damaged in thousands of ways gives a message or a ProtocolError, as do its entries", () => {
+  test("either decodes a corrupted message and its entries or throws a ProtocolError", () => {
     let accepted = 0;
     fc.assert(
       fc.property(arbitraryMessage, fc.integer(), ({ message, direction }, seed) => {
@@ -57,7 +57,7 @@ describe("a message", () => {
     expect(accepted).toBeGreaterThan(300);
   });
 
-  test("of random bytes gives a message or a ProtocolError", () => {
+  test("either decodes random bytes as a message or throws a ProtocolError", () => {
     const bytes = fc.uint8Array({ minLength: 1, maxLength: 40 });
     const opened = fc
       .tuple(fc.nat(31), bytes)
@@ -74,9 +74,7 @@ describe("a message", () => {
   });
 });
 
-/**
- * Decodes a damaged payload, and checks that an accepted message encodes and decodes to itself. @returns 1 if accepted.
- */
+/** Decodes a corrupted payload, and checks that an accepted message round-trips. Returns 1 if it was accepted. */
 const receive = (payload: Uint8Array, direction: Direction): number => {
   const message = peerErrorOr(() => decodeMessage(payload, direction, DEFAULT_LIMITS));
   if (message instanceof ProtocolError) return 0;
@@ -98,7 +96,7 @@ const peerErrorOr = <T>(run: () => T): T | ProtocolError => {
   }
 };
 
-/** Copies the message, with buffers that contain nothing else. */
+/** Deep-copies a message for comparison, giving each record a buffer of its own. */
 const unwrapped = (message: Message): unknown =>
   structuredClone(
     message.type === "chunk"
@@ -106,7 +104,7 @@ const unwrapped = (message: Message): unknown =>
       : message,
   );
 
-test("records of a chunk are sent without a copy", () => {
+test("encodes a chunk without copying its records", () => {
   const records = PackedRecords.of([new Uint8Array(30), new Uint8Array(100_000)]);
   const cursor = { server: SERVERS[0] as (typeof SERVERS)[number], sequence: 1, commit: new Uint8Array(8) };
   const [, ...parts] = encodeMessage({ type: "chunk", cursor, records });

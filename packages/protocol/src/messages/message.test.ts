@@ -44,17 +44,17 @@ const errorOf = (run: () => unknown): ProtocolError => {
 };
 
 describe("decodeMessage limits", () => {
-  test("servers", () => {
+  test("limits the number of servers in a message", () => {
     const limits = { ...DEFAULT_LIMITS, serversMax: 2 };
     const servers = (count: number) =>
       payloadOf({ ...begin, servers: Array.from({ length: count }, (_, at) => uuid(at)) });
     expect(decodeMessage(servers(2), "reply", limits).type).toBe("begin");
     expect(errorOf(() => decodeMessage(servers(3), "reply", limits)).message).toBe(
-      "begin: 3 servers, limit 2 at byte 28",
+      "begin: got 3 servers, but the limit is 2 (at byte 28)",
     );
   });
 
-  test("rows, and refuses a server twice", () => {
+  test("limits the number of version vector rows, and rejects a duplicate server", () => {
     const row = (server: ServerUuid) => ({ server, seen: 1, purged: 0, lineage: { at: 1, hash: 1n } });
     const limits = { ...DEFAULT_LIMITS, serversMax: 1 };
     const incremental = { type: "incremental" as const, domainUuid, frozenDigest: undefined, cursor };
@@ -67,7 +67,7 @@ describe("decodeMessage limits", () => {
     ).toContain("twice");
   });
 
-  test("the size of entries", () => {
+  test("limits the size of each entry in a chunk", () => {
     const record = Uint8Array.from([0x94, 0xc4, 16, ...new Uint8Array(16), 0x92, 0, 1, 0xc0, 0x80]);
     const payload = payloadOf({ type: "chunk", cursor, records: PackedRecords.of([record]) });
     const limits = { ...DEFAULT_LIMITS, entryBytesMax: record.length };
@@ -77,10 +77,10 @@ describe("decodeMessage limits", () => {
       records: PackedRecords.of([record]),
     });
     const error = errorOf(() => decodeMessage(payload, "reply", { ...limits, entryBytesMax: record.length - 1 }));
-    expect(error.message).toContain("an entry record of 24 bytes, limit 23");
+    expect(error.message).toContain("has 24 bytes, but the limit is 23");
   });
 
-  test("tiny records, without a view for each", () => {
+  test("rejects a chunk of a million tiny records without allocating a view for each", () => {
     const opening = payloadOf({ type: "chunk", cursor, records: PackedRecords.of([]) }).subarray(0, -1);
     const bomb = Uint8Array.from([...opening, 0xdd, 0x00, 0x0f, 0x42, 0x40, ...new Uint8Array(1_000_000).fill(0x94)]);
     const before = process.memoryUsage().heapUsed;
@@ -88,11 +88,11 @@ describe("decodeMessage limits", () => {
     expect(process.memoryUsage().heapUsed - before).toBeLessThan(20_000_000);
   });
 
-  test("memory for fields of later versions, which it skips", () => {
+  test("skips fields from later versions without allocating memory for them", () => {
     const refresh = payloadOf({ type: "refresh", cursor: { ...cursor, scan: undefined } });
     const withoutCursor = refresh.subarray(0, 2);
     const fields = refresh.subarray(3);
-    // A cursor without a scan, then a million empty maps.
+    // The payload is a cursor without a scan position, followed by a million empty maps.
     const maps = [0xdd, 0x00, 0x0f, 0x42, 0x40, ...new Uint8Array(1_000_000).fill(0x80)];
     const payload = Uint8Array.from([...withoutCursor, 0x95, ...fields, 0xc0, ...maps]);
     const before = process.memoryUsage().heapUsed;
@@ -101,33 +101,36 @@ describe("decodeMessage limits", () => {
   });
 });
 
-test("an error names the field", () => {
+test("names the invalid field in a decoding error", () => {
   const payload = payloadOf({ type: "end", cursor, count: 1, digest: new Uint8Array(32) });
   const shorter = Uint8Array.from([...payload.subarray(0, -34), 0xc4, 31, ...new Uint8Array(31)]);
   expect(errorOf(() => decodeMessage(shorter, "reply", DEFAULT_LIMITS)).message).toBe(
-    "end: digest: binary of 31 bytes instead of 32 or 4",
+    "end: digest: expected 32 or 4 bytes of binary data, but got 31",
   );
 });
 
 describe.each([
   ["", async () => undefined],
-  [" in a program that has loaded msgpackr's native decoder", () => import("msgpackr")],
-])("texts keep their first characters%s", (_, load) => {
-  test.each(["\uFEFF", "\uFEFF\uFEFF", "\0", "\0\uFEFF", "\0\0"])("%j", async (start) => {
-    await load();
-    for (const length of [0, 1, 15, 60, 62, 64, 65, 200]) {
-      const error: ErrorMessage = {
-        type: "error",
-        code: "shape",
-        message: start + "x".repeat(length),
-        retryable: false,
-      };
-      expect(decodeMessage(payloadOf(error), "reply", DEFAULT_LIMITS)).toEqual(error);
-    }
-  });
+  [" in an application that has loaded msgpackr's native decoder", () => import("msgpackr")],
+])("leading characters of strings%s", (_, load) => {
+  test.each(["\uFEFF", "\uFEFF\uFEFF", "\0", "\0\uFEFF", "\0\0"])(
+    "preserves %j at the start of a string",
+    async (start) => {
+      await load();
+      for (const length of [0, 1, 15, 60, 62, 64, 65, 200]) {
+        const error: ErrorMessage = {
+          type: "error",
+          code: "shape",
+          message: start + "x".repeat(length),
+          retryable: false,
+        };
+        expect(decodeMessage(payloadOf(error), "reply", DEFAULT_LIMITS)).toEqual(error);
+      }
+    },
+  );
 });
 
-describe("encodeMessage refuses", () => {
+describe("encodeMessage with invalid input", () => {
   test.each<[string, Message]>([
     ["a negative clock", { ...hello, clockMicros: -1 }],
     ["a fraction of a microsecond", { ...hello, clockMicros: 1.5 }],
@@ -135,12 +138,12 @@ describe("encodeMessage refuses", () => {
     ["65 features", { ...hello, features: new Array<string>(65).fill("f") }],
     ["a commit of 7 bytes", { type: "refresh", cursor: { ...cursor, commit: new Uint8Array(7) } }],
     ["a digest of 31 bytes", { type: "end", cursor, count: 0, digest: new Uint8Array(31) }],
-    ["a text without UTF-8", { ...hello, features: ["\uD800"] }],
-  ])("%s", (_, message) => {
+    ["a string without UTF-8", { ...hello, features: ["\uD800"] }],
+  ])("refuses to encode a message with %s", (_, message) => {
     expect(errorOf(() => encodeMessage(message))).toMatchObject({ code: "shape", blame: "caller" });
   });
 
-  test("an error's text is truncated to the limit between characters", () => {
+  test("truncates an error message to its limit at a character boundary", () => {
     const error: ErrorMessage = {
       type: "error",
       code: "shape",

@@ -2,19 +2,26 @@ import type { Value } from "@concordat/crdt";
 import { decodeValue, encodeValue } from "../messagepack/value.js";
 import type { AttributeRules } from "./message.js";
 
-/** Of rules that are sent or read. Longer ones are as if they were absent. */
+/** The maximum encoded size of `Hello.rules`. A larger value is treated as absent. */
 export const RULES_BYTES_MAX = 16_384;
 
-/** Of the rules of a domain, which then has some 10,000 attributes. Longer ones are as if they were absent, too. */
+/**
+ * The maximum encoded size of a domain's schema, enough for about 10,000 attributes. A larger one is treated as absent.
+ */
 export const DOMAIN_RULES_BYTES_MAX = 1_048_576;
 
-/** Rules as a value: an object with an array of texts for each attribute. Too many are left out. */
+/**
+ * Encodes schema options as an object with a string array per attribute. Returns `undefined` if the result is too
+ * large.
+ */
 export const rulesBytes = (rules: AttributeRules | undefined): Uint8Array | undefined => {
   const bytes = rules && encodeValue(rules as Value);
   return bytes && bytes.length <= RULES_BYTES_MAX ? bytes : undefined;
 };
 
-/** `undefined` for anything else: only people read them. */
+/**
+ * Decodes schema options. Invalid bytes yield `undefined` instead of an error, because the options are informational.
+ */
 export const rulesIn = (bytes: Uint8Array): AttributeRules | undefined => {
   try {
     const value = decodeValue(bytes);

@@ -10,14 +10,14 @@ const row = (byte: number, seen: number) => ({
   lineage: { at: seen, hash: 0x0102030405060708n },
 });
 
-test("ruvWireBytes encodes the rows sorted by server uuid", () => {
+test("ruvWireBytes encodes the rows sorted by server UUID", () => {
   const hex = Buffer.from(ruvWireBytes([row(0xbb, 300), row(0x0a, 1)])).toString("hex");
   const first = `94c410${"0a".repeat(16)}01029201c4080102030405060708`;
   const second = `94c410${"bb".repeat(16)}cd012c0292cd012cc4080102030405060708`;
   expect(hex).toBe(`92${first}${second}`);
 });
 
-test("ruvDigest is their SHA-256 in any order of the rows", () => {
+test("ruvDigest returns the SHA-256 hash of the encoded rows, regardless of their order", () => {
   const sha256 = (bytes: Uint8Array) => new Uint8Array(createHash("sha256").update(bytes).digest());
   const rows = [row(0xbb, 300), row(0x0a, 1)];
   expect(ruvDigest(rows, sha256)).toEqual(sha256(ruvWireBytes(rows)));

@@ -9,10 +9,11 @@ import type { WireReader } from "../messagepack/wire-reader.js";
 import { type ArrayShape, boundOf, type MessageLimits, type Shape, TEXT_GUARD } from "./field.js";
 
 /**
- * Reads the elements of an opened array that `shape` describes. Returns bytes that are safe to decode: of the right
- * structure, in shortest form, within `limits`, and without elements added by later versions.
+ * Checks the elements of an array against `shape`, after the caller has read the array header. Returns bytes that are
+ * safe to decode: they have the right structure, are canonical, respect `limits`, and omit elements added by later
+ * versions.
  *
- * Throws `Malformed`. Copies only if it has to leave bytes out.
+ * Throws `Malformed` for invalid input. The bytes are copied only if some of them must be replaced or omitted.
  */
 export const scanFields = (
   reader: WireReader,
@@ -20,7 +21,7 @@ export const scanFields = (
   count: number,
   limits: MessageLimits,
 ): Uint8Array => {
-  if (count < countMin) malformed(`${count} fields, expected ${countMin}`, reader.at);
+  if (count < countMin) malformed(`expected at least ${countMin} fields, but got ${count}`, reader.at);
   const scan = new FieldScan(reader, limits);
   const start = reader.at;
   for (const element of elements.slice(0, count)) scan.take(element);
@@ -32,7 +33,7 @@ export const skipItems = (reader: WireReader, count: number, { depthMax }: Messa
   for (let left = count; left > 0; left -= 1) reader.at = checkedItemEnd(reader.bytes, reader.at, reader.end, depthMax);
 };
 
-/** `bytes` to decode instead of those from `from` to `to`. */
+/** Replaces the range from `from` to `to` with `bytes` before decoding. */
 interface Replacement {
   readonly from: number;
   readonly to: number;
@@ -42,7 +43,7 @@ interface Replacement {
 class FieldScan {
   readonly #reader: WireReader;
   readonly #limits: MessageLimits;
-  /** In ascending order. */
+  /** The replacements, in ascending order of offset. */
   readonly #replacements: Replacement[] = [];
 
   constructor(reader: WireReader, limits: MessageLimits) {
@@ -75,7 +76,7 @@ class FieldScan {
         const start = reader.at;
         const count = reader.array();
         const countMax = boundOf(shape.countMax, this.#limits);
-        if (count > countMax) malformed(`${count} ${shape.what}, limit ${countMax}`, start);
+        if (count > countMax) malformed(`got ${count} ${shape.what}, but the limit is ${countMax}`, start);
         for (let index = 0; index < count; index += 1) this.take(shape.of);
         break;
       }
@@ -89,7 +90,7 @@ class FieldScan {
     const reader = this.#reader;
     const start = reader.at;
     const count = reader.array();
-    if (count < countMin) malformed(`${count} fields, expected ${countMin}`, reader.at);
+    if (count < countMin) malformed(`expected at least ${countMin} fields, but got ${count}`, reader.at);
     const later = count - elements.length;
     if (later > 0) this.#replace(start, (writer) => writer.array(elements.length));
     for (let index = 0; index < elements.length && index < count; index += 1) this.take(elements[index] as Shape);
@@ -99,7 +100,7 @@ class FieldScan {
     this.#replace(laterStart, () => undefined);
   }
 
-  /** Reads an array, a map or nil as nil. */
+  /** Replaces the next item with nil if it is an array, a map or nil, and returns whether it did. */
   #skipsOther(): boolean {
     const reader = this.#reader;
     const start = reader.at;
@@ -114,7 +115,7 @@ class FieldScan {
     const reader = this.#reader;
     const start = reader.at;
     const token = reader.peek();
-    if (isContainer(token)) malformed("an array or a map, where there is none", start);
+    if (isContainer(token)) malformed("expected a scalar, but got an array or a map", start);
     if (!isText(token)) {
       scanScalar(reader, token);
       return;

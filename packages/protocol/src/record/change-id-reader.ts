@@ -4,18 +4,20 @@ import type { WireReader } from "../messagepack/wire-reader.js";
 import { ProtocolError } from "../protocol-error.js";
 import type { EntryLimits } from "./entry-record.js";
 
-/** Reads the change ids of records, and collects what `ValidatedEntry` reports about them. */
+/** Reads the change IDs in a record, and collects the timestamp summary that `ValidatedEntry` reports. */
 export class ChangeIdReader {
-  /** The last server read, and where its change id is: most attributes of an entry share one. */
+  /**
+   * The server and position of the last change ID read. They are cached because most attributes share one change ID.
+   */
   #server: ServerUuid | undefined;
   #index = 0;
   #start = 0;
   #length = 0;
-  /** Reported in `ValidatedEntry`; reset by `begin`. */
+  /** These three fields are reported in `ValidatedEntry`, and `begin` resets them. */
   newestMicros = 0;
   newestOwnMicros = 0;
   isEarly = false;
-  /** The time of the last change id read. */
+  /** The timestamp of the last change ID read. */
   micros = 0;
 
   constructor(
@@ -32,12 +34,12 @@ export class ChangeIdReader {
     this.isEarly = false;
   }
 
-  /** @returns the server of the change id; its time is in `micros`. */
+  /** Reads a change ID and returns its server. Its timestamp is stored in `micros`. */
   take(): ServerUuid {
     const reader = this.reader;
     const start = reader.at;
     if (this.#length > 0 && reader.repeats(this.#start, this.#length)) return this.#server as ServerUuid;
-    if (reader.array() !== 2) malformed("not an array of 2", start);
+    if (reader.array() !== 2) malformed("expected an array of 2 elements", start);
     const server = this.takeServer();
     this.takeMicros();
     this.#start = start;
@@ -50,10 +52,13 @@ export class ChangeIdReader {
     this.#length = 0;
     this.#index = this.reader.integer();
     this.#server = this.servers[this.#index];
-    return this.#server ?? malformed(`server ${this.#index} of a table of ${this.servers.length}`, start);
+    return (
+      this.#server ??
+      malformed(`server index ${this.#index} is outside the server table of length ${this.servers.length}`, start)
+    );
   }
 
-  /** Reads the time of a change by the last server read. @throws ProtocolError `clock_skew`. */
+  /** Reads the timestamp of a change by the last server read. Throws `clock_skew` if it is too far in the future. */
   takeMicros(): void {
     const { changeMicrosMax, ownIndex, claimedMicros } = this.limits;
     const micros = this.reader.integer();
@@ -64,8 +69,8 @@ export class ChangeIdReader {
     if (changeMicrosMax === undefined || micros <= changeMicrosMax) return;
     throw new ProtocolError(
       "clock_skew",
-      `${this.where()}: a change stamped ${micros} µs, when the latest that is accepted is ${changeMicrosMax} µs: ` +
-        "compare the clocks of this node and of the one that wrote it; the change is asked for again",
+      `${this.where()}: a change has the timestamp ${micros} µs, but the latest accepted timestamp is ${changeMicrosMax} µs. ` +
+        "Check the clocks of this node and the node that wrote the change. The change will be requested again.",
       { blame: "peer", retryable: true },
     );
   }

@@ -27,11 +27,11 @@ import { PlainRecord } from "./plain-record.js";
 import { validateEntry } from "./validate-entry.js";
 
 /**
- * Decodes the change state of `record`. Values stay encoded, as views of `record`: do not change it while the state is
- * in use. The whole record is validated first.
+ * Validates `record` and decodes its change state. Values stay encoded as views of `record`, so do not modify the
+ * record while the state is in use.
  *
- * @param servers the server table of the record, without duplicates.
- * @throws ProtocolError `shape`, or `clock_skew` for a change after `limits.changeMicrosMax`; blame `peer`.
+ * @param servers The record's server table, without duplicates.
+ * @throws ProtocolError `shape` for an invalid record, or `clock_skew` for a change after `limits.changeMicrosMax`.
  */
 export const decodeEntry = (record: Uint8Array, servers: readonly ServerUuid[], limits: EntryLimits): EntryState => {
   validateEntry(record, servers, limits);
@@ -39,15 +39,15 @@ export const decodeEntry = (record: Uint8Array, servers: readonly ServerUuid[], 
 };
 
 /**
- * Like `decodeEntry`, without checks: only for records that passed it or `validateEntry`. For others the result is
- * undefined.
+ * Decodes a record without validating it. Use this only for records that have passed `decodeEntry` or `validateEntry`.
+ * The behavior for other records is undefined.
  */
 export const readEntry = (record: Uint8Array, servers: readonly ServerUuid[]): EntryState =>
   new StateReader(record, servers).entry();
 
 /**
- * Like `readEntry`, but decodes only the attributes that `isWanted` selects. Returns `undefined` unless the entry is
- * live, lost no uuid conflict, and has only plain attributes among the others: registers with one value and no sibling.
+ * Decodes only the attributes of a validated record that `isWanted` selects. Returns `undefined` if the entry is
+ * deleted, has lost a UUID conflict, or has an unselected attribute that is not a register with a single value.
  */
 export const readPlainPart = (
   record: Uint8Array,
@@ -55,12 +55,12 @@ export const readPlainPart = (
   isWanted: (name: string) => boolean,
 ): LiveEntry | undefined => new StateReader(record, servers).plainPart(isWanted);
 
-/** Reads validated records, so it repeats no checks. */
+/** Decodes a record that has already been validated, without repeating the checks. */
 class StateReader {
   readonly #reader: WireReader;
   readonly #servers: readonly ServerUuid[];
   #lastIndex = -1;
-  /** Most states of an entry come from one transaction, and share its change id. */
+  /** The last change ID is reused, because most states in an entry come from the same transaction. */
   #lastChangeId: ChangeId | undefined;
 
   constructor(record: Uint8Array, servers: readonly ServerUuid[]) {
@@ -226,7 +226,7 @@ class StateReader {
 
 const CHANGE_ID_OPENING = 0x92;
 
-/** The number of parts of a live entry, and of a tombstone without attributes. */
+/** The number of array elements in the record of a live entry, or of a tombstone without attributes. */
 const BARE_PARTS = 4;
 
 const NO_SIBLINGS: readonly Version[] = [];

@@ -22,20 +22,21 @@ import { compareUtf8 } from "../messagepack/utf8.js";
 import { WireReader } from "../messagepack/wire-reader.js";
 import { identityEnd } from "./entry-record.js";
 
-/** A state with the record that it, or part of it, was decoded from. */
+/** An entry state, together with the record from which it was fully or partly decoded. */
 export interface EncodedEntry {
   readonly state: EntryState;
   readonly record: Uint8Array;
 }
 
 /**
- * Encodes `state` as a record. Copies encoded values as they are, and omits attributes without any change.
+ * Encodes `state` as a record. Encoded values are copied unchanged, and attributes with no state are omitted. The
+ * caller must limit the length of names and the size of the record.
  *
- * @param indexOf returns the index of a server in the record's server table.
- * @param base an earlier state, with the same server table. If it is of the same live entry, attributes of its record
- * that it does not have, because they were not decoded, are copied.
- * @throws ProtocolError `shape`, blame `caller`: a time or total that is not an integer from 0 to 2^53 - 1, an invalid
- * index, or a name that is empty or has a lone surrogate. The caller limits the lengths of names and record.
+ * @param indexOf Returns the index of a server in the record's server table.
+ * @param base An earlier state that uses the same server table. If it belongs to the same live entry, the attributes
+ * that were not decoded from its record are copied to the result.
+ * @throws ProtocolError `shape` if a timestamp, total or server index is not an integer from 0 to 2^53 - 1, or a name
+ * is empty or contains a lone surrogate.
  */
 export const encodeEntry = (
   state: EntryState,
@@ -54,7 +55,7 @@ export const encodeEntry = (
 const isSameLife = (state: EntryState, base: EntryState): boolean =>
   state.kind === "live" && base.kind === "live" && state.uuid === base.uuid && sameCreation(state, base);
 
-/** Attributes in a record, by name, each with its name. */
+/** Maps attribute names to their encoded bytes, which include the name. */
 type EncodedAttributes = ReadonlyMap<string, Uint8Array>;
 
 const NOTHING: EncodedAttributes = new Map();
@@ -97,7 +98,7 @@ class EntryEncoder {
     if (!isBareTombstone) this.#attributes(writer, state.attributes, copied);
   }
 
-  /** Writes only the change id if the deletion has no context and no siblings. */
+  /** Writes a deletion. If it has no context and no siblings, only its change ID is written. */
   #deletion(writer: ByteWriter, deletion: RegisterState): void {
     if (deletion.context.size === 0 && deletion.siblings.length === 0) this.#changeId(writer, deletion.changeId);
     else this.#register(writer, deletion);
@@ -112,7 +113,7 @@ class EntryEncoder {
       if (attribute === undefined) writer.raw(copied.get(name) as Uint8Array);
       else {
         this.#name = name;
-        if (name === "") malformed("an attribute without a name");
+        if (name === "") malformed("an attribute name is empty");
         writer.text(name);
         this.#attribute(writer, attribute);
       }
@@ -224,7 +225,7 @@ class EntryEncoder {
   }
 }
 
-/** Uuids are lower-case text, which sorts like their bytes. */
+/** Orders pairs by server UUID. UUIDs are lower-case strings, so they sort in the same order as their bytes. */
 const byServer = ([left]: readonly [ServerUuid, unknown], [right]: readonly [ServerUuid, unknown]): number =>
   left < right ? -1 : 1;
 
@@ -241,7 +242,10 @@ const kindsIn = ({ register, set, map, counter, named }: AttributeState): number
   (counter && counter.totals.size > 0 ? 1 : 0) +
   (named?.size ?? 0);
 
-/** Sorts by UTF-8 bytes, unless the texts are in order already, as those of a decoded state mostly are. */
+/**
+ * Sorts strings by their UTF-8 bytes. The sort is skipped if they are already in order, as is usual for a decoded
+ * state.
+ */
 const ascending = (texts: string[]): string[] => {
   for (let index = 1; index < texts.length; index += 1) {
     if (compareUtf8(texts[index - 1] as string, texts[index] as string) > 0) return texts.sort(compareUtf8);

@@ -6,7 +6,7 @@ import { arbitraryEntry, indexOfServer, SERVERS } from "../testing/arbitrary-ent
 
 const decoded = (record: Uint8Array) => readEntry(record, SERVERS as readonly ServerUuid[]);
 
-test("encoding with an earlier record gives the same bytes as without", () => {
+test("encodes the same bytes with and without a base record", () => {
   let shared = 0;
   fc.assert(
     fc.property(arbitraryEntry, arbitraryEntry, (one, other) => {
@@ -26,7 +26,7 @@ test("encoding with an earlier record gives the same bytes as without", () => {
   expect(shared).toBeGreaterThan(200);
 });
 
-/** Keeps only uncontested registers, as most entries have; with `hasEmptied`, also those without a value. */
+/** Keeps only registers without siblings, like a typical entry. With `hasEmptied`, removed values are kept too. */
 const registers = ({ uuid, createdAt, attributes }: EntryState, hasEmptied: boolean): LiveEntry => ({
   kind: "live",
   uuid,
@@ -42,7 +42,7 @@ const registers = ({ uuid, createdAt, attributes }: EntryState, hasEmptied: bool
 const only = (attributes: EntryState["attributes"], isWanted: (name: string) => boolean) =>
   new Map([...attributes].filter(([name]) => isWanted(name)));
 
-test("encoding a changed part with the whole record gives the same bytes as the whole state", () => {
+test("encodes a partly decoded state over its base record to the same bytes as the full state", () => {
   const counts = { whole: 0, part: 0, added: 0, changed: 0 };
   const expectSameRecord = (record: Uint8Array, other: EntryState, more: number): void => {
     const whole = decoded(record);
@@ -71,7 +71,7 @@ test("encoding a changed part with the whole record gives the same bytes as the 
   expect(Math.min(...Object.values(counts)), JSON.stringify(counts)).toBeGreaterThan(20);
 });
 
-test("encoding an unchanged state returns its record", () => {
+test("encodes an unchanged state to its original record", () => {
   fc.assert(
     fc.property(arbitraryEntry, (entry) => {
       const record = encodeEntry(entry, indexOfServer);

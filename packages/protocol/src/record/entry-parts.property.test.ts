@@ -11,7 +11,7 @@ const recordOf = (state: EntryState): Uint8Array => encodeEntry(state, indexOfSe
 
 const arbitraryBytesMax = fc.integer({ min: 1, max: 1_500 });
 
-/** Counts the parts of `state` that merge by themselves. */
+/** Counts the elements of `state` that can be merged independently. */
 const memberCount = ({ attributes }: EntryState): number =>
   [...attributes.values()].reduce(
     (sum, { register, set, map, counter, named }) =>
@@ -26,7 +26,7 @@ const memberCount = ({ attributes }: EntryState): number =>
     0,
   );
 
-test("the parts of an entry are valid records that merge to it in any order", () => {
+test("splits an entry into valid records that merge back to it in any order", () => {
   fc.assert(
     fc.property(arbitraryEntry, arbitraryBytesMax, fc.boolean(), (state, bytesMax, isReversed) => {
       const parts = [...entryParts(state, bytesMax)];
@@ -38,7 +38,7 @@ test("the parts of an entry are valid records that merge to it in any order", ()
   );
 });
 
-test("a part exceeds the limit only if it has a single member", () => {
+test("lets an entry part exceed the size limit only if it has a single element", () => {
   let split = 0;
   fc.assert(
     fc.property(arbitraryEntry, arbitraryBytesMax, (state, bytesMax) => {
@@ -50,7 +50,7 @@ test("a part exceeds the limit only if it has a single member", () => {
   expect(split).toBeGreaterThan(10);
 });
 
-test("the versions of a map key are parted if the key leaves no room for both", () => {
+test("splits the versions of a map key if they do not fit into one part with the key", () => {
   const [one, other] = SERVERS as [ServerUuid, ServerUuid];
   const value = new Uint8Array([0xc3]);
   const version = { changeId: { ts: 2, server: one }, value, context: new Map() };
@@ -64,12 +64,12 @@ test("the versions of a map key are parted if the key leaves no room for both", 
     attributes: new Map([["a", { map }]]),
   };
   const whole = recordOf(state).length;
-  // The size of a part is an estimate from above: a name counts three bytes for each character.
+  // A part's size is an upper bound, which counts three bytes for each character of a name.
   expect(entryParts(state, whole + 1_000)).toHaveLength(1);
   expect(entryParts(state, whole)).toHaveLength(2);
 });
 
-test("a small entry stays whole", () => {
+test("does not split a small entry", () => {
   fc.assert(
     fc.property(arbitraryEntry, (state) => {
       expect(entryParts(state, 1 << 20)).toHaveLength(1);

@@ -15,20 +15,22 @@ import {
 } from "@concordat/crdt";
 
 /**
- * Splits `state` into states of the same entry that merge to it, each with a record of at most `bytesMax` bytes:
- * merging can make an entry larger than any node may write. A single version, set element, map key or counter total
- * that is larger gets a part of its own, which exceeds the limit.
+ * Splits `state` into partial states that merge back to it, each encoding to at most `bytesMax` bytes. This is needed
+ * because merging can make an entry larger than any node may write. A single version, set element, map key or counter
+ * total that is too large gets a part of its own, which exceeds the limit.
  *
- * Parts with values come first, oldest first, then marks of removed values. So a node that purges with only some of the
- * parts never drops a mark that hides a value still to come. The versions of a register stay together if they fit.
- * Pure; O(n log n) in the size of the entry. Protocol, section 13.4.
+ * Parts with values come first, oldest first, followed by the element tombstones. This order ensures that a node that
+ * purges after receiving only some parts never drops a tombstone for a value that has yet to arrive. The versions of a
+ * register stay together if they fit.
+ *
+ * Runs in O(n log n) time in the size of the entry. See section 13.4 of the protocol.
  */
 export const entryParts = (state: EntryState, bytesMax: number): readonly [EntryState, ...EntryState[]] => {
-  const room = bytesMax - identityBytes(state);
+  const bytesAvailable = bytesMax - identityBytes(state);
   const parts: Part[] = [];
   let part = new Part();
-  for (const piece of piecesOf(state, room).sort(inOrder)) {
-    if (!part.isEmpty && part.bytesWith(piece) > room) {
+  for (const piece of piecesOf(state, bytesAvailable).sort(inOrder)) {
+    if (!part.isEmpty && part.bytesWith(piece) > bytesAvailable) {
       parts.push(part);
       part = new Part();
     }
@@ -39,15 +41,15 @@ export const entryParts = (state: EntryState, bytesMax: number): readonly [Entry
   return first ? [first, ...others, last] : [last];
 };
 
-/** The smallest state that merges by itself. */
+/** The smallest unit of state that can be merged independently. */
 interface Piece {
   readonly name: string;
   readonly kind: MergeKind | NamedKind;
-  /** An upper bound, without the names that several pieces share. */
+  /** An upper bound on the encoded size, excluding the names that several pieces share. */
   readonly bytes: number;
   /** The time of the oldest change, in microseconds. */
   readonly ts: number;
-  readonly isMark: boolean;
+  readonly isTombstone: boolean;
   readonly addTo: (attribute: FillingAttribute) => void;
 }
 
@@ -59,16 +61,16 @@ interface FillingAttribute {
 }
 
 const inOrder = (left: Piece, right: Piece): number =>
-  left.isMark === right.isMark ? left.ts - right.ts : left.isMark ? 1 : -1;
+  left.isTombstone === right.isTombstone ? left.ts - right.ts : left.isTombstone ? 1 : -1;
 
 /*
- * Upper bounds of sizes in a record: 5 bytes for a MessagePack header or a server's index, 9 for an integer.
+ * Upper bounds on encoded sizes. A MessagePack header or server index takes at most 5 bytes, and an integer at most 9.
  */
 const HEADER_BYTES = 5;
 const CHANGE_ID_BYTES = 1 + 5 + 9;
 const TOTAL_BYTES = 1 + 5 + 3 * 9;
 const UUID_RECORD_BYTES = 18;
-/** A UTF-16 unit takes at most three bytes. */
+/** Returns an upper bound on the encoded size of a string. A UTF-16 code unit takes at most three bytes. */
 const textBytes = (text: string): number => HEADER_BYTES + 3 * text.length;
 
 const identityBytes = (state: EntryState): number =>
@@ -85,7 +87,7 @@ const registerBytes = (versions: readonly Version[]): number => {
   return bytes;
 };
 
-const piecesOf = (state: EntryState, room: number): Piece[] => {
+const piecesOf = (state: EntryState, bytesAvailable: number): Piece[] => {
   const pieces: Piece[] = [];
   for (const [name, { register, set, map, counter, named }] of state.attributes) {
     const addVersions = <K>(
@@ -100,7 +102,7 @@ const piecesOf = (state: EntryState, room: number): Piece[] => {
         kind,
         bytes: keyBytes + registerBytes(versions),
         ts: Math.min(...versions.map(({ changeId }) => changeId.ts)),
-        isMark: versions.every(({ value }) => value === undefined),
+        isTombstone: versions.every(({ value }) => value === undefined),
         addTo: (attribute) => {
           const held = mapOf(attribute);
           held.set(key, [...(held.get(key) ?? []), ...versions]);
@@ -108,7 +110,9 @@ const piecesOf = (state: EntryState, room: number): Piece[] => {
       });
       const all = versionsOf(one);
       const whole = pieceOf(all);
-      pieces.push(...(new Part().bytesWith(whole) > room ? all.map((version) => pieceOf([version])) : [whole]));
+      pieces.push(
+        ...(new Part().bytesWith(whole) > bytesAvailable ? all.map((version) => pieceOf([version])) : [whole]),
+      );
     };
     if (register) addVersions("register", register, "register", ({ registers }) => registers);
     for (const [kind, one] of named ?? []) addVersions(kind, one, kind, ({ registers }) => registers);
@@ -117,11 +121,11 @@ const piecesOf = (state: EntryState, room: number): Piece[] => {
       const { changeId, present } = element;
       const bytes = 2 + CHANGE_ID_BYTES + key.length;
       const addTo = ({ elements }: FillingAttribute): void => void elements.set(key, element);
-      pieces.push({ name, kind: "set", bytes, ts: changeId.ts, isMark: !present, addTo });
+      pieces.push({ name, kind: "set", bytes, ts: changeId.ts, isTombstone: !present, addTo });
     }
     for (const [server, total] of counter?.totals ?? []) {
       const addTo = ({ totals }: FillingAttribute): void => void totals.set(server, total);
-      pieces.push({ name, kind: "counter", bytes: TOTAL_BYTES, ts: total.ts, isMark: false, addTo });
+      pieces.push({ name, kind: "counter", bytes: TOTAL_BYTES, ts: total.ts, isTombstone: false, addTo });
     }
   }
   return pieces;
@@ -136,7 +140,7 @@ class Part {
     return this.#attributes.size === 0;
   }
 
-  /** An upper bound of the size with `piece`, without the entry's identity. */
+  /** Returns an upper bound on this part's size after adding `piece`, excluding the entry's identity. */
   bytesWith({ name, kind, bytes }: Piece): number {
     const isNew = !this.#kinds.has(`${kind} ${name}`);
     return this.#bytes + bytes + (isNew ? textBytes(name) + textBytes(kind) + 2 * HEADER_BYTES : 0);

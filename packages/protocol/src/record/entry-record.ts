@@ -27,35 +27,37 @@ import { ProtocolError } from "../protocol-error.js";
  * For a given server table, a state has exactly one record. `docs/internals/protocol.md`, "Entry records".
  */
 
-/** What a record must satisfy, and which changes to report. */
+/** The limits that a record must satisfy, and the options that select which changes validation reports. */
 export interface EntryLimits extends Pick<ProtocolLimits, "entryBytesMax" | "depthMax" | "attributeNameBytesMax"> {
-  /** The latest accepted change, in microseconds since the Unix epoch; `undefined` accepts any. */
+  /**
+   * The latest accepted change timestamp, in microseconds since the Unix epoch. If omitted, any timestamp is accepted.
+   */
   readonly changeMicrosMax?: number | undefined;
-  /** This node's index in the server table, to report its own changes. */
+  /** This node's index in the server table. It is used to report this node's own changes. */
   readonly ownIndex?: number | undefined;
   /**
-   * For each server of the table, up to when a version vector claims its changes, in microseconds, to report later
-   * ones.
+   * For each server in the table, the timestamp in microseconds up to which a version vector covers its changes. It is
+   * used to report later changes.
    */
   readonly claimedMicros?: readonly number[] | undefined;
 }
 
-/** A record is an array of 4 or 5. */
+/** Returns whether `byte` can start a record, which is an array of 4 or 5 elements. */
 export const isRecordOpening = (byte: number | undefined): boolean => byte === 0x94 || byte === 0x95;
 
 export const isMapOpening = (byte: number): boolean => byte >> 4 === 0x8 || byte === 0xde || byte === 0xdf;
 
-/** The shortest record: `[uuid, [0, 0], nil, {}]`. */
+/** The size of the shortest possible record, `[uuid, [0, 0], nil, {}]`. */
 export const RECORD_BYTES_MIN = 24;
 
-/** The start of the uuid's 16 bytes, after the record's and the uuid's headers. */
+/** The offset of the UUID's 16 bytes in a record, after the array header and the binary header. */
 export const ENTRY_UUID_OFFSET = 3;
 
-/** Does not read the entry's states. */
+/** Returns whether a validated record is a live entry or a tombstone, without decoding its attributes. */
 export const readEntryKind = (record: Uint8Array): EntryState["kind"] =>
   isMapOpening(record[identityEnd(record)] as number) ? "live" : "tombstone";
 
-/** The uuid that the entry of a validated record has lost to an earlier creation. */
+/** Returns the UUID that a record's entry lost to an earlier entry, or `undefined` if it had no UUID conflict. */
 export const readLostUuid = (record: Uint8Array): Uuid | undefined => {
   const at = conflictOfStart(record);
   return record[at] === NIL ? undefined : uuidFromBytes<Uuid>(record, at + UUID_HEADER_BYTES);
@@ -64,21 +66,21 @@ export const readLostUuid = (record: Uint8Array): Uuid | undefined => {
 const NIL = 0xc0;
 const UUID_HEADER_BYTES = 2;
 
-/** In a validated record, `conflictOf` comes behind uuid and creation. */
+/** Returns the offset of `conflictOf` in a validated record. It follows the UUID and the creation change ID. */
 const conflictOfStart = (record: Uint8Array): number =>
   itemEnd(record, itemEnd(record, 1, record.length), record.length);
 
-/** Returns the end of uuid, creation and `conflictOf` in a validated record. */
+/** Returns the offset after the UUID, the creation change ID and `conflictOf` in a validated record. */
 export const identityEnd = (record: Uint8Array): number => itemEnd(record, conflictOfStart(record), record.length);
 
 /**
- * Reads only the uuid of a record.
+ * Reads only the UUID of a record.
  *
- * @throws ProtocolError `shape` if `record` does not begin like a record.
+ * @throws ProtocolError `shape` if `record` does not start with a record header and a UUID.
  */
 export const readEntryUuid = (record: Uint8Array): Uuid => {
   const isRecord = isRecordOpening(record[0]) && record[1] === 0xc4 && record[2] === UUID_BYTES;
   if (isRecord && record.length >= ENTRY_UUID_OFFSET + UUID_BYTES)
     return uuidFromBytes<Uuid>(record, ENTRY_UUID_OFFSET);
-  throw new ProtocolError("shape", "an entry record that does not begin with a uuid", { blame: "peer" });
+  throw new ProtocolError("shape", "The entry record does not start with a UUID.", { blame: "peer" });
 };

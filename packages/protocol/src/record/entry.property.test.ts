@@ -18,7 +18,7 @@ import { encodeEntry } from "./encode-entry.js";
 import { readEntryUuid } from "./entry-record.js";
 import { type ValidatedEntry, validateEntry } from "./validate-entry.js";
 
-/** Converts to plain JSON without missing kinds, to compare states. */
+/** Converts a state to plain JSON for comparison, omitting absent merge types. */
 const comparable = (state: EntryState): unknown =>
   JSON.parse(
     JSON.stringify(state, (_, value: unknown) => {
@@ -29,7 +29,7 @@ const comparable = (state: EntryState): unknown =>
   );
 
 describe("an entry record", () => {
-  test("decodes to the state, and its header reads the same without decoding", () => {
+  test("round-trips any entry state, and reads the same header fields without decoding", () => {
     fc.assert(
       fc.property(arbitraryEntry, (state) => {
         const record = encodeEntry(state, indexOfServer);
@@ -43,7 +43,7 @@ describe("an entry record", () => {
     );
   });
 
-  test("does not depend on how the state was built", () => {
+  test("encodes the same record regardless of the insertion order of the state's maps", () => {
     fc.assert(
       fc.property(arbitraryEntry, (state) => {
         const record = encodeEntry(state, indexOfServer);
@@ -52,7 +52,7 @@ describe("an entry record", () => {
     );
   });
 
-  test("is equal on two nodes after conversion between their server tables", () => {
+  test("yields the same record after conversion to another node's server table and back", () => {
     const theirs = [...SERVERS].reverse().concat(uuidFromBytes<ServerUuid>(new Uint8Array(16)));
     fc.assert(
       fc.property(arbitraryEntry, (state) => {
@@ -67,7 +67,7 @@ describe("an entry record", () => {
     );
   });
 
-  test("is accepted alike by validateEntry and decodeEntry, and only in canonical form", () => {
+  test("accepts only canonical records, with validateEntry and decodeEntry in agreement", () => {
     let accepted = 0;
     let refused = 0;
     fc.assert(
@@ -89,7 +89,7 @@ const OWN_INDEX = 2;
 const CLAIMED_MICROS = SERVERS.map((_, index) => [3, 0, 2 ** 52][index] ?? 1_000);
 const REPORTING_LIMITS = { ...DEFAULT_LIMITS, ownIndex: OWN_INDEX, claimedMicros: CLAIMED_MICROS };
 
-/** @returns whether the record was accepted. */
+/** Checks that validation and decoding agree on a record, and returns whether they accepted it. */
 const checkRecord = (record: Uint8Array): boolean => {
   const limits = { ...REPORTING_LIMITS, changeMicrosMax: 2 ** 52 };
   const validated = outcomeOf(() => validateEntry(record, SERVERS, limits));
@@ -123,7 +123,7 @@ const headerOf = (state: EntryState): ValidatedEntry => ({
   isPlain: state.kind === "live" && state.conflictOf === undefined && [...state.attributes.values()].every(isPlain),
 });
 
-/** The time of the latest change by `server` anywhere in `part`, including contexts and totals. */
+/** Returns the timestamp of the latest change by `server` anywhere in `part`, including contexts and totals. */
 const newestMicrosOf = (part: unknown, server: ServerUuid): number => {
   if (typeof part !== "object" || part === null || part instanceof Uint8Array) return 0;
   const named = part instanceof Map ? part.get(server) : (part as { server?: unknown }).server === server ? part : 0;
@@ -132,7 +132,7 @@ const newestMicrosOf = (part: unknown, server: ServerUuid): number => {
   return parts.reduce((newest: number, one) => Math.max(newest, newestMicrosOf(one, server)), own);
 };
 
-/** A second kind may hide a conflict. */
+/** An attribute with states of several merge types is not plain, because it may contain a conflict. */
 const isPlain = (state: AttributeState): boolean => {
   const { register, set, map, counter, named } = state;
   const kinds = [register, set, map, counter, ...(named?.values() ?? [])].filter((kind) => kind !== undefined);

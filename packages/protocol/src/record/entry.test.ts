@@ -21,7 +21,7 @@ import { validateEntry } from "./validate-entry.js";
 
 const [SERVER] = SERVERS as readonly [ServerUuid];
 const UUID = uuidFromBytes<Uuid>(new Uint8Array(16).fill(0xaa));
-/** The start of a record in hex: `[uuid, [0, 1], nil`. */
+/** The start of a record in hexadecimal, which encodes `[uuid, [0, 1], nil`. */
 const HEAD = `94c410${"aa".repeat(16)}920001c0`;
 
 const live = (attributes: Record<string, AttributeState>): LiveEntry => ({
@@ -56,91 +56,115 @@ const name = (text: string): string => Buffer.from(encodeValue(text)).toString("
 const register = (state: string): string => `81${name("register")}${state}`;
 const CID = "920001";
 const LATE = "920009";
-/** A change by the second server, between the two above. */
+/** A change by the second server, with a timestamp between `CID` and `LATE`. */
 const OTHER = "920102";
 
-describe("a record is refused", () => {
+describe("invalid records", () => {
   test.each([
-    ["empty", "", "cut off"],
-    ["not an array", "01", "not an array"],
-    ["of three elements", `93${HEAD.slice(2)}`, "not an array of 4 or 5"],
-    ["with a uuid of 15 bytes", `94c40f${"aa".repeat(15)}920001c080`, "15 bytes instead of 16"],
-    ["with a uuid as text", `94b0${"61".repeat(16)}920001c080`, "not 16 bytes of binary"],
-    ["with a change id of one element", `94c410${"aa".repeat(16)}9100c080`, "not an array of 2"],
-    ["with an unknown server", `94c410${"aa".repeat(16)}920401c080`, "server 4 of a table of 4"],
-    ["with a negative time", `94c410${"aa".repeat(16)}9200ffc080`, "not an integer"],
-    ["with a time of 2^53", `94c410${"aa".repeat(16)}9200cf0020000000000000c080`, "not an integer"],
-    ["with a time in floating point", `94c410${"aa".repeat(16)}9200cb3ff8000000000000c080`, "not an integer"],
+    ["empty", "", "truncated"],
+    ["not an array", "01", "expected an array"],
+    ["of three elements", `93${HEAD.slice(2)}`, "expected an array of 4 or 5"],
+    ["with a uuid of 15 bytes", `94c40f${"aa".repeat(15)}920001c080`, "16 bytes of binary data, but got 15"],
+    ["with a uuid as text", `94b0${"61".repeat(16)}920001c080`, "expected 16 bytes of binary"],
+    ["with a change id of one element", `94c410${"aa".repeat(16)}9100c080`, "expected an array of 2"],
+    ["with an unknown server", `94c410${"aa".repeat(16)}920401c080`, "server index 4 is outside"],
+    ["with a negative time", `94c410${"aa".repeat(16)}9200ffc080`, "expected an integer"],
+    ["with a time of 2^53", `94c410${"aa".repeat(16)}9200cf0020000000000000c080`, "expected an integer"],
+    ["with a time in floating point", `94c410${"aa".repeat(16)}9200cb3ff8000000000000c080`, "expected an integer"],
     ["with a time not in its shortest form", `94c410${"aa".repeat(16)}9200cf0000000000000001c080`, "shortest"],
-    ["that ends in nil", `${HEAD}c0`, "not an array"],
-    ["with a byte left over", `${HEAD}8000`, "bytes left over"],
-    ["with an attribute without a name", `${HEAD}81a0${register(`92${CID}01`)}`, "without a name"],
-    ["with an attribute that has no state", `${HEAD}81a16180`, 'attribute "a": without a state'],
-    ["with an attribute twice", `${HEAD}82a161${register(`91${CID}`)}a161${register(`91${CID}`)}`, "the same again"],
+    ["that ends in nil", `${HEAD}c0`, "expected an array"],
+    ["with a byte left over", `${HEAD}8000`, "trailing bytes"],
+    ["with an attribute without a name", `${HEAD}81a0${register(`92${CID}01`)}`, "name is empty"],
+    ["with an attribute that has no state", `${HEAD}81a16180`, 'attribute "a": the attribute has no state'],
+    [
+      "with an attribute twice",
+      `${HEAD}82a161${register(`91${CID}`)}a161${register(`91${CID}`)}`,
+      "attribute is out of order or duplicated",
+    ],
     ["with attributes out of order", `${HEAD}82a162${register(`91${CID}`)}a161${register(`91${CID}`)}`, "out of order"],
-    ["of an unknown merge kind", `${HEAD}81a16181${name("list")}91${CID}`, 'attribute "a": an unknown merge kind'],
-    ["with a kind twice", `${HEAD}81a16182${name("register")}91${CID}${name("register")}91${CID}`, "one twice"],
+    ["of an unknown merge kind", `${HEAD}81a16181${name("list")}91${CID}`, 'attribute "a": the merge type is neither'],
+    ["with a kind twice", `${HEAD}81a16182${name("register")}91${CID}${name("register")}91${CID}`, "duplicated"],
     [
       "with kinds out of order",
       `${HEAD}81a16182${name("register")}91${CID}${name("map")}81a16b91${CID}`,
       "out of order",
     ],
-    ["with a register of five", `${HEAD}81a161${register(`95${CID}01919201000101`)}`, "neither [cid] nor [cid, value]"],
-    ["with an empty context", `${HEAD}81a161${register(`93${CID}0190`)}`, "an empty context"],
-    ["with a context of its own server", `${HEAD}81a161${register(`93${LATE}0191920001`)}`, "does not lie before"],
-    ["with a context of its own time", `${HEAD}81a161${register(`93${CID}0191920101`)}`, "does not lie before"],
-    ["with a context out of order", `${HEAD}81a161${register(`93${LATE}0192920201920101`)}`, "servers out of order"],
-    ["without a sibling", `${HEAD}81a161${register(`94${LATE}019090`)}`, "an empty state"],
-    ["with a later sibling", `${HEAD}81a161${register(`94${CID}01909192${OTHER}01`)}`, "siblings out of order"],
+    ["with a register of five", `${HEAD}81a161${register(`95${CID}01919201000101`)}`, "1 to 4 elements"],
+    ["with an empty context", `${HEAD}81a161${register(`93${CID}0190`)}`, "context is empty"],
+    [
+      "with a context of its own server",
+      `${HEAD}81a161${register(`93${LATE}0191920001`)}`,
+      "only earlier changes by other servers",
+    ],
+    [
+      "with a context of its own time",
+      `${HEAD}81a161${register(`93${CID}0191920101`)}`,
+      "only earlier changes by other servers",
+    ],
+    [
+      "with a context out of order",
+      `${HEAD}81a161${register(`93${LATE}0192920201920101`)}`,
+      "servers are out of order",
+    ],
+    ["without a sibling", `${HEAD}81a161${register(`94${LATE}019090`)}`, "state is empty"],
+    ["with a later sibling", `${HEAD}81a161${register(`94${CID}01909192${OTHER}01`)}`, "siblings are out of order"],
     [
       "with a sibling that it knows",
       `${HEAD}81a161${register(`94${LATE}01919201029192${OTHER}01`)}`,
-      "is known to another",
+      "superseded by another",
     ],
-    ["with a sibling of its server", `${HEAD}81a161${register(`94${LATE}01909192${CID}01`)}`, "is known to another"],
-    ["with a sibling of a sibling", `${HEAD}81a161${register(`94${LATE}01909194${OTHER}019090`)}`, "is no version"],
-    ["a tombstone with a value", `${HEAD}93${LATE}0191920101`, "a deletion with a value"],
-    ["a tombstone with a change id as a register", `${HEAD}91${CID}`, "in too many words"],
-    ["a tombstone with an empty map", `95${HEAD.slice(2)}${CID}80`, "an empty map of attributes"],
-    ["a live entry of five", `95${HEAD.slice(2)}8080`, "not an array"],
+    ["with a sibling of its server", `${HEAD}81a161${register(`94${LATE}01909192${CID}01`)}`, "superseded by another"],
+    ["with a sibling of a sibling", `${HEAD}81a161${register(`94${LATE}01909194${OTHER}019090`)}`, "1 to 3 elements"],
+    ["a tombstone with a value", `${HEAD}93${LATE}0191920101`, "deletion has a value"],
+    ["a tombstone with a change id as a register", `${HEAD}91${CID}`, "not in its shortest form"],
+    ["a tombstone with an empty map", `95${HEAD.slice(2)}${CID}80`, "empty attribute map"],
+    ["a live entry of five", `95${HEAD.slice(2)}8080`, "expected an array"],
     ["with nil for a value", `${HEAD}81a161${register(`92${CID}c0`)}`, "nil"],
     [
       "with a value that is not canonical",
       `${HEAD}81a161${register(`92${CID}cc05`)}`,
-      'attribute "a": not in its shortest',
+      'attribute "a": an integer or length is not in its shortest',
     ],
     [
-      "with a text that would end before it begins",
+      "with a string that would end before it begins",
       `${HEAD}81a161${register(`92${CID}93dbfffffffe`)}`,
-      "beyond the end",
+      "exceeds the remaining data",
     ],
     [
       "with binary that would end before it begins",
       `${HEAD}81a161${register(`92${CID}93c6fffffffe`)}`,
-      "beyond the end",
+      "exceeds the remaining data",
     ],
-    ["with an extension for a value", `${HEAD}81a161${register(`92${CID}d4000a`)}`, "an extension type"],
-    ["with an empty set", `${HEAD}81a16181${name("set")}90`, "an empty state"],
-    ["with an empty map", `${HEAD}81a16181${name("map")}80`, "an empty state"],
-    ["with an empty counter", `${HEAD}81a16181${name("counter")}90`, "an empty state"],
-    ["with elements out of order", `${HEAD}81a16181${name("set")}9293${CID}c30293${CID}c301`, "elements out of order"],
-    ["with an element twice", `${HEAD}81a16181${name("set")}9293${CID}c30193${CID}c201`, "one twice"],
-    ["with presence as a number", `${HEAD}81a16181${name("set")}9193${CID}0101`, "not a boolean"],
-    ["with map keys out of order", `${HEAD}81a16181${name("map")}82a16291${CID}a16191${CID}`, "map keys out of order"],
+    ["with an extension for a value", `${HEAD}81a161${register(`92${CID}d4000a`)}`, "extension types"],
+    ["with an empty set", `${HEAD}81a16181${name("set")}90`, "state is empty"],
+    ["with an empty map", `${HEAD}81a16181${name("map")}80`, "state is empty"],
+    ["with an empty counter", `${HEAD}81a16181${name("counter")}90`, "state is empty"],
+    [
+      "with elements out of order",
+      `${HEAD}81a16181${name("set")}9293${CID}c30293${CID}c301`,
+      "elements are out of order",
+    ],
+    ["with an element twice", `${HEAD}81a16181${name("set")}9293${CID}c30193${CID}c201`, "duplicated"],
+    ["with presence as a number", `${HEAD}81a16181${name("set")}9193${CID}0101`, "expected a boolean"],
+    [
+      "with map keys out of order",
+      `${HEAD}81a16181${name("map")}82a16291${CID}a16191${CID}`,
+      "map keys are out of order",
+    ],
     [
       "with a counter's servers in the order of their indexes",
       `${HEAD}81a16181${name("counter")}9294000101019401010101`,
-      "servers out of order",
+      "servers are out of order",
     ],
-    ["with a negative total", `${HEAD}81a16181${name("counter")}91940001ff00`, "not an integer"],
-    ["with a count beyond the end", `${HEAD}dfffffffff`, "beyond the end"],
-  ])("%s", (_, hex, message) => {
+    ["with a negative total", `${HEAD}81a16181${name("counter")}91940001ff00`, "expected an integer"],
+    ["with a count beyond the end", `${HEAD}dfffffffff`, "exceeds the remaining data"],
+  ])("rejects an invalid record: %s", (_, hex, message) => {
     const error = refusal(hex);
     expect(error).toMatchObject({ code: "shape", blame: "peer" });
     expect(error.message).toContain(message);
   });
 
-  test("over the limits of size, name length and depth, each of them exact", () => {
+  test("enforces the exact limits on record size, name length and nesting depth", () => {
     const text = (length: number) =>
       encodeEntry(
         live({
@@ -152,7 +176,7 @@ describe("a record is refused", () => {
     expect(decodeEntry(text(50), SERVERS, limits).kind).toBe("live");
     expect(refusal(Buffer.from(text(51)).toString("hex"), limits).message).toContain("limit");
     const named = (length: number) => `${HEAD}81${name("é".repeat(length))}${register(`92${CID}01`)}`;
-    expect(refusal(named(128)).message).toContain("an attribute name of 256 bytes, limit 255");
+    expect(refusal(named(128)).message).toContain("has 256 bytes, but the limit is 255");
     expect(decodeEntry(Buffer.from(named(127), "hex"), SERVERS, DEFAULT_LIMITS).kind).toBe("live");
     expect(refusal(`${HEAD}81a161${register(`92${CID}${"91".repeat(17)}01`)}`).message).toContain(
       "nested deeper than 16",
@@ -160,9 +184,9 @@ describe("a record is refused", () => {
     expect(refusal(`${HEAD}81a161${register(`92${CID}${"91".repeat(100_000)}01`)}`).message).toContain("deeper");
   });
 
-  test("with an error that names entry and attribute", () => {
+  test("names the entry and attribute in the error for an invalid record", () => {
     expect(refusal(`${HEAD}81a161${register(`92${CID}c0`)}`).message).toBe(
-      `entry ${UUID}, attribute "a": nil: there is no null at byte 40`,
+      `entry ${UUID}, attribute "a": nil is not allowed as a value (at byte 40)`,
     );
   });
 });
@@ -177,10 +201,10 @@ describe("clock_skew", () => {
     },
     map: { map: { keys: new Map([["k", removedAt(101)]]) } },
     counter: { counter: { totals: new Map([[SERVER, { ts: 101, increments: 1, decrements: 0 }]]) } },
-    "program's own kind": { named: new Map([["example.com/max", removedAt(101)]]) },
+    "custom merge type": { named: new Map([["example.com/max", removedAt(101)]]) },
   };
   test.each(Object.entries(states))(
-    "refuses a change of a %s after the latest accepted time, and accepts one at it",
+    "rejects a %s change after the latest accepted timestamp, and accepts one exactly at it",
     (_, state) => {
       const record = encodeEntry(live({ a: state }), indexOfServer);
       const error = refusal(Buffer.from(record).toString("hex"), { ...DEFAULT_LIMITS, changeMicrosMax: 100 });
@@ -192,7 +216,7 @@ describe("clock_skew", () => {
 });
 
 describe("encodeEntry", () => {
-  test("omits states without any change", () => {
+  test("omits empty attribute states from the record", () => {
     const empty: AttributeState = {
       set: { elements: new Map() },
       map: { keys: new Map() },
@@ -201,18 +225,18 @@ describe("encodeEntry", () => {
     expect(encodeEntry(live({ a: empty }), indexOfServer)).toEqual(encodeEntry(live({}), indexOfServer));
   });
 
-  test.each([1.5, -1, Number.NaN, 2 ** 53])("refuses the time %d", (ts) => {
+  test.each([1.5, -1, Number.NaN, 2 ** 53])("rejects the invalid timestamp %d", (ts) => {
     const entry = { ...live({}), createdAt: { ts, server: SERVER } };
     expect(errorOf(() => encodeEntry(entry, indexOfServer))).toMatchObject({ code: "shape", blame: "caller" });
   });
 
-  test("refuses a server without an index and a name with a lone surrogate", () => {
+  test("rejects a server without an index, and a name with a lone surrogate", () => {
     expect(errorOf(() => encodeEntry(live({}), () => -1))).toMatchObject({ code: "shape", blame: "caller" });
     const error = errorOf(() => encodeEntry(live({ "\uD800": { register: removedAt(1) } }), indexOfServer));
     expect(error).toMatchObject({ code: "shape", blame: "caller" });
   });
 
-  test("returns bytes that later calls do not change", () => {
+  test("returns bytes that later calls do not modify", () => {
     const first = encodeEntry(live({}), indexOfServer);
     const copy = first.slice();
     encodeEntry({ ...live({}), createdAt: { ts: 2 ** 40, server: SERVER } }, indexOfServer);
@@ -221,7 +245,7 @@ describe("encodeEntry", () => {
 });
 
 test("decodeEntry does not copy values", () => {
-  const value = encodeValue("a text of some length, to see that it stays where it is");
+  const value = encodeValue("a string of some length, to see that it stays where it is");
   const record = encodeEntry(
     live({ a: { register: writtenRegister(undefined, { ts: 1, server: SERVER }, value) } }),
     indexOfServer,
@@ -230,7 +254,7 @@ test("decodeEntry does not copy values", () => {
   expect(state.attributes.get("a")?.register?.value?.buffer).toBe(record.buffer);
 });
 
-test("readEntryUuid refuses what does not begin like a record", () => {
+test("readEntryUuid rejects bytes that do not start with a record header", () => {
   expect(errorOf(() => readEntryUuid(new Uint8Array(30))).code).toBe("shape");
   expect(errorOf(() => readEntryUuid(new Uint8Array(Buffer.from(HEAD, "hex")).subarray(0, 18))).code).toBe("shape");
 });

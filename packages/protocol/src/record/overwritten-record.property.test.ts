@@ -8,7 +8,7 @@ import { arbitraryEntry, indexOfServer, SERVERS } from "../testing/arbitrary-ent
 const THEIRS = [...SERVERS].reverse();
 const fromTheirs = (index: number): number => indexOfServer(THEIRS[index] as (typeof THEIRS)[number]);
 
-/** A write to one attribute that may know the current value, only an earlier one, or none. */
+/** Generates a write to one attribute whose writer has seen the current value, only an earlier value, or nothing. */
 const arbitraryWrite = fc.record({
   at: fc.nat({ max: 5 }),
   name: fc.string({ minLength: 1, maxLength: 3 }),
@@ -38,7 +38,7 @@ const writesTo = (entry: EntryState, writes: readonly Write[]): EntryState => {
   return { ...entry, attributes } as EntryState;
 };
 
-/** Keeps only uncontested registers, with or without a value. */
+/** Keeps only registers without siblings, with or without a value. */
 const registersOf = (entry: EntryState): EntryState => {
   const registers = [...entry.attributes].flatMap(([name, { register }]) =>
     register ? [[name, { register: { ...register, siblings: [] } }] as const] : [],

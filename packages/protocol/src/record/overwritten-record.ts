@@ -5,19 +5,19 @@ import { PlainRecord } from "./plain-record.js";
 
 export interface IncomingWrites {
   readonly record: Uint8Array;
-  /** Maps an index of the partner's server table to ours. */
+  /** Maps an index in the partner's server table to the index in this node's table. */
   readonly indexOf: (index: number) => number;
 }
 
 /**
- * Merges `writes` into the entry in `record` without decoding either. Works if each write sets a register to one value
- * and its writer knew the value it replaces, as most do; otherwise returns `undefined`, and `mergeEntry` has to merge
- * the states. Model, section 3.
+ * Merges `writes` into the entry in `record` without decoding either. This works in the common case that each write
+ * sets a register to one value and its writer had seen the value that it replaces. Otherwise the function returns
+ * `undefined`, and the caller must use `mergeEntry`.
  *
- * Without this fast path, `readEntry`, `mergeEntry` and `encodeEntry` make a pull a sixth slower.
+ * Without this fast path, a pull is about a sixth slower.
  *
- * @param record a record of the same uuid. Both records must be validated.
- * @param excepted attributes that have to be merged as states.
+ * @param record A record with the same UUID. Both records must be validated.
+ * @param excepted The attributes for which the fast path must not be used.
  */
 export const overwrittenRecord = (
   record: Uint8Array,
@@ -82,25 +82,27 @@ export const overwrittenRecord = (
   });
 };
 
-/** Replace the bytes from `from` to `to` with a write. */
+/** The byte range from `from` to `to` that a write replaces. */
 interface Place {
   readonly from: number;
   readonly to: number;
   readonly write: Write;
 }
 
-/** One value for a register, by a server of the partner's table. */
+/** A write of one value to a register. `server` is an index in the partner's server table. */
 interface Write {
   readonly server: number;
   readonly ts: number;
-  /** Offsets of the attribute, its change id, the context (equal to `end` if there is none), and the end. */
+  /**
+   * The offsets of the attribute, its change ID, its context and its end. Without a context, `context` equals `end`.
+   */
   readonly start: number;
   readonly changeId: number;
   readonly context: number;
   readonly end: number;
 }
 
-/** Whether `write` is later than the last change id of `stored`, and its writer knew that. */
+/** Returns whether `write` is later than the stored change, and its writer had seen that change. */
 const isOverwritten = (stored: PlainRecord, write: Write, { record, indexOf }: IncomingWrites): boolean => {
   if (write.ts <= stored.micros) return false;
   if (indexOf(write.server) === stored.server) return true;

@@ -3,7 +3,7 @@ import { PackedRecords } from "./packed-records.js";
 
 const records = [Uint8Array.of(1), Uint8Array.of(2, 3), Uint8Array.of(4, 5, 6)];
 
-test("packed records can be read singly and in slices", () => {
+test("reads packed records individually and in slices", () => {
   const packed = PackedRecords.of(records);
   expect([...packed]).toEqual(records);
   expect(packed.bytes).toEqual(Uint8Array.of(1, 2, 3, 4, 5, 6));

@@ -1,10 +1,12 @@
 import { joinedBytes } from "../messagepack/joined-bytes.js";
 
-/** Entry records (`encodeEntry`) in one buffer: sending, hashing and validating them needs no object for each. */
+/**
+ * Entry records packed into one buffer, so that they can be sent, hashed and validated without an object per record.
+ */
 export class PackedRecords implements Iterable<Uint8Array> {
   /**
-   * @param bytes the concatenated records.
-   * @param ends the offset in `bytes` at which each record ends.
+   * @param bytes The concatenated records.
+   * @param ends The offset in `bytes` at which each record ends.
    */
   constructor(
     readonly bytes: Uint8Array,
@@ -24,7 +26,7 @@ export class PackedRecords implements Iterable<Uint8Array> {
     return this.ends.length;
   }
 
-  /** The start of record `index`; with `length`, the end of the last record. */
+  /** Returns the offset at which record `index` starts. For `length`, it returns the end of the last record. */
   startOf(index: number): number {
     return index === 0 ? 0 : (this.ends[index - 1] as number);
   }
@@ -33,7 +35,7 @@ export class PackedRecords implements Iterable<Uint8Array> {
     return this.bytes.subarray(this.startOf(index), this.ends[index]);
   }
 
-  /** The records from `first` up to, but not including, `end`. Shares the bytes. */
+  /** Returns the records from `first` up to, but not including, `end`. The result shares this buffer. */
   slice(first: number, end: number): PackedRecords {
     const start = this.startOf(first);
     const ends = this.ends.slice(first, end).map((at) => at - start);

@@ -34,7 +34,7 @@ const entry: fc.Arbitrary<LiveEntry> = fc
     attributes: new Map(registers.map(([name, register]) => [name, { register }])),
   }));
 
-/** Marks what JSON lacks, so that the writer has to ask for it. */
+/** Serializes a value with markers for bigints and bytes, so that the test can see when the fallback is used. */
 const jsonOf = (value: Value): string =>
   JSON.stringify(value, (_, member: unknown) => {
     if (typeof member === "bigint") return `integer ${member}`;
@@ -43,7 +43,7 @@ const jsonOf = (value: Value): string =>
 
 const textOf = (json: PlainJson): string => new TextDecoder().decode(json.take());
 
-test("plain entries are written like the JSON of their values", () => {
+test("writes the same JSON for a plain entry as serializing its decoded values", () => {
   const json = new PlainJson(jsonOf);
   let written = 0;
   fc.assert(
@@ -69,7 +69,7 @@ test("plain entries are written like the JSON of their values", () => {
   expect(written).toBeGreaterThan(20);
 });
 
-test("a damaged record is left to others, and what was written before can be kept", () => {
+test("returns undefined for a corrupt record, and keeps the JSON written before it", () => {
   const attributes = new Map([["name", { register: writtenRegister(undefined, earlier, encodeValue("value")) }]]);
   const state: LiveEntry = { kind: "live", uuid: UUID, createdAt: earlier, conflictOf: undefined, attributes };
   const record = encodeEntry(state, (server) => SERVERS.indexOf(server));

@@ -8,21 +8,21 @@ import type { WireReader } from "../messagepack/wire-reader.js";
 import { ENTRY_UUID_OFFSET } from "./entry-record.js";
 import { PlainRecord } from "./plain-record.js";
 
-/** When a plain entry was created and last changed, in microseconds since the Unix epoch. */
+/** The creation and last modification time of a plain entry, in microseconds since the Unix epoch. */
 export interface PlainTimes {
   readonly createdMicros: number;
   readonly modifiedMicros: number;
 }
 
 const BLOCK_BYTES = 64 * 1024;
-/** A UTF-16 unit takes at most three bytes. */
+/** A UTF-16 code unit takes at most three bytes in UTF-8. */
 const UNIT_BYTES_MAX = 3;
 
 const encoder = new TextEncoder();
 
 /**
- * Writes JSON in UTF-8, and plain entries straight from the bytes of their records. Making their values first takes
- * twice the processor time.
+ * Writes JSON as UTF-8, and converts plain entries directly from their record bytes. Decoding their values first would
+ * take twice the CPU time.
  */
 export class PlainJson {
   readonly #jsonOf: (value: Value) => string;
@@ -30,29 +30,29 @@ export class PlainJson {
   #view = new DataView(this.#bytes.buffer);
   #at = 0;
 
-  /** @param jsonOf the JSON of any value; not asked for texts, booleans, integers below 2^32, and arrays of them */
+  /** @param jsonOf Serializes any value. It is not called for strings, booleans, unsigned 32-bit integers or arrays. */
   constructor(jsonOf: (value: Value) => string) {
     this.#jsonOf = jsonOf;
   }
 
-  /** Bytes written since the last `take`. */
+  /** The number of bytes written since the last `take`. */
   get length(): number {
     return this.#at;
   }
 
-  /** Returns what was written, owned by the caller, and begins anew. */
+  /** Returns a copy of the bytes written so far, and resets the writer. */
   take(): Uint8Array {
     const taken = this.#bytes.slice(0, this.#at);
     this.#at = 0;
     return taken;
   }
 
-  /** Drops what was written after the first `length` bytes. */
+  /** Truncates the output to its first `length` bytes. */
   cut(length: number): void {
     this.#at = length;
   }
 
-  /** Writes `json` as it is. */
+  /** Writes a string of JSON verbatim. */
   raw(json: string): void {
     const { length } = json;
     this.#reserve(UNIT_BYTES_MAX * length);
@@ -69,7 +69,7 @@ export class PlainJson {
     this.#at = start + length;
   }
 
-  /** Writes a short piece of JSON in UTF-8 as it is. */
+  /** Writes a short piece of UTF-8 JSON verbatim. */
   piece(json: Uint8Array): void {
     this.#reserve(json.length);
     const bytes = this.#bytes;
@@ -78,7 +78,7 @@ export class PlainJson {
     this.#at = start + json.length;
   }
 
-  /** Writes the uuid of the record in `bytes` from `start` on as a text. */
+  /** Writes the UUID of the record that starts at `start` as a JSON string. */
   uuid(bytes: Uint8Array, start: number): void {
     this.#reserve(UUID_TEXT_LENGTH + 2);
     const target = this.#bytes;
@@ -95,10 +95,10 @@ export class PlainJson {
   }
 
   /**
-   * Writes the attributes of the validated record in `bytes` from `start` to `end` as an object.
+   * Writes the attributes of the validated record between `start` and `end` as a JSON object.
    *
-   * @returns `undefined` if the entry is not plain, has names that JavaScript would sort anew, or has a damaged record;
-   * a part may be written then.
+   * @returns `undefined` if the entry is not plain, has a name that JavaScript objects might reorder, or is corrupt.
+   * Partial output may have been written in that case.
    */
   attributes(bytes: Uint8Array, start: number, end: number): PlainTimes | undefined {
     try {
@@ -125,7 +125,7 @@ export class PlainJson {
       this.#value(reader, viewOf(bytes));
       entry.end();
     }
-    // The first member came with a comma.
+    // Every member was written with a leading comma, so replace the first comma with the opening brace.
     this.#bytes[objectAt] = OPEN_OBJECT;
     this.#byte(CLOSE_OBJECT);
     return reader.at === end ? { createdMicros, modifiedMicros } : undefined;
@@ -154,7 +154,7 @@ export class PlainJson {
     if (!this.#plainText(view, start, reader.at)) this.raw(JSON.stringify(decodeText(reader.bytes, start, reader.at)));
   }
 
-  /** Copies well-formed UTF-8, four bytes at a time. Returns false if JSON may have to escape some of it. */
+  /** Copies valid UTF-8 as a JSON string, four bytes at a time. Returns `false` if any byte may need escaping. */
   #plainText(view: DataView, start: number, end: number): boolean {
     this.#reserve(end - start + 2);
     const target = this.#view;
@@ -204,13 +204,13 @@ const UUID_TEXT_LENGTH = 36;
 
 const hexadecimalDigit = (value: number): number => (value < 10 ? 0x30 : 0x57) + value;
 
-/** Three letters, which need no escape. */
+/** Three letters that need no escaping, used to pad a single byte to a 32-bit word. */
 const FILLING = 0x61616100;
 
 /**
- * Whether one of four bytes may be a control character, a quote or a backslash. Subtracting sets the highest bit only
- * of these, and perhaps of the byte beside one. S. E. Anderson, "Bit Twiddling Hacks", "Determine if a word has a byte
- * less than n".
+ * Returns whether any of four bytes may be a control character, a quote or a backslash. The subtraction sets the
+ * highest bit only for such a byte, and possibly for its neighbor. See S. E. Anderson, "Bit Twiddling Hacks",
+ * "Determine if a word has a byte less than n".
  */
 const mayNeedEscape = (four: number): boolean => {
   const quotes = four ^ 0x22222222;
@@ -220,5 +220,5 @@ const mayNeedEscape = (four: number): boolean => {
   return (found & 0x80808080) !== 0;
 };
 
-/** An object lists names that are array indexes first, in the order of their numbers. */
+/** Names that start with a digit may be array indexes, which JavaScript objects list first, in numeric order. */
 const isDigit = (unit: number | undefined): boolean => unit !== undefined && unit >= 0x30 && unit < 0x3a;

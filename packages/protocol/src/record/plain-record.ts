@@ -5,42 +5,42 @@ import { WireReader } from "../messagepack/wire-reader.js";
 import { ENTRY_UUID_OFFSET, isMapOpening } from "./entry-record.js";
 import { type AttributeName, takeRegisterName } from "./recurring-attributes.js";
 
-/** The parts of a register with a context, and of one with siblings. */
+/** The number of array elements in a register with a context, and in a register with siblings. */
 const WITH_CONTEXT = 3;
 const SIBLINGS = 4;
 
 /**
- * Walks through a validated record as most are: of a live entry without a uuid conflict, whose attributes are registers
- * with one version. Decodes no value, and makes no object for an attribute. Whoever meets anything else decodes the
- * entry.
+ * Iterates over a validated record in the common "plain" form: a live entry without a UUID conflict, whose attributes
+ * are registers with a single version. It decodes no values and allocates no object per attribute. For any other
+ * record, the caller must decode the entry.
  */
 export class PlainRecord {
   readonly reader: WireReader;
-  /** Of the last change id: the index in the server table, the time in microseconds, and its offset. */
+  /** The server index, the timestamp in microseconds and the offset of the last change ID read. */
   server = 0;
   micros = 0;
   changeIdAt = 0;
-  /** False if the last attribute was removed. */
+  /** Whether the last attribute read has a value. It is `false` if the value was removed. */
   hasValue = false;
   #changeIdBytes = 0;
   #place = 0;
   #hasContext = false;
 
-  /** Reads the change id of the creation. */
+  /** Starts reading a record, and reads its creation change ID. */
   constructor(bytes: Uint8Array, start = 0, end = bytes.length) {
     this.reader = new WireReader(bytes, start + ENTRY_UUID_OFFSET + UUID_BYTES, end);
     this.#changeId();
   }
 
-  /** Opens the attributes and returns their number; `undefined` for a deleted entry, and one that lost its uuid. */
+  /** Returns the number of attributes, or `undefined` if the entry is deleted or has lost a UUID conflict. */
   attributes(): number | undefined {
     const { reader } = this;
     return reader.nil() && isMapOpening(reader.peek()) ? reader.map() : undefined;
   }
 
   /**
-   * Reads the next attribute up to its value, if it has one; call `end` or `value` then. Returns `undefined`, and reads
-   * nothing, if it is not a register with one version.
+   * Reads the next attribute up to its value, after which the caller must call `end` or `value`. Returns `undefined`
+   * without advancing if the attribute is not a register with a single version.
    */
   next(): AttributeName | undefined {
     const { reader } = this;
@@ -58,13 +58,13 @@ export class PlainRecord {
     return name;
   }
 
-  /** Returns to the start of the attribute that was read last. */
+  /** Rewinds to `start`, the offset of the last attribute read. */
   back(start: number): void {
     if (this.reader.at > start) this.#place -= 1;
     this.reader.at = start;
   }
 
-  /** Steps over the value, and returns its end. */
+  /** Skips the value and the rest of the attribute, and returns the offset at which the value ends. */
   value(): number {
     const { reader } = this;
     const valueEnd = this.hasValue ? itemEnd(reader.bytes, reader.at, reader.end) : reader.at;
@@ -73,13 +73,13 @@ export class PlainRecord {
     return valueEnd;
   }
 
-  /** Ends an attribute whose value was read. */
+  /** Skips the rest of an attribute whose value the caller has read. */
   end(): void {
     const { reader } = this;
     if (this.#hasContext) reader.at = itemEnd(reader.bytes, reader.at, reader.end);
   }
 
-  /** Steps over an attribute that `next` has not read, and returns its name. */
+  /** Skips an attribute that `next` could not read, and returns its name. */
   other(): string {
     const { reader } = this;
     const start = reader.knownText();
@@ -89,7 +89,7 @@ export class PlainRecord {
     return name;
   }
 
-  /** Most attributes have the change id of the one before. */
+  /** Reads a change ID. Most attributes repeat the previous change ID, which is then not decoded again. */
   #changeId(): void {
     const { reader } = this;
     const { at } = reader;

@@ -1,18 +1,18 @@
 import { PlainRecord } from "./plain-record.js";
 
-/** A register with one version, in the record of a live entry. Times are in microseconds. */
+/** A register with a single version in the record of a live entry. Timestamps are in microseconds. */
 export interface PlainRegister {
   readonly createdMicros: number;
-  /** The index in the server table. */
+  /** The writer's index in the server table. */
   readonly server: number;
   readonly micros: number;
-  /** A view of the record; `undefined` if the value was removed. */
+  /** The encoded value as a view of the record, or `undefined` if the value was removed. */
   readonly value: Uint8Array | undefined;
 }
 
 /**
- * Finds one attribute of a validated record, and decodes nothing. `undefined` if the entry has none of that name;
- * `not-plain` if the entry has to be decoded.
+ * Finds one attribute in a validated record without decoding it. Returns `undefined` if the attribute does not exist,
+ * and `not-plain` if the caller must decode the entry.
  */
 export const plainRegister = (record: Uint8Array, name: string): PlainRegister | "not-plain" | undefined => {
   const entry = new PlainRecord(record);

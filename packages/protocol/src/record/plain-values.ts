@@ -3,13 +3,13 @@ import { WireReader } from "../messagepack/wire-reader.js";
 import { PlainRecord } from "./plain-record.js";
 
 /**
- * Finds some attributes in validated records, without decoding anything: each `find` overwrites what the last one
- * found. Without this fast path, `readPlainPart` makes an index of a refresh take twice the processor time.
+ * Locates a fixed set of attributes in validated records without decoding them. Each `find` overwrites the previous
+ * result. Without this fast path, building an index during a refresh takes twice the CPU time.
  */
 export class PlainValues {
-  /** Sorted by their UTF-8 bytes; the numbers below are in this order. */
+  /** The attribute names, sorted by their UTF-8 bytes. The offset arrays below use the same order. */
   readonly names: readonly string[];
-  /** Offsets of the change id, the value behind it, and its end. `values` has 0 for an attribute that is missing. */
+  /** The offsets of each attribute's change ID, value and value end. `values` holds 0 for a missing attribute. */
   readonly changeIds: Uint32Array;
   readonly values: Uint32Array;
   readonly ends: Uint32Array;
@@ -23,11 +23,11 @@ export class PlainValues {
     this.ends = new Uint32Array(this.names.length);
   }
 
-  /** Of the change id that `readChangeId` has read: the index in the server table, and the time in microseconds. */
+  /** The server index and the timestamp in microseconds of the change ID that `readChangeId` read last. */
   server = 0;
   micros = 0;
 
-  /** @param at an offset in `changeIds`. */
+  /** Reads the change ID at `at`, an offset from `changeIds`, into `server` and `micros`. */
   readChangeId(bytes: Uint8Array, at: number): void {
     const reader = new WireReader(bytes, at);
     reader.array();
@@ -36,8 +36,8 @@ export class PlainValues {
   }
 
   /**
-   * Looks into the record between `start` and `end`. Returns false for a deleted entry, for one that lost a uuid
-   * conflict, and if one of the attributes is not a register with one value.
+   * Locates the attributes in the record between `start` and `end`. Returns `false` if the entry is deleted or has lost
+   * a UUID conflict, or if one of the attributes is not a register with a single value.
    */
   find(bytes: Uint8Array, start: number, end: number): boolean {
     this.values.fill(0);

@@ -9,11 +9,11 @@ import { ENTRY_UUID_OFFSET } from "./entry-record.js";
 import { PlainRecord } from "./plain-record.js";
 import type { AttributeName } from "./recurring-attributes.js";
 
-/** Like most entries: live, without a uuid conflict, and with only registers of one value and no sibling. */
+/** An entry in the common form: it is live, has no UUID conflict, and has only registers with a single value. */
 export interface PlainEntry {
   readonly uuid: Uuid;
   readonly createdAt: ChangeId;
-  /** Sorted by the UTF-8 bytes of their names. */
+  /** The attributes, sorted by the UTF-8 bytes of their names. */
   readonly attributes: readonly PlainAttribute[];
 }
 
@@ -23,14 +23,17 @@ export interface PlainAttribute {
   readonly value: Value;
 }
 
-/** Takes the parts of a plain entry as they are read, so that they need no object of their own. */
+/** Receives the fields of a plain entry as they are read, which avoids allocating intermediate objects. */
 export interface PlainEntrySink {
   begin(createdAt: ChangeId): void;
-  /** In the order of the UTF-8 bytes of the names. Attributes of one transaction share the object `changeId`. */
+  /**
+   * Receives each attribute, in the UTF-8 order of the names. Consecutive attributes with equal change IDs share the
+   * object.
+   */
   attribute(name: AttributeName, changeId: ChangeId, value: Value): void;
 }
 
-/** Reads a validated record with its values; returns `undefined` unless the entry is plain. */
+/** Decodes a validated record including its values. Returns `undefined` unless the entry is plain. */
 export const readPlainEntry = (record: Uint8Array, servers: readonly ServerUuid[]): PlainEntry | undefined => {
   const attributes: PlainAttribute[] = [];
   let createdAt: ChangeId | undefined;
@@ -45,8 +48,8 @@ export const readPlainEntry = (record: Uint8Array, servers: readonly ServerUuid[
 };
 
 /**
- * Reads the validated record in `bytes` from `start` to `end` into `sink`, and keeps none of the bytes. Returns false
- * for an entry that is not plain, of which `sink` may have got a part.
+ * Reads the validated record between `start` and `end` into `sink`, without keeping a reference to `bytes`. Returns
+ * `false` if the entry is not plain, in which case `sink` may have received some of its attributes.
  */
 export const readPlainEntryTo = (
   sink: PlainEntrySink,
@@ -69,7 +72,7 @@ export const readPlainEntryTo = (
     sink.attribute(name, changeId, isText(bytes[reader.at] as number) ? takeText(reader) : takeValue(reader));
     entry.end();
   }
-  if (reader.at !== end) malformed("a record that ends elsewhere", reader.at);
+  if (reader.at !== end) malformed("the record does not end at the expected offset", reader.at);
   return true;
 };
 

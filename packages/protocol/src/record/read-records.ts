@@ -12,12 +12,13 @@ export const readRecords = (reader: WireReader, entryBytesMax: number): PackedRe
   const ends: number[] = [];
   for (let index = 0; index < count; index += 1) {
     const start = reader.at;
-    if (!isRecordOpening(bytes[start])) malformed("not an entry record", start);
+    if (!isRecordOpening(bytes[start])) malformed("expected an entry record", start);
     reader.at = itemEnd(bytes, start, end);
     const length = reader.at - start;
-    // Each record needs some memory of its own, so refuse tiny ones.
-    if (length < RECORD_BYTES_MIN) malformed("too short for an entry record", start);
-    if (length > entryBytesMax) malformed(`an entry record of ${length} bytes, limit ${entryBytesMax}`, start);
+    // Each record costs some memory, so reject records that are too short to be valid.
+    if (length < RECORD_BYTES_MIN) malformed("an entry record is too short", start);
+    if (length > entryBytesMax)
+      malformed(`an entry record has ${length} bytes, but the limit is ${entryBytesMax}`, start);
     ends.push(reader.at - first);
   }
   return new PackedRecords(bytes.subarray(first, reader.at), Uint32Array.from(ends));

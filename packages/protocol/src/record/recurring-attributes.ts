@@ -2,39 +2,41 @@ import { decodeName } from "../messagepack/name-cache.js";
 import { isSame, viewOf } from "../messagepack/views.js";
 import type { WireReader } from "../messagepack/wire-reader.js";
 
-/** The name of an attribute, made once for the entries that have it. */
+/** An attribute name with precomputed forms, shared by all entries that have the attribute. */
 export interface AttributeName {
   readonly text: string;
-  /** Those of `text`, which read faster from here. */
+  /** The UTF-16 code units of `text`, which are faster to read from an array. */
   readonly units: Uint16Array;
-  /** Whether `text` sorts like its UTF-8 bytes beside any other name. */
+  /** Whether comparing `text` with any other name by code units gives the same order as comparing UTF-8 bytes. */
   readonly sortsAsBytes: boolean;
-  /** The name as a further member of a JSON object, with its comma and colon, in UTF-8. */
+  /** The name as a JSON object key in UTF-8, with a leading comma and a trailing colon. */
   readonly member: Uint8Array;
 }
 
 interface RecurringAttribute {
   readonly name: AttributeName;
-  /** What records begin the attribute with: its name, and `ONE_REGISTER`. */
+  /** The bytes that start this attribute in a record: its name followed by `ONE_REGISTER`. */
   readonly opening: DataView;
 }
 
-/** A map with one kind, `register`. */
+/** The start of a map whose only key is the merge type `register`. */
 const ONE_REGISTER = new DataView(Uint8Array.of(0x81, 0xa8, ...new TextEncoder().encode("register")).buffer);
 
 const NAMES_MAX = 1024;
 
-/** By name. Emptied when it is full. */
+/** Caches attributes by name. The cache is cleared when it is full. */
 const known = new Map<string, RecurringAttribute>();
 
 const PLACES = 64;
 
-/** By place in a record: the attribute that an entry had there most recently. Most entries are like the one before. */
+/**
+ * The attribute most recently seen at each position in a record. Most entries have the same layout as the previous one.
+ */
 const recent = new Array<RecurringAttribute | undefined>(PLACES).fill(undefined);
 
 /**
- * Reads the name of attribute `place` of a validated record, up to the state of its register. Mostly compares bytes,
- * and decodes nothing. `undefined` for an attribute of another kind, or of several.
+ * Reads the name of the attribute at position `place` in a validated record, and stops before its register state.
+ * Usually this only compares bytes. Returns `undefined` unless the attribute consists of just a register.
  */
 export const takeRegisterName = (reader: WireReader, place: number): AttributeName | undefined => {
   const { bytes, at } = reader;
@@ -75,5 +77,5 @@ const encoder = new TextEncoder();
 
 const FIRST_SURROGATE = 0xd800;
 
-/** V8 finds a property faster by the very string that objects have as its name. */
+/** Returns the interned copy of a string, because V8 looks up properties faster with interned keys. */
 const internalized = (name: string): string => Object.keys({ [name]: true })[0] as string;

@@ -15,10 +15,11 @@ import type { WireReader } from "../messagepack/wire-reader.js";
 import type { ChangeIdReader } from "./change-id-reader.js";
 
 /**
- * Validates the states of a record without decoding them. Methods throw `Malformed` unless the encoding is canonical.
+ * Validates the attribute states in a record without decoding them. The methods throw `Malformed` unless the encoding
+ * is canonical.
  */
 export class StateValidator {
-  /** Whether all attributes have one kind, no removed value and no sibling; set it for each record. */
+  /** Whether every attribute so far has one merge type, no removed value and no sibling. Reset it for each record. */
   arePlain = true;
 
   constructor(
@@ -27,15 +28,14 @@ export class StateValidator {
     private readonly depthMax: number,
   ) {}
 
-  /** Validates a deletion: a change id, or a register if it has a context or siblings. */
+  /** Validates a deletion, which is a change ID, or a register if it has a context or siblings. */
   deletion(): void {
     const start = this.reader.at;
     if (this.reader.peek() === CHANGE_ID_OPENING) this.changeIds.take();
-    else if (this.#register() !== "removed")
-      malformed("a deletion with a value, or a change id in too many words", start);
+    else if (this.#register() !== "removed") malformed("a deletion has a value or is not in its shortest form", start);
   }
 
-  /** Validates `count` states under one name, each with its kind before it. */
+  /** Validates an attribute that has `count` states, each preceded by its merge type. */
   several(count: number): void {
     const { bytes } = this.reader;
     let before = 0;
@@ -44,7 +44,7 @@ export class StateValidator {
       const start = this.reader.text();
       const end = this.reader.at;
       if (index > 0 && compareSpans(bytes, before, beforeEnd, start, end) >= 0)
-        malformed("merge kinds out of order, or one twice", start);
+        malformed("merge types are out of order or duplicated", start);
       this.state(decodeName(bytes, start, end));
       before = start;
       beforeEnd = end;
@@ -68,18 +68,20 @@ export class StateValidator {
         break;
       default:
         if (!isNamedKind(kind))
-          malformed("an unknown merge kind, which is not of the form of those that users make", this.reader.at);
+          malformed("the merge type is neither built in nor a valid custom type name", this.reader.at);
         this.#register();
     }
   }
 
-  /** @returns whether any version has a value; `bare` for a change id only. */
+  /**
+   * Validates a register. Returns `value` if any version has a value, `bare` for just a change ID, and otherwise
+   * `removed`.
+   */
   #register(): "bare" | "removed" | "value" {
     const reader = this.reader;
     const start = reader.at;
     const parts = reader.array();
-    if (parts < 1 || parts > 4)
-      malformed("a register that is neither [cid] nor [cid, value] nor a longer form of them", start);
+    if (parts < 1 || parts > 4) malformed("a register must have 1 to 4 elements", start);
     if (parts === 2) {
       this.changeIds.take();
       scanValue(reader, this.depthMax);
@@ -91,7 +93,7 @@ export class StateValidator {
     for (let index = 0; index < count; index += 1) {
       const at = reader.at;
       const siblingParts = reader.array();
-      if (siblingParts < 1 || siblingParts > 3) malformed("a sibling that is no version", at);
+      if (siblingParts < 1 || siblingParts > 3) malformed("a sibling must have 1 to 3 elements", at);
       const sibling = this.#version(siblingParts);
       requireConcurrent(versions, sibling, at);
       versions.push(sibling);
@@ -100,7 +102,7 @@ export class StateValidator {
     return versions.some(({ form }) => form === "value") ? "value" : "removed";
   }
 
-  /** Reads a version whose array is already opened. */
+  /** Reads a version whose array header has already been read. */
   #version(parts: number): ReadVersion {
     const reader = this.reader;
     const server = this.changeIds.take();
@@ -113,21 +115,21 @@ export class StateValidator {
   }
 
   /**
-   * The context is sorted by server, omits the server of the change, and has only earlier times, because a writer's
-   * clock follows every change that it has seen.
+   * Reads a causal context. It must be sorted by server and must omit the writer's own server. Its timestamps must
+   * precede the change, because a writer's clock advances past every change that it has seen.
    */
   #context(server: ServerUuid, ts: number, countMin: number): CausalContext {
     const reader = this.reader;
     const count = reader.array();
-    if (count < countMin) malformed("an empty context", reader.at);
+    if (count < countMin) malformed("a causal context is empty", reader.at);
     const context = new Map<ServerUuid, number>();
     let before: ServerUuid | undefined;
     for (let index = 0; index < count; index += 1) {
       const start = reader.at;
       const known = this.changeIds.take();
-      if (before !== undefined && before >= known) malformed("servers out of order, or one twice", start);
+      if (before !== undefined && before >= known) malformed("servers are out of order or duplicated", start);
       if (known === server || this.changeIds.micros >= ts)
-        malformed("a context that does not lie before its change", start);
+        malformed("a causal context must list only earlier changes by other servers", start);
       before = known;
       context.set(known, this.changeIds.micros);
     }
@@ -146,7 +148,7 @@ export class StateValidator {
       const start = reader.at;
       scanValue(reader, this.depthMax);
       const ascends = index === 0 || compareSpans(reader.bytes, before, beforeEnd, start, reader.at) < 0;
-      if (!ascends) malformed("elements out of order, or one twice", start);
+      if (!ascends) malformed("set elements are out of order or duplicated", start);
       before = start;
       beforeEnd = reader.at;
     }
@@ -160,7 +162,7 @@ export class StateValidator {
     for (let index = 0; index < count; index += 1) {
       const start = reader.text();
       const ascends = index === 0 || compareSpans(reader.bytes, before, beforeEnd, start, reader.at) < 0;
-      if (!ascends) malformed("map keys out of order, or twice the same", start);
+      if (!ascends) malformed("map keys are out of order or duplicated", start);
       before = start;
       beforeEnd = reader.at;
       this.#register();
@@ -175,7 +177,7 @@ export class StateValidator {
       this.#arrayOf(4);
       const start = reader.at;
       const server = this.changeIds.takeServer();
-      if (before !== undefined && before >= server) malformed("servers out of order, or one twice", start);
+      if (before !== undefined && before >= server) malformed("servers are out of order or duplicated", start);
       before = server;
       this.changeIds.takeMicros();
       reader.integer();
@@ -185,21 +187,25 @@ export class StateValidator {
 
   #arrayOf(length: number): void {
     const start = this.reader.at;
-    if (this.reader.array() !== length) malformed(`not an array of ${length}`, start);
+    if (this.reader.array() !== length) malformed(`expected an array of ${length} elements`, start);
   }
 
   #someOf(count: number): number {
-    if (count === 0) malformed("an empty state", this.reader.at);
+    if (count === 0) malformed("a state is empty", this.reader.at);
     return count;
   }
 }
 
-/** Siblings must be sorted newest first, and none may know another: the later one would have replaced it. */
+/**
+ * Checks that siblings are sorted newest first and are concurrent. A write that had seen a sibling would have replaced
+ * it.
+ */
 const requireConcurrent = (versions: readonly ReadVersion[], sibling: ReadVersion, start: number): void => {
   const last = versions.at(-1) as ReadVersion;
-  if (compareChangeIds(last.changeId, sibling.changeId) <= 0) malformed("siblings out of order, or one twice", start);
+  if (compareChangeIds(last.changeId, sibling.changeId) <= 0)
+    malformed("siblings are out of order or duplicated", start);
   if (versions.some((version) => isKnownTo(version, sibling.changeId)))
-    malformed("a sibling that is known to another", start);
+    malformed("a sibling is superseded by another version", start);
 };
 
 const CHANGE_ID_OPENING = 0x92;

@@ -4,13 +4,13 @@ import { expect, test } from "vitest";
 import { encodeEntry, readEntry, unseenRecord } from "../index.js";
 import { arbitraryEntry, indexOfServer, SERVERS } from "../testing/arbitrary-entry.js";
 
-/** Times near those of `arbitraryEntry`, and 0. */
+/** Generates a seen timestamp for each server, often 0 or close to those of `arbitraryEntry`. */
 const seenMicros = fc.array(fc.oneof(fc.constant(0), fc.integer({ min: 0, max: 4 }), fc.maxSafeNat()), {
   minLength: SERVERS.length - 1,
   maxLength: SERVERS.length,
 });
 
-/** Keeps only registers, with one version. */
+/** Keeps only the registers of an entry, and drops their siblings. */
 const plain = (entry: EntryState): EntryState => {
   const attributes = [...entry.attributes].flatMap(([name, { register }]) =>
     register ? [[name, { register: { ...register, siblings: [] } }] as const] : [],

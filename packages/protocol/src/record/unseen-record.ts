@@ -1,17 +1,17 @@
 import { writtenBytes } from "../messagepack/byte-writer.js";
 import { PlainRecord } from "./plain-record.js";
 
-/** Why there is no record: all changes have been seen, or the entry has more than registers with one version. */
+/** The reason for returning no record: all changes have been seen, or the entry is not plain and must be decoded. */
 export type NoUnseenRecord = "nothing" | "not-plain";
 
 /**
- * Returns the record that `unseenPart` would leave of an entry, without decoding: only attributes with unseen changes,
- * or `record` itself if all are unseen. Model, section 5. Without this fast path, `readEntry`, `unseenPart` and
- * `encodeEntry` make a supplier use two fifths more processor time.
+ * Returns a record with only the attributes that have unseen changes, or `record` itself if everything is unseen. The
+ * result equals that of `unseenPart`, but nothing is decoded. Without this fast path, a supplier uses 40% more CPU
+ * time.
  *
- * @param record a validated record.
- * @param seenMicros for each server of the record's table, up to when its changes have been seen; missing servers count
- * as unseen.
+ * @param record A validated record.
+ * @param seenMicros For each server in the record's table, the timestamp up to which its changes have been seen. All
+ * changes of a missing server count as unseen.
  */
 export const unseenRecord = (record: Uint8Array, seenMicros: readonly number[]): Uint8Array | NoUnseenRecord => {
   const entry = new PlainRecord(record);

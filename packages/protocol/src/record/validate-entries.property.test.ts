@@ -47,7 +47,7 @@ const outcomeOf = <T>(run: () => T): T | string => {
 };
 
 describe("validateEntries", () => {
-  test("returns the results of validateEntry, up to the first refused record", () => {
+  test("returns the same results as validateEntry, and throws for the first invalid record", () => {
     const record = fc.oneof(arbitraryPlainEntry, arbitraryEntry).map(recordOf);
     fc.assert(
       fc.property(fc.array(record, { maxLength: 6 }), fc.integer(), (records, seed) => {
@@ -59,7 +59,7 @@ describe("validateEntries", () => {
     );
   });
 
-  test("agrees with validateEntry on records that nearly repeat the one before", () => {
+  test("agrees with validateEntry on a record that differs only slightly from the previous one", () => {
     const counts = { accepted: 0, refused: 0 };
     const expectAlike = (record: Uint8Array, next: Uint8Array): void => {
       const alone = outcomeOf(() => validateEntry(next, SERVERS, LIMITS));
@@ -91,6 +91,8 @@ describe("validateEntries", () => {
     const limits = { ...DEFAULT_LIMITS, entryBytesMax: record.length };
     expect(validateEntries(PackedRecords.of([record]), SERVERS, limits)).toHaveLength(1);
     const smaller = { ...limits, entryBytesMax: record.length - 1 };
-    expect(() => validateEntries(PackedRecords.of([record]), SERVERS, smaller)).toThrow(`limit ${record.length - 1}`);
+    expect(() => validateEntries(PackedRecords.of([record]), SERVERS, smaller)).toThrow(
+      `limit is ${record.length - 1}`,
+    );
   });
 });

@@ -4,10 +4,10 @@ import type { PackedRecords } from "./packed-records.js";
 import { EntryValidator, type ValidatedEntry, validateEntry } from "./validate-entry.js";
 
 /**
- * Validates many records in order, several times as fast as `validateEntry`.
+ * Validates many records in order. This is several times faster than calling `validateEntry` for each.
  *
- * @param servers the server table of the records, without duplicates.
- * @throws ProtocolError as `validateEntry`, for the first invalid record.
+ * @param servers The server table of the records, without duplicates.
+ * @throws ProtocolError The error that `validateEntry` throws for the first invalid record.
  */
 export const validateEntries = (
   records: PackedRecords,
@@ -19,7 +19,7 @@ export const validateEntries = (
   try {
     for (const end of records.ends) validated.push(validator.validate(records.startOf(validated.length), end));
   } catch (error) {
-    // Validate the record alone, so that the error names the place within it.
+    // Validate the failing record on its own, so that the error's offset is relative to that record.
     validateEntry(records.at(validated.length), servers, limits);
     throw error;
   }

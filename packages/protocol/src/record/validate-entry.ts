@@ -11,22 +11,22 @@ export interface ValidatedEntry {
   readonly kind: EntryState["kind"];
   /** The time of the newest change, in microseconds. */
   readonly newestMicros: number;
-  /** The time of the newest change by `EntryLimits.ownIndex`; 0 if there is none. */
+  /** The timestamp of the newest change by `EntryLimits.ownIndex`, or 0 if that server made no change. */
   readonly newestOwnMicros: number;
   /** Whether a change is later than `EntryLimits.claimedMicros`. */
   readonly isEarly: boolean;
   /**
-   * A live entry without a uuid conflict, whose attributes have one kind, no removed value and no sibling: there is
-   * nothing to purge and no conflict to list.
+   * Whether the entry is live, has no UUID conflict, and has only attributes with one merge type, no removed value and
+   * no sibling. Such an entry has nothing to purge and no conflict to list.
    */
   readonly isPlain: boolean;
 }
 
 /**
- * Accepts the same records as `decodeEntry`, without decoding them.
+ * Validates a record without decoding it. It accepts exactly the records that `decodeEntry` accepts.
  *
- * @param servers the server table of the record, without duplicates.
- * @throws ProtocolError `shape`, or `clock_skew` for a change after `limits.changeMicrosMax`; blame `peer`.
+ * @param servers The record's server table, without duplicates.
+ * @throws ProtocolError `shape` for an invalid record, or `clock_skew` for a change after `limits.changeMicrosMax`.
  */
 export const validateEntry = (
   record: Uint8Array,
@@ -41,7 +41,7 @@ export const validateEntry = (
   }
 };
 
-/** What an attribute with one state begins with: its name and its kind. Offsets in the records. */
+/** The offsets of the name and merge type that start an attribute with a single state. */
 interface Opening {
   readonly start: number;
   readonly nameStart: number;
@@ -50,15 +50,15 @@ interface Opening {
   readonly kind: string;
 }
 
-/** Validates records that share a buffer and a server table; allocates only the results. */
+/** Validates records that share a buffer and a server table, with few allocations besides the results. */
 export class EntryValidator {
   readonly #reader: WireReader;
   readonly #changeIds: ChangeIdReader;
   readonly #states: StateValidator;
   readonly #limits: EntryLimits;
   /**
-   * By place, of earlier records. Most entries have the same attributes as the one before, and comparing bytes takes a
-   * third of the time.
+   * The attribute prefixes of earlier records, by position. Most entries have the same attributes as the previous one,
+   * and comparing bytes takes a third of the time of validating them.
    */
   readonly #openings: Opening[] = [];
   #uuidStart = 0;
@@ -90,9 +90,10 @@ export class EntryValidator {
     this.#changeIds.begin();
     states.arePlain = true;
     const { entryBytesMax } = this.#limits;
-    if (end - start > entryBytesMax) malformed(`${end - start} bytes, limit ${entryBytesMax}`);
+    if (end - start > entryBytesMax)
+      malformed(`the record has ${end - start} bytes, but the limit is ${entryBytesMax}`);
     const parts = reader.array();
-    if (parts !== 4 && parts !== 5) malformed("not an array of 4 or 5", start);
+    if (parts !== 4 && parts !== 5) malformed("expected an array of 4 or 5 elements", start);
     this.#uuidStart = reader.uuid();
     this.#changeIds.take();
     const isConflict = !reader.nil();
@@ -100,7 +101,7 @@ export class EntryValidator {
     const kind = parts === 4 && isMapOpening(reader.peek()) ? "live" : "tombstone";
     if (kind === "tombstone") states.deletion();
     if (kind === "live" || parts === 5) this.#attributes(kind === "live" ? 0 : 1);
-    if (reader.at !== end) malformed("bytes left over", reader.at);
+    if (reader.at !== end) malformed("the record is followed by trailing bytes", reader.at);
     const { newestMicros, newestOwnMicros, isEarly } = this.#changeIds;
     const isPlain = kind === "live" && !isConflict && states.arePlain;
     return { kind, newestMicros, newestOwnMicros, isEarly, isPlain };
@@ -109,7 +110,7 @@ export class EntryValidator {
   #attributes(countMin: number): void {
     const reader = this.#reader;
     const count = reader.map();
-    if (count < countMin) malformed("an empty map of attributes", reader.at);
+    if (count < countMin) malformed("a tombstone has an empty attribute map", reader.at);
     for (let place = 0; place < count; place += 1) {
       const start = reader.at;
       const known = this.#openings[place];
@@ -128,7 +129,7 @@ export class EntryValidator {
     const nameEnd = reader.at;
     this.#name(nameStart, nameEnd);
     const count = reader.map();
-    if (count === 0) malformed("without a state", reader.at);
+    if (count === 0) malformed("the attribute has no state", reader.at);
     if (count > 1) {
       this.#states.several(count);
       return;
@@ -142,13 +143,13 @@ export class EntryValidator {
 
   #name(start: number, end: number): void {
     const { attributeNameBytesMax } = this.#limits;
-    if (start === end) malformed("an attribute without a name", start);
+    if (start === end) malformed("an attribute name is empty", start);
     if (end - start > attributeNameBytesMax) {
-      malformed(`an attribute name of ${end - start} bytes, limit ${attributeNameBytesMax}`, start);
+      malformed(`an attribute name has ${end - start} bytes, but the limit is ${attributeNameBytesMax}`, start);
     }
     const { bytes } = this.#reader;
     if (this.#nameEnd !== 0 && compareSpans(bytes, this.#nameStart, this.#nameEnd, start, end) >= 0) {
-      malformed("followed by an attribute out of order, or the same again", start);
+      malformed("the next attribute is out of order or duplicated", start);
     }
     this.#nameStart = start;
     this.#nameEnd = end;

@@ -7,49 +7,53 @@ export interface ExpectedStream {
   readonly domainUuid: DomainUuid;
   /** The consumer's server table. */
   readonly known: { readonly servers: readonly ServerUuid[]; has(server: ServerUuid): boolean };
-  /** The limit of a version vector on the wire: with more servers, this node could not pull from any partner. */
+  /** The maximum size of a version vector on the wire. With more servers, this node could not pull from any partner. */
   readonly serversMax: number;
 }
 
 /**
- * Refuses a stream that does not match the request, or whose version vector contradicts itself. Pure. Protocol, 7.4.
+ * Rejects a stream that does not match the request, or whose version vector is inconsistent. See section 7.4 of the
+ * protocol.
  *
  * @throws ProtocolError `false_claim`.
  */
 export const refuseFalseBegin = (begin: Begin, { kind, domainUuid, known, serversMax }: ExpectedStream): void => {
-  if (begin.kind !== kind)
-    throw falseClaim(`was asked for a stream of the kind ${kind} and began one of ${begin.kind}`);
+  if (begin.kind !== kind) throw falseClaim(`started a stream of type ${begin.kind}, but the request was for ${kind}`);
   if (begin.domainUuid !== domainUuid)
-    throw falseClaim(`was asked about domain ${domainUuid} and streams domain ${begin.domainUuid}`);
+    throw falseClaim(`sent a stream for domain ${begin.domainUuid}, but the request was for domain ${domainUuid}`);
   for (const row of begin.rows) refuseFalseRow(row);
   const named = [...begin.servers, ...begin.rows.map(({ server }) => server)];
   const added = new Set<ServerUuid>(named.filter((server) => !known.has(server))).size;
   const count = known.servers.length + added;
   if (added === 0 || count <= serversMax) return;
   throw falseClaim(
-    `names so many servers that this node would know of ${count}, when no vector may have more than ${serversMax}`,
+    `listed so many new servers that this node would know ${count}, but the limit for a version vector is ${serversMax}`,
   );
 };
 
-/** `purged` and the lineage cannot be later than `seen`. Model, sections 4 and 5. */
+/** Rejects a version vector row whose `purged` or lineage timestamp is later than `seen`. */
 const refuseFalseRow = ({ server, seen, purged, lineage }: WireRuvRow): void => {
   if (purged > seen)
     throw falseClaim(
-      `claims to have purged changes of server ${server} up to ${purged}, and to have seen them up to ${seen}`,
+      `claims to have purged changes of server ${server} up to ${purged}, but has only seen them up to ${seen}`,
     );
   if (lineage.at > seen)
-    throw falseClaim(`names a commit of server ${server} at ${lineage.at}, and has seen its changes up to ${seen}`);
+    throw falseClaim(
+      `reports a commit by server ${server} at ${lineage.at}, but has only seen its changes up to ${seen}`,
+    );
 };
 
 /**
- * Refuses a conflict entry whose uuid is not the derived one. Pure. Model, section 3.
+ * Rejects a conflict entry whose UUID is not derived from the UUID that it lost.
  *
  * @throws ProtocolError `false_claim`.
  */
 export const refuseFalsePlace = ({ uuid, conflictOf, createdAt }: EntryState): void => {
   if (conflictOf === undefined || conflictUuid(conflictOf, createdAt) === uuid) return;
-  throw falseClaim(`sent entry ${uuid} as one that lost the uuid ${conflictOf}, which would live under another`);
+  throw falseClaim(
+    `sent entry ${uuid} as the loser of a conflict over UUID ${conflictOf}, but that entry would have a different UUID`,
+  );
 };
 
 const falseClaim = (what: string): ProtocolError =>
-  new ProtocolError("false_claim", `the partner sent contradictory data: it ${what}`, { blame: "peer" });
+  new ProtocolError("false_claim", `The partner sent inconsistent data. It ${what}.`, { blame: "peer" });

@@ -16,7 +16,7 @@ const ascend = (named: readonly NamedPlace[]): void => {
     if (index > 0) expect(comparePlaces(place, (named[index - 1] as NamedPlace).place)).toBeGreaterThan(0);
 };
 
-test("positions within an entry of the feed use the free numbers, and further ones are not resumable", () => {
+test("assigns unused feed numbers to the parts of an entry, and marks further parts as not resumable", () => {
   const places = new PlacesOfStream(placeAfter(3));
   const next = placeAfter(6);
   const named = [
@@ -31,7 +31,7 @@ test("positions within an entry of the feed use the free numbers, and further on
   ascend(named);
 });
 
-test("positions within an entry of a scan lie between its uuid and the previous one", () => {
+test("places the parts of a scanned entry between the previous UUID and its own", () => {
   const places = new PlacesOfStream(beforeScan(9));
   const at = (last: string) => ({ sequence: 9, scanned: uuid(last) });
   const named = [
@@ -46,7 +46,7 @@ test("positions within an entry of a scan lie between its uuid and the previous 
   ascend(named);
 });
 
-test("without room between uuids positions still ascend, but are resumable only after the scan has passed them", () => {
+test("keeps positions ascending between adjacent UUIDs, but resumable only once the scan passes them", () => {
   const places = new PlacesOfStream({ sequence: 9, scanned: uuid("ff") });
   const at = (last: string) => ({ sequence: 9, scanned: uuid(last) });
   const named = [
@@ -60,7 +60,7 @@ test("without room between uuids positions still ascend, but are resumable only 
   ascend(named);
 });
 
-test("a scan that continues behind a feed states what it had reached", () => {
+test("keeps the scan position when a scan continues after reading the feed", () => {
   const places = new PlacesOfStream({ sequence: 4, scanned: uuid("7") });
   const named = [
     places.at({ sequence: 6, scanned: uuid("7") }),

@@ -2,18 +2,18 @@ import { UUID_BYTES, type Uuid, uuidFromBytes, uuidToBytes } from "@concordat/cr
 import type { Cursor } from "../messages/message.js";
 
 /**
- * A position in a feed: every entry up to `sequence` was sent, or during a scan only those up to the uuid `scanned`.
- * Model, section 5.
+ * A position in a change feed. Every entry up to `sequence` has been sent. During a scan, this applies only to entries
+ * up to the UUID `scanned`.
  */
 export interface FeedPlace {
   readonly sequence: number;
   readonly scanned: Uuid | undefined;
 }
 
-/** Sorts before every uuid. */
+/** The position at the start of a scan, which sorts before every UUID. */
 export const NOTHING_SCANNED = "" as Uuid;
 
-/** The start for a consumer without a position: the whole database is to be scanned. */
+/** Returns the starting position for a consumer without a cursor, which must scan the whole database. */
 export const beforeScan = (head: number): FeedPlace => ({ sequence: head, scanned: NOTHING_SCANNED });
 
 export const placeAfter = (sequence: number): FeedPlace => ({ sequence, scanned: undefined });
@@ -21,7 +21,9 @@ export const placeAfter = (sequence: number): FeedPlace => ({ sequence, scanned:
 export const placeOfCursor = ({ sequence, scan }: Cursor): FeedPlace =>
   scan ? { sequence: scan.sequence, scanned: scan.uuid } : placeAfter(sequence);
 
-/** Negative if `left` comes first: by number, then by uuid, with a finished scan last. */
+/**
+ * Compares positions by sequence number and then by UUID, with a finished scan last. Negative means `left` is first.
+ */
 export const comparePlaces = (left: FeedPlace, right: FeedPlace): number => {
   if (left.sequence !== right.sequence) return left.sequence - right.sequence;
   if (left.scanned === right.scanned) return 0;
@@ -33,11 +35,13 @@ export const comparePlaces = (left: FeedPlace, right: FeedPlace): number => {
 /** The position in a chunk's cursor. */
 export interface NamedPlace {
   readonly place: FeedPlace;
-  /** Whether everything up to it was sent. Otherwise a consumer cannot resume there. */
+  /** Whether everything up to this position has been sent. If not, a consumer cannot resume from it. */
   readonly isReached: boolean;
 }
 
-/** The ascending positions of one stream's chunks, also where several chunks hold parts of one entry. Protocol, 7.3. */
+/**
+ * Assigns ascending positions to the chunks of a stream, even if an entry spans several chunks (protocol section 7.3).
+ */
 export class PlacesOfStream {
   #last: FeedPlace;
   #isIncomplete = false;
@@ -46,17 +50,17 @@ export class PlacesOfStream {
     this.#last = after;
   }
 
-  /** An entry was left out: no later position can be resumed. */
+  /** Records that an entry was omitted, so that no later position is resumable. */
   leaveOut(): void {
     this.#isIncomplete = true;
   }
 
-  /** Everything up to `place` was sent. */
+  /** Returns the position for a chunk after which everything up to `place` has been sent. */
   at(place: FeedPlace): NamedPlace {
     return comparePlaces(place, this.#last) > 0 && !this.#isIncomplete ? this.#named(place, true) : this.#unreached();
   }
 
-  /** Only a part of the entry at `next` was sent, and everything before it. */
+  /** Returns the position for a chunk that ends with only a part of the entry at `next`. */
   before(next: FeedPlace, phase: "feed" | "scan"): NamedPlace {
     const { sequence, scanned } = this.#last;
     const between =
@@ -78,7 +82,7 @@ export class PlacesOfStream {
   }
 }
 
-/** The next uuid in byte order; the first one for `undefined`. */
+/** Returns the next UUID in byte order, or the lowest UUID for `undefined`. */
 const uuidAfter = (uuid: Uuid | undefined): Uuid => {
   const bytes = uuid ? uuidToBytes(uuid) : new Uint8Array(UUID_BYTES);
   for (let at = bytes.length - 1; uuid && at >= 0; at -= 1) {

@@ -14,7 +14,7 @@ export interface StreamSource {
   readonly hashes: StreamHashes;
 }
 
-/** `end` comes with the last chunk. */
+/** One step of a stream. `end` is set together with the last chunk. */
 export interface StreamStep {
   readonly chunk: Chunk | undefined;
   readonly end: End | undefined;
@@ -23,10 +23,11 @@ export interface StreamStep {
 }
 
 /**
- * The last chunk comes with its checked `End`, so that one transaction can apply it and claim the version vector.
+ * Yields the chunks of a stream. The last chunk comes with its verified `End`, so that one transaction can both apply
+ * the chunk and advance the version vector.
  *
- * @throws ProtocolError `connection_lost`, `unexpected_message`, `stream_digest`; `shape` for a cursor of another
- * server, or one that would make later pulls skip entries.
+ * @throws ProtocolError `connection_lost`, `unexpected_message` or `stream_digest`. Throws `shape` for a cursor that
+ * belongs to another server or would make later pulls skip entries.
  */
 export async function* readStream(source: StreamSource): AsyncGenerator<StreamStep> {
   const { conversation, supplier, begin, hashes } = source;
@@ -35,15 +36,16 @@ export async function* readStream(source: StreamSource): AsyncGenerator<StreamSt
   let pending: Chunk | undefined;
   for (;;) {
     const message = await nextOf(conversation);
-    if (message.cursor.server !== supplier.serverUuid) throw badCursor(message.cursor, "is of another server");
+    if (message.cursor.server !== supplier.serverUuid) throw badCursor(message.cursor, "belongs to a different server");
     if (message.type === "end") {
       checkEnd(message, begin, digest);
       yield { chunk: pending, end: message, isParted: false };
       return;
     }
     const place = placeOfCursor(message.cursor);
-    if (place.sequence > begin.head) throw badCursor(message.cursor, "passes the head of its stream");
-    if (comparePlaces(place, reached) <= 0) throw badCursor(message.cursor, "is not beyond the one before");
+    if (place.sequence > begin.head) throw badCursor(message.cursor, "is beyond the end of its stream");
+    if (comparePlaces(place, reached) <= 0)
+      throw badCursor(message.cursor, "does not advance beyond the previous cursor");
     reached = place;
     digest.add(message.records);
     if (pending) yield { chunk: pending, end: undefined, isParted: isContinued(pending.records, message.records) };
@@ -51,7 +53,7 @@ export async function* readStream(source: StreamSource): AsyncGenerator<StreamSt
   }
 }
 
-/** Whether the first record of `next` belongs to the last entry of `records`. */
+/** Returns whether the first record of `next` belongs to the same entry as the last record of `records`. */
 const isContinued = (records: PackedRecords, next: PackedRecords): boolean => {
   if (records.length === 0 || next.length === 0) return false;
   const last = records.startOf(records.length - 1) + ENTRY_UUID_OFFSET;
@@ -62,14 +64,18 @@ const isContinued = (records: PackedRecords, next: PackedRecords): boolean => {
 const nextOf = async (conversation: Conversation<"consumer">): Promise<Chunk | End> => {
   const message = await conversation.receive();
   if (message === undefined) {
-    throw new ProtocolError("connection_lost", "the partner ended the connection in the middle of a stream", {
+    throw new ProtocolError("connection_lost", "The partner closed the connection in the middle of a stream.", {
       blame: "network",
     });
   }
   if (message.type === "chunk" || message.type === "end") return message;
-  throw new ProtocolError("unexpected_message", `the partner sent ${message.type} in the middle of a stream`, {
-    blame: "peer",
-  });
+  throw new ProtocolError(
+    "unexpected_message",
+    `The partner sent an unexpected ${message.type} message in the middle of a stream.`,
+    {
+      blame: "peer",
+    },
+  );
 };
 
 const checkEnd = (end: End, begin: Begin, digest: RecordsDigest): void => {
@@ -77,10 +83,12 @@ const checkEnd = (end: End, begin: Begin, digest: RecordsDigest): void => {
   if (end.count === digest.count && sameBytes(end.digest, digest.digest()) && isAtHead) return;
   throw new ProtocolError(
     "stream_digest",
-    `the stream had ${digest.count} entries and its end speaks of ${end.count}, or of other bytes: nothing more of it is applied`,
+    `The stream does not match the count, checksum or cursor in its end message (${digest.count} entries received, ${end.count} announced). The rest of the stream was not applied.`,
     { blame: "peer", retryable: true },
   );
 };
 
 const badCursor = ({ server, sequence }: Cursor, problem: string): ProtocolError =>
-  new ProtocolError("shape", `the partner sent a cursor, ${sequence} of ${server}, that ${problem}`, { blame: "peer" });
+  new ProtocolError("shape", `The partner sent a cursor (sequence ${sequence} of server ${server}) that ${problem}.`, {
+    blame: "peer",
+  });

@@ -8,13 +8,13 @@ interface Hash {
 }
 
 export interface StreamHashes {
-  /** SHA-256. */
+  /** Creates a SHA-256 hash. */
   readonly createHash: () => Hash;
-  /** The CRC-32 of gzip and PNG (RFC 1952, 8), continued from `before`, which is 0 at first. */
+  /** Computes the CRC-32 of gzip and PNG (RFC 1952, section 8), continuing from `before`, which starts at 0. */
   readonly crc32: (bytes: Uint8Array, before: number) => number;
 }
 
-/** Hashes whole chunks: a call for each record would cost more than the hash. */
+/** Computes a stream's checksum one chunk at a time, because a call per record would cost more than the hashing. */
 export class RecordsDigest {
   readonly #hash: Hash;
   #count = 0;

@@ -20,11 +20,11 @@ const row: fc.Arbitrary<RuvRow> = fc
 
 const rows = fc.array(fc.tuple(server, row), { maxLength: 100 });
 
-/** Without all-zero rows, which mean nothing. */
+/** Returns the rows in sorted order, without all-zero rows, which carry no information. */
 const sortedRows = (ruv: Ruv): unknown =>
   [...ruv].filter(([, { seen }]) => seen > 0).sort(([one], [other]) => (one < other ? -1 : 1));
 
-test("each end reconstructs the other's version vector, however both change between requests", () => {
+test("lets each side reconstruct the other's version vector, however both change between requests", () => {
   const moves = fc.array(fc.tuple(rows, rows), { minLength: 1, maxLength: 5 });
   fc.assert(
     fc.property(rows, rows, rows, moves, (shared, ofConsumer, ofSupplier, steps) => {

@@ -23,29 +23,30 @@ import { ProtocolError } from "../protocol-error.js";
 export const ruvOfRows = (rows: readonly WireRuvRow[]): PartedRuv =>
   PartedRuv.EMPTY.with(rows.map(({ server, ...row }) => [server, row] as const));
 
-/** Below this size the rows are smaller than the digests of the parts. */
+/** Up to this many rows, sending the whole vector takes fewer bytes than sending the digests of its parts. */
 const ROWS_WHOLE_MAX = 64;
 
 const NO_ROW: RuvRow = { seen: 0, purged: 0, lineage: NO_LINEAGE };
 
 /**
- * The version vectors sent over one connection. After the first request only changed rows are sent, with a digest of
- * the whole. Vectors in parts include the supplier's, and start with the first request. Protocol, 13.3.
+ * Tracks the version vectors sent over one connection. After the first request, only changed rows are sent, with a
+ * digest of the whole vector. If vectors are exchanged in parts, this also applies to the first request and to the
+ * supplier's vector. See section 13.3 of the protocol.
  */
 export class RememberedRuv {
   /** The consumer's vector in the last request. */
   #consumer: PartedRuv | undefined;
-  /** The supplier's latest vector; `undefined` unless vectors go in parts. */
+  /** The supplier's latest vector. It is `undefined` unless vectors are exchanged in parts. */
   #supplier: PartedRuv | undefined;
-  /** On the consumer: rows of the supplier that have not been checked yet. */
+  /** On the consumer, the supplier's rows that have not been checked yet. */
   #unchecked: WireRuvRow[] = [];
-  /** On the supplier: rows received ahead of their request. */
+  /** On the supplier, the rows that arrived in `MovedRows` before their request. */
   #ahead: WireRuvRow[] = [];
 
-  /** The limit of rows in a vector, over all messages. */
+  /** The maximum number of rows in a vector, across all messages. */
   readonly #serversMax: number;
 
-  /** @param peer the hello of the other end. */
+  /** @param peer The partner's `Hello`. */
   constructor(
     private readonly sha256: Sha256,
     limits: Pick<ProtocolLimits, "partedServersMax" | "serversMax">,
@@ -54,19 +55,20 @@ export class RememberedRuv {
     this.#serversMax = serversMaxFor(limits, peer.features);
   }
 
-  /** On the consumer: whether to request the supplier's vector in parts before sending `ruv`. */
+  /** Returns whether the consumer should request the supplier's vector in parts before it sends `ruv`. */
   isDueByParts(ruv: Ruv): boolean {
     return this.#supplier === undefined && ruv.size > ROWS_WHOLE_MAX;
   }
 
-  /** On the consumer. */
+  /** Builds the consumer's `VectorParts` request. */
   partsOf(ruv: PartedRuv): VectorParts {
     return { type: "vector-parts", digests: ruvPartDigests(ruv, this.sha256) };
   }
 
   /**
-   * On the consumer: the changed rows of `ruv`. @throws ProtocolError `shape` if the other end does not support so
-   * many.
+   * Returns the changed rows of `ruv` for the consumer's next request.
+   *
+   * @throws ProtocolError `shape` if the vector has more rows than the partner supports.
    */
   requestFor(ruv: PartedRuv): Pick<Incremental, "rows" | "frozenDigest"> {
     const known = this.#consumer;
@@ -75,17 +77,17 @@ export class RememberedRuv {
     return { rows: rowsOver(known ?? PartedRuv.EMPTY, ruv), frozenDigest: known && this.#digest(ruv) };
   }
 
-  /** @throws ProtocolError `shape` if the other end supports fewer rows. */
+  /** Throws a `shape` error if the vector has more rows than the partner supports. */
   expectFitting({ size }: Ruv): void {
     if (size <= this.#serversMax) return;
     throw new ProtocolError(
       "shape",
-      `the domain has had ${size} servers, and ${this.peer.software} knows up to ${this.#serversMax}: update the node that runs it`,
+      `The domain's history includes ${size} servers, but ${this.peer.software} supports only ${this.#serversMax}. Upgrade the node that runs that version.`,
       { blame: "peer" },
     );
   }
 
-  /** On the supplier: the rows of `ours` that differ from the consumer's parts. */
+  /** Builds the supplier's reply to `VectorParts`, with the rows of every part that differs from the consumer's. */
   rowsOfParts({ digests }: VectorParts, ours: PartedRuv): VectorRows {
     const own = ruvPartDigests(ours, this.sha256);
     const differing = ours.parts.map((_, index) => !samePartDigest(own, digests, index));
@@ -95,15 +97,16 @@ export class RememberedRuv {
     return { type: "vector-rows", digest: this.#digest(ours), wholeParts: bitsOf(differing), rows };
   }
 
-  /** On the supplier. @throws ProtocolError `shape`. */
+  /** Stores rows that the supplier receives before their request. Throws a `shape` error if there are too many. */
   addAhead(rows: readonly WireRuvRow[]): void {
     this.#ahead = this.#ahead.concat(rows);
     if (this.#ahead.length > this.#serversMax) throw tooManyRows(this.#ahead.length, this.#serversMax);
   }
 
   /**
-   * On the supplier: reconstructs the consumer's vector, and reuses equal parts of `ours`. @throws ProtocolError
-   * `shape` for a wrong digest or too many rows.
+   * Reconstructs the consumer's vector on the supplier, sharing the parts that equal those of `ours`.
+   *
+   * @throws ProtocolError `shape` for a wrong digest or too many rows.
    */
   ruvOf(request: Pick<Incremental, "rows" | "frozenDigest">, ours: PartedRuv): PartedRuv {
     const known = (request.frozenDigest && this.#consumer) || PartedRuv.EMPTY;
@@ -114,7 +117,10 @@ export class RememberedRuv {
     return this.#consumer;
   }
 
-  /** On the supplier: precedes `Begin`; `undefined` if that has the whole vector. */
+  /**
+   * Builds the `VectorRows` that the supplier sends before `Begin`. Returns `undefined` if `Begin` must carry the whole
+   * vector.
+   */
   rowsBeforeBegin(ruv: PartedRuv): VectorRows | undefined {
     const sent = this.#supplier;
     if (sent === undefined) return undefined;
@@ -123,22 +129,23 @@ export class RememberedRuv {
   }
 
   /**
-   * On the consumer, with the vector `ours`. @throws ProtocolError `shape` as `ruvOf`.
+   * Applies the supplier's `VectorRows` on the consumer, whose own vector is `ours`.
    *
-   * @param isAnswer whether it answers `partsOf(ours)`.
+   * @param isAnswer Whether the message is the reply to `partsOf(ours)`.
+   * @throws ProtocolError `shape` for a wrong digest or too many rows.
    */
   takeRows({ digest, wholeParts, rows }: VectorRows, ours: PartedRuv, isAnswer: boolean): void {
     const base = isAnswer ? ours : (this.#supplier ?? PartedRuv.EMPTY);
     const kept = base.parts.map((part, index) => (hasBit(wholeParts, index) ? NO_ROWS : part));
     const whole = PartedRuv.ofParts(kept).with(rows.map(({ server, ...row }) => [server, row] as const));
-    // From here on, vectors and their digests go in parts.
+    // Set this before the check, because it makes `#digest` use part digests from now on.
     this.#supplier = whole;
     this.#supplier = this.#shared(this.#checked(whole, digest), ours);
     if (isAnswer) this.#consumer = this.#supplier;
     this.#unchecked = this.#unchecked.concat(rows);
   }
 
-  /** On the consumer: the supplier's vector, and its rows since the last call. */
+  /** Returns the supplier's vector on the consumer, along with the rows received since the last call. */
   takeSupplier(): { readonly ruv: PartedRuv; readonly rows: readonly WireRuvRow[] } {
     const rows = this.#unchecked;
     this.#unchecked = [];
@@ -158,7 +165,7 @@ export class RememberedRuv {
     if (digest === undefined || sameBytes(digest, this.#digest(ruv))) return ruv;
     throw new ProtocolError(
       "shape",
-      "the digest of the update vector is not that of the rows this connection carried",
+      "The version vector's digest does not match the rows that were sent on this connection.",
       {
         blame: "peer",
         retryable: true,
@@ -174,7 +181,7 @@ export class RememberedRuv {
 const NO_ROWS: RuvPart = new Map();
 const NO_PARTS = new Uint8Array(RUV_PARTS / 8);
 
-/** The rows that turn `known` into `ruv`; all-zero rows remove servers. */
+/** Returns the rows that turn `known` into `ruv`. An all-zero row removes a server. */
 const rowsOver = (known: PartedRuv, ruv: PartedRuv): WireRuvRow[] => {
   const moved = [...rowsBeside(ruv, known)].filter(([server, row]) => !sameRow(row, known.get(server) ?? NO_ROW));
   const gone = [...rowsBeside(known, ruv)].filter(([server, row]) => !ruv.has(server) && !sameRow(row, NO_ROW));
@@ -200,4 +207,4 @@ const hasBit = (bits: Uint8Array, index: number): boolean =>
   ((bits[index >> 3] as number) & (0x80 >> (index & 7))) !== 0;
 
 const tooManyRows = (count: number, rowsMax: number): ProtocolError =>
-  new ProtocolError("shape", `an update vector of ${count} rows, limit ${rowsMax}`, { blame: "peer" });
+  new ProtocolError("shape", `The version vector has ${count} rows, but the limit is ${rowsMax}.`, { blame: "peer" });

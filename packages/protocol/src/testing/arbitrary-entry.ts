@@ -19,7 +19,7 @@ import { anyCharacter } from "../../../../scripts/any-character.js";
 import { encodeValue } from "../messagepack/value.js";
 import { arbitraryScalar, arbitraryValue } from "./arbitrary-value.js";
 
-/** The server table of `arbitraryEntry`, not in uuid order. */
+/** The server table for `arbitraryEntry`. It is deliberately not in UUID order. */
 export const SERVERS: readonly ServerUuid[] = [0xc0, 0x01, 0xff, 0x70].map((byte) =>
   uuidFromBytes<ServerUuid>(new Uint8Array(16).fill(byte)),
 );
@@ -40,7 +40,7 @@ const arbitraryTs = fc.oneof(
 
 const arbitraryChangeId: fc.Arbitrary<ChangeId> = fc.record({ ts: arbitraryTs, server: arbitraryServer });
 
-/** Mostly scalars: a record has dozens of values, and nested ones take most of the time. */
+/** Generates mostly scalars, because a record has dozens of values and nested values are slow to generate. */
 const arbitraryStored = fc.oneof({ weight: 7, arbitrary: arbitraryScalar }, { weight: 1, arbitrary: arbitraryValue });
 
 const arbitraryBytes = fc.option(
@@ -48,7 +48,10 @@ const arbitraryBytes = fc.option(
   { nil: undefined },
 );
 
-/** Merged writes of several servers to one register: each knows either nothing or all earlier ones. */
+/**
+ * Generates a register from merged writes by several servers. Each write has seen either none or all of the earlier
+ * ones.
+ */
 const arbitraryWrites = (value: fc.Arbitrary<Uint8Array | undefined>): fc.Arbitrary<RegisterState> =>
   fc
     .array(fc.record({ changeId: arbitraryChangeId, value, overAll: fc.boolean() }), { minLength: 1, maxLength: 4 })
@@ -87,7 +90,7 @@ const arbitraryName = fc.oneof(
   fc.string({ unit: anyCharacter, minLength: 1, maxLength: 40 }),
 );
 
-/** Their names sort before, between and after the built-in kinds. */
+/** These custom merge types sort before, between and after the built-in ones. */
 const arbitraryKind = fc.constantFrom<NamedKind>("a.b/c", "example.com/max", "n.example/x_y", "zz.example/z.1");
 
 const arbitraryAttribute: fc.Arbitrary<AttributeState> = fc
@@ -105,7 +108,7 @@ const arbitraryAttribute: fc.Arbitrary<AttributeState> = fc
       arbitraryMap(arbitraryServer, arbitraryTotal, 1).map((totals) => ({ totals })),
       { nil: undefined },
     ),
-    // Rarer, because they behave mostly like registers.
+    // Custom merge types are generated less often, because they are encoded like registers.
     named: fc.option(arbitraryMap(arbitraryKind, arbitraryRegister, 1, 2), { nil: undefined, freq: 1 }),
   })
   .filter(({ register, set, map, counter, named }) => Boolean(register ?? set ?? map ?? counter ?? named));
@@ -116,7 +119,7 @@ const arbitraryIdentity = {
   conflictOf: fc.option(arbitraryUuid, { nil: undefined }),
 };
 
-/** Any valid state: live entries with all merge kinds, and tombstones. */
+/** Generates any valid entry state, including tombstones and live entries with every merge type. */
 export const arbitraryEntry: fc.Arbitrary<EntryState> = fc.oneof(
   {
     weight: 4,
@@ -139,7 +142,7 @@ export const arbitraryEntry: fc.Arbitrary<EntryState> = fc.oneof(
 
 const ONLY_REGISTER = { set: undefined, map: undefined, counter: undefined, named: undefined };
 
-/** Like most entries: live, without a uuid conflict, each attribute a register with one value. */
+/** Generates a typical entry, which is live, has no UUID conflict, and has only registers with a single value. */
 export const arbitraryPlainEntry: fc.Arbitrary<EntryState> = fc.record({
   kind: fc.constant("live" as const),
   ...arbitraryIdentity,

@@ -2,7 +2,7 @@ import type { Value } from "@concordat/crdt";
 import fc from "fast-check";
 import { anyCharacter } from "../../../../scripts/any-character.js";
 
-/** Covers all UTF-8 widths, the limits of each length form, and a leading byte order mark. */
+/** Generates strings that cover all UTF-8 widths, the boundaries of each length encoding, and a byte order mark. */
 export const arbitraryText: fc.Arbitrary<string> = fc.oneof(
   { weight: 4, arbitrary: fc.string({ unit: anyCharacter, maxLength: 40 }) },
   {
@@ -12,7 +12,7 @@ export const arbitraryText: fc.Arbitrary<string> = fc.oneof(
   { weight: 1, arbitrary: fc.constantFrom(31, 32, 255, 256).map((length) => "x".repeat(length)) },
 );
 
-/** Integers around the limits of each form, and any others. */
+/** Generates safe integers, often near the boundaries between integer encodings. */
 const arbitraryInteger: fc.Arbitrary<number> = fc.oneof(
   fc
     .tuple(fc.constantFrom(5, 7, 8, 15, 16, 31, 32, 52, 53), fc.integer({ min: -2, max: 2 }), fc.boolean())
@@ -44,7 +44,7 @@ export const arbitraryScalar: fc.Arbitrary<Value> = fc.oneof(
   arbitraryBytes,
 );
 
-/** Any value that can be encoded, with integers as numbers and as bigints. */
+/** Generates any value that can be encoded, with integers both as numbers and as bigints. */
 export const arbitraryValue: fc.Arbitrary<Value> = fc.letrec<{ value: Value }>((tie) => ({
   value: fc.oneof(
     { depthSize: "small", withCrossShrink: true, maxDepth: 8 },

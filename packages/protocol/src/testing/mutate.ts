@@ -1,4 +1,4 @@
-/** Pseudo-random numbers below `bound`, determined by `seed` (mulberry32). */
+/** Returns a seeded generator of pseudorandom integers below `bound` (mulberry32). */
 export const seededRandom = (seed: number): ((bound: number) => number) => {
   let state = seed | 0;
   return (bound) => {
@@ -9,13 +9,13 @@ export const seededRandom = (seed: number): ((bound: number) => number) => {
   };
 };
 
-/** Tokens that change the meaning of what follows: headers, limits of fixed forms, and forbidden codes. */
+/** Bytes that change how the following data is parsed: headers, boundaries of fixed formats, and forbidden codes. */
 const STRUCTURAL_BYTES = [
   0x00, 0x7f, 0x80, 0x8f, 0x90, 0x91, 0x92, 0x93, 0x94, 0x9f, 0xa0, 0xbf, 0xc0, 0xc1, 0xc2, 0xc4, 0xc5, 0xc6, 0xc7,
   0xca, 0xcb, 0xcc, 0xcd, 0xce, 0xcf, 0xd0, 0xd3, 0xd4, 0xd9, 0xda, 0xdb, 0xdc, 0xdd, 0xde, 0xdf, 0xe0, 0xff,
 ];
 
-/** Applies up to four small damages to `bytes`: changed, inserted, removed or truncated bytes. */
+/** Corrupts `bytes` with up to four small edits, each of which changes, inserts, removes or truncates bytes. */
 export const mutated = (bytes: Uint8Array, random: (bound: number) => number): Uint8Array => {
   let mutant = bytes;
   for (let damage = random(4); damage >= 0; damage -= 1) mutant = damaged(mutant, random);

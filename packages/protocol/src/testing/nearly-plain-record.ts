@@ -2,7 +2,7 @@ import { SERVERS } from "./arbitrary-entry.js";
 
 type Random = (bound: number) => number;
 
-/** Times near each other, and at the limits of the number forms. */
+/** Timestamps that are close together or at the boundaries between integer encodings. */
 const TIMES = [
   1,
   2,
@@ -21,7 +21,7 @@ const TIMES = [
   2 ** 53,
 ];
 
-/** Valid texts in order, then invalid UTF-8. */
+/** Valid UTF-8 strings. The invalid byte sequences follow in `BROKEN`. */
 const TEXTS = ["", "a", "ab", "b", "é", "𐀀", "\uD7FF", "\uE000", "\u{10FFFF}", "x".repeat(31), "x".repeat(32)].map(
   (text) => [...Buffer.from(text)],
 );
@@ -41,7 +41,7 @@ const BROKEN = [
 ];
 const BROKEN_TEXTS = BROKEN.map((hex) => [...Buffer.from(`61${hex}`, "hex")]);
 
-/** Single tokens, valid and invalid, mostly at the limits of a form. */
+/** Valid and invalid scalar items, mostly at the boundaries of their encodings. */
 const SCALARS = [
   ...["00", "7f", "cc7f", "cc80", "ccff", "cd00ff", "cd0100", "ce0000ffff", "ce00010000", "cf00000000ffffffff"],
   ...["cf0000000100000000", "cfffffffffffffffff", "e0", "ff", "d0df", "d0e0", "d000", "d1ff7f", "d1ff80", "d17fff"],
@@ -51,7 +51,7 @@ const SCALARS = [
   ...["c2", "c3", "c400", "c40107", "c50001aa", "c7010a00", "d40a00", "c1"],
 ].map((hex) => [...Buffer.from(hex, "hex")]);
 
-/** Returns a record of a live entry with registers, often with something invalid in it. */
+/** Returns the record of a live entry with registers, which often contains a small error. */
 export const nearlyPlainRecord = (random: Random): Uint8Array => {
   const isRare = (): boolean => random(25) === 0;
   const oneOf = <T>(items: readonly T[]): T => items[random(items.length)] as T;

@@ -10,7 +10,7 @@ export const bytesOf = (hex: string): Uint8Array => new Uint8Array(Buffer.from(h
 
 export const hexOf = (...parts: readonly Uint8Array[]): string => Buffer.concat(parts).toString("hex");
 
-/** The code of the error that `run` throws with blame `peer`; "accepted" if it throws none. */
+/** Returns the code of the peer error that `run` throws, or "accepted" if it does not throw. */
 export const codeOf = (run: () => unknown): string => {
   try {
     run();
@@ -21,7 +21,7 @@ export const codeOf = (run: () => unknown): string => {
   return "accepted";
 };
 
-/** Hex, or repeated hex in which `########` stands for the repetition's number. */
+/** A hexadecimal string, or a repeated one in which `########` is replaced with the repetition number. */
 export type Piece = string | { readonly repeat: number; readonly of: string };
 
 export const bytesOfPieces = (pieces: readonly Piece[]): Uint8Array =>

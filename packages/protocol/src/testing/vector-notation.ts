@@ -17,7 +17,7 @@ import {
 } from "@concordat/crdt";
 import { encodeValue } from "../messagepack/value.js";
 
-/** A test vector: bytes, with their meaning in JSON or the code of the expected error. */
+/** A test vector, which holds bytes and either their decoded form in JSON or the expected error code. */
 export interface Vector {
   readonly name: string;
   readonly meaning: string;
@@ -39,7 +39,9 @@ export interface MessageVector extends Vector {
   readonly message?: unknown;
 }
 
-/** Decodes what JSON lacks: `{"$bytes": hex}`, `{"$integer": digits}`, and null for `undefined`. */
+/**
+ * Decodes the notation for values that JSON lacks: `{"$bytes": hex}`, `{"$integer": digits}`, and null for `undefined`.
+ */
 export const fromNotation = (notation: unknown): unknown => {
   if (notation === null) return undefined;
   if (Array.isArray(notation)) return notation.map(fromNotation);
@@ -49,13 +51,13 @@ export const fromNotation = (notation: unknown): unknown => {
   return Object.fromEntries(Object.entries(notation).map(([key, value]) => [key, fromNotation(value)]));
 };
 
-/** `[index in the server table, ts]`. */
+/** A change ID, written as `[index in the server table, ts]`. */
 type ChangeIdNotation = readonly [number, number];
 
 interface VersionNotation {
   readonly changeId: ChangeIdNotation;
   readonly value: unknown;
-  /** Omitted if empty. */
+  /** The causal context, which is omitted if it is empty. */
   readonly context?: readonly ChangeIdNotation[];
 }
 
@@ -77,7 +79,7 @@ interface AttributeNotation {
     readonly increments: number;
     readonly decrements: number;
   }[];
-  /** A program's own merge kinds. */
+  /** The states of custom merge types. */
   readonly [kind: NamedKind]: RegisterNotation;
 }
 

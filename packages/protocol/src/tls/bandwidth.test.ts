@@ -10,7 +10,7 @@ afterAll(() => fixture.dispose());
 const FRAMES = 8;
 const FRAME = new Uint8Array(100_000).map((_, at) => at * 7 + (at >> 8));
 
-/** Milliseconds for all frames. */
+/** Transfers all frames and returns the elapsed milliseconds. */
 const transferMs = async (from: Channel, to: Channel): Promise<number> => {
   const startedAtMs = performance.now();
   const sending = (async () => {
@@ -21,7 +21,7 @@ const transferMs = async (from: Channel, to: Channel): Promise<number> => {
   return performance.now() - startedAtMs;
 };
 
-it("a line that is held to a bandwidth on either side takes as long as that allows", async () => {
+it("limits the transfer rate when the bandwidth limit is on either side", async () => {
   const bytesPerSecond = 2_000_000;
   const least = ((FRAMES - 1) * FRAME.length * 1_000) / bytesPerSecond;
   const one = await fixture.pair();
@@ -30,7 +30,7 @@ it("a line that is held to a bandwidth on either side takes as long as that allo
   expect(await transferMs(other.supplier, new Bandwidth(bytesPerSecond).limit(other.consumer))).toBeGreaterThan(least);
 });
 
-it("two connections with a partner share its bandwidth", async () => {
+it("shares one bandwidth limit between two connections to a partner", async () => {
   const bandwidth = new Bandwidth(4_000_000);
   const pairs = [await fixture.pair(), await fixture.pair()];
   const startedAtMs = performance.now();
@@ -38,7 +38,7 @@ it("two connections with a partner share its bandwidth", async () => {
   expect(performance.now() - startedAtMs).toBeGreaterThan(((2 * FRAMES - 2) * FRAME.length) / 4_000);
 });
 
-it("closing ends a pause", async () => {
+it("interrupts a throttled send when the channel is closed", async () => {
   const { supplier, consumer } = await fixture.pair();
   const slow = new Bandwidth(1_000).limit(supplier);
   await slow.send([FRAME]);

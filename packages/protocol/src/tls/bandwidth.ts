@@ -1,12 +1,14 @@
 import { setTimeout } from "node:timers/promises";
 import type { Channel, Traffic } from "../channel/channel.js";
 
-/** Well below the time after which a partner gives up a frame. A frame larger than that exceeds the bandwidth. */
+/**
+ * The longest pause, which is well below the partner's frame timeout. Very large frames can therefore exceed the limit.
+ */
 const PAUSE_MS_MAX = 10_000;
 
-/** Holds all connections with a partner together to a bandwidth, in each direction. */
+/** Limits the combined bandwidth of all connections to one partner, separately for each direction. */
 export class Bandwidth {
-  /** Applies to open connections, too. */
+  /** The bandwidth limit. Changing it also affects open connections. */
   bytesPerSecond: number;
   readonly #sending = new Pace(this);
   readonly #receiving = new Pace(this);
@@ -20,13 +22,13 @@ export class Bandwidth {
   }
 }
 
-/** Decides when the next bytes may follow. */
+/** Tracks when the next bytes may be transferred in one direction. */
 class Pace {
   #freeAtMs = 0;
 
   constructor(private readonly bandwidth: Pick<Bandwidth, "bytesPerSecond">) {}
 
-  /** Never rejects. */
+  /** Waits until the next transfer is allowed or `signal` aborts. Never rejects. */
   async turn(signal: AbortSignal): Promise<void> {
     const pauseMs = Math.min(this.#freeAtMs - performance.now(), PAUSE_MS_MAX);
     if (pauseMs >= 1) await setTimeout(pauseMs, undefined, { signal }).catch(() => undefined);
@@ -37,7 +39,7 @@ class Pace {
   }
 }
 
-/** Reads no more than it may: the partner's system then holds back what it sends. */
+/** A throttled channel. It limits incoming data by reading slowly, so that TCP flow control slows the sender. */
 class PacedChannel implements Channel {
   readonly #closing = new AbortController();
   readonly compress?: () => void;

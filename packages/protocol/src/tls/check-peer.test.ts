@@ -20,7 +20,7 @@ const good: PeerFacts = {
 };
 
 describe("checkPeer", () => {
-  it("trusts the pinned certificate and names its partner", () => {
+  it("trusts a pinned certificate and returns its partner", () => {
     expect(checkPeer(good, pins, nowMs)).toMatchObject({ kind: "trusted", pin: { partner: "repl://b:1" } });
   });
 
@@ -34,13 +34,13 @@ describe("checkPeer", () => {
     ["not-valid-now", { verifyError: "CERT_HAS_EXPIRED" }],
     ["not-valid-now", { verifyError: "CERT_NOT_YET_VALID" }],
     ["not-self-signed", { verifyError: "INVALID_PURPOSE" }],
-    // What OpenSSL reports if its trust store has authorities, which must not be.
+    // OpenSSL reports no error only if its trust store contains a CA, which must never be the case here.
     ["not-self-signed", { verifyError: "null" }],
-  ])("returns %s for %o", (kind, facts) => {
+  ])("returns the verdict %s for a handshake with %o", (kind, facts) => {
     expect(checkPeer({ ...good, ...facts }, pins, nowMs).kind).toBe(kind);
   });
 
-  it("checks the validity by the caller's clock as well", () => {
+  it("also checks the validity period against the caller's clock", () => {
     const pin = [...pins.values()][0];
     const at = (ms: number | undefined) => checkPeer(good, pins, ms ?? Number.NaN).kind;
     expect(at(pin?.validFromMs)).toBe("trusted");
@@ -60,14 +60,14 @@ describe("checkPeer", () => {
     );
   });
 
-  it("compares the bytes even if the fingerprint matches", () => {
+  it("compares the certificate bytes even if the fingerprint matches", () => {
     const other = maker.make();
     const forged = new Map([...pins.values()].map((pin) => [other.fingerprint, pin]));
     const facts = { ...good, certificate: new X509Certificate(other.certificatePem) };
     expect(checkPeer(facts, forged, nowMs).kind).toBe("not-pinned");
   });
 
-  it("refuses an authority's certificate even if it is pinned", () => {
+  it("rejects a CA certificate even if it is pinned", () => {
     const authority = maker.make({ isAuthority: true });
     const facts = { ...good, certificate: new X509Certificate(authority.certificatePem) };
     expect(checkPeer(facts, parsePins(new Map([["repl://b:1", [authority.der]]])), nowMs).kind).toBe("authority");

@@ -3,10 +3,10 @@ import type { TLSSocket } from "node:tls";
 import { type Pin, type PinSet, publicKeyOf } from "./pin.js";
 import { APPLICATION_PROTOCOL, SUPPLY_PROTOCOL } from "./tls-identity.js";
 
-/** Known after the handshake, before any data is exchanged. */
+/** The facts about a peer that are known after the handshake, before any data is exchanged. */
 export interface PeerFacts {
   readonly tlsVersion: string | null;
-  /** The protocol negotiated by ALPN; not a string if the peer did not offer any. */
+  /** The protocol negotiated through ALPN. It is `false` or `null` if the peer offered none. */
   readonly applicationProtocol: string | false | null;
   readonly isSessionReused: boolean;
   readonly certificate: X509Certificate | undefined;
@@ -24,24 +24,27 @@ export type PeerVerdict =
   | { readonly kind: "not-valid-now"; readonly pin: Pin }
   | { readonly kind: "not-self-signed"; readonly pin: Pin; readonly verifyError: string };
 
-/** OpenSSL reports this for every valid self-signed certificate, because its trust store is empty. */
+/** OpenSSL reports this error for every valid self-signed certificate, because its trust store is empty. */
 const SELF_SIGNED = "DEPTH_ZERO_SELF_SIGNED_CERT";
-/** Each side offers or accepts only what it can speak. */
+/** Both protocols are allowed here, because each side negotiates only the protocols that it supports. */
 const PROTOCOLS: readonly PeerFacts["applicationProtocol"][] = [APPLICATION_PROTOCOL, SUPPLY_PROTOCOL];
 const OUT_OF_TIME: readonly string[] = ["CERT_HAS_EXPIRED", "CERT_NOT_YET_VALID"];
 
 /**
- * Whether the peer holds a pinned certificate, by the rules of the wire protocol. Pure.
+ * Decides whether the peer has authenticated with a pinned certificate.
  *
- * Call it in the same turn of the event loop as the handshake ends, before any data is read or written. By then OpenSSL
- * has verified that the peer holds its certificate's key. Node.js's `rejectUnauthorized` also acts only then, but
- * destroys the socket before a program can learn which certificate was refused. `trusted` requires:
+ * Call this in the same event loop tick in which the handshake ends, before any data is read or written. By then,
+ * OpenSSL has verified that the peer holds the certificate's private key. Node.js's `rejectUnauthorized` acts at the
+ * same point, but it destroys the socket before the application can see which certificate was rejected.
  *
- * - a full TLS 1.3 handshake that negotiated a known protocol (a resumed one skips the certificate);
- * - exactly the bytes and the public key of a pinned certificate; names and issuers do not count;
- * - a valid period by the caller's clock and by the system clock, which OpenSSL uses;
- * - no OpenSSL error except the missing authority. OpenSSL checks that first and keeps only its last error, so any
- *   other would replace it.
+ * The verdict is `trusted` only if all of these conditions hold:
+ *
+ * - A full TLS 1.3 handshake negotiated a known protocol. A resumed session is rejected, because it skips the
+ *   certificate.
+ * - The certificate has exactly the bytes and public key of a pinned certificate. Names and issuers are ignored.
+ * - The certificate is valid according to both the caller's clock and the system clock, which OpenSSL uses.
+ * - OpenSSL reports no error other than the missing CA. It checks the CA first and keeps only its last error, so any
+ *   other error would replace that one.
  */
 export const checkPeer = (facts: PeerFacts, pins: PinSet, nowMs: number): PeerVerdict => {
   const { applicationProtocol } = facts;
@@ -76,5 +79,5 @@ const findPin = (certificate: X509Certificate, pins: PinSet): Pin | undefined =>
   return pin.der.equals(certificate.raw) && pin.publicKey.equals(publicKeyOf(certificate)) ? pin : undefined;
 };
 
-/** Returns false for unreadable dates. */
+/** Returns whether a pinned certificate is valid at `nowMs`. Unreadable dates count as invalid. */
 const isValidAt = (pin: Pin, nowMs: number): boolean => nowMs >= pin.validFromMs && nowMs <= pin.validToMs;

@@ -33,19 +33,19 @@ const slowPair = async (): Promise<{ supplier: Channel; consumer: Channel }> => 
   return { consumer, supplier: await served.channels.next() };
 };
 
-describe("a TLS channel to a partner that reads compressed payloads", () => {
-  it("compresses large frames on a slow line", async () => {
+describe("compression on a TLS channel", () => {
+  it("compresses large frames on a slow link", async () => {
     const { supplier, consumer } = await slowPair();
     supplier.compress?.();
     expect(await transfer(supplier, consumer)).toBeLessThan((FRAMES * FRAME.length) / 2);
   });
 
-  it("sends them as they are to one that has not announced it", async () => {
+  it("does not compress frames for a partner that has not announced support", async () => {
     const { supplier, consumer } = await slowPair();
     expect(await transfer(supplier, consumer)).toBeGreaterThan(FRAMES * FRAME.length);
   });
 
-  it("refuses a payload that would grow beyond the limit, or to another size than announced", async () => {
+  it("rejects a compressed payload that exceeds the limit or differs from its announced size", async () => {
     for (const [length, code] of [
       [2 ** 30, "frame_too_large"],
       [99, "frame"],

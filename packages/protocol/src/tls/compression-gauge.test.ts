@@ -9,7 +9,7 @@ const gaugeOf = (bytesPerSecond: number): CompressionGauge => {
   return gauge;
 };
 
-it("compresses large frames on a slow link alone", () => {
+it("compresses only large frames, and only on a slow link", () => {
   expect(gaugeOf(1_250_000).isWorthwhile(FRAME)).toBe(true);
   expect(gaugeOf(1_250_000).isWorthwhile(1_000)).toBe(false);
   expect(gaugeOf(50_000_000).isWorthwhile(FRAME)).toBe(false);
@@ -17,7 +17,7 @@ it("compresses large frames on a slow link alone", () => {
   expect(new CompressionGauge(1_250_000).isWorthwhile(FRAME)).toBe(true);
 });
 
-it("takes a partner that pauses now and then for no slow line", () => {
+it("does not mistake a partner that pauses occasionally for a slow link", () => {
   const gauge = new CompressionGauge();
   for (let sent = 0; sent < 1_000; sent += 1) {
     gauge.noteSent(FRAME, sent % 40 === 0 ? 200 : 3);
@@ -25,7 +25,7 @@ it("takes a partner that pauses now and then for no slow line", () => {
   }
 });
 
-it("goes on while compressed frames pass the line faster, and ends on a fast line", () => {
+it("keeps compressing when compression raises the throughput, and stops on a fast link", () => {
   const gauge = gaugeOf(6_000_000);
   for (let sent = 0; sent < 100; sent += 1) gauge.noteSent(FRAME, FRAME / 15_000);
   expect(gauge.isWorthwhile(FRAME)).toBe(true);
@@ -33,7 +33,7 @@ it("goes on while compressed frames pass the line faster, and ends on a fast lin
   expect(gauge.isWorthwhile(FRAME)).toBe(false);
 });
 
-it("stops for a while when frames do not shrink", () => {
+it("suspends compression for a while when a frame does not shrink", () => {
   const gauge = gaugeOf(1_250_000);
   expect(gauge.hasShrunk(FRAME, FRAME / 2)).toBe(true);
   expect(gauge.isWorthwhile(FRAME)).toBe(true);

@@ -1,17 +1,20 @@
-/** Smaller frames fit into a few packets. */
+/** Smaller frames are not compressed, because they fit into a few packets anyway. */
 const COMPRESSED_BYTES_MIN = 16 << 10;
-/** In bytes per millisecond. On a faster line, compressing takes longer than it saves. */
+/**
+ * The speed in bytes per millisecond below which compression starts. On a faster link, it costs more time than it
+ * saves.
+ */
 const SLOW_LINE = 8_000;
-/** Compressed payloads pass a slow line faster, which must not end the compression. */
+/** Compression stops only above this higher speed, because compression itself raises the measured throughput. */
 const FAST_LINE = 3 * SLOW_LINE;
-/** Time spent waiting for the line before its speed is known. A partner that stores data pauses for less. */
+/** The send time over which the link speed is averaged. It is longer than a partner's pauses to store data. */
 const MEASURED_MS = 1_000;
 /** Compression must save at least a tenth. */
 const WORTHWHILE = 0.9;
-/** Frames sent as they are after one that did not shrink. */
+/** The number of frames to send uncompressed after a frame did not shrink. */
 const FRAMES_SKIPPED = 16;
 
-/** Decides which frames to compress, by how fast the partner takes them and how much they shrink. */
+/** Decides which frames to compress, based on the measured link speed and on how much frames shrink. */
 export class CompressionGauge {
   readonly #isHeldBack: boolean;
   #isSlow: boolean;
@@ -30,14 +33,14 @@ export class CompressionGauge {
     return this.#skipped === 0;
   }
 
-  /** @returns whether to send the compressed bytes. */
+  /** Returns whether compression saved enough to send the compressed bytes. */
   hasShrunk(payloadBytes: number, compressedBytes: number): boolean {
     if (compressedBytes < WORTHWHILE * payloadBytes) return true;
     this.#skipped = FRAMES_SKIPPED;
     return false;
   }
 
-  /** @param payloadBytes before compression. */
+  /** Records how long a frame took to send. `payloadBytes` is its size before compression. */
   noteSent(payloadBytes: number, ms: number): void {
     this.#bytes += payloadBytes;
     this.#ms += ms;

@@ -60,16 +60,16 @@ const failureOf = async (attempt: Promise<unknown>): Promise<ProtocolError> => {
   throw new Error("expected a ProtocolError", { cause: outcome });
 };
 
-describe("the network", () => {
-  it("reports a name that does not resolve", async () => {
-    // A label over 63 characters is refused without asking a name server.
+describe("network failures", () => {
+  it("reports a host name that does not resolve", async () => {
+    // A label longer than 63 characters fails to resolve without a DNS query.
     const host = `${"x".repeat(64)}.invalid`;
     const error = await failureOf(fixture.connect(8444, { host }));
     expect(error).toMatchObject({ code: "name_not_resolved", blame: "network", retryable: true });
     expect(error.message).toContain(host);
   });
 
-  it("reports a port where nothing listens", async () => {
+  it("reports a refused connection if nothing listens on the port", async () => {
     const server = createTcpServer();
     const port = await serve(server);
     server.close();
@@ -83,7 +83,7 @@ describe("the network", () => {
     ["node-b.example", "node-b.example"],
     ["node-b.example.", "node-b.example"],
     ["127.0.0.1", false],
-  ])("sends the server name %s, but never an address", async (host, name) => {
+  ])("sends a TLS server name for the host %s only if it is not an IP address", async (host, name) => {
     const names: unknown[] = [];
     const server = createTlsServer({
       ...secureContextOptions(fixture.supplier),
@@ -101,7 +101,7 @@ describe("the network", () => {
     await vi.waitFor(() => expect(names).toEqual([name]));
   });
 
-  it("reaches a partner that refuses connections at the first of its addresses", async () => {
+  it("tries the next address if a partner's first address refuses the connection", async () => {
     const { listener, channels } = await fixture.listen();
     const found = [
       { address: "::1", family: 6 },
@@ -134,7 +134,7 @@ describe("the network", () => {
     expect(await failureOf(fixture.connect(port))).toMatchObject({ code: "connection_lost", retryable: true });
   });
 
-  it("stops when its signal is aborted, before or during the attempt", async () => {
+  it("cancels a connection attempt if its signal is aborted before or during it", async () => {
     const reason = new Error("shutting down");
     const port = await serve(createTcpServer((socket) => socket.on("error", () => {})));
     const controller = new AbortController();
@@ -159,15 +159,15 @@ describe("the protocol version", () => {
     ["TLS 1.2", { minVersion: "TLSv1.2", maxVersion: "TLSv1.2" }],
     ["concordat/2", { ALPNProtocols: ["concordat/2"] }],
     ["no application protocol", { ALPNProtocols: [] }],
-  ])("refuses a supplier with %s, and names what this node speaks", async (_name, options) => {
+  ])("rejects a supplier that uses %s, and names the supported protocol", async (_name, options) => {
     const supplier = await fakeSupplier(fixture.supplier, options);
     const error = await failureOf(fixture.connect(supplier.port));
     expect(error).toMatchObject({ code: "version", blame: "peer", retryable: false });
-    expect(error.message).toContain("this node speaks concordat/1 over TLS 1.3 only");
+    expect(error.message).toContain("this node supports only concordat/1 over TLS 1.3");
     expect(error.message).toContain(`127.0.0.1:${supplier.port}`);
   });
 
-  it("refuses plain HTTP and plain text", async () => {
+  it("rejects a server that replies with plain HTTP or plain text", async () => {
     const http = createHttpServer();
     const port = await serve(http);
     expect(await failureOf(fixture.connect(port))).toMatchObject({ code: "certificate_missing", blame: "peer" });
@@ -176,20 +176,20 @@ describe("the protocol version", () => {
   });
 });
 
-describe("the certificate", () => {
-  it("is refused without a pin, with both fingerprints and the origin, before any data is sent", async () => {
+describe("the supplier's certificate", () => {
+  it("rejects an unpinned certificate before sending data, and reports both fingerprints and the origin", async () => {
     const other = fixture.certificates.make();
     const supplier = await fakeSupplier(other);
     const error = await failureOf(fixture.connect(supplier.port));
     expect(error).toMatchObject({ code: "certificate_not_pinned", blame: "peer", retryable: false });
     expect(error.message).toContain(
-      `expected the certificate with fingerprint ${fixture.supplier.fingerprint} for ${SUPPLIER}, got ${other.fingerprint} from 127.0.0.1:${supplier.port}`,
+      `Expected the certificate with fingerprint ${fixture.supplier.fingerprint} for ${SUPPLIER}, but got ${other.fingerprint} from 127.0.0.1:${supplier.port}`,
     );
     expect(other.fingerprint).toMatch(/^([0-9A-F]{2}:){31}[0-9A-F]{2}$/);
     expect(supplier.received).toEqual([]);
   });
 
-  it("may be either of two pins while the partner renews", async () => {
+  it("accepts either of two pinned certificates during a partner's renewal", async () => {
     const renewed = fixture.certificates.make();
     const pins = [fixture.supplier.der, renewed.der];
     const stranger = await fakeSupplier(fixture.certificates.make());
@@ -201,7 +201,7 @@ describe("the certificate", () => {
     }
   });
 
-  it("may be either of two pins with the same subject, or with the same key", async () => {
+  it("accepts either of two pinned certificates that have the same subject or key", async () => {
     const first = fixture.certificates.make({ subject: "same" });
     const second = fixture.certificates.make({ subject: "same" });
     const third = fixture.certificates.make({ subject: "same", keyOf: second });
@@ -216,19 +216,19 @@ describe("the certificate", () => {
     }
   });
 
-  it("is refused if only its key is pinned", async () => {
+  it("rejects a different certificate that has the key of a pinned one", async () => {
     const { port } = await fakeSupplier(fixture.certificates.make({ keyOf: fixture.supplier }));
     expect(await failureOf(fixture.connect(port))).toMatchObject({ code: "certificate_not_pinned" });
   });
 
-  it("is refused without pins, even if the system trusts it", async () => {
+  it("rejects every certificate if none is pinned", async () => {
     const { port } = await fakeSupplier(fixture.supplier);
     const error = await failureOf(fixture.connect(port, { pins: [] }));
     expect(error).toMatchObject({ code: "certificate_not_pinned" });
     expect(error.message).toContain("none is pinned");
   });
 
-  it("is refused if it is an authority, or issued by a pinned one", async () => {
+  it("rejects a CA certificate, and a certificate issued by a pinned CA", async () => {
     const authority = fixture.certificates.make({ isAuthority: true, subject: "authority" });
     const issued = fixture.certificates.make({ issuer: authority });
     for (const identity of [authority, issued]) {
@@ -239,17 +239,17 @@ describe("the certificate", () => {
     const { port } = await fakeSupplier(issued);
     const error = await failureOf(fixture.connect(port, { pins: [issued.der] }));
     expect(error).toMatchObject({ code: "certificate_not_pinned" });
-    expect(error.message).toContain("not a self-signed one");
+    expect(error.message).toContain("not a self-signed certificate");
   });
 
-  it("is refused if it is not for servers", async () => {
+  it("rejects a certificate that is not valid for server authentication", async () => {
     const clientOnly = fixture.certificates.make({ usage: "clientAuth" });
     const { port } = await fakeSupplier(clientOnly);
     const error = await failureOf(fixture.connect(port, { pins: [clientOnly.der] }));
     expect(error.message).toContain("INVALID_PURPOSE");
   });
 
-  it("is refused if expired by the system's or the caller's clock", async () => {
+  it("rejects a certificate that has expired according to the system clock or the caller's clock", async () => {
     const expired = fixture.certificates.make({ days: -1 });
     const gone = await fakeSupplier(expired);
     const error = await failureOf(fixture.connect(gone.port, { pins: [expired.der] }));
@@ -266,13 +266,13 @@ describe("the certificate", () => {
     expect(early).toMatchObject({ code: "certificate_expired", blame: "peer" });
   });
 
-  it("stops this node from connecting if its own is expired", async () => {
+  it("does not connect if this node's own certificate has expired", async () => {
     const identity = fixture.certificates.make({ days: -1 });
     const error = await failureOf(fixture.connect(1, { identity }));
     expect(error).toMatchObject({ code: "certificate_expired", blame: "us" });
   });
 
-  it("closes an open channel when it expires", async () => {
+  it("closes an open channel when the partner's certificate expires", async () => {
     let nowMs = fixture.supplier.validToMs - 200;
     const { port } = await fakeSupplier(fixture.supplier);
     const identity = fixture.certificates.make({ days: 60 });
@@ -282,7 +282,7 @@ describe("the certificate", () => {
     await expect(consumer.receive()).rejects.toMatchObject({ code: "certificate_expired" });
   });
 
-  it("is reported as refused after an alert of another implementation", async () => {
+  it("reports certificate_refused after a TLS alert from another implementation", async () => {
     const stranger = fixture.certificates.make();
     const server = spawn(
       "openssl",

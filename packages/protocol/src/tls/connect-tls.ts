@@ -19,34 +19,35 @@ import {
 } from "./tls-identity.js";
 
 export interface ConnectTlsOptions {
-  /** A name, or an IP address without brackets. */
+  /** A host name, or an IP address without brackets. */
   readonly host: string;
   readonly port: number;
   /** The partner's origin, as configured. */
   readonly partner: string;
   readonly identity: TlsIdentity;
-  /** DER certificates: one, or two while the partner renews. */
+  /** The partner's certificates in DER. There is normally one, or two during a renewal. */
   readonly pins: readonly Uint8Array[];
   readonly limits: ProtocolLimits;
-  /** Whether the partner pulls over this connection. By default, this node does. */
+  /** Whether this node is the supplier on this connection. By default, it is the consumer. */
   readonly supplies?: boolean;
-  /** Cancels the attempt; no effect once connected. */
+  /** Cancels the connection attempt. It has no effect once the connection is established. */
   readonly signal?: AbortSignal;
-  /** The wall clock, in milliseconds since the Unix epoch; default `Date.now`. */
+  /** Returns the current time in milliseconds since the Unix epoch. Defaults to `Date.now`. */
   readonly nowMs?: () => number;
 }
 
 /**
- * Connects to a partner, as its consumer or its supplier. Resolves once the partner has authenticated with a pinned
+ * Connects to a partner as its consumer or supplier. Resolves once the partner has authenticated with a pinned
  * certificate.
  *
- * In TLS 1.3 the partner verifies this node's certificate after the handshake is complete here. So only its first frame
- * shows that it accepts the certificate; a clean end instead means that it does not.
+ * In TLS 1.3, the partner verifies this node's certificate after the handshake has completed on this side. Only the
+ * partner's first frame proves that it accepted the certificate. A clean close instead means that it rejected the
+ * certificate.
  *
  * @throws ProtocolError `name_not_resolved`, `connection_refused`, `timeout`, `version`, `certificate_not_pinned`,
- * `certificate_expired` (blames `us` for this node's own), `certificate_missing`, `certificate_refused`,
- * `connection_lost`, or `closed` if `signal` cancelled the attempt.
- * @throws TypeError for pins that are not certificates; OpenSSL's error for an invalid identity.
+ * `certificate_expired` (with blame `us` for this node's own certificate), `certificate_missing`,
+ * `certificate_refused`, `connection_lost`, or `closed` if `signal` cancelled the attempt.
+ * @throws TypeError if a pin is not a certificate. An invalid identity causes an error from OpenSSL.
  */
 export const connectTls = async (options: ConnectTlsOptions): Promise<Channel> => {
   const pins = parsePins(new Map([[options.partner, options.pins]]));
@@ -61,9 +62,10 @@ export const connectTls = async (options: ConnectTlsOptions): Promise<Channel> =
 };
 
 /**
- * Connects to a node whose certificate is not pinned. The caller has to judge its `peerCertificate`.
+ * Connects to a node whose certificate is not pinned. The caller must decide whether to trust its `peerCertificate`.
  *
- * @throws ProtocolError as `connectTls`; `version` also if the other node's version does not support meetings.
+ * @throws ProtocolError The errors of `connectTls`. `version` may also mean that the node does not support such
+ * connections.
  */
 export const meetTls = (options: Omit<ConnectTlsOptions, "pins">): Promise<Meeting> =>
   connectPeer(options, {
@@ -85,8 +87,8 @@ interface ConnectionKind<C> {
 }
 
 /**
- * How long to wait for one of several addresses before trying the next. By default, Node.js gives up one that is far
- * away after 250 ms.
+ * How long to wait for one of a host's addresses before trying the next. The Node.js default of 250 ms is too short for
+ * distant hosts.
  */
 const ADDRESS_TIMEOUT_MS = 1_000;
 
@@ -102,10 +104,10 @@ const connectPeer = async <C>(options: PeerOptions, kind: ConnectionKind<C>): Pr
     secureContext,
     host,
     port,
-    // Lets proxies route by name (RFC 6066, section 3: no address, and no trailing dot).
+    // SNI lets proxies route by name. RFC 6066, section 3, forbids IP addresses and a trailing dot.
     ...(isIP(host) === 0 && { servername: host.replace(/\.$/, "") }),
     ALPNProtocols: [kind.protocol],
-    // `checkPeer` decides, and explains why this is safe.
+    // `checkPeer` verifies the certificate instead. Its doc comment explains why this is safe.
     rejectUnauthorized: false,
     autoSelectFamilyAttemptTimeout: ADDRESS_TIMEOUT_MS,
     onread: received.onread,
@@ -142,7 +144,7 @@ const connectPeer = async <C>(options: PeerOptions, kind: ConnectionKind<C>): Pr
     socket.once("connect", () => {
       isConnected = true;
     });
-    // Runs in one turn of the event loop: no data is read or written before the verdict.
+    // This handler is synchronous, so no data is read or written before the certificate is checked.
     socket.once("secureConnect", () => {
       const verdict = kind.judge(peerFacts(socket), nowMs());
       if (verdict.kind !== "trusted") {
@@ -156,12 +158,12 @@ const connectPeer = async <C>(options: PeerOptions, kind: ConnectionKind<C>): Pr
   });
 };
 
-/** The deadline passed before TCP connected, which the operating system reports with the same code. */
+/** The TCP connection was not established in time. It uses the same code as a timeout from the operating system. */
 class ConnectTimeout extends Error {
   readonly code = "ETIMEDOUT";
 
   constructor(timeoutMs: number) {
-    super(`no answer within ${timeoutMs} ms`);
+    super(`No response within ${timeoutMs} ms.`);
   }
 }
 
@@ -169,10 +171,10 @@ const assertOwnCertificateValid = (validToMs: number, nowMs: () => number): void
   if (nowMs() <= validToMs) return;
   throw new ProtocolError(
     "certificate_expired",
-    `this node's own certificate expired at ${new Date(validToMs).toISOString()}: renew it, and give the new one to the partners`,
+    `This node's certificate expired at ${new Date(validToMs).toISOString()}. Renew it, and give the new certificate to the partners.`,
     { blame: "us" },
   );
 };
 
 const attemptCancelled = (signal: AbortSignal | undefined): ProtocolError =>
-  new ProtocolError("closed", "the connection attempt was given up", { blame: "caller", cause: signal?.reason });
+  new ProtocolError("closed", "The connection attempt was cancelled.", { blame: "caller", cause: signal?.reason });

@@ -1,14 +1,14 @@
 import type { TLSSocket } from "node:tls";
 
-/** How long the peer may take to end its side after this one has ended. */
+/** How long to wait for the peer to close its side after this side has closed. */
 const LINGER_MS = 1_000;
 
 /**
- * Ends a connection after delivering written data. Closing a socket with unread input would reset it, and the peer
- * would lose data that it has not read yet. So input is discarded until the peer ends, too.
+ * Closes a connection after delivering the written data. Input is discarded until the peer closes too, because closing
+ * a socket with unread input resets the connection, and the peer would lose data that it has not read yet.
  *
- * @param deliverTimeoutMs destroys the socket if written data has not left by then.
- * @returns a promise that resolves once the socket is closed, and never rejects.
+ * @param deliverTimeoutMs The socket is destroyed if the written data has not been sent within this time.
+ * @returns A promise that resolves once the socket is closed, and never rejects.
  */
 export const endSocket = (socket: TLSSocket, deliverTimeoutMs: number = LINGER_MS): Promise<void> =>
   new Promise((resolve) => {

@@ -16,18 +16,15 @@ const { vectors } = JSON.parse(readFileSync(new URL("../../vectors/compressed.js
 
 const bytesOf = (hex: string): Uint8Array => new Uint8Array(Buffer.from(hex, "hex"));
 
-it.each(vectors)(
-  "a compressed payload reads as its vector says: $name",
-  async ({ hex, payload, payloadBytesMax, error }) => {
-    const compressed = bytesOf(hex);
-    expect(isCompressed(compressed)).toBe(true);
-    const reading = decompress(compressed, payloadBytesMax);
-    if (payload === undefined) await expect(reading).rejects.toMatchObject({ code: error, blame: "peer" });
-    else expect(new Uint8Array(await reading)).toEqual(bytesOf(payload));
-  },
-);
+it.each(vectors)("matches the compressed payload vector $name", async ({ hex, payload, payloadBytesMax, error }) => {
+  const compressed = bytesOf(hex);
+  expect(isCompressed(compressed)).toBe(true);
+  const reading = decompress(compressed, payloadBytesMax);
+  if (payload === undefined) await expect(reading).rejects.toMatchObject({ code: error, blame: "peer" });
+  else expect(new Uint8Array(await reading)).toEqual(bytesOf(payload));
+});
 
-it("what is compressed in parts reads as a whole", async () => {
+it("decompresses a payload that was given in several parts as one buffer", async () => {
   const compressed = await compress([bytesOf("91"), bytesOf("10")]);
   expect(isCompressed(compressed)).toBe(true);
   expect(new Uint8Array(await decompress(compressed, 2))).toEqual(bytesOf("9110"));

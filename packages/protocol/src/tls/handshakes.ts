@@ -10,12 +10,12 @@ interface Handshake {
 }
 
 /**
- * Accepted connections that are not authenticated yet. Each has one deadline, which received bytes do not extend.
- * Beyond `countMax`, a new connection replaces the oldest one of the address that has the most: strangers who hold
- * connections open lock out no partner.
+ * Tracks accepted connections that are not authenticated yet. Each has a fixed deadline, which received bytes do not
+ * extend. Above `countMax`, a new connection evicts the oldest one from the address with the most connections, so that
+ * idle connections from unknown clients cannot lock out a partner.
  *
  * Timeouts act on the TCP socket, because Node.js's handshake timeout does not close it. The TLS socket is matched by
- * remote address and port, kept here because a closed socket no longer has them.
+ * its remote address and port. They are stored here, because a closed socket no longer reports them.
  */
 export class Handshakes {
   readonly #timeoutMs: number;
@@ -23,7 +23,7 @@ export class Handshakes {
   readonly #onFailure: (remoteAddress: string, error: ProtocolError) => void;
   readonly #byPeer = new Map<string, Handshake>();
 
-  /** @param onFailure called once for each failed handshake, after its socket has closed. */
+  /** @param onFailure Called once for each failed handshake, when its socket is closed. */
   constructor(timeoutMs: number, countMax: number, onFailure: (remoteAddress: string, error: ProtocolError) => void) {
     this.#timeoutMs = timeoutMs;
     this.#countMax = countMax;
@@ -39,12 +39,12 @@ export class Handshakes {
       socket.destroy();
     }, this.#timeoutMs);
     this.#byPeer.set(peer, { socket, remoteAddress, timer });
-    // The TLS socket reports the error.
+    // Ignore errors on the TCP socket, because the TLS socket reports them too.
     socket.on("error", () => {});
     socket.once("close", () => this.#onClose(peer, socket, remoteAddress));
   }
 
-  /** Call when the handshake is complete, whether the peer is accepted or not. Returns the TCP socket. */
+  /** Stops tracking a completed handshake, whether or not the peer is accepted, and returns its TCP socket. */
   finish(socket: Socket): Socket | undefined {
     const peer = peerOf(socket);
     const handshake = this.#byPeer.get(peer);
@@ -58,7 +58,7 @@ export class Handshakes {
     this.#setFailure(peerOf(socket), failure);
   }
 
-  /** Closes all of them without calling `onFailure`. */
+  /** Closes all pending connections without calling `onFailure`. */
   abandon(): void {
     for (const { socket, timer } of this.#byPeer.values()) {
       clearTimeout(timer);
@@ -67,7 +67,7 @@ export class Handshakes {
     this.#byPeer.clear();
   }
 
-  /** Closes the oldest connection of the address that has the most. */
+  /** Closes the oldest connection from the address that has the most pending handshakes. */
   #closeOldest(): void {
     const counts = new Map<string, number>();
     for (const { remoteAddress } of this.#byPeer.values())
@@ -101,14 +101,14 @@ const peerOf = (socket: Socket): string => hostPort(socket.remoteAddress ?? "", 
 const replacedByOthers = (peer: string): ProtocolError =>
   new ProtocolError(
     "too_many_connections",
-    `${peer} had to make room for others before its TLS handshake was done: many connections are open and say nothing`,
+    `The connection from ${peer} was dropped during the TLS handshake, because too many handshakes are pending.`,
     { blame: "peer", retryable: true },
   );
 
 const endedBeforeHandshake = (peer: string): ProtocolError =>
   new ProtocolError(
     "connection_lost",
-    `${peer} ended the connection before the TLS handshake was done: if it is a partner, its log says why it refused this node`,
+    `${peer} closed the connection before the TLS handshake completed. If it is a partner, check its log for the reason.`,
     {
       blame: "network",
     },

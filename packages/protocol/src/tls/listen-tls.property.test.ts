@@ -7,7 +7,7 @@ import { closed, TlsFixture } from "./testing/tls-fixture.js";
 const fixture = new TlsFixture();
 afterAll(() => fixture.dispose());
 
-/** The first bytes of a real consumer. */
+/** Captures the TLS ClientHello that a real consumer sends. */
 const clientHello = async (): Promise<Uint8Array> => {
   const server = createServer();
   server.listen(0, "127.0.0.1");
@@ -22,7 +22,7 @@ const clientHello = async (): Promise<Uint8Array> => {
   return bytes;
 };
 
-it("survives random data from strangers, reports each of them, and keeps serving", async () => {
+it("reports every client that sends random data, and keeps serving partners", async () => {
   const served = await fixture.listen();
   const { port } = served.listener.address;
   const hello = await clientHello();

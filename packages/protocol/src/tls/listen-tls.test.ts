@@ -16,7 +16,7 @@ const OTHER = "repl://other.example:8444";
 
 const portOf = (served: Served): number => served.listener.address.port;
 
-/** Connects as a consumer with the given certificate. Returns the received data, which is empty after a refusal. */
+/** Connects as a consumer with the given certificate, and returns the received data. It is empty after a rejection. */
 const connectAs = async (served: Served, options: ConnectionOptions | MadeCertificate = {}): Promise<Buffer> => {
   const tls = "der" in options ? { cert: options.certificatePem, key: options.privateKeyPem } : options;
   const socket = fixture.stranger(portOf(served), tls);
@@ -26,7 +26,7 @@ const connectAs = async (served: Served, options: ConnectionOptions | MadeCertif
   return Buffer.concat(received);
 };
 
-/** The error of a connection that has closed; undefined after a clean end. */
+/** Waits for a connection to close, and returns its error, or `undefined` after a clean close. */
 const failure = async (socket: TLSSocket): Promise<unknown> => {
   let broken: unknown;
   socket.on("error", (error) => {
@@ -44,40 +44,40 @@ const expectServing = async (served: Served): Promise<void> => {
   expect(await supplier.receive()).toEqual(Uint8Array.of(1));
 };
 
-describe("strangers", () => {
-  it("are refused without a pinned certificate: cleanly for them, with the fingerprint for the operator", async () => {
+describe("unknown clients", () => {
+  it("closes cleanly on a client with an unpinned certificate, and reports its fingerprint", async () => {
     const served = await fixture.listen();
     const stranger = fixture.certificates.make();
     const consumer = await fixture.connect(portOf(served), { identity: stranger });
-    // Data sent before the consumer learns of the refusal must not turn the end into a reset.
+    // Data that the consumer sends before it learns of the rejection must not turn the close into a reset.
     await consumer.send([new Uint8Array(1_000)]).catch(() => {});
     expect(await consumer.receive()).toBeUndefined();
     const refusal = await served.refusals.next();
     expect(refusal).toMatchObject({ remoteAddress: "127.0.0.1", error: { code: "certificate_not_pinned" } });
     expect(refusal).not.toHaveProperty("partner");
-    expect(refusal.error.message).toContain(`got the certificate with fingerprint ${stranger.fingerprint}`);
+    expect(refusal.error.message).toContain(`presented the certificate with fingerprint ${stranger.fingerprint}`);
     expect(served.channels.size).toBe(0);
     await expectServing(served);
   });
 
-  it("are reported with the partner that they probably are", async () => {
+  it("names the partner that a rejected client probably is", async () => {
     const served = await fixture.listen();
     const named = fixture.certificates.make({ subjectAltName: "DNS:consumer.example" });
     const sameKey = fixture.certificates.make({ keyOf: fixture.consumer });
     for (const certificate of [named, sameKey]) {
       expect((await connectAs(served, certificate)).length).toBe(0);
       const { error, partner } = await served.refusals.next();
-      // Several nodes may share a name; a key is proven.
+      // Several nodes may share a host name, so only a matching key identifies the partner.
       expect(error.message).toContain(
         certificate === sameKey
-          ? `expected the certificate with fingerprint ${fixture.consumer.fingerprint} for ${CONSUMER}, got ${sameKey.fingerprint}`
-          : `if it is the new one of ${CONSUMER}, which has the same host name, pin it; if not, this is another node`,
+          ? `Expected the certificate with fingerprint ${fixture.consumer.fingerprint} for ${CONSUMER}, but got ${sameKey.fingerprint}`
+          : `the same host name as ${CONSUMER}`,
       );
       expect(partner).toBe(certificate === sameKey ? CONSUMER : undefined);
     }
   });
 
-  it("see no partner's name", async () => {
+  it("does not reveal the names of partners to an unknown client", async () => {
     const served = await fixture.listen();
     const client = spawn("openssl", ["s_client", "-alpn", "concordat/1", "-connect", `127.0.0.1:${portOf(served)}`]);
     fixture.onDispose(() => client.kill());
@@ -87,36 +87,36 @@ describe("strangers", () => {
     expect(printed).toContain("No client certificate CA names sent");
   });
 
-  it("are refused without a certificate", async () => {
+  it("rejects a client without a certificate", async () => {
     const served = await fixture.listen();
     expect((await connectAs(served, { cert: "", key: "" })).length).toBe(0);
     expect(await served.refusals.next()).toMatchObject({ error: { code: "certificate_missing" } });
   });
 
-  it("are refused if there are no partners", async () => {
+  it("rejects every client if no partners are configured", async () => {
     const served = await fixture.listen({ partners: new Map() });
     await connectAs(served);
     expect(await served.refusals.next()).toMatchObject({ error: { code: "certificate_not_pinned" } });
   });
 
-  it("are refused in the handshake with TLS 1.2", async () => {
+  it("rejects a TLS 1.2 client during the handshake", async () => {
     const served = await fixture.listen();
     const options = { minVersion: "TLSv1.2", maxVersion: "TLSv1.2", sigalgs: undefined } as const;
     const socket = fixture.stranger(portOf(served), options);
     expect(await failure(socket)).toMatchObject({ code: "ERR_SSL_TLSV1_ALERT_PROTOCOL_VERSION" });
     const { error } = await served.refusals.next();
     expect(error).toMatchObject({ code: "version", blame: "peer" });
-    expect(error.message).toContain("this node speaks concordat/1 over TLS 1.3 only");
+    expect(error.message).toContain("this node supports only concordat/1 over TLS 1.3");
   });
 
-  it("are refused with any key but Ed25519, even if it is pinned", async () => {
+  it("rejects a client whose key is not Ed25519, even if its certificate is pinned", async () => {
     const elliptic = fixture.certificates.make({ keyAlgorithm: "EC" });
     const served = await fixture.listen({ partners: new Map([[CONSUMER, [elliptic.der]]]) });
     await connectAs(served, { cert: elliptic.certificatePem, key: elliptic.privateKeyPem, sigalgs: undefined });
     expect(await served.refusals.next()).toMatchObject({ error: { code: "certificate_missing" } });
   });
 
-  it("are refused without a reset, however much they have sent", async () => {
+  it("rejects a client without resetting the connection, however much data it has sent", async () => {
     const served = await fixture.listen({ partners: new Map() });
     const socket = fixture.stranger(portOf(served));
     socket.write(new Uint8Array(4 * 1024 * 1024));
@@ -124,17 +124,17 @@ describe("strangers", () => {
     expect(await served.refusals.next()).toMatchObject({ error: { code: "certificate_not_pinned" } });
   });
 
-  it("are refused with another application protocol or none", async () => {
+  it("rejects a client that offers a different application protocol or none", async () => {
     const served = await fixture.listen();
     await connectAs(served, { ALPNProtocols: ["concordat/2", "h2\n"] });
     const { error } = await served.refusals.next();
     expect(error).toMatchObject({ code: "version" });
-    expect(error.message).toContain("offers concordat/2, h2?; this node speaks concordat/1");
+    expect(error.message).toContain("offers concordat/2, h2?, but this node supports only concordat/1");
     await connectAs(served, { ALPNProtocols: undefined });
     expect((await served.refusals.next()).error.message).toContain("no application protocol");
   });
 
-  it("cannot resume a session", async () => {
+  it("does not let a client resume a TLS session", async () => {
     const served = await fixture.listen();
     const first = fixture.stranger(portOf(served));
     const [session] = await once(first, "session");
@@ -145,7 +145,7 @@ describe("strangers", () => {
     expect((await served.channels.next()).partner).toBe(CONSUMER);
   });
 
-  it("are refused with plain HTTP, or if they end or reset at once", async () => {
+  it("reports clients that send plain HTTP, or that close or reset the connection immediately", async () => {
     const served = await fixture.listen();
     const http = fixture.tcp(portOf(served));
     http.write("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n");
@@ -165,11 +165,11 @@ describe("strangers", () => {
     await expectServing(served);
   });
 
-  it("are disconnected if they do not finish the handshake in time", async () => {
+  it("disconnects a client that does not finish the handshake in time", async () => {
     const served = await fixture.listen({ limits: { ...DEFAULT_LIMITS, handshakeTimeoutMs: 300 } });
     const silent = fixture.tcp(portOf(served));
     const trickling = fixture.tcp(portOf(served));
-    // The beginning of a ClientHello, followed by single bytes.
+    // Send the start of a ClientHello, followed by one byte at a time.
     trickling.write(Uint8Array.of(0x16, 3, 1, 1, 0, 1, 0, 0, 0xfc, 3, 3));
     const trickle = setInterval(() => trickling.write("x"), 20);
     await Promise.all([closed(silent), closed(trickling)]).finally(() => clearInterval(trickle));
@@ -180,8 +180,8 @@ describe("strangers", () => {
   });
 });
 
-describe("strangers with many open connections", () => {
-  it("lock out no partner: the oldest connections are closed", async () => {
+describe("many idle connections from unknown clients", () => {
+  it("closes the oldest idle connections so that a partner can still connect", async () => {
     const served = await fixture.listen({ limits: { ...DEFAULT_LIMITS, handshakeTimeoutMs: 120_000 } });
     const silent = Array.from({ length: 300 }, () => fixture.tcp(portOf(served)));
     const first = silent[0] as Socket;
@@ -192,7 +192,7 @@ describe("strangers with many open connections", () => {
 });
 
 describe("partners", () => {
-  it("are told apart by their certificates", async () => {
+  it("identifies each partner by its certificate", async () => {
     const other = fixture.certificates.make();
     const partners = new Map([
       [CONSUMER, [fixture.consumer.der]],
@@ -205,7 +205,7 @@ describe("partners", () => {
     expect((await served.channels.next()).partner).toBe(CONSUMER);
   });
 
-  it("may use either of two certificates while they renew, even with one subject", async () => {
+  it("accepts either certificate of a renewing partner, even if both have the same subject", async () => {
     const old = fixture.certificates.make({ subject: "renewing" });
     const renewed = fixture.certificates.make({ subject: "renewing" });
     const served = await fixture.listen({ partners: new Map([[CONSUMER, [old.der, renewed.der]]]) });
@@ -215,7 +215,7 @@ describe("partners", () => {
     }
   });
 
-  it("are refused by name if their certificate is expired by either clock", async () => {
+  it("rejects a partner whose certificate has expired by either clock, and names the partner", async () => {
     const expired = fixture.certificates.make({ days: -1 });
     const bySystem = await fixture.listen({ partners: new Map([[CONSUMER, [expired.der]]]) });
     await connectAs(bySystem, expired);
@@ -231,7 +231,7 @@ describe("partners", () => {
     expect(partner).toBe(CONSUMER);
   });
 
-  it("are refused with a pinned authority, and with what it issues", async () => {
+  it("rejects a pinned CA certificate and the certificates that it issues", async () => {
     const authority = fixture.certificates.make({ isAuthority: true, subject: "authority" });
     const issued = fixture.certificates.make({ issuer: authority });
     const served = await fixture.listen({ partners: new Map([[CONSUMER, [authority.der]]]) });
@@ -241,7 +241,7 @@ describe("partners", () => {
     expect((await served.refusals.next()).error.message).toContain("CA:TRUE");
   });
 
-  it("have a limited number of connections, and free one by closing it", async () => {
+  it("limits the connections per partner, and frees a slot when one closes", async () => {
     const limits = { ...DEFAULT_LIMITS, connectionsPerPartnerMax: 2 };
     const served = await fixture.listen({ limits });
     const first = await fixture.connect(portOf(served));
@@ -259,7 +259,7 @@ describe("partners", () => {
 });
 
 describe("update", () => {
-  it("closes only channels whose certificate is no longer pinned", async () => {
+  it("closes only the channels whose certificate is no longer pinned", async () => {
     const other = fixture.certificates.make();
     const served = await fixture.listen({
       partners: new Map([
@@ -284,7 +284,7 @@ describe("update", () => {
     expect(await served.refusals.next()).toMatchObject({ error: { code: "certificate_not_pinned" } });
   });
 
-  it("shows a new identity to new connections, under the same protocol rules", async () => {
+  it("presents an updated identity to new connections, and still requires TLS 1.3", async () => {
     const served = await fixture.listen();
     const live = await fixture.connect(portOf(served));
     const liveHere = await served.channels.next();
@@ -298,7 +298,7 @@ describe("update", () => {
     expect(await served.refusals.next()).toMatchObject({ error: { code: "version" } });
   });
 
-  it("changes nothing if the new partners are invalid", async () => {
+  it("keeps the previous partners if an update is invalid", async () => {
     const served = await fixture.listen();
     expect(() => served.listener.update({ partners: new Map([[OTHER, [Uint8Array.of(1)]]]) })).toThrow(TypeError);
     await expectServing(served);
@@ -306,7 +306,7 @@ describe("update", () => {
 });
 
 describe("an expiring certificate", () => {
-  it("closes the channel", async () => {
+  it("closes the channel when the consumer's certificate expires", async () => {
     let nowMs = fixture.consumer.validToMs - 200;
     const served = await fixture.listen({ nowMs: () => nowMs });
     await fixture.connect(portOf(served));
@@ -317,7 +317,7 @@ describe("an expiring certificate", () => {
 });
 
 describe("close", () => {
-  it("ends channels cleanly, drops unfinished handshakes, and frees the port", async () => {
+  it("closes channels cleanly, drops unfinished handshakes and frees the port on close", async () => {
     const served = await fixture.listen();
     const port = portOf(served);
     const consumer = await fixture.connect(port);
@@ -332,7 +332,7 @@ describe("close", () => {
     await fixture.listen({ port });
   });
 
-  it("does not wait for a peer that never closes", async () => {
+  it("closes the listener without waiting for a peer that never closes", async () => {
     const served = await fixture.listen();
     const peer: TLSSocket = fixture.stranger(portOf(served));
     await served.channels.next();

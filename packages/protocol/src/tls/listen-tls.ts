@@ -28,58 +28,58 @@ import {
 
 export interface ListenTlsOptions {
   readonly host: string;
-  /** 0 selects a free port. */
+  /** The port to listen on, or 0 to select a free port. */
   readonly port: number;
   readonly identity: TlsIdentity;
-  /** DER certificates by partner origin: one, or two while that partner renews; 512 in all. */
+  /**
+   * The DER certificates of each partner by origin. A partner has one, or two during a renewal. The total limit is 512.
+   */
   readonly partners: ReadonlyMap<string, readonly Uint8Array[]>;
   readonly limits: ProtocolLimits;
   readonly onChannel: (channel: Channel) => void;
   /**
-   * Takes connections for this node to pull on, which partners open that it cannot reach. Without it, it refuses them.
+   * Receives the connections that outbound-only partners open for this node to pull on. If omitted, they are refused.
    */
   readonly onCall?: (channel: Channel) => void;
   /**
-   * Accepts nodes whose certificates are not pinned; the caller judges them by their messages. Without it, they are
-   * refused in the handshake. At most 32 are open at a time.
+   * Receives connections from nodes whose certificates are not pinned, which the caller must authenticate through their
+   * messages. At most 32 are open at a time. If omitted, such connections are refused during the handshake.
    */
   readonly onMeeting?: (meeting: Meeting) => void;
-  /**
-   * Reports each connection that did not become a channel. Strangers can cause these at will: limit the rate of log
-   * lines.
-   */
+  /** Reports each connection that did not become a channel. Any client can trigger this, so rate-limit the logging. */
   readonly onRefusal: (refusal: TlsRefusal) => void;
-  /** The wall clock, in milliseconds since the Unix epoch; default `Date.now`. */
+  /** Returns the current time in milliseconds since the Unix epoch. Defaults to `Date.now`. */
   readonly nowMs?: () => number;
 }
 
 export interface TlsRefusal {
-  /** Empty if the peer had already gone. */
+  /** The peer's IP address. It is empty if the peer had already disconnected. */
   readonly remoteAddress: string;
   readonly error: ProtocolError;
-  /** The partner whose key the peer has proven; absent for strangers, whatever names they claim. */
+  /** The partner whose key the peer has proven to hold. It is absent for unknown clients, whatever name they claim. */
   readonly partner?: string;
-  /** SHA-256 of the peer's certificate; absent if it showed none. */
+  /** The SHA-256 fingerprint of the peer's certificate, if it presented one. */
   readonly fingerprintSha256?: string;
 }
 
 export interface TlsListener {
   readonly address: { readonly host: string; readonly port: number };
   /**
-   * Applies to new connections. Closes open ones whose certificate is no longer pinned.
-   *
-   * @throws as `listenTls`; then nothing has changed.
+   * Changes the identity or partners for new connections, and closes open connections whose certificate is no longer
+   * pinned. For invalid options, it throws the same errors as `listenTls` and changes nothing.
    */
   update(options: { readonly identity?: TlsIdentity; readonly partners?: ListenTlsOptions["partners"] }): void;
-  /** Stops accepting, closes every channel, and resolves once all sockets are closed. Never rejects. */
+  /** Stops accepting connections, closes every channel, and resolves once all sockets are closed. Never rejects. */
   close(): Promise<void>;
 }
 
 /**
- * Accepts partners as their supplier.
+ * Listens for TLS connections from partners, and passes each authenticated channel to `onChannel`.
  *
- * @throws the system's error (`EADDRINUSE`, `EADDRNOTAVAIL`, `EACCES`) if it cannot listen; TypeError for pins that are
- * not certificates or belong to two partners; RangeError for too many pins; OpenSSL's error for an invalid identity.
+ * @throws The system error (`EADDRINUSE`, `EADDRNOTAVAIL` or `EACCES`) if it cannot listen, or an error from OpenSSL
+ * for an invalid identity.
+ * @throws TypeError if a pin is not a certificate or belongs to two partners.
+ * @throws RangeError if there are too many pins.
  */
 export const listenTls = async (options: ListenTlsOptions): Promise<TlsListener> => {
   const listener = new Listener(options);
@@ -87,10 +87,10 @@ export const listenTls = async (options: ListenTlsOptions): Promise<TlsListener>
   return listener;
 };
 
-/** Each may hold one frame in memory. */
+/** Limits the connections from unpinned nodes, because each can hold one frame in memory. */
 const MEETINGS_MAX = 32;
 
-/** Concurrent handshakes, in addition to the partners' connections. */
+/** The maximum number of concurrent handshakes, in addition to the partners' connections. */
 const HANDSHAKES_MAX = 128;
 
 class Listener implements TlsListener {
@@ -102,7 +102,7 @@ class Listener implements TlsListener {
   readonly #meetings = new Set<TlsMeeting>();
   readonly #refused = new Set<TLSSocket>();
   #pins: PinSet;
-  /** Protocols that the last client offered: Node.js reports the refusal right after calling `ALPNCallback`. */
+  /** The protocols that the last rejected client offered. Node.js reports the failure right after `ALPNCallback`. */
   #offered: readonly string[] = [];
 
   constructor(options: ListenTlsOptions) {
@@ -115,7 +115,7 @@ class Listener implements TlsListener {
     this.#server = createServer({
       ...secureContextOptions(options.identity),
       requestCert: true,
-      // `checkPeer` decides, and explains why this is safe.
+      // `checkPeer` verifies the certificate instead. Its doc comment explains why this is safe.
       rejectUnauthorized: false,
       ALPNCallback: ({ protocols }) => this.#chooseProtocol(protocols),
     });
@@ -166,7 +166,9 @@ class Listener implements TlsListener {
     server.on("drop", (dropped) => this.#refuse(dropped?.remoteAddress ?? "", tooManyConnections("this node")));
   }
 
-  /** Runs in one turn of the event loop: no data is read or written before the verdict. */
+  /**
+   * Handles a completed handshake synchronously, so that no data is read or written before the certificate is checked.
+   */
   #onSecure(socket: TLSSocket): void {
     const handshake = this.#handshakes.finish(socket);
     const remoteAddress = socket.remoteAddress ?? "";
@@ -181,7 +183,7 @@ class Listener implements TlsListener {
     }
     const { pin } = verdict;
     if (this.#connectionsOf(pin.partner, socket.alpnProtocol) >= this.#options.limits.connectionsPerPartnerMax) {
-      // Reset the connection: a clean end before the first frame would mean that the certificate was refused.
+      // Reset the connection, because a clean close before the first frame would signal a rejected certificate.
       socket.on("error", () => {});
       handshake?.resetAndDestroy();
       this.#refuse(remoteAddress, tooManyConnections(pin.partner), pin.partner);
@@ -213,7 +215,7 @@ class Listener implements TlsListener {
     onMeeting?.(meeting);
   }
 
-  /** @param receives the frames that the partner sends over this connection */
+  /** Opens a channel. `receives` is the type of frame that the partner sends on this connection. */
   #openChannel(socket: TLSSocket, pin: Pin, limits: ProtocolLimits, receives: "request" | "reply"): Channel {
     const frameBytesMax = limits[`${receives}FrameBytesMax`];
     const channel = new TlsChannel({ socket, pin, frameBytesMax, limits, nowMs: this.#nowMs });
@@ -260,7 +262,7 @@ class Listener implements TlsListener {
   #onAcceptError(error: Error): void {
     this.#refuse(
       "",
-      new ProtocolError("connection_lost", `a connection could not be accepted: ${error.message}`, {
+      new ProtocolError("connection_lost", `Cannot accept a connection: ${error.message}`, {
         blame: "us",
         retryable: true,
         cause: error,
@@ -281,7 +283,7 @@ class Listener implements TlsListener {
     return this.#pins.get(pin.fingerprint)?.partner === pin.partner;
   }
 
-  /** In one direction. */
+  /** Counts a partner's connections for one protocol, and therefore for one direction of replication. */
   #connectionsOf(partner: string, protocol: string | false | null): number {
     let count = 0;
     for (const [channel, spoken] of this.#channels) if (channel.partner === partner && spoken === protocol) count += 1;
@@ -291,20 +293,20 @@ class Listener implements TlsListener {
   #limitConnections(): void {
     const partners = new Set([...this.#pins.values()].map((pin) => pin.partner));
     const perPartner = this.#options.limits.connectionsPerPartnerMax * (this.#options.onCall ? 2 : 1);
-    // Replaced handshakes count until they have closed.
+    // Allow extra connections, because evicted handshakes count until their sockets have closed.
     this.#server.maxConnections = partners.size * perPartner + 2 * HANDSHAKES_MAX;
   }
 }
 
 const PROTOCOLS_SHOWN_MAX = 8;
 
-/** Makes a stranger's text safe to log. */
+/** Makes a string from an unknown client safe to log. */
 const printable = (text: string): string => text.slice(0, 32).replace(/[^\x21-\x7e]/g, "?");
 
 const tooManyConnections = (whose: string): ProtocolError =>
   new ProtocolError(
     "too_many_connections",
-    `${whose} has as many connections as it may have: they free themselves when idle`,
+    `The connection limit for ${whose} has been reached. Idle connections will be closed automatically.`,
     {
       blame: "peer",
       retryable: true,

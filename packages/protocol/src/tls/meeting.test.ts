@@ -12,7 +12,7 @@ afterAll(() => fixture.dispose());
 const meet = (port: number, identity = fixture.certificates.make()) =>
   meetTls({ host: "127.0.0.1", port, partner: "repl://a:1", identity, limits: DEFAULT_LIMITS });
 
-it("shows each side the other's certificate, and derives a key unique to the connection", async () => {
+it("gives each side the other's certificate, and derives a key unique to the connection", async () => {
   const met = new Inbox<Meeting>();
   const { listener, channels } = await fixture.listen({ onMeeting: met.put });
   const stranger = fixture.certificates.make();
@@ -33,12 +33,12 @@ it("shows each side the other's certificate, and derives a key unique to the con
   expect(channels.size).toBe(0);
 });
 
-it("is refused like another version by a node without meetings", async () => {
+it("fails with a version error if the node does not accept unpinned connections", async () => {
   const { listener } = await fixture.listen();
   await expect(meet(listener.address.port)).rejects.toMatchObject({ code: "version" });
 });
 
-it("refuses an expired certificate", async () => {
+it("rejects an unpinned node whose certificate has expired", async () => {
   const { listener, refusals } = await fixture.listen({
     onMeeting: () => undefined,
     nowMs: () => Date.now() + 1e13,

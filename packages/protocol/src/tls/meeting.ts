@@ -5,13 +5,16 @@ import { parsePins } from "./pin.js";
 import { TlsChannel, type TlsChannelOptions } from "./tls-channel.js";
 import { APPLICATION_PROTOCOL, MEETING_PROTOCOL } from "./tls-identity.js";
 
-/** Strangers may send a frame, so the limit is small. */
+/** The frame limit for unpinned nodes. It is small, because any client can send such a frame. */
 export const MEETING_FRAME_BYTES_MAX = 512 * 1024;
 
-/** A connection to a node whose certificate may not be pinned: it has proven its key, but is not trusted yet. */
+/**
+ * A connection to a node whose certificate may not be pinned. The node has proven that it holds its key, but is not
+ * trusted yet.
+ */
 export interface Meeting extends Channel {
   readonly peerCertificate: Uint8Array;
-  /** False if the certificate is not valid yet: one of the two clocks is wrong. */
+  /** This is `false` if the peer's certificate is not valid yet, which means that one of the two clocks is wrong. */
   readonly isPeerValidNow: boolean;
   /** Derives 32 bytes that only the two ends of this connection know, for the purpose `label` (RFC 8446, 7.5). */
   exportKey(label: string): Uint8Array;
@@ -32,7 +35,7 @@ export class TlsMeeting extends TlsChannel implements Meeting {
   }
 }
 
-/** Checks a peer without a pinned certificate: the same rules as `checkPeer`, except who it is. */
+/** Checks a peer whose certificate is not pinned. All checks of `checkPeer` apply, except for the peer's identity. */
 export const checkStranger = (facts: PeerFacts, peer: string, nowMs: number): PeerVerdict => {
   const { certificate, applicationProtocol } = facts;
   if (applicationProtocol !== MEETING_PROTOCOL || certificate === undefined) return checkPeer(facts, new Map(), nowMs);

@@ -10,67 +10,70 @@ export type Refusal = Exclude<PeerVerdict, { readonly kind: "trusted" }>;
 export interface Expectation {
   readonly partner: string;
   readonly fingerprints: readonly string[];
-  /** Only the host name suggests this partner. Several nodes may share it. */
+  /** Whether the partner was inferred only from its host name, which several nodes may share. */
   readonly isGuess?: boolean;
 }
 
 /**
- * Explains to an operator why a peer was refused.
+ * Creates the error that explains to an operator why a peer was rejected.
  *
- * @param peer the peer's address, for the message: `192.0.2.1:8444`.
+ * @param peer The peer's address for the message, such as `192.0.2.1:8444`.
  */
 export const peerRefusal = (refusal: Refusal, peer: string, expected: Expectation | undefined): ProtocolError => {
   switch (refusal.kind) {
     case "other-version":
       return versionMismatch(
-        `${peer} settled on ${refusal.tlsVersion} and ${refusal.applicationProtocol ?? "no application protocol"}`,
+        `${peer} negotiated ${refusal.tlsVersion} and ${refusal.applicationProtocol ?? "no application protocol"}`,
       );
     case "session-reused":
-      return refused("certificate_missing", `${peer} resumed an earlier session, which proves no certificate`);
+      return refused(
+        "certificate_missing",
+        `${peer} resumed an earlier TLS session instead of presenting a certificate.`,
+      );
     case "certificate-missing":
       return refused(
         "certificate_missing",
-        `${peer} presented no certificate: only partners with a pinned certificate may connect`,
+        `${peer} presented no certificate. Only partners with a pinned certificate may connect.`,
       );
     case "not-pinned":
       return refused("certificate_not_pinned", notPinnedMessage(refusal.certificate, peer, expected));
     case "authority":
       return refused(
         "certificate_not_pinned",
-        `the certificate pinned for ${named(refusal.pin)} is an authority's (CA:TRUE): have it renewed there, then pin the new one here`,
+        `The certificate pinned for ${named(refusal.pin)} is a CA certificate (CA:TRUE). Renew it on the partner, then pin the new certificate here.`,
       );
     case "not-valid-now":
       return certificateExpired(refusal.pin);
     case "not-self-signed":
       return refused(
         "certificate_not_pinned",
-        `the certificate pinned for ${named(refusal.pin)} is not a self-signed one for both client and server (${refusal.verifyError}): have it renewed there, then pin the new one here`,
+        `The certificate pinned for ${named(refusal.pin)} is not a self-signed certificate for both client and server use (${refusal.verifyError}). Renew it on the partner, then pin the new certificate here.`,
       );
   }
 };
 
-/** The certificate is pinned, but expired or not valid yet. */
+/** Creates the error for a pinned certificate that has expired or is not valid yet. */
 export const certificateExpired = (pin: Pin): ProtocolError =>
   refused(
     "certificate_expired",
-    `the certificate of ${named(pin)} is valid from ${isoDate(pin.validFromMs)} to ${isoDate(pin.validToMs)} only: have it renewed there, then pin the new one here; if it should be valid, compare the clocks`,
+    `The certificate of ${named(pin)} is valid only from ${isoDate(pin.validFromMs)} to ${isoDate(pin.validToMs)}. Renew it on the partner, then pin the new certificate here. If it should be valid now, check the clocks of both nodes.`,
   );
 
-/** For an open connection whose certificate was removed from the configuration. */
+/** Creates the error for an open connection whose certificate was removed from the configuration. */
 export const noLongerPinned = (pin: Pin): ProtocolError =>
-  new ProtocolError("certificate_not_pinned", `the certificate of ${named(pin)} is no longer pinned`, { blame: "us" });
+  new ProtocolError("certificate_not_pinned", `The certificate of ${named(pin)} is no longer pinned.`, { blame: "us" });
 
-/** @param peerVersion a clause that names what the peer speaks. */
+/** Creates a `version` error. `peerVersion` is a clause that describes the protocol that the peer uses. */
 export const versionMismatch = (peerVersion: string, cause?: unknown): ProtocolError =>
   new ProtocolError(
     "version",
-    `${peerVersion}; this node speaks ${APPLICATION_PROTOCOL} over TLS 1.3 only: run the same major version on both, and check host and port`,
+    `${peerVersion}, but this node supports only ${APPLICATION_PROTOCOL} over TLS 1.3. Check the host and port, and run the same major version on both nodes.`,
     { blame: "peer", cause },
   );
 
 /**
- * The partner that a refused peer probably is: the one that holds the same key, or the only one whose host the
- * certificate names. Names prove nothing, so this is only a hint.
+ * Guesses which partner a rejected peer is: the partner with the same key, or else the only one whose host the
+ * certificate names. Names prove nothing, so the result is only a hint.
  */
 export const probablePartner = (certificate: X509Certificate, pins: PinSet): Expectation | undefined => {
   const proven = partnerByKey(certificate, pins);
@@ -79,7 +82,7 @@ export const probablePartner = (certificate: X509Certificate, pins: PinSet): Exp
   return guessed === undefined ? undefined : { ...expectationOf(guessed, pins), isGuess: true };
 };
 
-/** The partner whose pinned certificate has the same key. */
+/** Returns the partner whose pinned certificate has the same key as `certificate`. */
 export const partnerByKey = (certificate: X509Certificate, pins: PinSet): string | undefined => {
   const publicKey = publicKeyOf(certificate);
   return [...pins.values()].find((pin) => pin.publicKey.equals(publicKey))?.partner;
@@ -105,13 +108,13 @@ const namesHostOf = (certificate: X509Certificate, origin: string): boolean => {
 const notPinnedMessage = (certificate: X509Certificate, peer: string, expected: Expectation | undefined): string => {
   const got = certificate.fingerprint256;
   if (expected === undefined) {
-    return `got the certificate with fingerprint ${got} from ${peer}, which is pinned for no partner: if it is a partner's, pin it for that partner`;
+    return `${peer} presented the certificate with fingerprint ${got}, which is not pinned for any partner. If it belongs to a partner, pin it for that partner.`;
   }
   if (expected.isGuess) {
-    return `got the certificate with fingerprint ${got} from ${peer}, which is pinned for no partner: if it is the new one of ${expected.partner}, which has the same host name, pin it; if not, this is another node`;
+    return `${peer} presented the certificate with fingerprint ${got}, which is not pinned for any partner. It has the same host name as ${expected.partner}. Pin it only if it is that partner's new certificate.`;
   }
   const wanted = expected.fingerprints.join(" or ") || "(none is pinned)";
-  return `expected the certificate with fingerprint ${wanted} for ${expected.partner}, got ${got} from ${peer}: if that partner has a new certificate, pin what its show-replication-certificate prints; if not, this is somebody else`;
+  return `Expected the certificate with fingerprint ${wanted} for ${expected.partner}, but got ${got} from ${peer}. If the partner has a new certificate, run show-replication-certificate there and pin the result. Otherwise, this peer is not the partner.`;
 };
 
 const refused = (

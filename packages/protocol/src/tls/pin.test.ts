@@ -7,20 +7,20 @@ afterAll(() => maker.dispose());
 const a = maker.make();
 const b = maker.make();
 
-it("finds pins by fingerprint, even two of one partner", () => {
+it("indexes pins by fingerprint, including two pins for one partner", () => {
   const pins = parsePins(new Map([["repl://a:1", [a.der, b.der]]]));
   expect([...pins.keys()]).toEqual([a.fingerprint, b.fingerprint]);
   expect(pins.get(a.fingerprint)).toMatchObject({ partner: "repl://a:1", validToMs: a.validToMs, isAuthority: false });
 });
 
-it("refuses a pin that is not exactly one DER certificate", () => {
+it("rejects a pin that is not exactly one DER certificate", () => {
   const parse = (der: Uint8Array) => () => parsePins(new Map([["repl://a:1", [der]]]));
   expect(parse(Uint8Array.of(1, 2, 3))).toThrow(TypeError);
   expect(parse(Buffer.from(a.certificatePem))).toThrow(/not exactly one/);
   expect(parse(Buffer.concat([a.der, Uint8Array.of(0)]))).toThrow(/repl:\/\/a:1/);
 });
 
-it("refuses one certificate for two partners", () => {
+it("rejects a certificate that is pinned for two partners", () => {
   const partners = new Map([
     ["repl://a:1", [a.der]],
     ["repl://b:1", [a.der]],

@@ -4,24 +4,26 @@ import { encodePublicKey, type ParsedCertificate, parseCertificate } from "@conc
 export interface Pin {
   readonly partner: string;
   readonly der: Buffer;
-  /** SHA-256 of the DER: upper-case hex pairs with colons. */
+  /** The SHA-256 hash of the DER, as upper-case hexadecimal pairs separated by colons. */
   readonly fingerprint: string;
-  /** SubjectPublicKeyInfo, DER. */
+  /** The SubjectPublicKeyInfo in DER. */
   readonly publicKey: Buffer;
-  /** CA:TRUE; never valid as a node's own certificate. */
+  /** Whether this is a CA certificate (CA:TRUE), which is never valid for a node. */
   readonly isAuthority: boolean;
   readonly validFromMs: number;
   readonly validToMs: number;
 }
 
-/** By fingerprint. */
+/** Pinned certificates by fingerprint. */
 export type PinSet = ReadonlyMap<string, Pin>;
 
-/** More than any topology needs. */
+/** The maximum number of pinned certificates, which is more than any supported cluster needs. */
 export const PINS_MAX = 512;
 
 /**
- * @param partners DER certificates by partner origin.
+ * Parses the pinned certificates of all partners.
+ *
+ * @param partners The DER certificates of each partner by origin.
  * @throws TypeError if a pin is not exactly one certificate, or belongs to two partners.
  * @throws RangeError for more than `PINS_MAX` pins.
  */
@@ -31,19 +33,21 @@ export const parsePins = (partners: ReadonlyMap<string, readonly Uint8Array[]>):
     for (const der of certificates) addPin(pins, parsePin(partner, der));
   }
   if (pins.size > PINS_MAX) {
-    throw new RangeError(`${pins.size} pinned certificates, limit ${PINS_MAX}: remove partners that are gone`);
+    throw new RangeError(
+      `${pins.size} certificates are pinned, but the limit is ${PINS_MAX}. Remove the partners that no longer exist.`,
+    );
   }
   return pins;
 };
 
-/** SubjectPublicKeyInfo, DER. */
+/** Returns a certificate's SubjectPublicKeyInfo in DER. */
 export const publicKeyOf = (certificate: X509Certificate): Buffer => encodePublicKey(certificate.publicKey);
 
 const addPin = (pins: Map<string, Pin>, pin: Pin): void => {
   const other = pins.get(pin.fingerprint);
   if (other !== undefined && other.partner !== pin.partner) {
     throw new TypeError(
-      `one certificate (${pin.fingerprint}) is pinned for ${other.partner} and for ${pin.partner}: each partner has its own`,
+      `The certificate ${pin.fingerprint} is pinned for ${other.partner} and for ${pin.partner}. Each partner must have its own certificate.`,
     );
   }
   pins.set(pin.fingerprint, pin);
@@ -66,6 +70,6 @@ const parsedOrRefused = (partner: string, der: Uint8Array): ParsedCertificate =>
   try {
     return parseCertificate(der);
   } catch (cause) {
-    throw new TypeError(`a pin of ${partner} is not exactly one DER certificate`, { cause });
+    throw new TypeError(`A pin for ${partner} is not exactly one DER certificate.`, { cause });
   }
 };

@@ -4,14 +4,14 @@ import type { OnReadOpts } from "node:net";
 const READ_BYTES_MAX = 16 << 10;
 
 /**
- * Receives all data of an outgoing connection into one reused buffer. With `data` events, each read allocates a buffer,
- * which doubles the garbage collector's work. No data arrives before the handshake ends, when the channel starts
- * listening.
+ * Receives all data of an outgoing connection into one reused buffer. With `data` events, each read would allocate a
+ * buffer, which doubles the garbage collector's work. No data arrives before the handshake ends, which is when the
+ * channel starts listening.
  */
 export class ReceivedBytes {
   #listener: (bytes: Uint8Array) => void = () => {};
 
-  /** For `tls.connect`. */
+  /** The `onread` option to pass to `tls.connect`. */
   readonly onread: OnReadOpts = {
     buffer: new Uint8Array(READ_BYTES_MAX),
     callback: (count, buffer) => {
@@ -20,7 +20,7 @@ export class ReceivedBytes {
     },
   };
 
-  /** @param listener must not keep the bytes that it is given. */
+  /** Sets the listener for received data. The listener must not keep a reference to the bytes. */
   listen(listener: (bytes: Uint8Array) => void): void {
     this.#listener = listener;
   }

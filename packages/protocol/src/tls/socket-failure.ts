@@ -2,55 +2,56 @@ import { isIPv6 } from "node:net";
 import { ProtocolError } from "../protocol-error.js";
 import { versionMismatch } from "./peer-refusal.js";
 
-/** `host:port`, with brackets around an IPv6 address. */
+/** Formats `host:port`, with brackets around an IPv6 address. */
 export const hostPort = (host: string, port: number | undefined): string =>
   `${isIPv6(host) ? `[${host}]` : host}:${port ?? "?"}`;
 
-/** TCP could not connect. */
+/** Creates the error for a TCP connection that could not be established. */
 export const connectFailure = (error: unknown, host: string, port: number): ProtocolError => {
   const code = codeOf(error);
   if (syscallOf(error) === "getaddrinfo") {
     return new ProtocolError(
       "name_not_resolved",
-      `the name ${host} does not resolve (${code}): check the host in the partner's origin, and this machine's name service`,
+      `Cannot resolve the host name ${host} (${code}). Check the host in the partner's origin, and this machine's DNS settings.`,
       { blame: "network", cause: error },
     );
   }
   return new ProtocolError(
     "connection_refused",
-    `cannot reach ${hostPort(host, port)} (${code}): check that the partner runs, its bindaddress, and the firewalls between`,
+    `Cannot reach ${hostPort(host, port)} (${code}). Check that the partner is running, that its bindaddress is correct, and that no firewall blocks the port.`,
     { blame: "network", cause: error },
   );
 };
 
-/** As `handshakeFailure`, for the side that connects. */
+/**
+ * Creates the error for a failed TLS handshake on the connecting side. It also detects a server that does not use TLS.
+ */
 export const connectHandshakeFailure = (error: unknown, peer: string): ProtocolError => {
   if (!/^ERR_SSL_(WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG)$/.test(codeOf(error)))
     return handshakeFailure(error, peer);
   return new ProtocolError(
     "certificate_missing",
-    `${peer} answers without TLS, and shows no certificate: another program listens there`,
+    `${peer} replied without TLS and presented no certificate. A different service is probably listening on that port.`,
     { blame: "peer", cause: error },
   );
 };
 
-/** TCP connected, but the TLS handshake failed. */
+/** Creates the error for a TLS handshake that failed after TCP had connected. */
 export const handshakeFailure = (error: unknown, peer: string): ProtocolError => {
   const code = codeOf(error);
   if (isCertificateAlert(code)) return certificateRefused(error, peer);
   if (code.startsWith("ERR_SSL_") || code === "EPROTO") return versionMismatch(versionClause(code, error, peer), error);
-  return new ProtocolError(
-    "connection_lost",
-    `${peer} ended the connection in the middle of the TLS handshake (${code})`,
-    { blame: "network", cause: error },
-  );
+  return new ProtocolError("connection_lost", `${peer} closed the connection during the TLS handshake (${code}).`, {
+    blame: "network",
+    cause: error,
+  });
 };
 
-/** An established connection failed. */
+/** Creates the error for an established connection that has failed. */
 export const connectionFailure = (error: unknown, peer: string): ProtocolError => {
   const code = codeOf(error);
   if (isCertificateAlert(code)) return certificateRefused(error, peer);
-  return new ProtocolError("connection_lost", `the connection to ${peer} broke (${code})`, {
+  return new ProtocolError("connection_lost", `The connection to ${peer} was lost (${code}).`, {
     blame: "network",
     cause: error,
   });
@@ -59,28 +60,28 @@ export const connectionFailure = (error: unknown, peer: string): ProtocolError =
 export const handshakeTimeout = (peer: string, timeoutMs: number): ProtocolError =>
   new ProtocolError(
     "timeout",
-    `${peer} did not finish the TLS handshake within ${timeoutMs} ms: check that it is a partner's replication port`,
+    `${peer} did not finish the TLS handshake within ${timeoutMs} ms. Check that this address is a partner's replication port.`,
     { blame: "peer", retryable: true },
   );
 
-/** TLS alerts (RFC 8446, section 6.2) with which other implementations refuse a certificate. */
+/** Detects the TLS alerts with which other implementations reject a certificate (RFC 8446, section 6.2). */
 const isCertificateAlert = (code: string): boolean =>
   /ALERT_(BAD_CERTIFICATE|UNSUPPORTED_CERTIFICATE|CERTIFICATE_\w+|UNKNOWN_CA|ACCESS_DENIED|DECRYPT_ERROR)$/.test(code);
 
 const certificateRefused = (error: unknown, peer: string): ProtocolError =>
   new ProtocolError(
     "certificate_refused",
-    `${peer} does not accept this node's certificate (${reasonOf(error)}): pin the one that show-replication-certificate prints there`,
+    `${peer} does not accept this node's certificate (${reasonOf(error)}). Run show-replication-certificate on this node, and pin the result on the partner.`,
     { blame: "us", cause: error },
   );
 
 const versionClause = (code: string, error: unknown, peer: string): string => {
-  if (code.endsWith("NO_APPLICATION_PROTOCOL")) return `${peer} speaks another protocol or another version of it`;
-  if (code === "ERR_SSL_HTTP_REQUEST") return `${peer} speaks plain HTTP`;
-  return `${peer} does not speak TLS 1.3 with Ed25519 (${reasonOf(error)})`;
+  if (code.endsWith("NO_APPLICATION_PROTOCOL")) return `${peer} uses a different protocol or protocol version`;
+  if (code === "ERR_SSL_HTTP_REQUEST") return `${peer} uses plain HTTP`;
+  return `${peer} does not support TLS 1.3 with Ed25519 (${reasonOf(error)})`;
 };
 
-/** If several attempts failed, the code of the first. */
+/** Returns an error's code. If several addresses were tried, this is the code of the first failure. */
 const codeOf = (error: unknown): string => String(propertyOf(error, "code") ?? "closed without an error");
 
 const syscallOf = (error: unknown): unknown => propertyOf(error, "syscall");

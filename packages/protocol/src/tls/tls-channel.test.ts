@@ -12,7 +12,7 @@ const bytes = (length: number, seed = 1): Uint8Array => Uint8Array.from({ length
 
 const sameBytes = (a: Uint8Array | undefined, b: Uint8Array): boolean => a !== undefined && Buffer.compare(a, b) === 0;
 
-/** A supplier channel whose consumer is a plain TLS socket. */
+/** Opens a supplier channel whose consumer is a raw TLS socket. */
 const withBareConsumer = async (limits = {}) => {
   const served = await fixture.listen({ limits: { ...DEFAULT_LIMITS, ...limits } });
   const socket = fixture.stranger(served.listener.address.port);
@@ -30,7 +30,7 @@ const workFor = (ms: number): void => {
 };
 
 describe("a TLS channel", () => {
-  it("is the same when the supplier has opened it, and each side keeps its limits", async () => {
+  it("applies the same frame limits when the supplier opens the connection", async () => {
     const calls: Channel[] = [];
     const served = await fixture.listen({ onCall: (channel) => calls.push(channel) });
     const supplier = await fixture.connect(served.listener.address.port, { supplies: true });
@@ -45,7 +45,7 @@ describe("a TLS channel", () => {
     await tooLarge;
   });
 
-  it("is refused by a partner that takes no calls", async () => {
+  it("fails with a version error if the partner does not accept supplier-initiated connections", async () => {
     const served = await fixture.listen();
     await expect(fixture.connect(served.listener.address.port, { supplies: true })).rejects.toMatchObject({
       code: "version",
@@ -76,7 +76,7 @@ describe("a TLS channel", () => {
     await sent;
   });
 
-  it("keeps small frames apart and in order, and delivers them before a clean end", async () => {
+  it("delivers small frames separately and in order before a clean close", async () => {
     const { consumer, supplier } = await fixture.pair();
     const payloads = Array.from({ length: 5_000 }, (_, i) => bytes(1 + (i % 40), i));
     const sent = sendAll(consumer, payloads).then(() => consumer.close());
@@ -86,7 +86,7 @@ describe("a TLS channel", () => {
     await sent;
   });
 
-  it("delivers sent frames to a reader that starts after the end", async () => {
+  it("delivers sent frames to a reader that starts after the sender has closed", async () => {
     const { consumer, supplier } = await fixture.pair();
     await sendAll(supplier, [bytes(10), bytes(20), bytes(30_000)]);
     await supplier.close();
@@ -95,7 +95,7 @@ describe("a TLS channel", () => {
     await expect(consumer.send([bytes(1)])).rejects.toMatchObject({ code: "connection_lost" });
   });
 
-  it("refuses to send a frame of length 0, and goes on", async () => {
+  it("refuses to send an empty frame, and keeps the channel usable", async () => {
     const { consumer, supplier } = await fixture.pair();
     await expect(consumer.send([])).rejects.toMatchObject({ code: "frame", blame: "caller" });
     await expect(consumer.send([new Uint8Array(0)])).rejects.toMatchObject({ code: "frame" });
@@ -105,7 +105,7 @@ describe("a TLS channel", () => {
 });
 
 describe("frame limits", () => {
-  it("refuse a received frame of length 0, and close the channel", async () => {
+  it("rejects a received frame of length 0 and closes the channel", async () => {
     const { socket, supplier } = await withBareConsumer();
     socket.write(frameHeader(0));
     await expect(supplier.receive()).rejects.toMatchObject({ code: "frame", blame: "peer" });
@@ -113,21 +113,21 @@ describe("frame limits", () => {
     await closed(socket);
   });
 
-  it("apply to requests on the accepting side", async () => {
+  it("applies the request frame limit on the accepting side", async () => {
     const { consumer, supplier } = await fixture.pair({ requestFrameBytesMax: 100 });
     await sendAll(consumer, [bytes(100), bytes(101)]);
     expect(await supplier.receive()).toEqual(bytes(100));
     await expect(supplier.receive()).rejects.toMatchObject({ code: "frame_too_large", blame: "peer" });
   });
 
-  it("apply to replies on the connecting side", async () => {
+  it("applies the reply frame limit on the connecting side", async () => {
     const { consumer, supplier } = await fixture.pair({ requestFrameBytesMax: 10, replyFrameBytesMax: 100 });
     await sendAll(supplier, [bytes(100), bytes(101)]);
     expect(await consumer.receive()).toEqual(bytes(100));
     await expect(consumer.receive()).rejects.toMatchObject({ code: "frame_too_large" });
   });
 
-  it("distinguish an end within a frame from a clean end", async () => {
+  it("reports a lost connection if the peer closes in the middle of a frame", async () => {
     const { socket, supplier } = await withBareConsumer();
     socket.end(Buffer.concat([frameHeader(10), bytes(4)]));
     await expect(supplier.receive()).rejects.toMatchObject({ code: "connection_lost", blame: "network" });
@@ -135,7 +135,7 @@ describe("frame limits", () => {
 });
 
 describe("small frames", () => {
-  it("leave together in one turn of the event loop, and do not keep the caller's bytes", async () => {
+  it("batches small frames from one event loop tick, and copies the caller's bytes", async () => {
     const { consumer, supplier } = await fixture.pair();
     let turns = 0;
     setImmediate(() => {
@@ -152,7 +152,7 @@ describe("small frames", () => {
     }
   });
 
-  it("wait like others once too many are unsent", async () => {
+  it("applies back-pressure to small frames once too many are unsent", async () => {
     const { supplier } = await fixture.pair({ frameTimeoutMs: 300 });
     const failure = await sendAll(supplier, Array(10_000).fill(bytes(10_000))).catch((error: unknown) => error);
     expect(failure).toMatchObject({ code: "timeout", retryable: true });
@@ -161,7 +161,7 @@ describe("small frames", () => {
 });
 
 describe("long frames", () => {
-  it("let other work run after each, however fast they arrive", async () => {
+  it("yields to the event loop after each large frame, however fast the frames arrive", async () => {
     const { consumer, supplier } = await fixture.pair();
     const count = 20;
     const sent = sendAll(supplier, Array<Uint8Array>(count).fill(bytes(100_000)));
@@ -195,13 +195,13 @@ describe("back-pressure", () => {
       expect(sameBytes(await consumer.receive(), payload)).toBe(true);
       consumed += frameBytes + FRAME_HEADER_BYTES;
       await new Promise((resolve) => setImmediate(resolve));
-      // Data read ahead: the rest of one chunk of the socket.
+      // The channel may have read ahead by the rest of one socket chunk.
       expect(consumer.traffic.bytesReceived - consumed).toBeLessThanOrEqual(64 * 1024);
     }
     await sent;
   });
 
-  it("ends a send that the peer does not read, with little buffered", async () => {
+  it("times out a send that the peer does not read, without buffering much data", async () => {
     const { consumer, supplier } = await fixture.pair({ frameTimeoutMs: 300 });
     const payload = bytes(1024 * 1024);
     const failure = await sendAll(supplier, Array(1_000).fill(payload)).catch((error: unknown) => error);
@@ -213,7 +213,7 @@ describe("back-pressure", () => {
 });
 
 describe("deadlines", () => {
-  it("apply to a frame whose bytes arrive steadily but slowly", async () => {
+  it("times out a frame whose bytes arrive steadily but too slowly", async () => {
     const { socket, supplier } = await withBareConsumer({ frameTimeoutMs: 300 });
     socket.write(frameHeader(1_000));
     const trickle = setInterval(() => socket.write("x"), 20);
@@ -225,7 +225,7 @@ describe("deadlines", () => {
     await closed(socket);
   });
 
-  it("of frames apply once a frame begins during an idle wait", async () => {
+  it("switches to the frame timeout when a frame starts during an idle wait", async () => {
     const { socket, supplier } = await withBareConsumer({ frameTimeoutMs: 300, idleTimeoutMs: 3_600_000 });
     const received = expect(supplier.receive({ idle: true })).rejects.toMatchObject({ code: "timeout" });
     socket.write(frameHeader(1_000));
@@ -233,7 +233,7 @@ describe("deadlines", () => {
     await received.finally(() => clearInterval(trickle));
   });
 
-  it("of frames do not apply to an idle wait, which has its own", async () => {
+  it("applies the idle timeout instead of the frame timeout to an idle wait", async () => {
     const { consumer, supplier } = await fixture.pair({ frameTimeoutMs: 100, idleTimeoutMs: 600 });
     const started = performance.now();
     await expect(supplier.receive({ idle: true })).rejects.toMatchObject({ code: "timeout" });
@@ -241,7 +241,7 @@ describe("deadlines", () => {
     expect(await consumer.receive()).toBeUndefined();
   });
 
-  it("count only while a receive waits", async () => {
+  it("counts time toward the frame timeout only while a receive is pending", async () => {
     const { socket, supplier } = await withBareConsumer({ frameTimeoutMs: 100 });
     socket.write(Buffer.concat([frameHeader(5), bytes(3)]));
     const { supplier: clock } = await fixture.pair({ frameTimeoutMs: 300 });
@@ -252,7 +252,7 @@ describe("deadlines", () => {
 });
 
 describe("close", () => {
-  it("rejects a waiting receive and all later calls with closed", async () => {
+  it("rejects a pending receive and all later calls with the code closed", async () => {
     const { consumer, supplier } = await fixture.pair();
     const waiting = expect(consumer.receive()).rejects.toMatchObject({ code: "closed", blame: "caller" });
     await consumer.close();
@@ -263,7 +263,7 @@ describe("close", () => {
     expect(await supplier.receive()).toBeUndefined();
   });
 
-  it("rejects with the reason as cause, and delivers sent frames", async () => {
+  it("rejects calls with the close reason as their cause, and delivers sent frames", async () => {
     const { consumer, supplier } = await fixture.pair();
     const reason = new Error("the disk is full");
     await supplier.send([bytes(7)]);
@@ -284,7 +284,7 @@ describe("close", () => {
     await expect(supplier.send([bytes(1)])).rejects.toMatchObject({ code: "connection_lost" });
   });
 
-  it("refuses a second receive or send at the same time", async () => {
+  it("rejects a second concurrent receive or send", async () => {
     const { consumer, supplier } = await fixture.pair();
     const first = consumer.receive();
     await expect(consumer.receive()).rejects.toThrow(TypeError);

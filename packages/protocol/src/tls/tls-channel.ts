@@ -11,32 +11,32 @@ import type { Pin } from "./pin.js";
 import type { ReceivedBytes } from "./received-bytes.js";
 import { connectionFailure } from "./socket-failure.js";
 
-/** The length field has 32 bits. */
+/** The maximum payload size, because the length field has 32 bits. */
 const PAYLOAD_BYTES_MAX = 0xffff_ffff;
-/** Check at least hourly, so that changes to the system clock count. Timers also cannot exceed 2^31 ms. */
+/**
+ * Certificate expiry is checked at least hourly, to notice changes to the system clock and stay within the timer limit.
+ */
 const EXPIRY_CHECK_MS = 3_600_000;
 const KEEP_ALIVE_MS = 30_000;
-/**
- * Smaller frames are copied, and those of one turn of the event loop leave together: one TLS record has room for them.
- */
+/** Frames up to this size fit into one TLS record. They are copied, and batched within an event loop tick. */
 const HELD_FRAME_BYTES_MAX = 16 << 10;
-/** Once this much is buffered, small frames wait, too. */
+/** Once this many bytes are buffered, sending a small frame also waits for the socket. */
 const HELD_BYTES_MAX = 64 << 10;
 
-/** Processing a frame of this size takes long. */
+/** Frames of at least this size are slow to process, so other work gets to run before each one. */
 const LONG_FRAME_BYTES = 64 << 10;
 
 interface Receiver {
   readonly resolve: (payload: Uint8Array | undefined) => void;
   readonly reject: (error: ProtocolError) => void;
-  /** Waits for the first byte of a frame that the peer does not owe yet. */
+  /** Whether the receiver is waiting for the first byte of a frame while no reply is outstanding. */
   idle: boolean;
   timer: NodeJS.Timeout;
 }
 
 /**
- * Delivers a payload; a long one after the event loop has turned. While data arrives as fast as it is processed, libuv
- * reads one socket up to 32 times before it serves others.
+ * Delivers a payload, deferring a large one to the next event loop iteration. Otherwise, while data keeps arriving,
+ * libuv would read this socket up to 32 times before it serves any other.
  */
 const deliver = (payload: Uint8Array, resolve: (payload: Uint8Array) => void): void => {
   if (payload.length < LONG_FRAME_BYTES) resolve(payload);
@@ -44,12 +44,12 @@ const deliver = (payload: Uint8Array, resolve: (payload: Uint8Array) => void): v
 };
 
 export interface TlsChannelOptions {
-  /** A socket that `checkPeer` trusts, before any data is exchanged. */
+  /** A socket that has passed `checkPeer`, and on which no data has been exchanged yet. */
   readonly socket: TLSSocket;
   /** Delivers the socket's data if it was opened with `ReceivedBytes`. */
   readonly received?: ReceivedBytes;
   readonly pin: Pin;
-  /** The limit for received frames. */
+  /** The maximum size of a received frame. */
   readonly frameBytesMax: number;
   readonly limits: ProtocolLimits;
   readonly nowMs: () => number;
@@ -58,9 +58,9 @@ export interface TlsChannelOptions {
 /**
  * A channel over an authenticated TLS connection.
  *
- * It reads from the socket only during `receive`, so at most one frame, and the data that arrived with its end, is
- * buffered. `send` resolves once the kernel has the frame, so at most one large frame is in memory. Small frames sent
- * in one turn of the event loop leave together, or with `flush`, and `send` resolves at once.
+ * The channel reads from the socket only during `receive`, so it buffers at most one frame plus the data that arrived
+ * with it. For a large frame, `send` resolves once the kernel has accepted it, so at most one is in memory. For a small
+ * frame, `send` resolves immediately, and the frame is sent at the end of the event loop tick or on `flush`.
  */
 export class TlsChannel implements Channel {
   readonly partner: string;
@@ -70,7 +70,7 @@ export class TlsChannel implements Channel {
   readonly #nowMs: () => number;
   readonly #frameBytesMax: number;
   readonly #reader: FrameReader;
-  /** `undefined` unless the partner reads compressed payloads. */
+  /** Decides which frames to compress. It is `undefined` unless the partner supports compression. */
   #gauge: CompressionGauge | undefined;
   readonly #traffic = { bytesSent: 0, bytesReceived: 0 };
   #receiver: Receiver | undefined;
@@ -113,10 +113,10 @@ export class TlsChannel implements Channel {
     return this.#sendPayload([compressed], compressed.length, payloadBytes);
   }
 
-  /** @param measuredBytes the size before compression. */
+  /** Sends one frame. `measuredBytes` is the size of the payload before compression. */
   async #sendPayload(parts: readonly Uint8Array[], payloadBytes: number, measuredBytes = payloadBytes): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure;
-    if (this.#rejectSend !== undefined) throw new TypeError("send was called while another send waits");
+    if (this.#rejectSend !== undefined) throw new TypeError("send() was called while another send() was pending.");
     if (!this.#socket.writable) throw this.#endedByPeer();
     const header = frameHeader(payloadBytes);
     const pieces = [header, ...parts];
@@ -150,7 +150,7 @@ export class TlsChannel implements Channel {
 
   async #receivePayload(options: { readonly idle?: boolean }): Promise<Uint8Array | undefined> {
     if (this.#failure !== undefined) throw this.#failure;
-    if (this.#receiver !== undefined) throw new TypeError("receive was called while another receive waits");
+    if (this.#receiver !== undefined) throw new TypeError("receive() was called while another receive() was pending.");
     const payload = this.#readFrame();
     if (payload !== undefined) return new Promise((resolve) => deliver(payload, resolve));
     if (this.#peerEnded) return this.#atEnd();
@@ -176,7 +176,7 @@ export class TlsChannel implements Channel {
     const socket = this.#socket;
     socket.setNoDelay(true);
     socket.setKeepAlive(true, KEEP_ALIVE_MS);
-    // Adding a `data` listener would start the flow.
+    // Pause first, because adding a `data` listener would otherwise start reading.
     socket.pause();
     if (received) received.listen((bytes) => this.#onData(bytes));
     else socket.on("data", (bytes: Buffer) => this.#onData(bytes));
@@ -200,7 +200,7 @@ export class TlsChannel implements Channel {
       return;
     }
     if (receiver.idle) {
-      // A frame has begun: from now on, the frame timeout applies.
+      // A frame has started to arrive, so switch from the idle timeout to the frame timeout.
       clearTimeout(receiver.timer);
       receiver.idle = false;
       receiver.timer = this.#receiveTimer(false);
@@ -226,7 +226,7 @@ export class TlsChannel implements Channel {
     return payload;
   }
 
-  /** A framing error closes the channel. */
+  /** Runs `read`, and closes the channel if it throws a framing error. */
   #tryRead(read: () => Uint8Array | undefined): Uint8Array | undefined {
     try {
       return read();
@@ -238,15 +238,15 @@ export class TlsChannel implements Channel {
 
   #atEnd(): undefined {
     if (this.#reader.pendingBytes === 0) return undefined;
-    throw new ProtocolError("connection_lost", `${this.partner} ended the connection in the middle of a frame`, {
+    throw new ProtocolError("connection_lost", `${this.partner} closed the connection in the middle of a frame.`, {
       blame: "network",
     });
   }
 
   #receiveTimer(idle: boolean): NodeJS.Timeout {
     const timeoutMs = idle ? this.#limits.idleTimeoutMs : this.#limits.frameTimeoutMs;
-    const what = idle ? `${this.partner} was silent for` : `a frame of ${this.partner} was not complete within`;
-    return setTimeout(() => this.#fail(timedOut(`${what} ${timeoutMs} ms`)), timeoutMs);
+    const what = idle ? `${this.partner} sent nothing for` : `${this.partner} did not send a complete frame within`;
+    return setTimeout(() => this.#fail(timedOut(`${what} ${timeoutMs} ms.`)), timeoutMs);
   }
 
   #takeReceiver(): Receiver | undefined {
@@ -258,7 +258,7 @@ export class TlsChannel implements Channel {
     return receiver;
   }
 
-  /** A later write error closes the channel. */
+  /** Buffers a small frame until the end of this event loop tick. If the write fails later, the channel is closed. */
   #hold(pieces: readonly Uint8Array[]): void {
     if (!this.#isHolding) {
       this.#isHolding = true;
@@ -271,7 +271,7 @@ export class TlsChannel implements Channel {
   async #write(pieces: readonly Uint8Array[]): Promise<void> {
     const timeoutMs = this.#limits.frameTimeoutMs;
     const timer = setTimeout(
-      () => this.#fail(timedOut(`${this.partner} did not take a frame within ${timeoutMs} ms`)),
+      () => this.#fail(timedOut(`${this.partner} did not read a frame within ${timeoutMs} ms.`)),
       timeoutMs,
     );
     try {
@@ -298,7 +298,7 @@ export class TlsChannel implements Channel {
     this.#socket.uncork();
   }
 
-  /** Rejects both directions and destroys the socket. */
+  /** Rejects the pending calls in both directions and destroys the socket. */
   #fail(error: ProtocolError): void {
     if (this.#failure === undefined) this.#stop(error, false);
     this.#socket.destroy();
@@ -312,7 +312,7 @@ export class TlsChannel implements Channel {
   }
 
   #endedByPeer(): ProtocolError {
-    return new ProtocolError("connection_lost", `${this.partner} has ended the connection`, { blame: "network" });
+    return new ProtocolError("connection_lost", `${this.partner} has closed the connection.`, { blame: "network" });
   }
 
   #watchExpiry(): void {
@@ -327,11 +327,15 @@ export class TlsChannel implements Channel {
 }
 
 const assertPayloadLength = (payloadBytes: number): void => {
-  if (payloadBytes === 0) throw new ProtocolError("frame", "a frame has at least one byte", { blame: "caller" });
+  if (payloadBytes === 0) throw new ProtocolError("frame", "Cannot send an empty frame.", { blame: "caller" });
   if (payloadBytes > PAYLOAD_BYTES_MAX) {
-    throw new ProtocolError("frame_too_large", `frame of ${payloadBytes} bytes, limit ${PAYLOAD_BYTES_MAX}`, {
-      blame: "caller",
-    });
+    throw new ProtocolError(
+      "frame_too_large",
+      `Cannot send a frame of ${payloadBytes} bytes, because the limit is ${PAYLOAD_BYTES_MAX}.`,
+      {
+        blame: "caller",
+      },
+    );
   }
 };
 
@@ -340,6 +344,6 @@ const timedOut = (message: string): ProtocolError =>
 
 const closedBecause = (reason: unknown): ProtocolError => {
   if (reason instanceof ProtocolError) return reason;
-  const message = reason instanceof Error ? `the channel was closed: ${reason.message}` : "the channel was closed";
+  const message = reason instanceof Error ? `The channel was closed: ${reason.message}` : "The channel was closed.";
   return new ProtocolError("closed", message, { blame: "caller", cause: reason });
 };

@@ -2,28 +2,29 @@ import { constants } from "node:crypto";
 import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
 import { parseCertificate } from "@concordat/identity/x509";
 
-/** The protocol and its major version, for ALPN. */
+/** The ALPN name of the replication protocol, including its major version. */
 export const APPLICATION_PROTOCOL = "concordat/1";
 
-/** The same messages on a connection that the supplier has opened: nobody can connect to it. */
+/** The ALPN name for the same protocol on a connection that an outbound-only supplier opens. */
 export const SUPPLY_PROTOCOL = "concordat-supply/1";
 
-/** The protocol between nodes that may not know each other's certificates: they join, or missed a renewal. */
+/** The ALPN name of the protocol for nodes that may not know each other's certificates, such as a joining node. */
 export const MEETING_PROTOCOL = "concordat-membership/1";
 
-/** A node's self-signed Ed25519 certificate and its private key (PKCS#8), both PEM. */
+/** A node's self-signed Ed25519 certificate and its PKCS#8 private key, both in PEM format. */
 export interface TlsIdentity {
   readonly certificatePem: string;
   readonly privateKeyPem: string;
 }
 
 /**
- * Allows only TLS 1.3 and Ed25519, and no session resumption.
+ * Returns TLS options that allow only TLS 1.3 with Ed25519, and disable session resumption.
  *
- * `ca` must be empty on both sides, because there is no authority. If omitted, OpenSSL would trust the system's roots.
- * If it had the pins, the server would send the subjects of all partners, and so their key fingerprints, to every
- * stranger (in the `certificate_authorities` of its CertificateRequest), and pins with equal subjects would hide each
- * other. OpenSSL then reports a valid certificate only as self-signed: see `checkPeer`.
+ * `ca` must be empty on both sides, because there is no certificate authority. If it were omitted, OpenSSL would trust
+ * the system's root certificates. If it held the pins, the server's CertificateRequest would reveal the subjects, and
+ * so the key fingerprints, of all partners to any client. Pins with equal subjects would also hide each other.
+ *
+ * With an empty `ca`, OpenSSL reports every valid certificate as self-signed. See `checkPeer`.
  */
 export const secureContextOptions = (identity: TlsIdentity): SecureContextOptions => ({
   cert: identity.certificatePem,
@@ -43,9 +44,10 @@ export interface ReadIdentity {
 let last: (ReadIdentity & { readonly identity: TlsIdentity }) | undefined;
 
 /**
- * Parses an identity, and caches the last one: a node has one, and parsing its key blocks the thread for milliseconds.
+ * Parses an identity. The last result is cached, because a node has one identity and parsing its key blocks for
+ * milliseconds.
  *
- * @throws OpenSSL's error if certificate or key is invalid, or they do not match.
+ * @throws An error from OpenSSL if the certificate or key is invalid, or if they do not match.
  */
 export const readIdentity = (identity: TlsIdentity): ReadIdentity => {
   if (last === undefined || !isSame(last.identity, identity)) {

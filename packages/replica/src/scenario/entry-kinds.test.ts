@@ -325,7 +325,7 @@ describe("kinds of entries", () => {
     const { version } = (await user.get(uuid)) ?? {};
     await user.modify(uuid, { address: given, rooms: { set: { a: given } } });
     expect((await user.get(uuid))?.version).toBe(version);
-    await expect(user.modify(uuid, { names: { set: { a: undefined as never } } })).rejects.toThrow("not a value");
+    await expect(user.modify(uuid, { names: { set: { a: undefined as never } } })).rejects.toThrow("cannot be stored");
     await replica.close();
   });
 

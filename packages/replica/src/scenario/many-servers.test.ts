@@ -85,7 +85,7 @@ describe("a domain that has had thousands of servers", () => {
     });
     await conversation.send({ type: "refresh", cursor: undefined });
     await expect(conversation.receive()).rejects.toThrow(
-      /the domain has had 2501 servers, and concordat 0.1.0 knows up to 1000: update the node that runs it/,
+      /2501 servers, but concordat 0.1.0 supports only 1000/,
     );
   });
 });

@@ -12,18 +12,18 @@ export interface MadeCertificate extends TlsIdentity {
 }
 
 export interface CertificateOptions {
-  /** Default: unique. */
+  /** The common name. Defaults to a unique name. */
   readonly subject?: string;
   readonly isAuthority?: boolean;
-  /** From now; negative if expired. */
+  /** The number of days until expiry. A negative number creates an expired certificate. */
   readonly days?: number;
   readonly subjectAltName?: string;
   readonly usage?: string;
-  /** Default: Ed25519. */
+  /** The key algorithm. Defaults to Ed25519. */
   readonly keyAlgorithm?: "EC";
-  /** Default: self-signed. */
+  /** The issuing certificate. By default, the certificate is self-signed. */
   readonly issuer?: MadeCertificate;
-  /** Reuses that certificate's key; default: a new key. */
+  /** A certificate whose key to reuse. By default, a new key is generated. */
   readonly keyOf?: MadeCertificate;
 }
 
@@ -57,7 +57,7 @@ export class CertificateMaker {
     };
   }
 
-  /** Writes certificate and key to one PEM file, for commands. */
+  /** Writes the certificate and its key to one PEM file for use with openssl, and returns the path. */
   file(certificate: MadeCertificate): string {
     this.#count += 1;
     const path = join(this.#directory, `${this.#count}.both.pem`);

@@ -1,4 +1,4 @@
-/** Queues what callbacks deliver, so that a test can await one item after another. */
+/** Queues the items that callbacks deliver, so that a test can await them one at a time. */
 export class Inbox<T> {
   readonly #items: T[] = [];
   readonly #readers: ((item: T) => void)[] = [];

@@ -4,7 +4,7 @@ import { setTimeout } from "node:timers/promises";
 
 const PIECE_MS = 10;
 
-/** Forwards connections to a port of this machine, as a slow line between two sites would. */
+/** Starts a proxy to a local port that simulates a slow network link. */
 export const throttledProxy = async (
   port: number,
   bytesPerSecond: number,

@@ -17,7 +17,9 @@ export interface Served {
   readonly refusals: Inbox<TlsRefusal>;
 }
 
-/** Two nodes with certificates, and whatever a test opens; `dispose` closes everything. */
+/**
+ * Provides certificates for two nodes, and tracks the connections that a test opens so that `dispose` can close them.
+ */
 export class TlsFixture {
   readonly certificates = new CertificateMaker();
   readonly supplier: MadeCertificate = this.certificates.make();
@@ -55,7 +57,7 @@ export class TlsFixture {
     return channel;
   }
 
-  /** The two ends of one connection. */
+  /** Opens a connection and returns both of its ends. */
   async pair(limits: Partial<ProtocolLimits> = {}): Promise<{ consumer: Channel; supplier: Channel; served: Served }> {
     const options = { limits: { ...DEFAULT_LIMITS, ...limits } };
     const served = await this.listen(options);
@@ -63,7 +65,7 @@ export class TlsFixture {
     return { consumer, supplier: await served.channels.next(), served };
   }
 
-  /** A TLS client that sends only what the test writes, and ignores errors. */
+  /** Opens a raw TLS client that sends only the bytes that the test writes, and ignores errors. */
   stranger(port: number, options: ConnectionOptions = {}): TLSSocket {
     const socket = connect({
       ...secureContextOptions(this.consumer),

@@ -87,7 +87,7 @@ test("a record that is cut off or runs on is refused", () => {
   const read = (bytes: Uint8Array) => () => plainEntryView(NO_MERGES, SERVERS, bytes) ?? readEntry(bytes, SERVERS);
   expect(read(record)()).toMatchObject({ attributes: { name: "value" } });
   for (let end = 0; end < record.length; end += 1) expect(read(record.slice(0, end)), `${end} bytes`).toThrow();
-  expect(read(Uint8Array.of(...record, 0))).toThrow("ends elsewhere");
+  expect(read(Uint8Array.of(...record, 0))).toThrow("does not end at the expected offset");
 });
 
 test("a kind shows an entry the same with and without its view of every kind", () => {

@@ -1,17 +1,17 @@
-/** Smaller payloads cost the garbage collector little. */
+/** Smaller payloads are cheap to garbage-collect, so their buffers are not reused. */
 const REUSED_BYTES_MIN = 64 << 10;
 const REUSED_BYTES_MAX = 1 << 20;
-/** One payload being processed, and the next. */
+/** Two buffers are enough for the payload being processed and the next one. */
 const SPARE_MAX = 2;
 
 /**
- * Reuses payload buffers. V8 counts memory outside its heap, too: new buffers for a large stream would trigger full
- * garbage collections again and again.
+ * A pool of payload buffers. V8 also counts memory outside its heap, so allocating a new buffer for every frame of a
+ * large stream would repeatedly trigger full garbage collections.
  */
-export class FrameRoom {
+export class FrameBufferPool {
   readonly #spare: ArrayBufferLike[] = [];
 
-  /** @returns a buffer of `count` bytes, which may hold an earlier payload. */
+  /** Returns a buffer of `count` bytes, which may still contain an earlier payload. */
   take(count: number): Uint8Array {
     if (count < REUSED_BYTES_MIN) return new Uint8Array(count);
     const spare = this.#spare.pop();
