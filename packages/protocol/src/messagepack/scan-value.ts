@@ -22,10 +22,8 @@ const IS_ARRAY = -2;
 const float = new DataView(new ArrayBuffer(8));
 
 /**
- * Checks one value in full, in canonical encoding, without decoding, allocation or recursion. `docs/internals/protocol.md`,
- * "Values".
- *
- * Throws `Malformed`.
+ * Checks that one value is valid and canonically encoded, without decoding, allocation or recursion. Throws `Malformed`
+ * otherwise. See `docs/internals/protocol.md`, "Values".
  */
 export const scanValue = (reader: WireReader, depthMax: number): void => {
   const token = reader.peek();

@@ -8,13 +8,22 @@ import { compareUtf8 } from "./utf8.js";
 import { WireReader } from "./wire-reader.js";
 
 /**
- * Encodes `value` canonically: equal values have equal bytes. A bigint in the range of safe integers is encoded as that
- * number, and null, which `Value` does not name, as some bytes. A property that is undefined is left out, as in JSON.
- * `docs/internals/protocol.md`, "Values".
+ * Encodes `value` canonically, so that equal values have equal bytes. See `docs/internals/protocol.md`, "Values".
  *
- * @param where names the value in errors, followed by the path inside it: `attributes.tags[3]`.
- * @throws ProtocolError `shape`, blame `caller`: any other undefined, a number that is not finite, a bigint beyond
- * 64 bits, a lone surrogate, an object that is not plain, or nesting beyond `depthMax`.
+ * A bigint in the safe integer range is encoded as a number. Null is encoded as a reserved byte sequence. Object
+ * properties that are `undefined` are omitted, as in JSON.
+ *
+ * @param where The name of the value in error messages, which is followed by a path: `attributes.tags[3]`.
+ * @throws ProtocolError `shape` for `undefined` anywhere else, a non-finite number, a bigint beyond 64 bits, a lone
+ * surrogate, an object that is not plain, or nesting deeper than `depthMax`.
+ *
+ * @example
+ * ```ts
+ * import { decodeValue, encodeValue } from "@concordat/protocol";
+ *
+ * const bytes = encodeValue({ title: "Hello", tags: ["new"] });
+ * console.log(decodeValue(bytes)); // { tags: [ 'new' ], title: 'Hello' }
+ * ```
  */
 export const encodeValue = (value: Value, where = "value", depthMax: number = DEFAULT_LIMITS.depthMax): ValueBytes => {
   const encoder = new ValueEncoder(depthMax);

@@ -4,7 +4,7 @@ import { itemEnd } from "../messagepack/item-end.js";
 import { ProtocolError } from "../protocol-error.js";
 
 /*
- * An entry record: the bytes of an entry on the wire and in the store.
+ * An entry record is the encoding of an entry, both on the wire and in storage.
  *
  *     live      [uuid, createdAt, conflictOf or nil, { name: { kind: state } }]
  *     tombstone [uuid, createdAt, conflictOf or nil, deletion]
@@ -19,12 +19,12 @@ import { ProtocolError } from "../protocol-error.js";
  *     counter           [[server, ts, increments, decrements], ...]     sorted by server uuid
  *     deletion          cid, or a register without values
  *
- * Kinds are counter, map, register, set, and a program's own, with names such as `example.com/max`. The state of the
- * latter is a register.
+ * `kind` is the merge type: counter, map, register, set, or a custom type with a name such as `example.com/max`. The
+ * state of a custom type is encoded as a register.
  *
- * Uuids are bin 16. Names, kinds and keys are sorted by their UTF-8 bytes, without duplicates. Only two things may be
- * empty: the attributes of a live entry, and the first context of a register with siblings.
- * For a given server table, a state has exactly one record. `docs/internals/protocol.md`, "Entry records".
+ * UUIDs are 16 bytes of binary. Names, merge types and keys are sorted by their UTF-8 bytes, without duplicates. Only
+ * the attributes of a live entry and the first context of a register with siblings may be empty.
+ * For a given server table, a state has exactly one record. See `docs/internals/protocol.md`, "Entry records".
  */
 
 /** The limits that a record must satisfy, and the options that select which changes validation reports. */

@@ -1,7 +1,9 @@
 import { readFileSync } from "node:fs";
 import { ProtocolError } from "../protocol-error.js";
 
-/* The vectors ship with docs/internals/protocol.md. Those of a released version are never edited. */
+/*
+ * Reads a file of test vectors. The vectors belong to the protocol specification, and released ones must never change.
+ */
 
 export const vectorFile = <T>(name: string): T =>
   JSON.parse(readFileSync(new URL(`../../vectors/${name}.json`, import.meta.url), "utf8")) as T;
