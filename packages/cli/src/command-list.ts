@@ -90,6 +90,14 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Lis
       summary: "List and manage the nodes in the cluster",
       load: async () => (await import("./commands/members.js")).addMembers,
     },
+    areas: {
+      summary: "List the areas with their entries and sites",
+      load: async () => (await import("./commands/areas.js")).addAreas,
+    },
+    unsent: {
+      summary: "Check for writes that no other node has",
+      load: async () => (await import("./commands/unsent.js")).addUnsent,
+    },
     pause: {
       summary: "Pause replication with a partner",
       load: async () => (await import("./commands/pause.js")).addPause,

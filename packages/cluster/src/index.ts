@@ -1,3 +1,4 @@
+export type { AreaList, AreaUse } from "./membership/area-list.js";
 export {
   type InviteOptions,
   type JoinMembersOptions,

@@ -19,6 +19,7 @@ export const readBackup = (table: TableReader, base: PathBase): BackupConfig => 
     everyMs: every?.ms ?? 86_400_000,
     directory: readPath(table, "directory", base) ?? join(base.directory, "backups"),
     keepCount,
+    ...(table.boolean("with_identity") === true && { withIdentity: true }),
   };
 };
 

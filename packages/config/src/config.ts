@@ -38,6 +38,8 @@ export interface BackupConfig {
   readonly directory: string;
   /** The number of most recent backups to keep (`keep`). Defaults to 7. */
   readonly keepCount: number;
+  /** `with_identity`: whether backups include the node's private keys, membership and API tokens. Off by default. */
+  readonly withIdentity?: true;
 }
 
 export interface ApiConfig {

@@ -42,6 +42,7 @@ export type TableKind = keyof typeof knownKeys;
 /** Keys that were added after the first release. They are separate so that the public type of `knownKeys` is stable. */
 const laterKeys: Readonly<Partial<Record<TableKind, readonly string[]>>> = {
   top: ["backup"],
+  backup: ["with_identity"],
   attribute: ["ordered"],
   partner: ["bandwidth_max"],
   replication: ["name", "switch_after"],

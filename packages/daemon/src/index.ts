@@ -11,7 +11,14 @@ export type {
   VerifyLine,
   WouldDiscardLine,
 } from "./admin/job-lines.js";
-export type { InvitationJson, InviteAnswer, MemberJson, MembersAnswer } from "./admin/membership-routes.js";
+export type {
+  AreasAnswer,
+  InvitationJson,
+  InviteAnswer,
+  MemberJson,
+  MembersAnswer,
+  SiteAnswer,
+} from "./admin/membership-routes.js";
 export type { CertificateJson, NodePartnerJson, NodeStatus, RefusedConnectionJson } from "./admin/node-status.js";
 export type { RenewalAnswer, RenewalJson } from "./admin/renewal-json.js";
 export type { RuleAnswer, RuleJson, RuleRequest } from "./admin/rule-routes.js";

@@ -3,6 +3,7 @@ export { lastBackupIn, removeUnfinishedBackups } from "./database/backup-folder.
 export { lastNotedBackup, noteBackupByHand } from "./database/backup-record.js";
 export { compactStopped, type NodeCompactOutcome } from "./database/compact-node.js";
 export { discardedPaths, keptPath } from "./database/discarded-files.js";
+export { identityBackupOptions, identityToRestore, writeIdentityFiles } from "./database/identity-files.js";
 export { openStoppedReplica } from "./database/node-replica.js";
 export { openFolder } from "./database/open-folder.js";
 export { restoreNode } from "./database/restore-node.js";

@@ -13,6 +13,7 @@ import { registerHealthRoutes } from "./routes/health-routes.js";
 import { refuseOtherMethods } from "./routes/method-not-allowed.js";
 import { registerSchemaRoutes } from "./routes/schema-routes.js";
 import { registerTransactionsRoute } from "./routes/transactions-route.js";
+import { registerUnsentRoute } from "./routes/unsent-route.js";
 import { registerTokenWait } from "./routes/wait-for-token.js";
 import { statusJson } from "./status/status-json.js";
 
@@ -56,6 +57,7 @@ export const createApi = (options: ApiOptions): Hono => {
   registerSchemaRoutes(app, context);
   registerConflictRoutes(app, context);
   registerHealthRoutes(app, context);
+  registerUnsentRoute(app, context);
   app.get("/openapi.json", async () => {
     const { openapiDocument } = await import("./openapi/openapi-document.js");
     return Response.json(openapiDocument(options.version));

@@ -83,4 +83,5 @@ export {
   type StatusJson,
   statusJson,
 } from "./status/status-json.js";
+export type { UnsentJson } from "./status/unsent-shape.js";
 export { isTrouble } from "./status/verdict.js";

@@ -1,23 +1,29 @@
 import { dirname, resolve } from "node:path";
 import type { Command } from "@commander-js/extra-typings";
 import { writeWholeFile } from "@concordat/daemon/files";
-import type { BackupSummary } from "@concordat/replica";
+import type { BackupOptions, BackupSummary } from "@concordat/replica";
 import { CommandError, formatBytes, formatEntries } from "@concordat/system";
 import { interruptible } from "../terminal/interruptible.js";
 import { reportProgress } from "../terminal/progress.js";
 import type { Terminal } from "../terminal/terminal.js";
 import { type CommandContext, defineCommand, withDaemonOr, withStoppedReplica } from "./command-context.js";
 
+const KEEP_PRIVATE = "This backup contains the private key of this node. Keep it as private as the key file.";
+
 export const addBackup = (program: Command): void => {
   const command = program
     .command("backup")
     .description("write a backup of the current content, with the node running or stopped")
     .argument("<file>", "the backup; - writes to stdout")
-    .option("--force", "replace an existing file");
+    .option("--force", "replace an existing file")
+    .option(
+      "--with-identity",
+      "Include the private keys, membership and API tokens, so that another machine can replace this node.",
+    );
   const example = "concordat backup /var/backups/node-a.concordat";
-  defineCommand(command, example, async (context, { force = false }, file) => {
+  defineCommand(command, example, async (context, { force = false, withIdentity = false }, file) => {
     const summary = await interruptible((signal) => {
-      const write = (append: Append) => backUp(context, append, signal);
+      const write = (append: Append) => backUp(context, append, withIdentity, signal);
       return file === "-" ? write((bytes) => context.terminal.write(bytes)) : writeWholeFile(file, { force }, write);
     });
     const { createdAtMicros, domainUuid, totals, bytes, sha256 } = summary;
@@ -29,7 +35,10 @@ export const addBackup = (program: Command): void => {
     const what = `${formatEntries(totals.liveEntries)} (${formatBytes(bytes)})`;
     return {
       json: file === "-" ? [] : [{ file, ...summary }],
-      says: [`backed up ${what}${file === "-" ? "" : ` to ${file}`}, digest ${sha256}`],
+      says: [
+        `backed up ${what}${file === "-" ? "" : ` to ${file}`}, digest ${sha256}`,
+        ...(withIdentity ? [KEEP_PRIVATE] : []),
+      ],
     };
   });
 };
@@ -56,17 +65,37 @@ const note = async (
 type Append = (bytes: Uint8Array) => Promise<void>;
 
 /** Writes the backup and verifies it at the same time, so that an incomplete backup is reported as an error. */
-const backUp = async (context: CommandContext, append: Append, signal: AbortSignal): Promise<BackupSummary> => {
+const backUp = async (
+  context: CommandContext,
+  append: Append,
+  withIdentity: boolean,
+  signal: AbortSignal,
+): Promise<BackupSummary> => {
   const write = (backup: AsyncIterable<Uint8Array>) => checked(context.terminal, appended(backup, append));
   try {
-    return await withDaemonOr(
+    const summary = await withDaemonOr(
       context,
-      (daemon) => write(daemon.bytes({ method: "GET", path: "/v1/admin/backup", signal })),
-      () => withStoppedReplica(context, (replica) => write(replica.backup({ signal }))),
+      (daemon) =>
+        write(daemon.bytes({ method: "GET", path: `/v1/admin/backup${withIdentity ? "?identity=true" : ""}`, signal })),
+      () =>
+        withStoppedReplica(context, async (replica) =>
+          write(replica.backup({ ...(withIdentity && (await identityOfStopped(context))), signal })),
+        ),
     );
+    if (!withIdentity || summary.hasIdentity) return summary;
+    throw new CommandError("The running node is too old to include its identity in a backup.", {
+      code: "unsupported",
+      remedy: "Restart the node with this version of Concordat, or stop it and run the command again.",
+    });
   } catch (error) {
     throw signal.aborted ? new CommandError("cancelled: no backup was made", { code: "cancelled" }) : error;
   }
+};
+
+const identityOfStopped = async ({ loadConfig }: CommandContext): Promise<BackupOptions> => {
+  const { identityBackupOptions } = await import("@concordat/daemon/stopped");
+  const { dbPath, replication } = await loadConfig();
+  return identityBackupOptions(dbPath, replication?.origin.text);
 };
 
 async function* appended(backup: AsyncIterable<Uint8Array>, append: Append): AsyncGenerator<Uint8Array> {

@@ -6,6 +6,7 @@ import { localTimeText } from "@concordat/replica/text";
 import { CommandError, formatEntries } from "@concordat/system";
 import { formatTable } from "../terminal/table.js";
 import { typedOrigin, usageError } from "../terminal/usage-error.js";
+import { areasOrNone, GIVES_HELP, parseAreaList } from "./area-options.js";
 import { defineCommand } from "./command-context.js";
 import { withMembers } from "./with-members.js";
 
@@ -26,13 +27,14 @@ export const addInvite = (program: Command): void => {
     .option(
       "--reads <areas>",
       "make it a site, which holds only the entries of these areas and has no open port",
-      areasIn,
+      parseAreaList,
     )
     .option(
       "--writes <areas>",
       "those of them that the site may change, and creates its entries in; default: none",
-      areasIn,
+      parseAreaList,
     )
+    .option("--gives <areas>", `${GIVES_HELP} The default is any area.`, parseAreaList)
     .option(
       "--attribute <name>",
       "the attribute whose text is the area of an entry; default: that of the other sites, or area",
@@ -40,9 +42,10 @@ export const addInvite = (program: Command): void => {
   const example = "concordat invite --ttl 15m\nconcordat invite --name shop-7 --reads all,shop-7 --writes shop-7";
   defineCommand(invite, example, async (context, options) => {
     const { origin, name, ttl, requireApproval, readOnly, reads, attribute } = options;
-    const writes = options.writes?.join() === "none" ? [] : options.writes;
-    if (reads === undefined && (writes ?? attribute) !== undefined)
-      throw usageError("--writes and --attribute are for a site", "name the areas that it holds with --reads");
+    const writes = areasOrNone(options.writes);
+    const gives = areasOrNone(options.gives);
+    if (reads === undefined && (writes ?? gives ?? attribute) !== undefined)
+      throw usageError("--writes, --gives and --attribute are for a site", "name the areas that it holds with --reads");
     if (readOnly && writes?.length) throw usageError("--read-only cannot be combined with --writes");
     const reached = origin === undefined ? undefined : typedOrigin(origin, "--origin").text;
     const body = {
@@ -53,6 +56,7 @@ export const addInvite = (program: Command): void => {
       readOnly,
       reads,
       writes,
+      gives,
       attribute,
     };
     const [{ removal }, answer] = await withMembers(context, async (daemon) => [
@@ -81,16 +85,16 @@ export const addInvite = (program: Command): void => {
   addRevoke(invite);
 };
 
-/** Parses a comma-separated list of areas. If the option is repeated, the lists are combined. */
-const areasIn = (text: string, before: readonly string[] = []): readonly string[] => [
-  ...before,
-  ...text.split(",").map((area) => area.trim()),
-];
+const GIVES_HINT = "This site can move its entries to any area. To limit that, pass --gives.";
 
 const siteLines = ({ site, entriesWithoutArea: count = 0 }: InviteAnswer): readonly string[] => {
   if (site === undefined) return [];
   const unplaced = `${formatEntries(count)} ${count === 1 ? "has" : "have"} no text in ${site.attribute}: no site gets ${count === 1 ? "it" : "them"}`;
-  return [`the site ${areasText(site)}`, ...(count > 0 ? [unplaced] : [])];
+  return [
+    `the site ${areasText(site)}`,
+    ...(count > 0 ? [unplaced] : []),
+    ...(site.writes.length > 0 && site.gives === undefined ? [GIVES_HINT] : []),
+  ];
 };
 
 const typedName = (name: string): string => {

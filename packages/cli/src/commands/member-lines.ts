@@ -6,7 +6,7 @@ import { printable } from "../terminal/printable.js";
 import { formatTable } from "../terminal/table.js";
 
 /** Members exchange reports more often than this, so an older report means that the node is offline. */
-const FRESH_MS = 60_000;
+export const REPORT_FRESH_MS = 60_000;
 
 /** Formats a table of the members, followed by one line for each action that an operator has to take. */
 export const memberLines = (
@@ -23,7 +23,9 @@ export const memberLines = (
     member.report?.version ?? "",
     member.report?.certificateEnds.slice(0, 10) ?? "",
     pullsFrom(member),
-    ...(hasSites ? [member.site ? printable(areasText(member.site)) : "all of them"] : []),
+    ...(hasSites
+      ? [member.isRetiring ? "none (retiring)" : member.site ? printable(areasText(member.site)) : "all of them"]
+      : []),
   ]);
   const header = ["ORIGIN", "ID", "ROLE", "STATE", "ATTENTION", "VERSION", "CERTIFICATE UNTIL", "PULLS FROM"];
   return [
@@ -59,7 +61,7 @@ const stateOf = ({ isSelf, answers, report }: MemberJson, nowMs: number): string
   if (answers === false)
     return report === undefined ? "not reached" : `not reached, seen ${ageOf(report.at, nowMs)} ago`;
   if (report === undefined) return "no report yet";
-  return nowMs - Date.parse(report.at) < FRESH_MS ? "up" : `seen ${ageOf(report.at, nowMs)} ago`;
+  return nowMs - Date.parse(report.at) < REPORT_FRESH_MS ? "up" : `seen ${ageOf(report.at, nowMs)} ago`;
 };
 
 const pullsFrom = ({ report }: MemberJson): string =>

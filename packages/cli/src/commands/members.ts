@@ -10,6 +10,7 @@ import { isTerminal, writeOutput } from "../terminal/standard-output.js";
 import { typedOrigin } from "../terminal/usage-error.js";
 import { type CommandContext, defineCommand } from "./command-context.js";
 import { memberLines, partnerTables } from "./member-lines.js";
+import { addSiteMembers } from "./site-members.js";
 import { withMembers } from "./with-members.js";
 
 export const addMembers = (program: Command): void => {
@@ -29,6 +30,7 @@ export const addMembers = (program: Command): void => {
   addAct(members, "remove", "remove a node, even a dead one: no member accepts its certificates any more");
   addAct(members, "approve", "admit a waiting node, or accept a member that made itself an administrator with recover");
   addAct(members, "promote", "make a member an administrator, which can invite and remove others");
+  addSiteMembers(members);
   addRename(members);
   addRecover(members);
   addExport(members);

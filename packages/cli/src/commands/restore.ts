@@ -13,6 +13,7 @@ import { interruptible } from "../terminal/interruptible.js";
 import { reportProgress } from "../terminal/progress.js";
 import { sampleLines } from "../terminal/sample-lines.js";
 import { type CommandContext, defineCommand } from "./command-context.js";
+import { restoreWithIdentity } from "./restore-identity.js";
 import { done, type JobControl, runJob } from "./run-job.js";
 
 type Outcome = Exclude<RestoreLine, { kind: "progress" }>;
@@ -26,9 +27,13 @@ export const addRestore = (program: Command): void => {
       "replace this node's content by a backup, with the node running or stopped; on a terminal, asks if something has changed since the backup; keeps the replaced database",
     )
     .argument("<file>", "the backup, which may be compressed with gzip; - reads stdin")
-    .option("--discard-local-changes", "do not ask, even if something has changed since the backup");
+    .option("--discard-local-changes", "do not ask, even if something has changed since the backup")
+    .option(
+      "--with-identity",
+      "Also restore the private keys, membership and API tokens in the backup, so that this machine replaces a lost node. The node must be stopped.",
+    );
   const example = "concordat restore /var/backups/node-a.concordat";
-  defineCommand(command, example, (context, { discardLocalChanges = false }, file) =>
+  defineCommand(command, example, (context, { discardLocalChanges = false, withIdentity = false }, file) =>
     interruptible(async (signal) => {
       let source: BackupSource | undefined;
       let copied: string | undefined;
@@ -45,7 +50,9 @@ export const addRestore = (program: Command): void => {
         );
         await checkFile(context, source.path, signal);
         // Without a terminal, restore without asking. The user chose the file, and the replaced data is kept.
-        return await restore(context, source.path, discardLocalChanges || !context.terminal.interactive);
+        const { path } = source;
+        const restoreContent = () => restore(context, path, discardLocalChanges || !context.terminal.interactive);
+        return await (withIdentity ? restoreWithIdentity(context, path, restoreContent) : restoreContent());
       } catch (error) {
         throw signal.aborted ? new CommandError(CANCELLED, { code: "cancelled" }) : error;
       } finally {

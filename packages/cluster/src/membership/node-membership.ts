@@ -27,6 +27,7 @@ import type { Logger } from "../log/logger.js";
 import type { NodeCertificates } from "../renewal/node-certificates.js";
 import type { MemberOrigins } from "../renewal/partner-certificates.js";
 import { VERSION } from "../version.js";
+import { leaveIfRetired } from "./leave-if-retired.js";
 import { readMembership, writeMembership } from "./membership-file.js";
 
 /** The parts of the configuration that determine the node's partners. */
@@ -262,6 +263,18 @@ export class NodeMembership {
     } catch (err) {
       const message = "what this node heard of other members could not be kept";
       this.#logger.error({ event: "membership_not_kept", err }, message);
+    }
+    await this.#leaveIfRetired();
+  }
+
+  async #leaveIfRetired(): Promise<void> {
+    try {
+      if (!(await leaveIfRetired(this.service, this.#node.replica, this.origin))) return;
+      const message = "This site has handed in its writes, erased its data and left the cluster.";
+      this.#logger.info({ event: "site_retired" }, message);
+    } catch (err) {
+      if (this.#stopping.signal.aborted) return;
+      this.#logger.error({ event: "retirement_failed", err }, "This site could not retire yet, and will try again.");
     }
   }
 

@@ -1,5 +1,6 @@
-import { type InviteOptions, MembershipError, type SeenMember } from "@concordat/membership";
+import { type InviteOptions, MembershipError, RETIRED_RIGHTS, type SeenMember } from "@concordat/membership";
 import type { Replica } from "@concordat/replica";
+import { type AreaList, listAreas } from "../membership/area-list.js";
 import { inviteNode } from "../membership/invite-node.js";
 import { type JoinOptions, type JoinOutcome, type JoinProgress, joinTopology } from "../membership/join-topology.js";
 import type { NodeMembership } from "../membership/node-membership.js";
@@ -44,6 +45,13 @@ export interface ReplicaMembers {
   remove(origin: string): Promise<void>;
   /** Changes the areas of a running site. The site sends all its writes, and then fetches a new copy of its data. */
   setAreas(name: string, areas: Pick<InviteOptions, "reads" | "writes" | "gives">): Promise<void>;
+  /**
+   * Tells a site to retire. When it next connects, the site stops accepting writes, hands in the writes that it has,
+   * erases its data and leaves the cluster. The promise resolves at once, and `list` has the site until it has left.
+   */
+  retire(name: string): Promise<void>;
+  /** Lists each area with its number of entries and the sites that use it. It reads every entry. */
+  areas(): Promise<AreaList>;
   /** Makes a member an administrator. */
   promote(origin: string): Promise<void>;
   /**
@@ -70,6 +78,8 @@ export const membersOf = ({ service }: NodeMembership, replica: Replica): Replic
     inCalls(async () => joined(await joinTopology(service, replica, { token, ...options }, { onProgress, signal }))),
   remove: (origin) => inCalls(() => service.remove(origin)),
   setAreas: (name, areas) => inCalls(() => service.setAreas(name, areas)),
+  retire: (name) => inCalls(() => service.setAreas(name, RETIRED_RIGHTS)),
+  areas: () => listAreas(service, replica),
   promote: (origin) => inCalls(() => service.promote(origin)),
   rename: (origin, newOrigin) => inCalls(() => service.rename(origin, newOrigin)),
   recover: () => inCalls(() => service.recover()),

@@ -4,7 +4,7 @@ import type { NodeCertificates } from "@concordat/cluster/node";
 import { problemOfError, problemResponse } from "@concordat/http-api";
 import { entryLines, filterParameter } from "@concordat/http-api/json";
 import type { MembershipService } from "@concordat/membership";
-import type { RefreshOptions, Replica } from "@concordat/replica";
+import type { BackupOptions, RefreshOptions, Replica } from "@concordat/replica";
 import { CommandError, systemReason } from "@concordat/system";
 import { Hono } from "hono";
 import * as v from "valibot";
@@ -32,6 +32,8 @@ export interface AdminContext {
   /** Resolves once the import records are ready for use. */
   readonly imports: Promise<void>;
   readonly backupRecord: BackupRecord;
+  /** Returns the options for a backup that includes this node's identity. */
+  readonly identityBackup: () => Promise<BackupOptions>;
   /** Returns the directories that may still hold deleted data. */
   readonly formerContent: () => Omit<PlaceContext, "replica">;
   readonly logger: Logger;
@@ -65,7 +67,10 @@ export const createAdminApi = (context: AdminContext): Hono => {
     const filter = c.req.query("filter");
     return streamOf(entryLines(replica, filter === undefined ? undefined : filterParameter(filter)), NDJSON);
   });
-  app.get("/backup", () => streamOf(replica.backup(), "application/octet-stream"));
+  app.get("/backup", async (c) => {
+    const options = c.req.query("identity") === "true" ? await context.identityBackup() : {};
+    return streamOf(replica.backup(options), "application/octet-stream");
+  });
   // The client reports a finished backup, because only the client knows whether it received the whole stream.
   app.post("/backup/made", async (c) => {
     const { createdAtMicros, entries } = await readBody(c.req.raw, MADE, '{"createdAtMicros": 0, "entries": 0}');
@@ -74,10 +79,7 @@ export const createAdminApi = (context: AdminContext): Hono => {
     return c.json({});
   });
   app.route("/", importRoutes(replica, imports));
-  app.route(
-    "/",
-    ruleRoutes(replica, () => membership?.areaAttribute),
-  );
+  app.route("/", ruleRoutes(replica, membership));
   app.post("/compare", async (c) => {
     const { with: partner } = await readBody(c.req.raw, COMPARE, '{"with": "repl://…"}, the origin of a partner');
     return job(async (control) => {

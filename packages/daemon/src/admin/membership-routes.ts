@@ -1,18 +1,22 @@
 import {
+  type AreaList,
   entriesWithoutArea,
   inviteNode,
   type JoinOutcome,
   type JoinProgress,
   joinTopology,
+  listAreas,
 } from "@concordat/cluster/node";
 import { parseCallerName, parseOrigin } from "@concordat/config";
 import { Problem } from "@concordat/http-api";
 import {
   type Areas,
   type Invitation,
+  isRetiring,
   MembershipError,
   type MembershipService,
   type OwnRemoval,
+  RETIRED_RIGHTS,
   type SeenMember,
 } from "@concordat/membership";
 import type { Replica } from "@concordat/replica";
@@ -58,6 +62,8 @@ export interface MemberJson {
   readonly role: SeenMember["role"];
   /** The member's areas. Present only for a site. */
   readonly site?: Areas;
+  /** Set for a site that was told to retire and has not left yet. */
+  readonly isRetiring?: true;
   readonly isSelf: boolean;
   /**
    * Whether the member responded to this node's last attempt to contact it. Absent before the first attempt, and for
@@ -77,6 +83,14 @@ export interface MemberJson {
     readonly pullsFrom: readonly { readonly origin: string; readonly state: string; readonly lagSeconds?: number }[];
   };
 }
+
+/** The response to a change of a site's rights, and the output of `members areas` and `members retire`. */
+export interface SiteAnswer {
+  readonly member: MemberJson;
+}
+
+/** The response of `GET /v1/admin/areas`, and the output of `concordat areas --json`. */
+export type AreasAnswer = AreaList;
 
 export interface InvitationJson {
   readonly id: string;
@@ -138,6 +152,21 @@ export const membershipRoutes = (
     await asProblem(() => service.rename(name, parsed.origin.text));
     return c.json(members());
   });
+  const siteAnswer = (name: string): SiteAnswer => ({ member: memberJson(service.member(name)) });
+  app.post("/members/areas", async (c) => {
+    const { name, ...areas } = await readBody(c.req.raw, AREAS, '{"name": "shop-7", "reads": ["all"], "writes": []}');
+    await asProblem(async () => {
+      const { reads, writes } = service.member(name).site ?? {};
+      await service.setAreas(name, { reads, writes, ...definedOf(areas) });
+    });
+    return c.json(siteAnswer(name));
+  });
+  app.post("/members/retire", async (c) => {
+    const { name } = await readBody(c.req.raw, NAME, '{"name": "shop-7"}');
+    await asProblem(() => service.setAreas(name, RETIRED_RIGHTS));
+    return c.json(siteAnswer(name));
+  });
+  app.get("/areas", async (c) => c.json(await listAreas(service, replica)));
   app.get("/invitations", (c) => c.json({ invitations: service.invitations.map(invitationJson) }));
   app.post("/invitations", async (c) => {
     const { readOnly, ...options } = await readBody(
@@ -165,6 +194,8 @@ export const membershipRoutes = (
 
 const NAME = v.object({ name: v.string() });
 const RENAME = v.object({ name: v.string(), origin: v.string() });
+const AREA_LIST = v.optional(v.array(v.string()));
+const AREAS = v.strictObject({ name: v.string(), reads: AREA_LIST, writes: AREA_LIST, gives: AREA_LIST });
 const INVITE = v.object({
   name: v.optional(
     v.pipe(
@@ -182,8 +213,9 @@ const INVITE = v.object({
   ),
   readOnly: v.optional(v.boolean()),
   requiresApproval: v.optional(v.boolean()),
-  reads: v.optional(v.array(v.string())),
-  writes: v.optional(v.array(v.string())),
+  reads: AREA_LIST,
+  writes: AREA_LIST,
+  gives: AREA_LIST,
   attribute: v.optional(v.string()),
 });
 const JOIN = v.object({
@@ -226,6 +258,7 @@ const memberJson = ({
   ...(formerOrigins.length > 0 && { formerOrigins }),
   role,
   ...(site && { site }),
+  ...(site && isRetiring(site) && { isRetiring: true }),
   isSelf,
   ...(answers !== undefined && !isSelf && { answers }),
   ...(joinedAtMs > 0 && { joinedAt: new Date(joinedAtMs).toISOString() }),

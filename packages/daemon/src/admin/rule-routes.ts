@@ -1,6 +1,7 @@
 import { isUnfitForAreas, whyUnfit } from "@concordat/cluster/node";
 import { Problem } from "@concordat/http-api";
 import { isoMicros } from "@concordat/http-api/json";
+import type { MembershipService } from "@concordat/membership";
 import { domainRules, type Replica, ReplicaError } from "@concordat/replica";
 import { Hono } from "hono";
 import * as v from "valibot";
@@ -30,12 +31,8 @@ export interface RuleAnswer {
   readonly breaks: number;
 }
 
-/**
- * Creates the routes for reading and changing the shared schema.
- *
- * @param areaAttribute returns the attribute that holds an entry's area, or `undefined` if there are no sites
- */
-export const ruleRoutes = (replica: Replica, areaAttribute: () => string | undefined): Hono => {
+/** Creates the routes that read and change the shared schema. `membership` is absent without `[replication]`. */
+export const ruleRoutes = (replica: Replica, membership: MembershipService | undefined): Hono => {
   const app = new Hono();
   const all = domainRules(replica);
   app.get("/rules", (c) => {
@@ -52,8 +49,9 @@ export const ruleRoutes = (replica: Replica, areaAttribute: () => string | undef
   });
   app.post("/rules", async (c) => {
     const { name, rules } = await readBody(c.req.raw, RULE, '{"name": "product.price", "rules": ["type=number"]}');
+    expectSchemaIsShared(replica, membership);
     const change = changeOf(name, rules);
-    if (change.attribute === areaAttribute() && isUnfitForAreas(change))
+    if (change.attribute === membership?.areaAttribute && isUnfitForAreas(change))
       throw new Problem("invalid_change", `${whyUnfit(change.attribute)}: write the area into the entries`);
     const breaks = await all.breaksOf(change).catch((cause: unknown) => {
       if (!(cause instanceof ReplicaError && cause.code === "invalid_schema")) throw cause;
@@ -63,6 +61,16 @@ export const ruleRoutes = (replica: Replica, areaAttribute: () => string | undef
     return c.json({ breaks } satisfies RuleAnswer);
   });
   return app;
+};
+
+/** No partner accepts the schema of a site or of a read-only member, so a change there would affect that node alone. */
+const expectSchemaIsShared = (replica: Replica, membership: MembershipService | undefined): void => {
+  const isSite = replica.status().site !== undefined || membership?.site !== undefined;
+  if (!isSite && membership?.role !== "reader") return;
+  throw new Problem(
+    "read_only",
+    `The schema cannot be changed on ${isSite ? "a site" : "a read-only member"}, because no partner would accept the change. Run the command on a full node that accepts writes.`,
+  );
 };
 
 const RULE = v.object({ name: v.string(), rules: v.optional(v.array(v.string())) });

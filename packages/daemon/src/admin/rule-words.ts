@@ -12,9 +12,11 @@ export const nameOf = ({ kind, attribute }: Pick<StatedRule, "attribute" | "kind
 /** Formats settings in their command-line notation, such as `type=number` and `required`. */
 export const wordsOf = ({ rules }: Pick<StatedRule, "rules">): string[] =>
   Object.entries(valueToJson(rules) as JsonObject)
-    .map(([rule, value]) =>
-      value === true ? rule : `${rule}=${typeof value === "string" ? value : JSON.stringify(value)}`,
-    )
+    .map(([rule, value]) => {
+      if (value === true) return rule;
+      if (rule === "uniqueWith" && Array.isArray(value)) return `${rule}=${value.join()}`;
+      return `${rule}=${typeof value === "string" ? value : JSON.stringify(value)}`;
+    })
     .sort();
 
 /**
@@ -33,6 +35,7 @@ const ruleIn = (word: string): readonly [rule: string, value: ReturnType<typeof 
   const end = word.indexOf("=");
   const [rule, text] = end < 0 ? [word, "true"] : [word.slice(0, end), word.slice(end + 1)];
   if (rule === "default") return [rule, valueFromJson(jsonOf(text), "/default")];
+  if (rule === "uniqueWith" && end >= 0 && text !== "false") return [rule, text.split(",")];
   return [rule, text === "true" || (text === "false" ? undefined : text)];
 };
 

@@ -2,7 +2,7 @@ import { createReadStream } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
 import type { BackupConfig } from "@concordat/config";
 import type { BackupFacts } from "@concordat/http-api/json";
-import { type BackupHeader, checkBackup, type Replica, readBackupHeader } from "@concordat/replica";
+import { type BackupHeader, type BackupOptions, checkBackup, type Replica, readBackupHeader } from "@concordat/replica";
 import { codeOf, systemFailure } from "@concordat/system";
 import { writeWholeFile } from "@concordat/system/files";
 import { expectRoom } from "../files/room.js";
@@ -20,6 +20,8 @@ export interface BackedUpNode {
   readonly logger: Logger;
   /** Returns the node's origin, or `undefined` if `[replication]` is not configured. */
   readonly origin: () => string | undefined;
+  /** Returns the options for a backup that includes this node's identity. */
+  readonly identityBackup: () => Promise<BackupOptions>;
   /**
    * Returns false until a new node has finished its first pull, because its backup would not contain the cluster's
    * data.
@@ -106,8 +108,8 @@ export class ScheduledBackups {
     await record.noteScheduled({ ...found, everyMs, keepCount, directory }, replica.serverUuid);
   }
 
-  async #backUp({ directory, everyMs, keepCount }: BackupConfig): Promise<string> {
-    const { origin, record, replica } = this.#node;
+  async #backUp({ directory, everyMs, keepCount, withIdentity }: BackupConfig): Promise<string> {
+    const { identityBackup, origin, record, replica } = this.#node;
     await mkdir(directory, { recursive: true, mode: 0o700 });
     await removeUnfinishedBackups(directory, replica.domainUuid);
     await expectRoom(directory, replica.status().totals.recordBytes, "a backup");
@@ -115,7 +117,7 @@ export class ScheduledBackups {
     const path = backupPath(directory, atMs);
     const check = (written: string) => checkBackup(createReadStream(written, { highWaterMark: READ_BYTES }));
     await writeWholeFile(path, { force: false, check }, async (append) => {
-      for await (const bytes of replica.backup({ origin: origin() })) {
+      for await (const bytes of replica.backup(withIdentity ? await identityBackup() : { origin: origin() })) {
         if (this.#isClosed) throw new Error("the node stops");
         await append(bytes);
       }

@@ -76,6 +76,7 @@ const SETTINGS: Readings<Config> = {
   "backup.every": ({ backup }) => backup && formatDuration(backup.everyMs),
   "backup.directory": ({ backup }) => backup?.directory,
   "backup.keep": ({ backup }) => backup?.keepCount,
+  "backup.with_identity": ({ backup }) => backup?.withIdentity,
   db_path: ({ dbPath }) => dbPath,
   adminbindpath: ({ adminBindPath }) => adminBindPath,
   bindaddress: ({ bindAddress }) => bindAddress && formatAddress(bindAddress),

@@ -5,8 +5,10 @@ import type { HealthFacts } from "./health-facts.js";
 import { doing, oneWay, type Remedy, type Way } from "./remedy.js";
 
 /** Formats a site's areas, as in `reads all, shop-7; writes shop-7`. */
-export const areasText = ({ reads, writes }: Pick<SiteOptions, "reads" | "writes">): string =>
-  `reads ${reads.join(", ")}; writes ${writes.join(", ") || "nothing"}`;
+export const areasText = ({ gives, reads, writes }: Pick<SiteOptions, "gives" | "reads" | "writes">): string => {
+  const text = `reads ${reads.join(", ")}; writes ${writes.join(", ") || "nothing"}`;
+  return gives === undefined ? text : `${text}; gives to ${gives.join(", ") || "no other area"}`;
+};
 
 /** Returns the conditions of a site that has no full node, or whose full node does not accept some of its writes. */
 export const siteConditions = ({ status: { partners, site }, node }: HealthFacts): readonly Condition[] => {
@@ -38,10 +40,11 @@ export const withAreas = (condition: Condition, { partners, site: own }: Replica
     const join = way.steps.find(({ argv }) => argv?.[1] === "join");
     const site = join && (join.on === undefined ? own : partners.find(({ origin }) => origin === join.on)?.site);
     if (site === undefined) return way;
-    const { attribute = "area", reads, writes } = site;
+    const { attribute = "area", gives, reads, writes } = site;
     const options = [
       ...["--reads", reads.join()],
       ...(writes.length > 0 ? ["--writes", writes.join()] : []),
+      ...(gives ? ["--gives", gives.join() || "none"] : []),
       ...(attribute === "area" ? [] : ["--attribute", attribute]),
     ];
     const steps = way.steps.map((step) =>

@@ -131,6 +131,23 @@ export const statusPath = {
       problems: [],
     }),
   },
+  "/v1/unsent": {
+    get: operation({
+      operationId: "readUnsent",
+      summary: "Check or wait until local writes have reached a full node",
+      parameters: [
+        inQuery("token", "The `Concordat-Token` of the write to check. The default is every write made so far."),
+        inQuery("wait", "The number of seconds to wait for the writes to be sent.", {
+          type: "number",
+          minimum: 0,
+          maximum: HTTP_LIMITS.waitMaxS,
+          default: 0,
+        }),
+      ],
+      answers: { "200": answer("The unsent writes. After a timeout, `isSent` is false.", "Unsent") },
+      problems: ["invalid_parameter", "invalid_token"],
+    }),
+  },
 };
 
 export const servicePaths = {

@@ -23,6 +23,7 @@ import { HTTP_LIMITS } from "../request/http-limits.js";
 import { AGAIN, SeenShape } from "../routes/entry-body.js";
 import { OperationBody } from "../routes/transaction-body.js";
 import { nodeStatusShape } from "../status/status-shape.js";
+import { unsentShape } from "../status/unsent-shape.js";
 import { type OpenapiObject, ref } from "./operation.js";
 
 const transactionResultShape = shape({
@@ -60,6 +61,7 @@ const FROM_SHAPES = toJsonSchemaDefs(
     Operation: OperationBody,
     TransactionResult: transactionResultShape,
     Status: nodeStatusShape,
+    Unsent: unsentShape,
     Liveness: shape({ live: v.literal(true) }),
     Readiness: shape({ ready: v.boolean(), reasons: v.exactOptional(listOf(v.string())) }),
   },

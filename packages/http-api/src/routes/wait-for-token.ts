@@ -31,12 +31,10 @@ const waitFor = async (replica: Replica, token: string, timeoutMs: number, signa
   );
 };
 
-const timeoutOf = (text: string | undefined): number => {
+/** Parses the number of seconds in the header or parameter `name`, and returns milliseconds. */
+export const timeoutOf = (text: string | undefined, name = WAIT_TIMEOUT_HEADER): number => {
   if (text === undefined) return HTTP_LIMITS.waitDefaultS * 1_000;
   const seconds = /^\d{1,4}(\.\d{1,3})?$/.test(text) ? Number(text) : Number.NaN;
   if (seconds <= HTTP_LIMITS.waitMaxS) return Math.round(seconds * 1_000);
-  throw new Problem(
-    "invalid_parameter",
-    `${WAIT_TIMEOUT_HEADER} takes a number of seconds from 0 to ${HTTP_LIMITS.waitMaxS}`,
-  );
+  throw new Problem("invalid_parameter", `${name} takes a number of seconds from 0 to ${HTTP_LIMITS.waitMaxS}`);
 };

@@ -144,7 +144,12 @@ const partnerJson = (partner: PartnerStatus): PartnerJson => ({
   failuresTotal: partner.failuresTotal,
 });
 
-const areasJson = ({ attribute = "area", reads, writes }: SiteOptions) => ({ attribute, reads, writes });
+const areasJson = ({ attribute = "area", gives, reads, writes }: SiteOptions) => ({
+  attribute,
+  reads,
+  writes,
+  ...(gives && { gives }),
+});
 
 const siteJson = ({ follows, leftOut, ...areas }: SiteStatus): NonNullable<StatusJson["site"]> => ({
   ...areasJson(areas),

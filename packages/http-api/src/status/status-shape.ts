@@ -53,6 +53,9 @@ const areas = {
   attribute: v.pipe(v.string(), v.description("The attribute whose text is the area of an entry.")),
   reads: listOf(v.string()),
   writes: listOf(v.string()),
+  gives: optional(
+    v.pipe(listOf(v.string()), v.description("The other areas that the site may move entries to. Absent means any.")),
+  ),
 };
 
 const siteShape = shape({
