@@ -3,17 +3,17 @@ import { App } from "./components/app.js";
 import { exchangeToken, httpDaemon } from "./daemon/daemon.js";
 import { keepPlace } from "./daemon/keep-place.js";
 
-// Effects move the focus, open dialogs and listen to keys. They run before the browser takes the next key, and not
-// after the next frame, before which a quick typist has pressed several.
+// Effects move focus, open dialogs and add key listeners. Run them as microtasks, before the next key event, because a
+// fast typist can press several keys before the next animation frame.
 options.requestAnimationFrame = queueMicrotask;
 
-/** The link has its token behind the #. A token works once, so this removes it from the address and the history. */
+/** Signs in with the one-time token in the URL fragment, and removes the token from the address bar and the history. */
 const enter = async (): Promise<void> => {
   const token = location.hash.slice(1);
-  // A reloaded page has the place where it was there.
+  // After a reload, the fragment holds a route instead of a token.
   if (token === "" || token.startsWith("/")) return;
   history.replaceState(null, "", location.pathname);
-  // A used token does not matter when there is a session. Without one, the first request shows that.
+  // A rejected token is harmless if a session already exists. Otherwise, the first request reports the missing session.
   await exchangeToken(token).catch(() => false);
 };
 

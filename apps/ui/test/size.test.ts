@@ -14,24 +14,24 @@ const sources = readdirSync(new URL("../src/", import.meta.url), { recursive: tr
   .filter((name) => /\.tsx?$/.test(name) && !name.includes(".test."))
   .map((name) => readFileSync(new URL(`../src/${name}`, import.meta.url), "utf8"));
 
-/** The page must load quickly over a slow connection. */
+/** The size budget, so that the web UI loads quickly over a slow connection. */
 const COMPRESSED_BYTES_MAX = 150_000;
 
-it("stays small when compressed", () => {
+it("keeps the compressed bundle within its size budget", () => {
   const compressed = files.reduce((sum, { bytes }) => sum + gzipSync(bytes).length, 0);
   expect(files.length).toBeGreaterThan(3);
   expect(compressed).toBeLessThan(COMPRESSED_BYTES_MAX);
 });
 
-it("loads no font, script or picture from another server", () => {
+it("loads no fonts, scripts or images from other servers", () => {
   for (const { name, bytes } of files.filter(({ name }) => name !== NOTICES)) {
     const places = bytes.toString("utf8").match(/https?:\/\/[^\s"'`)]+/g) ?? [];
-    // XML namespaces look like addresses, but no browser loads them.
+    // XML namespaces look like URLs, but browsers do not load them.
     expect([name, places.filter((place) => !place.startsWith("http://www.w3.org/"))]).toEqual([name, []]);
   }
 });
 
-it("contains the whole licence of every bundled package", () => {
+it("includes the full licence text of every bundled package", () => {
   const text = files.find(({ name }) => name === NOTICES)?.bytes.toString("utf8") ?? "";
   const imported = sources.flatMap((source) =>
     [...source.matchAll(/from "((?:@[\w-]+\/)?[\w-]+)/g)].map(([, name]) => name),

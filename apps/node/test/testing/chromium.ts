@@ -7,19 +7,22 @@ const SCRIPT = fileURLToPath(new URL("../../../../scripts/chromium.mjs", import.
 const found = spawnSync(process.execPath, [SCRIPT], { encoding: "utf8" });
 
 /**
- * Whether a browser is installed. With `CI=true`, it must be. Otherwise the tests are skipped and the reason is
- * printed.
+ * Whether Chromium is installed. It is required when `CI=true`. Otherwise, a missing browser skips the browser tests
+ * and prints the reason.
  */
 export const hasChromium = found.status === 0;
 if (!hasChromium) {
   if (process.env.CI === "true") throw new Error(found.stderr.trim());
-  process.stderr.write(`the page is not tested in a browser: ${found.stderr}`);
+  process.stderr.write(`Skipping the browser tests: ${found.stderr}`);
 }
 
-/** With `CONCORDAT_BROWSER_SLOWDOWN=6`, every page runs as on a machine that is six times as slow. */
+/** The CPU throttling factor. `CONCORDAT_BROWSER_SLOWDOWN=6` simulates a machine that is six times slower. */
 const SLOWDOWN = Number(process.env.CONCORDAT_BROWSER_SLOWDOWN ?? 1);
 
-/** For root, Chromium runs without its sandbox, which does not work there. It only loads our page. */
+/**
+ * Launches Chromium. The sandbox does not work for root and is disabled in that case, which is safe because the tests
+ * load only the web UI.
+ */
 export const launchChromium = async (): Promise<Browser> => {
   const browser = await chromium.launch({
     executablePath: found.stdout.trim(),

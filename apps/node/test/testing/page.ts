@@ -6,7 +6,7 @@ import { startUi } from "./ui.js";
 
 const LOADED_WITHIN_MS = 100_000;
 
-/** Opens `concordat ui` of a node in a browser until the end of the test. */
+/** Starts `concordat ui` for a node and opens it in a browser. Both are closed when the test finishes. */
 export const openPage = async (node: TestNode): Promise<Page> => {
   const [ui, browser] = await Promise.all([startUi(node, "--no-open"), launchChromium()]);
   onTestFinished(async () => {
@@ -25,7 +25,7 @@ export interface ShownPartner {
   readonly tone: string;
 }
 
-/** By origin. */
+/** Returns the state that the web UI displays for each partner, by origin. */
 export const shownPartners = async (page: Page): Promise<Readonly<Record<string, ShownPartner>>> => {
   const rows = page.getByRole("region", { name: "Partners" }).locator("tbody tr");
   const shown = await rows.evaluateAll((found) =>

@@ -9,12 +9,15 @@ import { PNG } from "pngjs";
 
 const PICTURES = fileURLToPath(new URL("../ui/pictures/", import.meta.url));
 
-/** Versions of Chromium differ slightly at edges. Changed positions and colours exceed this share. */
+/**
+ * The fraction of pixels that may differ. Chromium versions antialias edges differently, but a change in layout or
+ * colour exceeds this fraction.
+ */
 const DIFFERENT_SHARE_MAX = 0.005;
 
 /**
- * Describes how the page differs from the picture of this name; `undefined` if it does not. `CONCORDAT_PICTURES=new`
- * replaces the picture. Look at it before committing it.
+ * Compares the page with the named reference screenshot. Returns a description of the difference, or `undefined` if
+ * they match. `CONCORDAT_PICTURES=new` replaces the reference, which you should review before committing.
  */
 export const differenceFrom = async (page: Page, name: string): Promise<string | undefined> => {
   const file = join(PICTURES, `${name}.png`);
@@ -22,14 +25,19 @@ export const differenceFrom = async (page: Page, name: string): Promise<string |
   if (process.env.CONCORDAT_PICTURES === "new") {
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, taken);
-    // A page has few colours, so a palette reduces the picture to a third of its size.
+    // The page has few colours, so a palette reduces the file to a third of its size.
     const { error } = spawnSync("pngquant", ["--force", "--strip", "--quality=90-100", "--output", file, file]);
-    if (error) throw new Error("pngquant makes the pictures small: apt-get install pngquant", { cause: error });
+    if (error)
+      throw new Error("pngquant is required to compress screenshots. Install it with: apt-get install pngquant", {
+        cause: error,
+      });
     return undefined;
   }
-  if (!existsSync(file)) return `there is no picture ${name}: run this with CONCORDAT_PICTURES=new`;
+  if (!existsSync(file))
+    return `The reference screenshot ${name} does not exist. Run the test with CONCORDAT_PICTURES=new to create it.`;
   const [before, now] = [PNG.sync.read(readFileSync(file)), PNG.sync.read(taken)];
-  if (before.width !== now.width || before.height !== now.height) return `${name} has another size`;
+  if (before.width !== now.width || before.height !== now.height)
+    return `The screenshot ${name} has a different size than its reference.`;
   const difference = new PNG({ width: now.width, height: now.height });
   const count = pixelmatch(before.data, now.data, difference.data, now.width, now.height);
   const share = count / (now.width * now.height);
@@ -37,5 +45,5 @@ export const differenceFrom = async (page: Page, name: string): Promise<string |
   const [shown, marked] = [join(tmpdir(), `${name}.now.png`), join(tmpdir(), `${name}.difference.png`)];
   writeFileSync(shown, taken);
   writeFileSync(marked, PNG.sync.write(difference));
-  return `${(share * 100).toFixed(1)} % of ${name} is different: ${shown}, ${marked}`;
+  return `${(share * 100).toFixed(1)} % of the screenshot ${name} differs from its reference. See ${shown} and ${marked}.`;
 };

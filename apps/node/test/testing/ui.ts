@@ -4,10 +4,10 @@ import type { TestNode } from "./node.js";
 
 export interface RunningUi {
   readonly command: RunningCommand;
-  /** The link, which works once. */
+  /** The one-time link. */
   readonly url: string;
   readonly port: number;
-  /** The page's path, with slashes at both ends. */
+  /** The base path of the web UI, with a leading and a trailing slash. */
   readonly path: string;
   readonly token: string;
   /** Sends Ctrl-C. Resolves with the exit code. */

@@ -20,7 +20,7 @@ afterAll(async () => {
   await node.destroy();
 });
 
-/** The headers that the page sends. */
+/** Returns the headers that a browser sends for requests from the web UI. */
 const asPage = (): Record<string, string> => ({
   origin: `http://127.0.0.1:${ui.port}`,
   "sec-fetch-site": "same-origin",
@@ -32,7 +32,7 @@ const get = (path: string, headers: Record<string, string> = {}): Promise<HttpAn
 const post = (path: string, body: string, headers: Record<string, string> = asPage()): Promise<HttpAnswer> =>
   fetchOnce({ port: ui.port, method: "POST", path: ui.path + path, body, headers });
 
-/** Exchanges the token once, when the first test needs a session. */
+/** The session cookie. The token is exchanged only once, by the first test that needs a session. */
 let cookie: string | undefined;
 const session = async (): Promise<string> => {
   if (cookie === undefined) {
@@ -43,20 +43,20 @@ const session = async (): Promise<string> => {
   return cookie;
 };
 
-describe("the link", () => {
-  it("is the only output on stdout, points to this machine, and has its token after the #", () => {
+describe("the one-time link", () => {
+  it("prints only a loopback link on stdout, with the token in the URL fragment", () => {
     expect(ui.command.output.stdout).toBe(`${ui.url}\n`);
     expect(ui.url).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/[\w-]{43}\/#[\w-]{43}$/);
   });
 
-  it("refuses another token, another page, and a request without an origin", async () => {
+  it("rejects a wrong token, a cross-origin request, and a request without an Origin header", async () => {
     expect((await post("session", "x".repeat(43))).status).toBe(403);
     expect((await post("session", ui.token, { origin: "http://evil.example" })).status).toBe(403);
     expect((await post("session", ui.token, { ...asPage(), "sec-fetch-site": "same-site" })).status).toBe(403);
     expect((await post("session", ui.token, {})).status).toBe(403);
   });
 
-  it("gives a session once, and reports a second attempt", async () => {
+  it("creates a session only once per link, and logs a second attempt", async () => {
     await session();
     const again = await post("session", ui.token);
     expect(again.status).toBe(403);
@@ -65,8 +65,8 @@ describe("the link", () => {
   });
 });
 
-describe("the session", () => {
-  it("is a cookie that scripts cannot read, and that other sites and paths never receive", async () => {
+describe("the web UI session", () => {
+  it("stores the session in an HttpOnly, SameSite cookie that is limited to the web UI's path", async () => {
     const other = await startUi(node, "--no-open");
     const headers = { ...asPage(), origin: `http://127.0.0.1:${other.port}` };
     const { headers: answered } = await fetchOnce({
@@ -82,7 +82,7 @@ describe("the session", () => {
     expect(await other.stop()).toBe(0);
   });
 
-  it("is required for everything except the page's own files", async () => {
+  it("requires a session for everything except the static files", async () => {
     expect((await get("")).status).toBe(200);
     expect((await get("api/overview", asPage())).status).toBe(401);
     expect((await get("api/overview", { ...asPage(), cookie: "concordat_ui=x" })).status).toBe(401);
@@ -92,7 +92,7 @@ describe("the session", () => {
     expect(JSON.parse(body)).toMatchObject({ status: { health: "ok", origin: node.origin }, findings: [] });
   });
 
-  it("does not work for pages of other origins or other local ports", async () => {
+  it("rejects requests from other origins, including other local ports", async () => {
     const headers = { ...asPage(), cookie: await session() };
     for (const foreign of [
       { ...headers, "sec-fetch-site": "same-site" },
@@ -107,7 +107,7 @@ describe("the session", () => {
     expect((await post("api/reload", "", headers)).status).toBe(200);
   });
 
-  it("allows only the routes that the page needs", async () => {
+  it("exposes only the API routes that the web UI needs", async () => {
     const headers = { ...asPage(), cookie: await session() };
     expect(JSON.parse((await get("api/v1/conflicts?limit=5", headers)).body)).toEqual({ conflicts: [] });
     for (const path of [
@@ -124,8 +124,8 @@ describe("the session", () => {
   });
 });
 
-describe("every answer", () => {
-  it("forbids what the page does not need", async () => {
+describe("web UI responses", () => {
+  it("sets a strict content security policy and other security headers on every response", async () => {
     for (const path of ["", "api/overview", "nothing"]) {
       const { headers } = await get(path);
       expect(headers["content-security-policy"]).toBe(
@@ -143,12 +143,12 @@ describe("every answer", () => {
     }
   });
 
-  it("refuses other host names, which could be rebound to this machine", async () => {
+  it("rejects unknown Host headers to prevent DNS rebinding", async () => {
     expect((await get("", { host: `evil.example:${ui.port}` })).status).toBe(403);
     expect((await get("", { host: `localhost:${ui.port}` })).status).toBe(200);
   });
 
-  it("is 404 outside the page's secret folder", async () => {
+  it("returns 404 for paths outside the secret base path", async () => {
     for (const path of ["/", "/index.html", "/api/overview", `${ui.path}../`]) {
       expect((await fetchOnce({ port: ui.port, path })).status).toBe(404);
     }
@@ -168,7 +168,7 @@ describe("concordat ui", () => {
     expect(await command.exited).toMatchObject({ exitCode: 0, stderr: "" });
   });
 
-  it("exits 2 for an invalid port, 1 for an occupied one, and 3 without a daemon", async () => {
+  it("exits with 2 for an invalid port, 1 for a port in use, and 3 if no daemon is running", async () => {
     expect((await node.run("ui", "--port", "seven")).exitCode).toBe(2);
     const taken = await node.run("ui", "--port", String(ui.port));
     expect(taken.exitCode).toBe(1);
@@ -179,7 +179,7 @@ describe("concordat ui", () => {
     await stopped.destroy();
   });
 
-  it("reports a stopped daemon, and continues when it is back", async () => {
+  it("returns 503 while the daemon is stopped, and recovers when it restarts", async () => {
     const headers = { ...asPage(), cookie: await session() };
     await node.stop();
     const { status, body } = await get("api/overview", headers);

@@ -31,10 +31,11 @@ const SCHEMA: Schema = {
   email: { unique: true },
 };
 
-const [FEW, MANY] = [1_000, 100_000];
+const FEW = 1_000;
+const MANY = 100_000;
 const CUSTOMERS = 20;
 
-/** Writes into the database of a node that does not run, which is several times as fast as any request. */
+/** Fills the database of a stopped node directly, which is several times faster than using the API. */
 const fill = async (node: TestNode, count: number): Promise<void> => {
   const replica = await openReplica({ storage: lmdbStorage(join(node.directory, "data")), attributes: SCHEMA });
   const customers: string[] = [];
@@ -50,21 +51,21 @@ const fill = async (node: TestNode, count: number): Promise<void> => {
         await transaction.create({
           kind: "order",
           number: at,
-          // A few references are enough, and each takes a row more.
+          // Filter by orders get a reference, because each reference adds an index row.
           ...(at % 10 > 5 && { customer: customers[at % CUSTOMERS] }),
         });
     });
   await replica.close();
 };
 
-describe.runIf(hasChromium)("the data on the page", () => {
+describe.runIf(hasChromium)("the data browser", () => {
   let [a, b, large]: TestNode[] = [];
   let browser: Browser;
   let uis: RunningUi[] = [];
   let [page, other, pageOfMany]: Page[] = [];
   const complaints: string[] = [];
 
-  /** Two partners with 1,000 entries, a node with 100,000, and the page of each. */
+  /** Starts two partners with 1,000 entries and one node with 100,000, and opens the web UI of each. */
   beforeAll(async () => {
     const nodes = await createNodes(3);
     [a, b, large] = nodes;
@@ -91,7 +92,7 @@ describe.runIf(hasChromium)("the data on the page", () => {
     const opened = await context.newPage();
     opened.on("pageerror", (error) => complaints.push(error.message));
     opened.on("console", (message) => {
-      // The page is told of refused writes, and the browser mentions each.
+      // The browser logs every rejected write as an error, but the web UI expects and handles those responses.
       if (message.type() === "error" && !/40[49]|41[02]/.test(message.text())) complaints.push(message.text());
     });
     await opened.goto(url);
@@ -102,7 +103,7 @@ describe.runIf(hasChromium)("the data on the page", () => {
 
   const chooseKind = (on: Page, kind: string): Promise<void> =>
     on
-      .getByRole("navigation", { name: "Kinds of entries" })
+      .getByRole("navigation", { name: "Entry kinds" })
       .getByRole("link", { name: new RegExp(`^${kind}`) })
       .click();
 
@@ -113,7 +114,7 @@ describe.runIf(hasChromium)("the data on the page", () => {
     await on.keyboard.press("Enter");
   };
 
-  /** The uuid of the entry that the page shows. */
+  /** Returns the UUID of the entry that is open in the web UI. */
   const shownUuid = (on: Page): string => new URL(on.url()).hash.replace("#/entry/", "");
 
   const openCustomer = async (on: Page, name: string): Promise<string> => {
@@ -123,7 +124,7 @@ describe.runIf(hasChromium)("the data on the page", () => {
     return shownUuid(on);
   };
 
-  it("finds one of 100,000 entries, and follows a reference there and back", async () => {
+  it("finds one entry among 100,000, follows a reference, and navigates back", async () => {
     if (!pageOfMany) return;
     await chooseKind(pageOfMany, `order ${(MANY - CUSTOMERS).toLocaleString("en-US")}`);
     await filterBy(pageOfMany, "number eq 70007");
@@ -132,20 +133,20 @@ describe.runIf(hasChromium)("the data on the page", () => {
     expect(await pageOfMany.getByRole("row").count()).toBe(2);
     await row.getByRole("rowheader").getByRole("link").click();
     await heading(pageOfMany, "70007");
-    // The focus goes along, so that a keyboard and a screen reader continue with the entry.
+    // Focus moves to the heading, so that keyboard and screen reader users continue at the entry.
     expect(await pageOfMany.evaluate("document.activeElement.textContent")).toBe("70007");
     expect(await barriersOn(pageOfMany)).toEqual([]);
     await pageOfMany.getByRole("link", { name: "Customer 7", exact: true }).click();
     await heading(pageOfMany, "Customer 7");
-    const referrers = pageOfMany.getByRole("region", { name: "Referred to by" });
-    await referrers.getByRole("link", { name: "All of them" }).click();
+    const referrers = pageOfMany.getByRole("region", { name: "Referenced by" });
+    await referrers.getByRole("link", { name: "Show all" }).click();
     await pageOfMany.getByRole("link", { name: "Next page" }).waitFor();
     await pageOfMany.goBack();
     await pageOfMany.goBack();
     await heading(pageOfMany, "70007");
   });
 
-  it("a value that is changed on one node shows at once on the page of another, marked with where it was written", async () => {
+  it("shows a change from another node immediately, along with the node that made it", async () => {
     if (!page || !other || !a) return;
     await chooseKind(other, "customer");
     await other.getByRole("row", { name: "Customer 3 " }).waitFor();
@@ -166,14 +167,14 @@ describe.runIf(hasChromium)("the data on the page", () => {
     await other.getByRole("row", { name: "Customer 3 " }).waitFor();
   });
 
-  it("overwrites nothing that was written meanwhile, and undoes nothing that others have written over", async () => {
+  it("does not overwrite a concurrent change, and does not offer to undo an overwritten edit", async () => {
     if (!page || !a) return;
     const uuid = await openCustomer(page, "Customer 4");
     await page.getByRole("button", { name: "Edit" }).click();
     await page.getByLabel("name", { exact: true }).fill("Mine");
     await a.patch(uuid, { email: "new@example.com", name: "Theirs too" });
     await page.getByRole("button", { name: "Save" }).click();
-    await page.getByText(/^Nothing was saved: somebody has just written/).waitFor();
+    await page.getByText(/^Nothing was saved/).waitFor();
     expect((await a.entry(uuid)).attributes.name).toBe("Theirs too");
     await page.getByRole("button", { name: "Save" }).click();
     await heading(page, "Mine");
@@ -183,17 +184,17 @@ describe.runIf(hasChromium)("the data on the page", () => {
     await page.getByRole("button", { name: "Undo" }).waitFor({ state: "hidden" });
   });
 
-  it("settles a conflict where it shows", async () => {
+  it("resolves a conflict on the entry's page", async () => {
     if (!page || !a || !b) return;
     const uuid = await openCustomer(page, "Customer 5");
     await b.pause(a);
     await a.patch(uuid, { name: "by a" });
     await b.patch(uuid, { name: "by b" });
     await b.resume(a);
-    const card = page.getByRole("article", { name: "overwrite conflict of name" });
+    const card = page.getByRole("article", { name: "overwrite conflict on name" });
     await card.getByText("by a").waitFor();
     expect(await barriersOn(page)).toEqual([]);
-    await card.getByRole("button", { name: "Keep what lost" }).click();
+    await card.getByRole("button", { name: "Keep the loser" }).click();
     await card.waitFor({ state: "detached" });
     await heading(page, "by a");
     const partner = b;
@@ -203,7 +204,7 @@ describe.runIf(hasChromium)("the data on the page", () => {
     );
   });
 
-  it("undoes a deletion, with the references to the entry", async () => {
+  it("undoes a deletion and restores the references to the entry", async () => {
     if (!page || !a) return;
     const uuid = await openCustomer(page, "Customer 6");
     await page.getByRole("button", { name: "Delete", exact: true }).click();
@@ -212,21 +213,21 @@ describe.runIf(hasChromium)("the data on the page", () => {
     expect(await a.has(uuid)).toBe(false);
     await page.getByRole("button", { name: "Undo" }).click();
     await heading(page, "Customer 6");
-    await page.getByRole("region", { name: "Referred to by" }).getByRole("link").first().waitFor();
+    await page.getByRole("region", { name: "Referenced by" }).getByRole("link").first().waitFor();
     expect(await a.entry(shownUuid(page))).toMatchObject({ attributes: { kind: "customer", name: "Customer 6" } });
   });
 
-  it("creates and duplicates entries, each attribute by its type", async () => {
+  it("creates and duplicates entries, validating each attribute by its type", async () => {
     if (!page || !a) return;
     await chooseKind(page, "customer");
     await page.getByRole("link", { name: "New entry" }).click();
     await page.getByLabel("name", { exact: true }).fill("Ada");
-    await page.getByLabel("Another attribute").fill("born");
+    await page.getByLabel("Add an attribute").fill("born");
     await page.keyboard.press("Enter");
     await page.getByLabel("Type of born").selectOption("number");
     await page.getByLabel("born", { exact: true }).fill("eighteen");
     await page.getByRole("button", { name: "Create", exact: true }).click();
-    await page.getByText("write a number such as 12 or 1.5").waitFor();
+    await page.getByText("Enter a number such as 12 or 1.5.").waitFor();
     await page.getByLabel("born", { exact: true }).fill("1815");
     expect(await barriersOn(page)).toEqual([]);
     await page.getByRole("button", { name: "Create", exact: true }).click();
@@ -240,11 +241,11 @@ describe.runIf(hasChromium)("the data on the page", () => {
     expect(shownUuid(page)).not.toBe(first);
   });
 
-  it("completes filters by keyboard, and says what is wrong with one", async () => {
+  it("autocompletes filters by keyboard and reports syntax errors", async () => {
     if (!page) return;
     await chooseKind(page, "customer");
     await page.getByRole("row", { name: "Customer 9 " }).waitFor();
-    await page.getByRole("button", { name: "As filter" }).click();
+    await page.getByRole("button", { name: "Edit filter" }).click();
     const box = page.getByRole("combobox", { name: "Filter" });
     await box.pressSequentially("na");
     await page.keyboard.press("ArrowDown");
@@ -252,8 +253,8 @@ describe.runIf(hasChromium)("the data on the page", () => {
     await box.pressSequentially('co "er 9"');
     expect(await box.inputValue()).toBe('name co "er 9"');
     await page.keyboard.press("Enter");
-    await page.getByText("1 entry, after a search in").waitFor();
-    await page.getByRole("button", { name: "As filter" }).click();
+    await page.getByText("1 entry (searched").waitFor();
+    await page.getByRole("button", { name: "Edit filter" }).click();
     expect(await box.inputValue()).toBe('name co "er 9"');
     await box.fill("name eq Customer");
     await page.keyboard.press("Enter");
@@ -262,11 +263,11 @@ describe.runIf(hasChromium)("the data on the page", () => {
     await page.getByRole("row", { name: "Customer 8 " }).waitFor();
   });
 
-  it("takes the filtered list along as a file", async () => {
+  it("exports the filtered list as CSV and NDJSON", async () => {
     if (!page) return;
     await chooseKind(page, "customer");
     await filterBy(page, 'name co "Customer 1"');
-    await page.getByText("Take these entries along").click();
+    await page.locator("summary", { hasText: "Export" }).click();
     const take = async (name: RegExp): Promise<string> => {
       const [download] = await Promise.all([page?.waitForEvent("download"), page?.getByRole("link", { name }).click()]);
       return readFileSync((await download?.path()) ?? "", "utf8");
@@ -281,7 +282,7 @@ describe.runIf(hasChromium)("the data on the page", () => {
     expect(entries.map(({ attributes }) => attributes.name)).toContain("Customer 19");
   });
 
-  it("fits a phone, in dark mode as well", async () => {
+  it("fits a phone screen in dark mode", async () => {
     if (!page) return;
     await page.setViewportSize({ width: 390, height: 800 });
     await page.emulateMedia({ colorScheme: "dark" });
@@ -296,7 +297,7 @@ describe.runIf(hasChromium)("the data on the page", () => {
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(390);
   });
 
-  it("the first page of a kind and a change of a cell take the same among 100,000 entries as among 1,000", async () => {
+  it("loads the first page and edits a cell about as fast with 100,000 entries as with 1,000", async () => {
     if (!a || !large) return;
     const path = `/v1/entries?limit=50&filter=${encodeURIComponent('kind eq "customer"')}`;
     const pageOf = async (node: TestNode): Promise<readonly EntryJson[]> =>
@@ -325,5 +326,5 @@ describe.runIf(hasChromium)("the data on the page", () => {
     }
   });
 
-  it("left nothing in the browser's console", () => expect(complaints).toEqual([]));
+  it("logs no errors to the browser console", () => expect(complaints).toEqual([]));
 });

@@ -3,7 +3,7 @@ import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { hasChromium, launchChromium } from "../testing/chromium.js";
 
-describe.runIf(hasChromium)("what waits for a decision", () => {
+describe.runIf(hasChromium)("conflicts in the web UI", () => {
   let browser: Browser;
 
   beforeAll(async () => {
@@ -12,7 +12,9 @@ describe.runIf(hasChromium)("what waits for a decision", () => {
 
   afterAll(() => browser.close());
 
-  /** Two replicas of a shop that were apart while `apart` wrote, and the page of the first. */
+  /**
+   * Opens two replicas, runs `apart` while they are disconnected, reconnects them, and opens the first one's web UI.
+   */
   const openShop = async (
     prepare: (here: Replica) => Promise<void>,
     apart: (here: Replica, there: Replica) => Promise<void>,
@@ -40,7 +42,7 @@ describe.runIf(hasChromium)("what waits for a decision", () => {
     return { here, there, page, disconnect: () => again.disconnect() };
   };
 
-  it("shows in the head of the page and at its row, and a key settles each, one after the other", async () => {
+  it("flags conflicts in the header and the table, and resolves each with one key press", async () => {
     const uuids: Uuid[] = [];
     const { here, there, page } = await openShop(
       async (replica) => {
@@ -66,7 +68,7 @@ describe.runIf(hasChromium)("what waits for a decision", () => {
     expect(texts.toSorted()).toEqual(["A cup of white tea", "A large cup of green tea"]);
   });
 
-  /** Twelve orders refer to a product that was deleted meanwhile. */
+  /** Opens a shop in which twelve orders refer to a product that was deleted concurrently. */
   const openWithoutTea = async () => {
     let tea = "" as Uuid;
     const shop = await openShop(
@@ -81,11 +83,11 @@ describe.runIf(hasChromium)("what waits for a decision", () => {
       },
     );
     await shop.page.getByRole("link", { name: "Conflicts 1" }).click();
-    await shop.page.getByText("Assam was deleted; 12 orders refer to it.").waitFor();
+    await shop.page.getByText("Assam was deleted, but 12 orders refer to it.").waitFor();
     return { ...shop, tea };
   };
 
-  it("names a deleted entry that others refer to, and a key brings back what it held, each time", async () => {
+  it("names a deleted entry that is still referenced, and restores its latest values with one key press", async () => {
     const { here, there, page, tea } = await openWithoutTea();
     for (const price of [4.5, 5]) {
       await page.getByRole("article").press("2");
@@ -94,25 +96,25 @@ describe.runIf(hasChromium)("what waits for a decision", () => {
       expect((await there.get(tea))?.attributes).toEqual({ kind: "product", name: "Assam", price });
       await there.modify(tea, { price: 5 });
       await there.delete(tea);
-      await page.getByText("Assam was deleted; 12 orders refer to it.").waitFor();
+      await page.getByText("Assam was deleted, but 12 orders refer to it.").waitFor();
     }
   });
 
-  it("says that a purged entry is gone, and has it entered anew, or its references changed or removed", async () => {
+  it("reports a reference to a purged entry, and lets the user recreate the entry or change or remove the reference", async () => {
     const { here, page, tea, disconnect } = await openWithoutTea();
     const now = Date.now;
     const later = vi.spyOn(Date, "now").mockImplementation(() => now() + 30 * 24 * 3_600_000);
     onTestFinished(() => later.mockRestore());
-    // Without a partner, the own clock decides.
+    // Without a partner, the purge depends only on the local clock.
     disconnect();
     await here.purge();
     expect(await here.lookup(tea)).toEqual({ kind: "absent" });
-    // The session has ended meanwhile.
+    // The session expired when the clock was advanced, so open a new link.
     await page.goto((await inspect(here)).url);
     await page.getByRole("link", { name: "Conflicts 1" }).click();
-    await page.getByText("An entry was deleted and purged, or is not here yet; 12 orders refer to it.").waitFor();
-    expect(await page.getByRole("button", { name: "Bring it back" }).count()).toBe(0);
-    await page.getByRole("button", { name: "Enter it anew" }).click();
+    await page.getByText("has been purged or has not been replicated yet, but 12 orders refer to it.").waitFor();
+    expect(await page.getByRole("button", { name: "Restore the entry" }).count()).toBe(0);
+    await page.getByRole("button", { name: "Recreate the entry" }).click();
     await page.getByRole("heading", { level: 1, name: "New product" }).waitFor();
     await page.getByRole("textbox", { name: "name" }).fill("Assam again");
     await page.getByRole("button", { name: "Create", exact: true }).click();
@@ -120,7 +122,7 @@ describe.runIf(hasChromium)("what waits for a decision", () => {
     expect((await here.get(tea))?.attributes).toEqual({ kind: "product", name: "Assam again" });
     await here.delete(tea);
     await page.getByRole("link", { name: /^order/ }).click();
-    const cell = page.getByRole("row", { name: "Tick 7" }).locator('[data-name="product"]');
+    const cell = page.getByRole("row", { name: "Select 7" }).locator('[data-name="product"]');
     await cell.getByText("hidden").click();
     await page.getByRole("combobox", { name: "product" }).fill("cup");
     await page.getByRole("option", { name: "Cup" }).waitFor();
@@ -128,7 +130,7 @@ describe.runIf(hasChromium)("what waits for a decision", () => {
     await page.keyboard.press("Enter");
     await cell.getByRole("link", { name: "Cup" }).waitFor();
     await page.getByRole("link", { name: "Conflicts 1" }).click();
-    await page.getByText("Assam again was deleted; 11 orders refer to it.").waitFor();
+    await page.getByText("Assam again was deleted, but 11 orders refer to it.").waitFor();
     await page.getByRole("button", { name: "Remove the reference" }).click();
     await page.getByRole("link", { name: "Conflicts 0" }).waitFor();
     expect((await here.conflicts()).conflicts).toEqual([]);

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vites
 import { barriersOnAnyScreen } from "../testing/barriers.js";
 import { hasChromium, launchChromium } from "../testing/chromium.js";
 
-describe.runIf(hasChromium)("a table to work in", () => {
+describe.runIf(hasChromium)("the editable table", () => {
   let browser: Browser;
 
   beforeAll(async () => {
@@ -22,15 +22,15 @@ describe.runIf(hasChromium)("a table to work in", () => {
       await replica.close();
     });
     await page.goto((await inspect(replica)).url);
-    await page.getByRole("navigation", { name: "Kinds of entries" }).waitFor();
+    await page.getByRole("navigation", { name: "Entry kinds" }).waitFor();
     await page.evaluate(`location.hash = "${place}"`);
     return page;
   };
 
   const cell = (page: Page, row: string, name: string) =>
-    page.getByRole("row", { name: `Tick ${row}` }).locator(`[data-name="${name}"]`);
+    page.getByRole("row", { name: `Select ${row}` }).locator(`[data-name="${name}"]`);
 
-  it("keeps what is no value yet, and what somebody else has written over, until Escape", async () => {
+  it("keeps a cell's input if it is invalid or someone else changed the value", async () => {
     const replica = await openReplica({ storage: memoryStorage() });
     const uuid = await replica.create({ kind: "product", name: "Tea", price: 1 });
     const cup = await replica.create({ kind: "product", name: "Cup" });
@@ -42,16 +42,16 @@ describe.runIf(hasChromium)("a table to work in", () => {
     await page.goBack();
     const field = page.getByRole("textbox", { name: "price" });
     expect(await field.inputValue()).toBe("12 or so");
-    await page.getByText("write a number such as 12 or 1.5").waitFor();
+    await page.getByText("Enter a number such as 12 or 1.5.").waitFor();
     await field.fill("12");
     await replica.modify(uuid, { price: 3 });
     await page.keyboard.press("Enter");
-    await page.getByText("Somebody has just written 3").waitFor();
+    await page.getByText("changed this value to 3").waitFor();
     expect((await replica.get(uuid))?.attributes.price).toBe(3);
     await field.press("Enter");
     await page.getByText("Changed price of Tea").waitFor();
     expect((await replica.get(uuid))?.attributes.price).toBe(12);
-    // A cell without a value takes what the others of its column have.
+    // An empty cell infers its type from the other values in its column.
     await cell(page, "Cup", "price").click();
     await page.keyboard.type("7.50");
     await page.keyboard.press("Enter");
@@ -59,7 +59,7 @@ describe.runIf(hasChromium)("a table to work in", () => {
     expect((await replica.get(cup))?.attributes.price).toBe(7.5);
   });
 
-  it("moves no row while somebody's hand is at it, and says what has gone", async () => {
+  it("keeps rows in place while the pointer is over the table, and marks deleted rows", async () => {
     const replica = await openReplica({ storage: memoryStorage() });
     const uuids: Uuid[] = [];
     for (const at of [1, 2, 3])
@@ -67,25 +67,26 @@ describe.runIf(hasChromium)("a table to work in", () => {
         await replica.create({ name: `Tea ${at}` }, { uuid: `${at}0000000-0000-4000-8000-000000000000` as Uuid }),
       );
     const page = await open(replica, "/data");
-    const row = page.getByRole("row", { name: "Tick Tea 3" });
+    const row = page.getByRole("row", { name: "Select Tea 3" });
     await row.hover();
     const placeOf = async () => (await row.boundingBox())?.y;
     const place = await placeOf();
     await replica.delete(uuids[0] as Uuid);
     await replica.create({ name: "Tea 0" }, { uuid: "00000000-0000-4000-8000-000000000001" as Uuid });
     await page.getByText("no longer in this list").waitFor();
-    await page.getByRole("row", { name: "Tick Tea 0" }).waitFor();
+    await page.getByRole("row", { name: "Select Tea 0" }).waitFor();
     expect(await placeOf()).toBe(place);
     await page.getByRole("heading", { level: 1 }).hover();
     await page.getByText("no longer in this list").waitFor({ state: "detached" });
     await expect.poll(async () => (await page.getByRole("rowheader").allInnerTexts())[0]).toBe("Tea 0");
   });
 
-  it("moves no column and no kind for what others write, and keeps what is typed into a row that has gone", async () => {
+  it("keeps the layout stable during other people's writes, and keeps input in a row that was deleted", async () => {
     const replica = await openReplica({ storage: memoryStorage() });
     const uuid = await replica.create({ kind: "tea", name: "Assam", garden: "x", price: 1 });
     const page = await open(replica, "/data?kind=tea");
-    const [price, kind] = [cell(page, "Assam", "price"), page.getByRole("link", { name: /^tea \d/ })];
+    const price = cell(page, "Assam", "price");
+    const kind = page.getByRole("link", { name: /^tea \d/ });
     await price.click();
     const places = () => Promise.all([price.boundingBox(), kind.boundingBox()]);
     const before = await places();
@@ -101,7 +102,7 @@ describe.runIf(hasChromium)("a table to work in", () => {
     expect(await page.getByRole("textbox", { name: "price" }).inputValue()).toBe("12 or so");
   });
 
-  it("begins with useful columns, keeps those that somebody chooses, and its headings and names stay in view", async () => {
+  it("shows useful columns by default, remembers the user's choice, and keeps headers visible when scrolling", async () => {
     const replica = await openReplica({ storage: memoryStorage() });
     const many = Object.fromEntries(Array.from({ length: 59 }, (_, at) => [`a${at}`, `value ${at}`]));
     for (let at = 0; at < 40; at += 1)
@@ -121,7 +122,7 @@ describe.runIf(hasChromium)("a table to work in", () => {
     expect(await name.boundingBox()).toEqual(before);
   });
 
-  it("fits on paper with all its columns, and is sorted and filtered on a phone", async () => {
+  it("prints all columns within the page width, and supports sorting and filtering on a phone", async () => {
     const replica = await openReplica({ storage: memoryStorage() });
     const note = "Leave it at the back door, please. ".repeat(3);
     await replica.create({ kind: "order", name: "First", note, remark: note, sum: 2 });
@@ -134,26 +135,26 @@ describe.runIf(hasChromium)("a table to work in", () => {
     await page.setViewportSize({ width: 390, height: 800 });
     await page.getByRole("link", { name: "sum" }).click();
     await expect.poll(() => page.getByRole("rowheader").allInnerTexts()).toEqual(["Second", "First"]);
-    await page.getByRole("button", { name: "Only some note" }).click();
-    await page.getByRole("button", { name: "Without" }).click();
+    await page.getByRole("button", { name: "Filter by note" }).click();
+    await page.getByRole("button", { name: "Has no value" }).click();
     await expect.poll(() => page.getByRole("rowheader").allInnerTexts()).toEqual(["Second"]);
   });
 
-  it("changes ticked rows together, and undoes that at once", async () => {
+  it("edits the selected rows together, and undoes the edit in one step", async () => {
     const replica = await openReplica({ storage: memoryStorage(), attributes: { price: { ordered: true } } });
     for (const name of ["Assam", "Keemun", "Yunnan"])
       await replica.create({ kind: "tea", name, price: 1, region: "x" });
     const page = await open(replica, "/data?kind=tea");
-    for (const name of ["Assam", "Yunnan"]) await page.getByLabel(`Tick ${name}`).check();
-    await page.getByRole("button", { name: "Change" }).click();
+    for (const name of ["Assam", "Yunnan"]) await page.getByLabel(`Select ${name}`).check();
+    await page.getByRole("button", { name: "Edit", exact: true }).click();
     await page.getByRole("combobox", { name: "Attribute" }).selectOption("price");
     const value = page.getByRole("textbox", { name: "New value" });
     await value.fill("7.50 each");
-    await page.getByRole("button", { name: "Change all" }).click();
-    await page.getByText("Failed: write a number").waitFor();
+    await page.getByRole("button", { name: "Apply to all" }).click();
+    await page.getByText("Failed: Enter a number").waitFor();
     expect(await value.inputValue()).toBe("7.50 each");
     await value.fill("7.50");
-    await page.getByRole("button", { name: "Change all" }).click();
+    await page.getByRole("button", { name: "Apply to all" }).click();
     await page.getByText("Changed price of 2 entries").waitFor();
     expect(await replica.count({ price: 7.5 })).toBe(2);
     const [download] = await Promise.all([
@@ -170,7 +171,7 @@ describe.runIf(hasChromium)("a table to work in", () => {
     expect(await replica.count({ price: 1 })).toBe(3);
   });
 
-  it("has no barriers, in light and dark, on a phone and a wide screen", async () => {
+  it("passes the accessibility checks for the data pages in light and dark mode, on narrow and wide screens", async () => {
     const replica = await openReplica({
       storage: memoryStorage(),
       attributes: { tags: { merge: "set" }, maker: { reference: true } },

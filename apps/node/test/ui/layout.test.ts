@@ -8,7 +8,7 @@ import { differenceFrom } from "../testing/picture.js";
 import { type RunningUi, startUi } from "../testing/ui.js";
 import { SAMPLE_OVERVIEW } from "./sample-overview.js";
 
-/** `partnersAt` is the lowest position at which the partners may begin, however many problems are shown. */
+/** The screen sizes to test. The partner table must start above `partnersAt`, no matter how many problems are shown. */
 const SCREENS = [
   { width: 390, height: 1_400, partnersAt: 860 },
   { width: 768, height: 1_024, partnersAt: 680 },
@@ -16,7 +16,7 @@ const SCREENS = [
 ] as const;
 const SCHEMES = ["light", "dark"] as const;
 
-/** A bundled font, so that pictures are equal on every machine. */
+/** A bundled font, so that screenshots are identical on every machine. */
 const FONT = [400, 600]
   .map((weight) => {
     const file = createRequire(import.meta.url).resolve(`@fontsource/inter/files/inter-latin-${weight}-normal.woff2`);
@@ -26,7 +26,7 @@ const FONT = [400, 600]
   .concat("* { font-family: Sample !important; }")
   .join("\n");
 
-describe.runIf(hasChromium)("the layout of the page", () => {
+describe.runIf(hasChromium)("the layout of the Node page", () => {
   let node: TestNode;
   let ui: RunningUi;
   let browser: Browser;
@@ -58,7 +58,7 @@ describe.runIf(hasChromium)("the layout of the page", () => {
     await page.evaluate("document.activeElement.blur(); scrollTo(0, 0)");
   };
 
-  /** The text of the elements that reach out of `frame`. */
+  /** Returns the text of the elements that extend beyond `frame`. */
   const outside = async (found: Locator, frame: { x: number; width: number }): Promise<string[]> => {
     const names: string[] = [];
     for (const one of await found.all()) {
@@ -82,7 +82,7 @@ describe.runIf(hasChromium)("the layout of the page", () => {
       });
     }
 
-    it(`shows whole dialogs, by keyboard: ${screen.width} pixels`, async () => {
+    it(`opens dialogs by keyboard and fits them on a screen of ${screen.width} pixels`, async () => {
       await showOn(screen, "light");
       for (const action of ["Refresh", "Pause", "Reload", "Renew"]) {
         const button = page.getByRole("button", { name: new RegExp(`^${action}`) }).first();
@@ -108,7 +108,7 @@ describe.runIf(hasChromium)("the layout of the page", () => {
     });
   }
 
-  it("opens and closes a problem's remedy by keyboard", async () => {
+  it("expands and collapses a problem's remedy by keyboard", async () => {
     const second = page.locator("summary", { hasText: "node-c" });
     const remedy = page.getByText("see that repl://node-c.example:8444 runs");
     expect(await remedy.isVisible()).toBe(false);
@@ -119,20 +119,23 @@ describe.runIf(hasChromium)("the layout of the page", () => {
     await remedy.waitFor({ state: "hidden" });
   });
 
-  it.each(SCREENS)("shows each way out with its commands and where to type them: $width pixels", async (screen) => {
-    await showOn(screen, "light");
-    const problem = page.locator("details.notice", { hasText: "node-e" });
-    await problem.locator("summary").click();
-    const on = "repl://node-e.example:8444";
-    const refresh = "concordat refresh-replication-consumer --from";
-    const lines = await problem.getByRole("listitem").allInnerTexts();
-    expect(lines.map((line) => line.split(/\s*\n\s*/))).toEqual([
-      [`${refresh} ${on} -c /etc/concordat/server.toml`, "Copy"],
-      [`on ${on}`, `${refresh} repl://node-a.example:8444`, "Copy"],
-    ]);
-    expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(screen.width);
-    const box = (await problem.boundingBox()) ?? { x: 0, width: 0 };
-    expect(await outside(problem.getByRole("button"), box)).toEqual([]);
-    await problem.locator("summary").click();
-  });
+  it.each(SCREENS)(
+    "shows each remedy's commands and the node to run them on, at a width of $width pixels",
+    async (screen) => {
+      await showOn(screen, "light");
+      const problem = page.locator("details.notice", { hasText: "node-e" });
+      await problem.locator("summary").click();
+      const on = "repl://node-e.example:8444";
+      const refresh = "concordat refresh-replication-consumer --from";
+      const lines = await problem.getByRole("listitem").allInnerTexts();
+      expect(lines.map((line) => line.split(/\s*\n\s*/))).toEqual([
+        [`${refresh} ${on} -c /etc/concordat/server.toml`, "Copy"],
+        [`on ${on}`, `${refresh} repl://node-a.example:8444`, "Copy"],
+      ]);
+      expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(screen.width);
+      const box = (await problem.boundingBox()) ?? { x: 0, width: 0 };
+      expect(await outside(problem.getByRole("button"), box)).toEqual([]);
+      await problem.locator("summary").click();
+    },
+  );
 });

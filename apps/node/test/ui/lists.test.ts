@@ -3,7 +3,7 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { hasChromium, launchChromium } from "../testing/chromium.js";
 
-describe.runIf(hasChromium)("a list on the page", () => {
+describe.runIf(hasChromium)("entry lists in the web UI", () => {
   let browser: Browser;
   let replica: Replica;
 
@@ -34,13 +34,13 @@ describe.runIf(hasChromium)("a list on the page", () => {
     page.setDefaultTimeout(15_000);
     onTestFinished(() => page.close());
     await page.goto((await inspect(replica)).url);
-    await page.getByRole("navigation", { name: "Kinds of entries" }).waitFor();
+    await page.getByRole("navigation", { name: "Entry kinds" }).waitFor();
     await page.evaluate(`location.hash = "/data?kind=group${query}"`);
     await page.getByRole("row").nth(50).waitFor();
     return page;
   };
 
-  it("names all entries that it refers to, and says how many it leaves out", async () => {
+  it("shows the names of the first ten referenced entries and counts the rest", async () => {
     const page = await openGroups();
     const cells = page.locator('td[data-label="member"]');
     await expect
@@ -50,7 +50,7 @@ describe.runIf(hasChromium)("a list on the page", () => {
       .toEqual([]);
   });
 
-  it("has an arrow only where its rows have that order", async () => {
+  it("shows a sort arrow only if the rows are actually sorted", async () => {
     const page = await openGroups("&sort=total");
     expect(await page.locator("th[aria-sort]").count()).toBe(0);
     await page.getByRole("combobox", { name: "Search" }).fill("total lt 20");
@@ -61,7 +61,7 @@ describe.runIf(hasChromium)("a list on the page", () => {
     );
   });
 
-  it("is where one left it after Back", async () => {
+  it("restores the scroll position and focus after navigating back", async () => {
     const page = await openGroups();
     const row = page.getByRole("row").nth(45);
     await row.scrollIntoViewIfNeeded();
@@ -72,7 +72,7 @@ describe.runIf(hasChromium)("a list on the page", () => {
     await page.getByRole("button", { name: "Edit" }).waitFor();
     await page.goBack();
     await expect.poll(scrolled).toBe(place);
-    // The keyboard goes on at the row that one has left.
+    // Keyboard focus returns to the row that the user came from.
     const link = row.getByRole("rowheader").getByRole("link");
     await expect.poll(() => link.evaluate((one) => one === one.ownerDocument.activeElement)).toBe(true);
   });

@@ -3,7 +3,7 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { hasChromium, launchChromium } from "../testing/chromium.js";
 
-describe.runIf(hasChromium)("a morning's work with the keyboard alone", () => {
+describe.runIf(hasChromium)("everyday tasks using only the keyboard", () => {
   let browser: Browser;
   let page: Page;
   let [shop, branch]: Replica[] = [];
@@ -15,7 +15,7 @@ describe.runIf(hasChromium)("a morning's work with the keyboard alone", () => {
 
   afterAll(() => browser.close());
 
-  /** A shop that was apart from its branch while it deleted a tea for which the branch took orders. */
+  /** Sets up a shop that deleted a product while its disconnected branch took orders for that product. */
   beforeEach(async () => {
     const attributes = { customer: { reference: true }, product: { reference: true }, number: { ordered: true } };
     [shop, branch] = await Promise.all([1, 2].map(() => openReplica({ storage: memoryStorage(), attributes })));
@@ -59,7 +59,7 @@ describe.runIf(hasChromium)("a morning's work with the keyboard alone", () => {
     for (const key of keys) await page.keyboard.press(key);
   };
 
-  /** Presses Tab until something has the focus. */
+  /** Presses Tab until the given element has focus. */
   const tabTo = async (role: Parameters<Page["getByRole"]>[0], name: string | RegExp, key = "Tab"): Promise<void> => {
     const wanted = page.getByRole(role, { name }).first();
     await wanted.waitFor();
@@ -67,12 +67,12 @@ describe.runIf(hasChromium)("a morning's work with the keyboard alone", () => {
       if (await wanted.evaluate((element) => element === element.ownerDocument.activeElement)) return;
       await press(key);
     }
-    throw new Error(`no Tab leads to ${name}`);
+    throw new Error(`${name} cannot be reached with the Tab key`);
   };
 
   const entry = async (name: string) => (await shop?.get(uuids.get(name) as Uuid))?.attributes;
 
-  it("finds an order by its number, and changes its date and its customer by name", async () => {
+  it("finds an order by its number, edits its date, and picks its customer by name", async () => {
     await press("Control+K");
     await page.keyboard.type("10207");
     await page.getByRole("option", { name: "10207" }).waitFor();
@@ -123,7 +123,7 @@ describe.runIf(hasChromium)("a morning's work with the keyboard alone", () => {
     expect(await entry("Sencha")).toMatchObject({ price: 4.5 });
 
     await press("Home", "Space", "ArrowUp", "Space");
-    await page.getByText("2 ticked").waitFor();
+    await page.getByText("2 selected").waitFor();
     await tabTo("button", "Delete", "Shift+Tab");
     await press("Enter");
     await page.getByText("No other entry refers to them").waitFor();
@@ -132,11 +132,11 @@ describe.runIf(hasChromium)("a morning's work with the keyboard alone", () => {
     expect([await entry("Sencha"), await entry("Yunnan")]).toEqual([undefined, undefined]);
   });
 
-  it("settles at once what one deletion has left in many entries", async () => {
+  it("resolves all conflicts caused by one deletion in a single step", async () => {
     await tabTo("link", "Conflicts 1", "Shift+Tab");
     await press("Enter");
-    await page.getByText(/was deleted; 30 orders refer to it/).waitFor();
-    await tabTo("article", "reference conflict of product");
+    await page.getByText(/was deleted, but 30 orders refer to it/).waitFor();
+    await tabTo("article", "reference conflict on product");
     await press("1");
     await page.getByText("There are no conflicts").waitFor();
     expect((await shop?.conflicts())?.conflicts).toEqual([]);

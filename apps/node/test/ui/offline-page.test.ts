@@ -29,7 +29,7 @@ afterAll(async () => {
   await stopServer();
 });
 
-/** Two nodes that replicate, with data APIs that the example's server may use. */
+/** Starts two replicating nodes with data APIs for the example's server to use. */
 const startNodes = async (): Promise<readonly [TestNode, TestNode]> => {
   const pair = await createPair();
   const [a, b] = pair;
@@ -58,7 +58,7 @@ const startServer = async (directory: string): Promise<void> => {
   await once(started.stdout, "data");
 };
 
-/** Each idea with its votes. */
+/** A browser expression that returns each idea with its vote count. */
 const ROWS = `[...document.querySelectorAll("li")].map((row) => row.querySelector("input").value + " " + row.querySelector("button").textContent).sort()`;
 
 const shows = async (page: Page, ...ideas: string[]): Promise<void> => {
@@ -85,7 +85,7 @@ const add = async (page: Page, title: string): Promise<void> => {
 };
 
 it.runIf(hasChromium)(
-  "a page is edited offline, closed, opened again, and goes on at another node, which counts each vote once",
+  "the offline example keeps edits across reloads, fails over to another node, and counts each vote once",
   async () => {
     const [a, b] = await startNodes();
     port = await freePort();
@@ -107,7 +107,7 @@ it.runIf(hasChromium)(
     await b.ask("POST", `/v1/entries/${uuid}/modify`, { attributes: { votes: { increment: 10 } } });
     await shows(page, "tea +10");
 
-    // The first node counts a vote, and neither the page nor the other node hears of it.
+    // The first node counts a vote, but the response is lost and the vote is not replicated.
     await b.pause(a);
     await a.pause(b);
     await page.route("**/v1/entries/*", async (route) => {
@@ -151,7 +151,7 @@ it.runIf(hasChromium)(
     await page.getByRole("button", { name: "Remove" }).click();
     await isEmpty(b);
 
-    // Only the first node has an idea, and is off when the page removes it.
+    // An idea exists only on the first node, which is offline when the page removes the idea.
     await b.pause(a);
     await add(page, "milk");
     await has(a, { title: "milk" });

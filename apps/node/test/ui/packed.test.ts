@@ -1,7 +1,7 @@
 import { readdir, readFile } from "node:fs/promises";
 import { expect, it } from "vitest";
 
-it("ships the built page inside its own package", async () => {
+it("includes the built web UI in the package", async () => {
   const { files } = JSON.parse(await readFile(new URL("../../package.json", import.meta.url), "utf8"));
   expect(files).toContain("dist");
   const built = await readdir(new URL("../../dist/ui/", import.meta.url), { recursive: true });

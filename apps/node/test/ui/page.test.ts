@@ -10,20 +10,20 @@ import { converge, TestNode } from "../testing/node.js";
 import { createNodes } from "../testing/nodes.js";
 import { type RunningUi, startUi } from "../testing/ui.js";
 
-/** How long the page may take to show what the node knows: one poll on a busy machine. */
+/** How long to wait for the web UI to show the node's state. This allows for one poll on a busy machine. */
 const SHOWN_MS = 60_000;
 
-describe.runIf(hasChromium)("the page", () => {
+describe.runIf(hasChromium)("the Node page", () => {
   let [a, b]: TestNode[] = [];
   let ui: RunningUi;
   let browser: Browser;
   let context: BrowserContext;
   let page: Page;
   let onlyOnB = "";
-  /** Messages of the browser's console, which include violations of the page's policy. */
+  /** The browser's console messages, which include content security policy violations. */
   const complaints: string[] = [];
 
-  /** Two daemons that are partners in different domains, and the page of the second. */
+  /** Starts two partner daemons in different domains, and opens the web UI of the second. */
   beforeAll(async () => {
     [a, b] = await Promise.all([TestNode.create(), TestNode.create()]);
     await a.addPartner(b);
@@ -54,7 +54,7 @@ describe.runIf(hasChromium)("the page", () => {
 
   const said = (text: string | RegExp) => page.getByText(text).first().waitFor();
 
-  it("shows the problem first, then its meaning, its remedy and the command", async () => {
+  it("shows a problem with its explanation, its remedy and the command to run", async () => {
     await page.getByRole("heading", { level: 1, name: `Attention: ${a?.origin} is of another domain` }).waitFor();
     await said("Domain mismatch");
     await said(`concordat refresh-replication-consumer --from ${a?.origin}`);
@@ -62,7 +62,7 @@ describe.runIf(hasChromium)("the page", () => {
     expect(page.url()).toBe(ui.url.split("#")[0]);
   });
 
-  it("keeps its session when reloaded, and refuses a second use of the link", async () => {
+  it("keeps the session after a reload, and rejects a second use of the link", async () => {
     await page.reload();
     await said("Domain mismatch");
     const stranger = await browser.newPage();
@@ -73,7 +73,7 @@ describe.runIf(hasChromium)("the page", () => {
     await stranger.close();
   });
 
-  it("works by keyboard: Enter opens a dialog, Escape closes it, and the focus returns", async () => {
+  it("opens a dialog with Enter, closes it with Escape, and restores focus", async () => {
     const button = page.getByRole("button", { name: `Refresh from ${a?.origin}` });
     await button.focus();
     await page.keyboard.press("Enter");
@@ -83,7 +83,7 @@ describe.runIf(hasChromium)("the page", () => {
     expect(await button.evaluate((element) => element === element.ownerDocument.activeElement)).toBe(true);
   });
 
-  it("has no barriers, in light and dark, on a phone and a wide screen", async () => {
+  it("passes the accessibility checks for the Node page in light and dark mode, on narrow and wide screens", async () => {
     expect(await barriersOnAnyScreen(page)).toEqual([]);
   });
 
@@ -97,12 +97,12 @@ describe.runIf(hasChromium)("the page", () => {
     await warning.getByText(`--from ${a?.origin} --discard-local-changes`).waitFor();
     if (b) expect(await readEntry(b, onlyOnB)).toMatchObject({ attributes: { title: "only on B" } });
     await warning.getByRole("button", { name: "Discard them and refresh" }).click();
-    await said(/Took over 1 entry .* discarded 1 entry that only this node had, kept in .*discarded-.*\.ndjson\./);
+    await said(/Copied 1 entry .* discarded 1 entry that only this node had \(saved to .*discarded-.*\.ndjson\)/);
     await page.getByRole("heading", { level: 1, name: `In sync with ${a?.origin}, holding 1 entry.` }).waitFor();
     if (a && b) await equal(a, b);
   });
 
-  it("shows both sides of a conflict, with a command for each choice, and settles it", async () => {
+  it("shows both sides of a conflict with a command for each choice, and resolves it", async () => {
     if (!a || !b) return;
     const uuid = await create(a, { title: "first" });
     await equal(a, b);
@@ -112,10 +112,10 @@ describe.runIf(hasChromium)("the page", () => {
     await write(b, "POST", "/v1/admin/resume", { origin: a.origin });
     await equal(a, b);
     await page.getByRole("link", { name: "Conflicts 1" }).click();
-    const card = page.getByRole("article", { name: "overwrite conflict of title" });
+    const card = page.getByRole("article", { name: "overwrite conflict on title" });
     for (const text of ["by a", "by b"]) await card.locator("pre", { hasText: text }).waitFor();
     expect(await card.locator("mark").allInnerTexts()).toEqual(["b", "a"]);
-    await card.getByText("On the command line").click();
+    await card.getByText("Equivalent command").click();
     const command = `concordat conflicts resolve overwrite.${uuid}.title --keep loser`;
     await card.getByRole("button", { name: `Copy: ${command}` }).click();
     expect(await page.evaluate("navigator.clipboard.readText()")).toBe(command);
@@ -123,7 +123,7 @@ describe.runIf(hasChromium)("the page", () => {
     await card.focus();
     await page.keyboard.press("2");
     await card.waitFor({ state: "detached" });
-    await said(/Settled the overwrite of title .*: keep what lost\./);
+    await said(/Resolved the overwrite conflict on title .*: keep the loser\./);
     await said("There are no conflicts");
     await page.getByRole("link", { name: "Conflicts 0" }).waitFor();
     await page.getByRole("link", { name: "Node" }).click();
@@ -133,7 +133,7 @@ describe.runIf(hasChromium)("the page", () => {
     }
   });
 
-  it("reloads the configuration, and shows its errors", async () => {
+  it("shows the errors in the configuration file when reloading it", async () => {
     if (!b) return;
     const before = await b.config();
     await b.writeConfig(`${before}\nlog_levl = "info"\n`);
@@ -141,25 +141,25 @@ describe.runIf(hasChromium)("the page", () => {
     const dialog = page.getByRole("dialog", { name: "Reload the configuration" });
     await dialog.getByText(/log_levl/).waitFor();
     await dialog.getByRole("button", { name: "Reload", exact: true }).click();
-    await dialog.getByText("Nothing changed, the file has errors:").waitFor();
+    await dialog.getByText("The configuration was not reloaded").waitFor();
     await dialog.getByRole("button", { name: "Close" }).click();
     await b.writeConfig(before);
   });
 
-  it("counts what breaks a rule before it is set, lists it, and takes it back", async () => {
+  it("counts the entries that violate a rule before setting it, then lists and removes the rule", async () => {
     await page.getByRole("button", { name: "Set…" }).click();
     await page.getByRole("textbox", { name: "Attribute" }).fill("size");
     await page.getByRole("textbox", { name: "Rules" }).fill("required");
     await page.getByRole("button", { name: "Check" }).click();
-    await said(/entr(y breaks|ies break) them/);
+    await said(/entr(y violates|ies violate) these rules/);
     await page.getByRole("button", { name: "Set", exact: true }).click();
     await page.getByRole("row", { name: /size.*required/ }).waitFor();
-    await page.getByRole("button", { name: "Take back the rules of size" }).click();
-    await page.getByRole("button", { name: "Take back", exact: true }).click();
+    await page.getByRole("button", { name: "Remove the rules for size" }).click();
+    await page.getByRole("button", { name: "Remove", exact: true }).click();
     await page.getByRole("row", { name: /size.*none/ }).waitFor();
   });
 
-  it("pauses a partner, shows that first, and resumes", async () => {
+  it("pauses a partner, shows the pause in the status heading, and resumes it", async () => {
     if (!a || !b) return;
     await page.getByRole("button", { name: `Pause ${a.origin}` }).click();
     const question = page.getByRole("dialog", { name: `Pause ${a.origin}?` });
@@ -179,7 +179,9 @@ describe.runIf(hasChromium)("the page", () => {
     const question = page.getByRole("dialog", { name: "Renew this node's certificate?" });
     await question.getByText("concordat renew-replication-certificate").waitFor();
     await question.getByRole("button", { name: "Renew", exact: true }).click();
-    await question.getByText(/^The new certificate is announced|^This node shows its new certificate/).waitFor();
+    await question
+      .getByText(/^The new certificate has been announced|^This node now uses its new certificate/)
+      .waitFor();
     await question.getByRole("button", { name: "Close" }).click();
     const { certificate } = await eventually(
       b.status.bind(b),
@@ -196,7 +198,7 @@ describe.runIf(hasChromium)("the page", () => {
     await c.start();
     await page.getByRole("button", { name: "Invite…" }).click();
     const invitation = page.getByRole("dialog", { name: "Invite another node?" });
-    await invitation.getByRole("button", { name: "Make a token" }).click();
+    await invitation.getByRole("button", { name: "Create token" }).click();
     const command = await invitation.getByText(/^concordat join cj1_/).textContent();
     expect(await invitation.getByRole("button", { name: /^Copy/ }).count()).toBe(1);
     await invitation.getByRole("button", { name: /^Copy: concordat join cj1_/ }).waitFor();
@@ -227,44 +229,44 @@ describe.runIf(hasChromium)("the page", () => {
     await members.getByRole("row", { name: new RegExp(`^${c.origin}`) }).waitFor({ state: "detached" });
   });
 
-  it("reports a stopped daemon, keeps the last status, and continues when it is back", async () => {
+  it("reports a stopped daemon, keeps the last status, and recovers when the daemon restarts", async () => {
     await b?.stop();
-    await said("The daemon does not answer");
+    await said("The daemon is not responding");
     await said("concordat server");
     expect(await page.title()).toBe(`No connection: ${b?.origin}`);
     expect(await page.getByRole("row", { name: a?.origin ?? "" }).count()).toBeGreaterThan(0);
     expect(await barriersOnAnyScreen(page)).toEqual([]);
     await b?.start();
-    await page.getByText("The daemon does not answer").waitFor({ state: "detached" });
+    await page.getByText("The daemon is not responding").waitFor({ state: "detached" });
     await page.getByRole("heading", { level: 1, name: `In sync with ${a?.origin}` }).waitFor();
   });
 
   it("shows a running refresh, and cancels it", async () => {
     if (!a || !b) return;
     await a.stop();
-    // A partner that accepts the connection and never answers.
+    // Simulate a partner that accepts the connection but never responds.
     const silent = createServer().listen(a.port, "127.0.0.1");
     await once(silent, "listening");
     await page.getByRole("button", { name: `Refresh from ${a.origin}` }).click();
     await page.getByRole("dialog").getByRole("button", { name: "Refresh", exact: true }).click();
     await page.getByRole("progressbar", { name: `Refreshing from ${a.origin}` }).waitFor();
-    // What comes and goes is below everything else, so that it moves nothing.
+    // The task list comes last, so that it does not shift the layout when it appears.
     expect(await page.locator("main > :last-child").getByRole("progressbar").count()).toBe(1);
     await page.getByRole("button", { name: "Stop the refresh" }).click();
-    await said(/^Cancelled: nothing changed/);
+    await said(/^The refresh was cancelled/);
     await page.getByRole("button", { name: "Dismiss" }).click();
     await eventually(b.status.bind(b), ({ refresh }) => refresh === undefined);
     silent.close();
   });
 
-  it("reports when concordat ui has ended", async () => {
+  it("reports that concordat ui has stopped", async () => {
     expect(complaints.filter((text) => !/409|503|net::ERR/.test(text))).toEqual([]);
     await ui.stop();
-    await said("concordat ui has ended");
+    await said("concordat ui has stopped");
   });
 });
 
-/** Sends a request directly, which is faster than a command. */
+/** Sends a request directly to the admin socket, which is faster than running a command. */
 const write = async (node: TestNode, method: string, path: string, body: object): Promise<HttpAnswer> => {
   const headers = { "content-type": "application/json" };
   const answer = await fetchOnce({ socketPath: node.socketPath, method, path, headers, body: JSON.stringify(body) });

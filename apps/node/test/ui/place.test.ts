@@ -4,7 +4,7 @@ import { hasChromium, launchChromium } from "../testing/chromium.js";
 import { TestNode } from "../testing/node.js";
 import { startUi } from "../testing/ui.js";
 
-describe.runIf(hasChromium)("the place of the page", () => {
+describe.runIf(hasChromium)("the URL of the web UI", () => {
   let node: TestNode;
   let browser: Browser;
 
@@ -19,7 +19,7 @@ describe.runIf(hasChromium)("the place of the page", () => {
     await node.destroy();
   });
 
-  it("stays after a new start, whose link lets open tabs and bookmarks go on", async () => {
+  it("keeps the same URL after a restart, so that open tabs and bookmarks work once the new link is opened", async () => {
     const uuid = await node.put({ kind: "order", number: 10_207 });
     const first = await startUi(node, "--no-open");
     const context = await browser.newContext();
@@ -32,7 +32,7 @@ describe.runIf(hasChromium)("the place of the page", () => {
     await expect.poll(() => tab.title()).toBe("10207 · order");
     const bookmark = tab.url();
     await first.stop();
-    await tab.getByText("concordat ui has ended").waitFor();
+    await tab.getByText("concordat ui has stopped").waitFor();
 
     const second = await startUi(node, "--no-open");
     expect([second.port, second.path]).toEqual([first.port, first.path]);
@@ -44,14 +44,14 @@ describe.runIf(hasChromium)("the place of the page", () => {
     await opened.goto(second.url);
     for (const one of [tab, other]) {
       await one.getByRole("button", { name: "Edit" }).waitFor();
-      await one.getByText(/no longer valid|has ended/).waitFor({ state: "detached" });
+      await one.getByText(/no longer valid|has stopped/).waitFor({ state: "detached" });
       await expect.poll(() => one.title()).toBe("10207 · order");
       expect(one.url()).toContain(`#/entry/${uuid}`);
     }
     expect(await second.stop()).toBe(0);
   });
 
-  it("is the same for a second command beside the first, which gives another link", async () => {
+  it("gives a second concordat ui command a new link to the same URL", async () => {
     const first = await startUi(node, "--no-open");
     const second = await startUi(node, "--no-open");
     expect([second.port, second.path]).toEqual([first.port, first.path]);

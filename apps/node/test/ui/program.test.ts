@@ -14,7 +14,7 @@ const kinds = defineKinds({
   order: { product: { reference: "product", required: true }, placedAt: { type: "date", ordered: true } },
 });
 
-describe.runIf(hasChromium)("the page of a program", () => {
+describe.runIf(hasChromium)("the web UI for an embedded replica", () => {
   let folder = "";
   let browser: Browser;
 
@@ -33,11 +33,11 @@ describe.runIf(hasChromium)("the page of a program", () => {
     page.setDefaultTimeout(60_000);
     onTestFinished(() => page.close());
     await page.goto(url);
-    await page.getByRole("navigation", { name: "Kinds of entries" }).waitFor();
+    await page.getByRole("navigation", { name: "Entry kinds" }).waitFor();
     return page;
   };
 
-  it("concordat ui FOLDER opens the data of a program that does not run, by the program's own rules", async () => {
+  it("concordat ui FOLDER opens the database of a stopped application, using its stored schema", async () => {
     const data = join(folder, "data");
     const replica = await openReplica({ storage: lmdbStorage(data), kinds });
     const tea = await replica.kinds.product.create({ sku: "T1", price: 480 });
@@ -56,7 +56,7 @@ describe.runIf(hasChromium)("the page of a program", () => {
     await page.getByRole("link", { name: "price" }).click();
     await page.getByRole("row").nth(1).getByText("C1").waitFor();
     await page.getByRole("row", { name: "T1" }).getByRole("link").first().click();
-    await page.getByRole("region", { name: "Referred to by" }).getByRole("link").waitFor();
+    await page.getByRole("region", { name: "Referenced by" }).getByRole("link").waitFor();
     await page.getByRole("button", { name: "Edit" }).click();
     await page.getByRole("textbox", { name: "price" }).fill("500");
     await page.getByText(`await replica.modify("${tea}", { "price": 500 })`).waitFor();
@@ -70,13 +70,13 @@ describe.runIf(hasChromium)("the page of a program", () => {
     await again.close();
   });
 
-  it("concordat ui leaves a folder without a database as it is", async () => {
+  it("concordat ui does not modify a folder that has no database", async () => {
     const { exitCode, stderr } = await runCommand(["ui", ".", "--no-open"], { cwd: folder });
     expect([exitCode, stderr]).toEqual([1, expect.stringContaining("there is no database in .")]);
     expect(await readdir(folder)).toEqual(["data"]);
   });
 
-  it("inspect shows the data of a program that runs, live, by a link that works once, until the replica closes", async () => {
+  it("inspect serves a running application's live data through a one-time link until the replica closes", async () => {
     const replica = await openReplica({ storage: memoryStorage(), attributes: { title: { ordered: true } } });
     const { url } = await inspect(replica);
     expect(url).toMatch(/^http:\/\/127\.0\.0\.1:\d+\//);
@@ -93,10 +93,10 @@ describe.runIf(hasChromium)("the page of a program", () => {
     await page.getByRole("heading", { name: "written on the page" }).waitFor();
     expect(await replica.count({ title: "written on the page" })).toBe(1);
     await replica.close();
-    await page.getByText("The page of this program has ended").waitFor();
+    await page.getByText(/^The web UI for .* has stopped/).waitFor();
   });
 
-  it("has no button that writes where it may only read, and refuses what is sent anyway", async () => {
+  it("hides the editing buttons in read-only mode, and rejects writes that are sent anyway", async () => {
     const replica = await openReplica({ storage: memoryStorage() });
     const uuid = await replica.create({ title: "to read" });
     const { url, close } = await inspect(replica, { readOnly: true });

@@ -3,7 +3,7 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { hasChromium, launchChromium } from "../testing/chromium.js";
 
-/** A page that is too busy to draw: no frame comes, and no timer ends, until `catchUp()`. */
+/** A script that simulates a busy page. No animation frames or timers fire until `catchUp()` is called. */
 const FALL_BEHIND = `{
   const { requestAnimationFrame: frame, setTimeout: timer } = window;
   let catchUp;
@@ -16,7 +16,7 @@ const FALL_BEHIND = `{
   };
 }`;
 
-describe.runIf(hasChromium)("somebody who types faster than the page follows", () => {
+describe.runIf(hasChromium)("typing faster than the web UI renders", () => {
   const attributes = { maker: { reference: true }, tags: { merge: "set" }, price: { index: true } } as const;
   let browser: Browser;
   let page: Page;
@@ -48,7 +48,7 @@ describe.runIf(hasChromium)("somebody who types faster than the page follows", (
     await shop.close();
   });
 
-  /** Presses the keys before the page has drawn anything, or got any answer. */
+  /** Presses the keys before the page can render anything or receive any response. */
   const hurry = async (...keys: readonly string[]): Promise<void> => {
     let answer = (): void => {};
     const isTyped = new Promise<void>((resolve) => {
@@ -62,7 +62,7 @@ describe.runIf(hasChromium)("somebody who types faster than the page follows", (
   };
 
   const cell = (row: string, name: string) =>
-    page.getByRole("row", { name: `Tick ${row}` }).locator(`[data-name="${name}"]`);
+    page.getByRole("row", { name: `Select ${row}` }).locator(`[data-name="${name}"]`);
 
   const stored = async (uuid: Uuid | undefined) => (await shop.get(uuid as Uuid))?.attributes;
 
@@ -71,26 +71,26 @@ describe.runIf(hasChromium)("somebody who types faster than the page follows", (
     await page.getByRole("button", { name: "Edit" }).click();
   };
 
-  it("jumps to an entry, also after a first attempt", async () => {
+  it("finds an entry with Ctrl+K immediately after a cancelled search", async () => {
     await hurry("Control+K", ..."bo", "Escape", "Control+K", ..."keemun", "Enter");
     await page.getByRole("heading", { level: 1, name: "Keemun" }).waitFor();
   });
 
-  it("writes cell after cell, and the same cell twice", async () => {
+  it("saves rapid edits to several cells, including two edits to the same cell", async () => {
     await cell("Assam", "price").focus();
     await hurry("Enter", ..."12", "Enter", ..."34", "Enter", "ArrowUp", ..."56", "Enter");
     await expect.poll(() => Promise.all([assam, keemun].map(stored))).toMatchObject([{ price: 56 }, { price: 34 }]);
     await page.locator(".editor").waitFor({ state: "detached" });
   });
 
-  it("undoes the cell that was written last, and then the one before", async () => {
+  it("undoes each cell edit when Ctrl+Z follows it immediately", async () => {
     await cell("Assam", "price").focus();
     await hurry(..."12", "Enter", "Control+Z", "ArrowUp", "ArrowDown", ..."34", "Enter", "Control+Z");
     await page.getByText("Undone: Changed price of Keemun").waitFor();
     expect(await Promise.all([assam, keemun].map(stored))).toMatchObject([{ price: 1 }, { price: 2 }]);
   });
 
-  it("changes a cell again before the list was read anew", async () => {
+  it("edits a cell again before the list has reloaded", async () => {
     await page.route("**/api/v1/entries?kind=*", () => {});
     await cell("Keemun", "price").focus();
     for (const price of [3, 4]) {
@@ -100,7 +100,7 @@ describe.runIf(hasChromium)("somebody who types faster than the page follows", (
     }
   });
 
-  it("keeps the first letter in a cell of any type", async () => {
+  it("keeps the first typed character in a cell of any type", async () => {
     await cell("Assam", "tags").focus();
     await hurry(..."malty", "Enter", "Enter");
     await page.getByText("Changed tags of Assam").waitFor();
@@ -112,18 +112,18 @@ describe.runIf(hasChromium)("somebody who types faster than the page follows", (
     await expect.poll(() => stored(assam)).toMatchObject({ maker: ada });
   });
 
-  it("goes on with the words of a search, which a condition leaves alone", async () => {
+  it("keeps search text that is typed while a search runs or a filter is added", async () => {
     const words = page.getByRole("combobox", { name: "Search" });
     await words.focus();
     await hurry(..."as", "Enter", ..."sam");
     await page.getByRole("rowheader", { name: "Keemun" }).waitFor({ state: "detached" });
     await cell("Assam", "price").click();
-    await page.getByRole("button", { name: "Only these" }).click();
+    await page.getByRole("button", { name: "Filter by this value" }).click();
     await page.waitForURL(/filter=/);
     expect(await words.inputValue()).toBe("assam");
   });
 
-  it("goes on in a form that is being saved", async () => {
+  it("keeps input that is typed while a form is being saved", async () => {
     await editAssam();
     await page.getByRole("textbox", { name: "price" }).focus();
     await hurry("Control+A", "7", "Enter", ...".5");
@@ -132,7 +132,7 @@ describe.runIf(hasChromium)("somebody who types faster than the page follows", (
     await expect.poll(() => stored(assam)).toMatchObject({ price: 7.5 });
   });
 
-  it("goes on in the form of an entry that is being created", async () => {
+  it("keeps input that is typed while an entry is being created", async () => {
     await page.getByRole("link", { name: "New entry" }).click();
     await page.getByRole("textbox", { name: "price" }).focus();
     await hurry("7", "Enter", ...".5");
@@ -141,14 +141,14 @@ describe.runIf(hasChromium)("somebody who types faster than the page follows", (
     expect(await shop.count({ price: 7 })).toBe(0);
   });
 
-  it("answers a question as soon as it is asked", async () => {
-    await page.getByLabel("Tick Assam").check();
+  it("accepts keys in a confirmation dialog as soon as it opens", async () => {
+    await page.getByLabel("Select Assam").check();
     await page.getByRole("button", { name: "Delete" }).focus();
     await hurry("Enter", "Tab", "Enter");
     await page.getByText("Deleted Assam").waitFor();
   });
 
-  it("settles one decision with each key", async () => {
+  it("resolves one conflict per key press", async () => {
     const branch = await openReplica({ storage: memoryStorage(), attributes });
     onTestFinished(() => branch.close());
     const connection = connect(shop, branch);

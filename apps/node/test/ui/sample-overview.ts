@@ -53,7 +53,7 @@ const DECISION: readonly ShownWay[] = [
   },
 ];
 
-/** A node with many problems and one long name: five partners are unreachable. Always the same. */
+/** A fixed overview of a node with five unreachable partners and one partner with a long name. */
 export const SAMPLE_OVERVIEW: Overview = {
   at: AT,
   commandSuffix: " -c /etc/concordat/server.toml",

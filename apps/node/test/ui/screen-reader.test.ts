@@ -4,8 +4,8 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { hasChromium, launchChromium } from "../testing/chromium.js";
 
 /**
- * Notes what a screen reader is given to announce: the new text of each live region that was there before, and is
- * neither busy nor switched off. An alert may also come with its text.
+ * A script that records what a screen reader would announce: the new text of each existing live region that is neither
+ * busy nor turned off. An alert is also announced when it first appears.
  */
 const LISTEN = `{
   window.announced = [];
@@ -23,7 +23,7 @@ const LISTEN = `{
   new MutationObserver(look).observe(document, { subtree: true, childList: true, characterData: true, attributes: true });
 }`;
 
-describe.runIf(hasChromium)("what the page gives a screen reader", () => {
+describe.runIf(hasChromium)("screen reader support", () => {
   let browser: Browser;
   let page: Page;
   let shop: Replica;
@@ -55,7 +55,7 @@ describe.runIf(hasChromium)("what the page gives a screen reader", () => {
 
   const announced = () => page.evaluate<readonly string[]>("announced");
 
-  /** The role, name and state of what has the focus, from the browser's accessibility tree. */
+  /** Returns the role, name and state of the focused element, from the browser's accessibility tree. */
   const focused = async (): Promise<string> => {
     const tools = await page.context().newCDPSession(page);
     const { nodes } = await tools.send("Accessibility.getFullAXTree");
@@ -66,15 +66,15 @@ describe.runIf(hasChromium)("what the page gives a screen reader", () => {
     return `${node?.role?.value} ${node?.name?.value}${problem}`;
   };
 
-  it("names columns and rows by what they show, and has one stop of Tab in the table", async () => {
+  it("gives columns and rows accessible names, and makes the table a single tab stop", async () => {
     for (const name of ["name", "maker", "price"])
       await page.getByRole("columnheader", { name, exact: true }).waitFor();
     await page.getByRole("rowheader", { name: "Assam", exact: true }).getByRole("link").focus();
     await page.keyboard.press("Tab");
-    expect(await focused()).toBe("DisclosureTriangle Take these entries along");
+    expect(await focused()).toBe("DisclosureTriangle Export");
   });
 
-  it("announces own writes, undos, mistakes and what a search has found, and not the writes of others", async () => {
+  it("announces the user's writes, undos, errors and search results, but not other people's writes", async () => {
     await shop.create({ kind: "tea", name: "Yunnan" });
     await page.getByText("3 entries.").waitFor();
     await page.getByRole("gridcell", { name: "1", exact: true }).first().focus();
@@ -87,17 +87,17 @@ describe.runIf(hasChromium)("what the page gives a screen reader", () => {
     await page.keyboard.type("keemun\n");
     await expect
       .poll(async () => (await announced()).slice(1, 3))
-      .toEqual(["Undone: Changed price of Assam.", "write a number such as 12 or 1.5"]);
+      .toEqual(["Undone: Changed price of Assam.", "Enter a number such as 12 or 1.5."]);
     await expect.poll(async () => (await announced()).at(-1)).toMatch(/^1 entry/);
   });
 
-  it("keeps the focus on something with a name while parts of the page are replaced", async () => {
+  it("keeps focus on a labelled element when parts of the page are replaced", async () => {
     await page.getByRole("link", { name: "Assam" }).press("Enter");
     await expect.poll(focused).toBe("heading Assam");
     await page.getByRole("button", { name: "Edit" }).press("Enter");
     expect(await focused()).toBe("heading Assam");
     await page.getByRole("combobox", { name: "maker" }).fill("nobody");
-    expect(await focused()).toBe("combobox maker, invalid: choose one of the entries that are found");
+    expect(await focused()).toBe("combobox maker, invalid: Choose an entry from the search results.");
     await page.getByRole("button", { name: "Cancel" }).press("Enter");
     expect(await focused()).toBe("heading Assam");
     await page.getByRole("button", { name: "Delete" }).press("Enter");

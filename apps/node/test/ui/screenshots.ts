@@ -25,8 +25,8 @@ afterAll(async () => {
   await Promise.all(nodes.map((node) => node.destroy()));
 });
 
-/** Starts nodes that are all partners. The first has the content, and the others are refreshed from it. */
-const startTopology = async (count: number, attributes = ""): Promise<TestNode[]> => {
+/** Starts a full mesh of nodes. The first node has the data, and the others are refreshed from it. */
+const startCluster = async (count: number, attributes = ""): Promise<TestNode[]> => {
   const created = await Promise.all(Array.from({ length: count }, () => TestNode.create()));
   for (const node of created) await node.editConfig((text) => `${text}\n${attributes}`);
   nodes.push(...created);
@@ -55,13 +55,16 @@ const openPage = async (node: TestNode, colorScheme: "light" | "dark"): Promise<
 const take = async (page: Page, name: string, isLong = true): Promise<void> => {
   const path = join(PICTURES, name);
   await page.screenshot({ path, fullPage: isLong && (await page.getByRole("dialog").count()) === 0 });
-  // A page has few colours, so a palette reduces the picture to a third of its size.
+  // The page has few colours, so a palette reduces the file to a third of its size.
   const { error } = spawnSync("pngquant", ["--force", "--strip", "--quality=80-98", "--output", path, path]);
-  if (error) throw new Error("pngquant makes the pictures small: apt-get install pngquant", { cause: error });
+  if (error)
+    throw new Error("pngquant is required to compress screenshots. Install it with: apt-get install pngquant", {
+      cause: error,
+    });
 };
 
-it("takes pictures of a healthy node, a node with problems, and a question", async () => {
-  const [a, b, c] = (await startTopology(3)) as [TestNode, TestNode, TestNode];
+it("takes screenshots of a healthy node, a node with problems, and a confirmation dialog", async () => {
+  const [a, b, c] = (await startCluster(3)) as [TestNode, TestNode, TestNode];
   const page = await openPage(b, "light");
   const lines = Array.from({ length: ENTRIES }, (_, index) =>
     JSON.stringify({ attributes: { title: `entry ${index}` } }),
@@ -121,7 +124,7 @@ ordered = true
 const GOODS = ["Assam", "Darjeeling", "Earl Grey", "Espresso", "Gunpowder", "Jasmine", "Lapsang", "Matcha", "Oolong"];
 const PEOPLE = ["Ada", "Blaise", "Carl", "Daphne", "Emmy", "Fritz", "Grace", "Hedy", "Ida", "Joan", "Kurt", "Lise"];
 
-/** The entries of a small shop. Returns the uuids of its orders, the newest first. */
+/** Creates the entries of a small shop. Returns the UUIDs of its orders, newest first. */
 const openShop = async (node: TestNode): Promise<readonly string[]> => {
   const putAll = (all: readonly object[]): Promise<string[]> => Promise.all(all.map((one) => node.put(one)));
   const products = await putAll(
@@ -142,8 +145,8 @@ const openShop = async (node: TestNode): Promise<readonly string[]> => {
   );
 };
 
-it("takes pictures of a table that has just changed, and of an entry with a conflict", async () => {
-  const [a, b] = (await startTopology(2, SHOP)) as [TestNode, TestNode];
+it("takes screenshots of a recently changed table and of an entry with a conflict", async () => {
+  const [a, b] = (await startCluster(2, SHOP)) as [TestNode, TestNode];
   const orders = await openShop(a);
   await converge(a, b);
   const page = await openPage(a, "light");
@@ -167,7 +170,7 @@ it("takes pictures of a table that has just changed, and of an entry with a conf
   await a.resume(b);
   await page.emulateMedia({ colorScheme: "dark" });
   await page.getByRole("row", { name: "2237" }).getByRole("rowheader").getByRole("link").click();
-  await page.getByRole("article", { name: "overwrite conflict of state" }).waitFor();
+  await page.getByRole("article", { name: "overwrite conflict on state" }).waitFor();
   await page
     .getByRole("link", { name: "Joan" })
     .or(page.getByRole("link", { name: "Blaise" }))

@@ -6,7 +6,7 @@ import { hasChromium, launchChromium } from "../testing/chromium.js";
 const ODD_NAMES = ["Whisk (bamboo)", "Meyer & Co", "Pont le Duc", 'Tea "Dragon"', "Cup ne 3"];
 const LATE = "f0000000-0000-4000-8000-000000000000" as Uuid;
 
-describe.runIf(hasChromium)("the search of the page", () => {
+describe.runIf(hasChromium)("search in the web UI", () => {
   let browser: Browser;
   let replica: Replica;
   let anna = "";
@@ -38,7 +38,7 @@ describe.runIf(hasChromium)("the search of the page", () => {
     page.setDefaultTimeout(15_000);
     onTestFinished(() => page.close());
     await page.goto((await inspect(replica)).url);
-    await page.getByRole("navigation", { name: "Kinds of entries" }).waitFor();
+    await page.getByRole("navigation", { name: "Entry kinds" }).waitFor();
     await page.evaluate(`location.hash = "/data${query}"`);
     await page.getByRole("row").nth(1).waitFor();
     return page;
@@ -54,7 +54,7 @@ describe.runIf(hasChromium)("the search of the page", () => {
     await page.getByRole("row").nth(1).getByText(text).waitFor();
   };
 
-  it("finds what one reads: numbers, capitals, names like filters, and attributes that are not on the screen", async () => {
+  it("finds formatted numbers, text in any case, names that look like filters, and attributes that are not displayed", async () => {
     const page = await open("?kind=order");
     for (const number of ["10207", "10,207"]) {
       await find(page, number);
@@ -67,32 +67,32 @@ describe.runIf(hasChromium)("the search of the page", () => {
     }
   });
 
-  it("finds entries by the name of what they refer to", async () => {
+  it("finds entries by the name of an entry that they refer to", async () => {
     const page = await open("?kind=order");
     await find(page, "asa dubois");
     await page.getByRole("link", { name: "customer is Åsa Dubois" }).click();
     await isAlone(page, "10207");
-    await page.getByRole("list", { name: "Only entries where" }).getByText("customer is Åsa Dubois").waitFor();
+    await page.getByRole("list", { name: "Active filters" }).getByText("customer is Åsa Dubois").waitFor();
   });
 
-  it("keeps words and conditions in the address, and removes each by itself", async () => {
+  it("keeps the search text and filters in the URL, and removes each one separately", async () => {
     const page = await open("?kind=order");
     await find(page, "number lt 10206");
     await expect.poll(() => page.getByRole("row").count()).toBe(7);
     await page.locator('td[data-label="state"]', { hasText: "paid" }).first().click();
-    await page.getByRole("button", { name: "Only these" }).click();
+    await page.getByRole("button", { name: "Filter by this value" }).click();
     await expect.poll(() => page.getByRole("row").count()).toBe(3);
-    await page.getByRole("button", { name: "Only some number" }).click();
+    await page.getByRole("button", { name: "Filter by number" }).click();
     await page.getByRole("textbox", { name: "is" }).fill("10,203");
     await page.keyboard.press("Enter");
     await isAlone(page, "10203");
-    await page.getByRole("link", { name: "Remove: number is 10203" }).click();
+    await page.getByRole("link", { name: "Remove filter: number is 10203" }).click();
     await expect.poll(() => page.getByRole("row").count()).toBe(3);
     await find(page, "10203");
     await isAlone(page, "10203");
     await page.reload();
     await isAlone(page, "10203");
-    await page.getByRole("link", { name: "Remove: state is paid" }).click();
+    await page.getByRole("link", { name: "Remove filter: state is paid" }).click();
     await isAlone(page, "10203");
     await find(page, "");
     await expect.poll(() => page.getByRole("row").count()).toBe(7);
@@ -100,7 +100,7 @@ describe.runIf(hasChromium)("the search of the page", () => {
     await expect.poll(() => page.getByRole("row").count()).toBe(51);
   });
 
-  it("jumps to any entry by Ctrl-K", async () => {
+  it("jumps to any entry with Ctrl+K", async () => {
     const page = await open("?kind=thing");
     await page.keyboard.press("Control+K");
     await page.keyboard.type("dubois");
@@ -110,7 +110,7 @@ describe.runIf(hasChromium)("the search of the page", () => {
     expect(new URL(page.url()).hash).toBe(`#/entry/${anna}`);
   });
 
-  it("jumps to the entry that is called so, however many others have these digits in them", async () => {
+  it("jumps to the exact name match, even if many other entries contain the same digits", async () => {
     const uuid = await replica.create({ kind: "order", number: 102 }, { uuid: LATE.replace(/.$/, "7") as Uuid });
     onTestFinished(() => replica.delete(uuid));
     const page = await open("?kind=thing");

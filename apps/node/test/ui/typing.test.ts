@@ -3,7 +3,7 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { hasChromium, launchChromium } from "../testing/chromium.js";
 
-describe.runIf(hasChromium)("what is typed on the page", () => {
+describe.runIf(hasChromium)("unsaved input in the web UI", () => {
   let browser: Browser;
 
   beforeAll(async () => {
@@ -20,7 +20,7 @@ describe.runIf(hasChromium)("what is typed on the page", () => {
       await replica.close();
     });
     await page.goto((await inspect(replica)).url);
-    await page.getByRole("navigation", { name: "Kinds of entries" }).waitFor();
+    await page.getByRole("navigation", { name: "Entry kinds" }).waitFor();
     await page.evaluate(`location.hash = "/entry/${uuid}"`);
     await page.getByRole("button", { name: "Edit" }).click();
     return page;
@@ -28,7 +28,7 @@ describe.runIf(hasChromium)("what is typed on the page", () => {
 
   const field = (page: Page, name: string) => page.getByLabel(name, { exact: true });
 
-  it("stays after a click elsewhere, a deletion by somebody else and the end of the session, until Cancel", async () => {
+  it("keeps unsaved input after navigation, a concurrent deletion and session expiry, until it is cancelled", async () => {
     const replica = await openReplica({ storage: memoryStorage() });
     const uuid = await replica.create({ kind: "product", name: "Tea", description: "short" });
     const page = await openEntry(replica, uuid);
@@ -50,7 +50,7 @@ describe.runIf(hasChromium)("what is typed on the page", () => {
     await page.goBack();
     await isThere();
     await replica.delete(uuid);
-    await page.getByRole("heading", { name: "No entry" }).waitFor();
+    await page.getByRole("heading", { name: "Entry not found" }).waitFor();
     await isThere();
     await page.context().clearCookies();
     await page.getByText("This link is no longer valid").waitFor();
@@ -59,7 +59,7 @@ describe.runIf(hasChromium)("what is typed on the page", () => {
     await field(page, "description").waitFor({ state: "detached" });
   });
 
-  it("outlives a sleep of the machine, with its session", async () => {
+  it("keeps unsaved input and the session while the machine sleeps", async () => {
     const { now } = Date;
     let sleptMs = 0;
     vi.spyOn(Date, "now").mockImplementation(() => now() + sleptMs);
@@ -76,7 +76,7 @@ describe.runIf(hasChromium)("what is typed on the page", () => {
     expect((await replica.get(uuid))?.attributes.name).toBe("Green tea");
   });
 
-  it("merges with what others write into the same set", async () => {
+  it("merges an edit to a set with other people's additions", async () => {
     const replica = await openReplica({ storage: memoryStorage(), attributes: { tags: { merge: "set" } } });
     const uuid = await replica.create({ kind: "product", name: "Teapot", tags: ["new"] });
     const page = await openEntry(replica, uuid);
@@ -88,14 +88,14 @@ describe.runIf(hasChromium)("what is typed on the page", () => {
     expect([...(tags as Iterable<string>)].toSorted()).toEqual(["heavy", "iron", "new"]);
   });
 
-  it("is a time in the reader's own time zone, and a number where others have numbers", async () => {
+  it("parses times in the user's time zone, and numbers where other entries have numbers", async () => {
     const replica = await openReplica({ storage: memoryStorage() });
     const uuid = await replica.create({ kind: "order", placedAt: "2026-10-21T09:37:00.000Z" });
     await replica.create({ kind: "order", price: 7.5 });
     const page = await openEntry(replica, uuid, "America/New_York");
     expect(await field(page, "placedAt").inputValue()).toBe("2026-10-21 05:37:00");
     await field(page, "placedAt").fill("2026-12-31");
-    await page.getByLabel("Another attribute").fill("price");
+    await page.getByLabel("Add an attribute").fill("price");
     await page.keyboard.press("Enter");
     await field(page, "price").fill("9.90");
     await page.getByRole("button", { name: "Save" }).click();

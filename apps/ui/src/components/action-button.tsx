@@ -4,26 +4,26 @@ import { CanAct } from "./can-act.js";
 import { CommandLine } from "./command-line.js";
 import { Dialog } from "./dialog.js";
 
-/** A text, or a command to copy. */
+/** One line of an action's result: plain text, or a command that the user can copy. */
 export type ResultLine = string | { readonly command: string };
 
 export interface ActionButtonProps {
   readonly label: string;
-  /** What the button acts on. Only screen readers get it; others see the table row. */
+  /** The object of the action. Only screen readers announce it, because sighted users can see the table row. */
   readonly about?: string;
   readonly title: string;
   readonly command?: string;
   readonly isDisabled?: boolean;
   /** The text of the button that confirms the action. */
   readonly action: string;
-  /** Performs the action and resolves with the lines to show as its result. Without any line the dialog closes. */
+  /** Performs the action and resolves with the result lines to display. If there are no lines, the dialog closes. */
   readonly run: () => Promise<readonly ResultLine[]>;
   readonly onOpen?: () => void;
   readonly onDone: () => void;
   readonly children: ComponentChildren;
 }
 
-/** Asks for confirmation, shows the equivalent command, and reports the result. */
+/** Renders a button that asks for confirmation, shows the equivalent command, and reports the result. */
 export const ActionButton = (props: ActionButtonProps) => {
   const { label, about, title, command, isDisabled = false, action, run, onOpen, onDone, children } = props;
   const canAct = useContext(CanAct);
@@ -44,14 +44,14 @@ export const ActionButton = (props: ActionButtonProps) => {
       setTold(lines);
       if (lines.length === 0) setOpen(false);
     } catch (error) {
-      // The question comes back, with what was typed into it.
+      // Show the confirmation prompt again, with the user's input preserved.
       setTold(undefined);
       setFailure(`Failed: ${error instanceof Error ? error.message : String(error)}`);
     }
     onDone();
   };
   if (!canAct) return null;
-  // A command that is to be typed next stands alone.
+  // If the result contains a command to run next, hide the equivalent command so that the two are not confused.
   const hasCommand = told?.some((line) => typeof line !== "string") === true;
   return (
     <>

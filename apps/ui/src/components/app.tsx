@@ -17,7 +17,7 @@ import { NodePage } from "./node-page.js";
 export const App = ({ daemon }: { readonly daemon: Daemon }) => {
   const [view, askAgain] = useView(daemon);
   const refresh = useRefresh(daemon, askAgain);
-  // Here, what was done can still be undone after a look at the node.
+  // This state is kept at the root, so that the user can still undo an edit after visiting the Node page.
   const acts = useActs(httpData, databaseFeed);
   const decisions = useDecisions(httpData, databaseFeed);
   const { overview, connection } = view;
@@ -59,7 +59,7 @@ export const App = ({ daemon }: { readonly daemon: Daemon }) => {
   );
 };
 
-/** Tabs are called after what they show. */
+/** Returns the title of the browser tab for the current view. */
 const titleOf = ({ connection, overview }: View, route: Route, shown: string | undefined): string => {
   const name = overview?.replicaName ?? overview?.status.origin ?? "Concordat";
   if (connection.kind === "opening") return "Concordat";

@@ -1,4 +1,4 @@
 import { createContext } from "preact";
 
-/** Whether the page may change something. One that was opened to read only has no buttons that would be refused. */
+/** Whether the user may make changes. A read-only web UI hides the buttons that the server would reject. */
 export const CanAct = createContext(true);

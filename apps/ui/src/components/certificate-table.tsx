@@ -13,8 +13,8 @@ export const CertificateTable = ({ rows, ...actions }: CertificateTableProps) =>
   if (rows.length === 0) return null;
   const renew = rows.some(({ isSelf }) => isSelf) && <RenewButton {...actions} />;
   return (
-    <Section title="Certificates" note="Times are local." action={renew}>
-      <StackedTable columns={["Of", "Expiry", "Valid until", "Fingerprint (SHA-256)"]}>
+    <Section title="Certificates" note="Times are in your local time zone." action={renew}>
+      <StackedTable columns={["Node", "Expiry", "Valid until", "Fingerprint (SHA-256)"]}>
         {rows.map(({ key, owner, left, tone, validUntil, fingerprint }) => (
           <tr key={key}>
             <th scope="row">{owner}</th>

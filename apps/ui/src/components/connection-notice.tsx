@@ -2,7 +2,7 @@ import { sentence } from "../model/sentence.js";
 import type { Connection } from "../model/view.js";
 import { CommandLine } from "./command-line.js";
 
-/** Warns when the page shows old data. Empty while the connection works. */
+/** Warns that the web UI is showing stale data. Renders an empty element while the connection works. */
 export const ConnectionNotice = ({
   connection,
   suffix,
@@ -10,35 +10,35 @@ export const ConnectionNotice = ({
 }: {
   readonly connection: Connection;
   readonly suffix: string;
-  /** Without a node. */
+  /** The replica's name, if the web UI is served for an embedded replica instead of a node. */
   readonly replicaName: string | undefined;
 }) => (
   <div role="alert" class="connection">
     {connection.kind === "daemon-gone" && (
       <section class="notice trouble">
-        <h2>The daemon does not answer</h2>
+        <h2>The daemon is not responding</h2>
         <p>
-          {sentence(connection.message)} Below is the last status, from before <time>{clock(connection.sinceMs)}</time>.
-          The page continues when the daemon is back.
+          {sentence(connection.message)} The status below was last updated before{" "}
+          <time>{clock(connection.sinceMs)}</time>. This page will resume updating when the daemon is running again.
         </p>
         <CommandLine command={`concordat server${suffix}`} />
       </section>
     )}
     {connection.kind === "page-gone" && replicaName !== undefined && (
       <section class="notice trouble">
-        <h2>The page of {replicaName} has ended</h2>
+        <h2>The web UI for {replicaName} has stopped</h2>
         <p>
-          It has had no server since <time>{clock(connection.sinceMs)}</time>: what served it was stopped. Open the link
-          that the next one prints.
+          The server for this page has not responded since <time>{clock(connection.sinceMs)}</time>. Start the server
+          again, and open the new link that it prints.
         </p>
       </section>
     )}
     {connection.kind === "page-gone" && replicaName === undefined && (
       <section class="notice trouble">
-        <h2>concordat ui has ended</h2>
+        <h2>concordat ui has stopped</h2>
         <p>
-          This page has had no server since <time>{clock(connection.sinceMs)}</time>. The node itself may still run.
-          Start the command again, and open the new link that it prints.
+          The server for this page has not responded since <time>{clock(connection.sinceMs)}</time>. The node itself may
+          still be running. Run the command again, and open the new link that it prints.
         </p>
         <CommandLine command={`concordat ui${suffix}`} />
       </section>
@@ -46,7 +46,10 @@ export const ConnectionNotice = ({
     {connection.kind === "shut-out" && (
       <section class="notice">
         <h2>This link is no longer valid</h2>
-        <p>A link works once, and its session ends 15 minutes after the page was closed. Get a new link:</p>
+        <p>
+          Each link works only once, and its session expires 15 minutes after you close the page. To get a new link,
+          run:
+        </p>
         <CommandLine command={`concordat ui${suffix}`} />
       </section>
     )}

@@ -5,16 +5,16 @@ import { CommandLine } from "./command-line.js";
 export interface DialogChoice {
   readonly action: string;
   readonly command: string;
-  /** The action deletes data. */
+  /** Whether the action deletes data. */
   readonly isDangerous?: boolean;
   readonly onAction: () => void;
 }
 
 export interface DialogProps {
   readonly title: string;
-  /** Does the same as the action. */
+  /** The command that is equivalent to the action. */
   readonly command: string | undefined;
-  /** The text of the button; undefined when nothing is left to do. */
+  /** The label of the action button. If it is undefined, the dialog only has a Close button. */
   readonly action?: string | undefined;
   readonly isDangerous?: boolean;
   readonly onAction: () => void;
@@ -23,7 +23,7 @@ export interface DialogProps {
   readonly children: ComponentChildren;
 }
 
-/** Asks for confirmation. Escape and the first button cancel. */
+/** Renders a confirmation dialog. Escape or the first button cancels it. */
 export const Dialog = (props: DialogProps) => {
   const { title, command, action, isDangerous, onAction, alternative, onClose, children } = props;
   const element = useRef<HTMLDialogElement>(null);
@@ -37,7 +37,7 @@ export const Dialog = (props: DialogProps) => {
       if (focused instanceof HTMLElement) focused.focus();
     };
   }, []);
-  // The button of the action had the focus, and has gone with it.
+  // Restore focus when the action button, which had it, is removed.
   useEffect(() => {
     if (document.activeElement === document.body)
       element.current?.querySelector<HTMLElement>(".buttons button")?.focus();
@@ -55,7 +55,7 @@ export const Dialog = (props: DialogProps) => {
       {children}
       {command !== undefined && (
         <>
-          <p class="twin">On the command line:</p>
+          <p class="twin">Equivalent command:</p>
           <CommandLine command={command} />
         </>
       )}

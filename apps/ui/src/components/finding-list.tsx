@@ -8,10 +8,10 @@ export interface FindingListProps {
   readonly findings: readonly ShownFinding[];
 }
 
-/** The list shows this many findings, so that the partners below stay visible. */
+/** The number of findings shown before the rest are collapsed, so that the partner table stays visible. */
 const SHOWN_MAX = 4;
 
-/** What `concordat doctor` reports, the worst finding first. Only the first one is expanded. */
+/** Lists the problems that `concordat doctor` reports, most severe first. Only the first is expanded. */
 export const FindingList = ({ findings }: FindingListProps) => {
   if (findings.length === 0) return null;
   const notices = findings.map((finding, index) => (

@@ -12,7 +12,7 @@ export interface InvitationTableProps {
   readonly invitations: readonly InvitationJson[];
 }
 
-/** The tokens of this node that have not expired. */
+/** Lists the unexpired invitation tokens that this node has issued. */
 export const InvitationTable = ({ daemon, suffix, onDone, invitations }: InvitationTableProps) => (
   <StackedTable columns={["Token", "Valid until", "Used by"]} hasActions>
     {invitations.map(({ id, expiresAt, readOnly, requiresApproval, usedBy }) => (
@@ -23,7 +23,7 @@ export const InvitationTable = ({ daemon, suffix, onDone, invitations }: Invitat
           {requiresApproval && <span class="under">requires approval</span>}
         </th>
         <td data-label="Valid until">{formatTime(expiresAt)}</td>
-        <td data-label="Used by">{usedBy ?? "no node yet"}</td>
+        <td data-label="Used by">{usedBy ?? "not used yet"}</td>
         <td class="actions wide">
           <ActionButton
             label="Revoke"
@@ -37,7 +37,7 @@ export const InvitationTable = ({ daemon, suffix, onDone, invitations }: Invitat
             }}
             onDone={onDone}
           >
-            <p>No node can join with it any more. A node that has used it stays a member.</p>
+            <p>The token can no longer be used to join. A node that has already joined with it remains a member.</p>
           </ActionButton>
         </td>
       </tr>

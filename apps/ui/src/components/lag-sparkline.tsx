@@ -3,12 +3,12 @@ import uPlot from "uplot";
 import type { LagHistory } from "../model/lag-history.js";
 
 const SIZE = { width: 120, height: 28 } as const;
-/** The plot always covers this time, so that a short history does not fill the whole width. */
+/** The time span of the x-axis. It is fixed so that a short history does not fill the whole width. */
 const WINDOW_MS = 5 * 60_000;
-/** The plot's height covers at least this lag, so that small changes do not look like a problem. */
+/** The minimum range of the y-axis, so that small fluctuations do not look like a problem. */
 const SCALE_MIN_MS = 2_000;
 
-/** A small plot of the lag. The table shows the figures; screen readers get them from `label`. */
+/** Renders a sparkline of the replication lag. Screen readers announce `label` instead. */
 export const LagSparkline = ({ history, label }: { readonly history: LagHistory; readonly label: string }) => {
   const place = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | undefined>(undefined);

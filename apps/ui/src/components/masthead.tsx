@@ -12,13 +12,13 @@ export interface MastheadProps {
   readonly decisions: Decisions;
 }
 
-/** What the page belongs to, and its parts, of which a program without a node has two. */
+/** Renders the page header with the node's name and the navigation. An embedded replica has no Node page. */
 export const Masthead = ({ api, overview: { status, replicaName }, view, decisions }: MastheadProps) => (
   <header class="masthead">
     <span class="brand">Concordat</span>
-    <span class="origin">{replicaName ?? status.origin ?? "a node without replication"}</span>
+    <span class="origin">{replicaName ?? status.origin ?? "standalone node"}</span>
     <JumpDialog api={api} />
-    <nav aria-label="Parts of the page">
+    <nav aria-label="Main navigation">
       {replicaName === undefined && (
         <a href={addressOf({ view: "node" })} aria-current={view === "node" ? "page" : undefined}>
           Node

@@ -17,9 +17,9 @@ interface MemberActions {
 
 export interface MemberTableProps extends MemberActions {
   readonly rows: readonly MemberRow[];
-  /** Names of the nodes that wait for approval. */
+  /** The names of the nodes that are waiting for approval. */
   readonly waiting: readonly string[];
-  /** Names of the members that made themselves administrators because none was left. */
+  /** The names of the members that promoted themselves to administrator because no administrator was left. */
   readonly recoveries: readonly string[];
   readonly invitations: readonly InvitationJson[];
 }
@@ -28,12 +28,12 @@ export const MemberTable = ({ rows, waiting, recoveries, invitations, ...actions
   <Section title="Members" action={<InviteButton {...actions} />}>
     {waiting.map((name) => (
       <p key={name}>
-        {name} waits for approval. <ChangeButton act="approve" name={name} {...actions} />
+        {name} is waiting for approval. <ChangeButton act="approve" name={name} {...actions} />
       </p>
     ))}
     {recoveries.map((name) => (
       <p key={name}>
-        {name} made itself an administrator, since none was left.{" "}
+        {name} promoted itself to administrator because no administrator was left.{" "}
         <ChangeButton act="approve" words={RECOVERY_WORDS} name={name} {...actions} />
       </p>
     ))}
@@ -75,14 +75,14 @@ const InviteButton = ({ daemon, suffix, onDone }: MemberActions) => (
     label="Invite…"
     title="Invite another node?"
     command={TWINS.invite(suffix)}
-    action="Make a token"
+    action="Create token"
     run={async () => {
       const { token, expiresAt } = await daemon.invite();
-      return [`On the new machine, before ${expiresAt}, run:`, { command: TWINS.join(token)("") }];
+      return [`Run this command on the new machine before ${expiresAt}:`, { command: TWINS.join(token)("") }];
     }}
     onDone={onDone}
   >
-    <p>With this token, one node can join within an hour. Keep it as secret as a password.</p>
+    <p>The token lets one node join the cluster within the next hour. Treat it like a password.</p>
   </ActionButton>
 );
 
@@ -93,15 +93,15 @@ interface Words {
 
 const RECOVERY_WORDS: Words = {
   label: "Approve",
-  text: "This node then trusts its decisions about members. Approve it only if you know who did this, and why.",
+  text: "This node will trust the new administrator's membership changes. Approve only if you know who promoted it and why.",
 };
 
 const WORDS: Readonly<Record<MemberAct, Words>> = {
-  approve: { label: "Approve", text: "The node becomes a member, and receives the content of this topology." },
-  promote: { label: "Promote", text: "The node can then invite and remove others." },
+  approve: { label: "Approve", text: "The node will become a member of the cluster and receive its data." },
+  promote: { label: "Promote", text: "The node will be able to invite and remove members." },
   remove: {
     label: "Remove",
-    text: "No member accepts the node any more. It keeps its content, and can join again with a new token.",
+    text: "Other members will no longer accept connections from the node. It keeps its data, and can rejoin with a new token.",
   },
 };
 

@@ -25,7 +25,7 @@ export interface NodePageProps {
   readonly view: View;
   readonly overview: Overview;
   readonly refresh: RefreshControl;
-  /** Asks the node for its new state after an action. */
+  /** Reloads the node's state after an action. */
   readonly onDone: () => void;
 }
 

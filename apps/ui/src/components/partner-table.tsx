@@ -26,13 +26,14 @@ export const PartnerTable = ({ rows, lags, ...actions }: PartnerTableProps) => (
     {rows.length === 0 ? (
       <div class="empty">
         <p>
-          This node has no partners. Create a token with which another node can join, or let this node join another one.
+          This node has no replication partners. Create an invitation token for another node, or join an existing
+          cluster.
         </p>
         <CommandLine command={`concordat invite${actions.suffix}`} />
       </div>
     ) : (
       <StackedTable
-        columns={["Partner", "State", "Lag", "Last five minutes", "It lacks", "Last exchange", "Received"]}
+        columns={["Partner", "State", "Lag", "Last five minutes", "Partner's lag", "Last exchange", "Received"]}
         hasActions
       >
         {rows.map((row) => (
@@ -66,7 +67,7 @@ const Row = ({ row, lag, daemon, suffix, refresh, onDone }: RowProps) => {
       <td data-label="Last five minutes">
         {lag && row.lag !== undefined && <LagSparkline history={lag} label={lagLabel(row.lag, lag)} />}
       </td>
-      <td class="figure" data-label="It lacks">
+      <td class="figure" data-label="Partner's lag">
         {row.behind ?? NOT_APPLICABLE}
       </td>
       <Lines label="Last exchange" lines={row.exchanged} />
@@ -102,5 +103,5 @@ const NOT_APPLICABLE = "—";
 
 const lagLabel = (now: string, history: LagHistory): string => {
   const highestMs = highestLagMs(history);
-  return highestMs === undefined ? "lag: not known" : `lag: now ${now}, highest ${formatDuration(highestMs)}`;
+  return highestMs === undefined ? "lag: unknown" : `lag: now ${now}, highest ${formatDuration(highestMs)}`;
 };

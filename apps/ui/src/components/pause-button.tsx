@@ -31,6 +31,7 @@ export const PauseButton = ({ daemon, origin, isPaused, suffix, onDone }: PauseB
   );
 };
 
-const PAUSE = "The two nodes exchange no changes until you resume, even after a restart.";
+const PAUSE =
+  "The two nodes will stop exchanging changes until you resume replication. The pause persists across restarts.";
 
-const RESUME = "The two nodes exchange the changes that they made during the pause.";
+const RESUME = "The two nodes will exchange the changes that were made while replication was paused.";

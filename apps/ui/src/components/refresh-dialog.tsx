@@ -10,7 +10,7 @@ export interface RefreshDialogProps {
   readonly suffix: string;
 }
 
-/** Asks before a refresh, and again when the user must decide about data that only this node has. */
+/** Asks for confirmation before a refresh, and asks again if the refresh would affect data that only this node has. */
 export const RefreshDialog = ({ refresh, suffix }: RefreshDialogProps) => {
   const { run } = refresh;
   if (run?.kind === "asked") {
@@ -24,8 +24,8 @@ export const RefreshDialog = ({ refresh, suffix }: RefreshDialogProps) => {
         onClose={refresh.dismiss}
       >
         <p>
-          This node receives the content of <b>{run.origin}</b>, and keeps its own changes. It continues to serve reads
-          and writes. If entries would be lost, you are asked before anything changes.
+          This node will copy all data from <b>{run.origin}</b>, and keep its own changes. It continues to serve reads
+          and writes during the refresh. If any entries would be lost, you will be asked before anything changes.
         </p>
       </Dialog>
     );
@@ -41,13 +41,13 @@ export const RefreshDialog = ({ refresh, suffix }: RefreshDialogProps) => {
     <Dialog
       key="would-discard"
       title={`${formatEntries(run.entries)} only on this node`}
-      {...choice("Keep them and merge both", "keep-local-changes", false)}
+      {...choice("Keep them and merge", "keep-local-changes", false)}
       alternative={choice("Discard them and refresh", "discard-local-changes", true)}
       onClose={refresh.dismiss}
     >
       <p>
-        <b>{run.origin}</b> has another database, or cannot accept them. Nothing has changed so far. Discarded entries
-        are kept in a file beside this node's database.
+        <b>{run.origin}</b> has a different database, or cannot accept these entries. Nothing has been changed yet. If
+        you discard the entries, they are saved to a file next to this node's database.
       </p>
       <Sample {...run} />
     </Dialog>
@@ -55,12 +55,12 @@ export const RefreshDialog = ({ refresh, suffix }: RefreshDialogProps) => {
     <Dialog
       key="would-undelete"
       title={`${formatEntries(run.entries)} deleted only on this node`}
-      {...choice("Delete there, too", "keep-deletions", true)}
-      alternative={choice("Bring them back here", "undo-deletions", false)}
+      {...choice("Delete on the partner too", "keep-deletions", true)}
+      alternative={choice("Restore on this node", "undo-deletions", false)}
       onClose={refresh.dismiss}
     >
       <p>
-        <b>{run.origin}</b> still has entries that were deleted on this node. Nothing has changed so far.
+        <b>{run.origin}</b> still has entries that were deleted on this node. Nothing has been changed yet.
       </p>
       <Sample {...run} />
     </Dialog>

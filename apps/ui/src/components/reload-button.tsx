@@ -29,8 +29,8 @@ export const ReloadButton = ({ daemon, suffix, onDone }: ReloadButtonProps) => {
       onDone={onDone}
     >
       <p>
-        The daemon reads server.toml again, and applies every change that needs no restart. A file with errors changes
-        nothing.
+        The daemon will reread server.toml and apply every change that does not require a restart. If the file has
+        errors, nothing is applied.
       </p>
       {preview && <pre class="preview">{preview.join("\n")}</pre>}
     </ActionButton>
@@ -43,10 +43,11 @@ const previewLines = (answer: ReloadAnswer): readonly string[] => {
 };
 
 const outcomeLines = (answer: ReloadAnswer): readonly string[] => {
-  if (answer.kind === "invalid") return ["Nothing changed, the file has errors:", ...answer.issues];
+  if (answer.kind === "invalid")
+    return ["The configuration was not reloaded, because the file has errors:", ...answer.issues];
   const { changed, restartNeeded } = answer;
   return [
     changed.length === 0 ? "Reloaded: nothing changed." : `Reloaded: ${changed.join(", ")} changed.`,
-    ...(restartNeeded.length === 0 ? [] : [`A restart is needed for ${restartNeeded.join(", ")}.`]),
+    ...(restartNeeded.length === 0 ? [] : [`Restart the node to apply the changes to ${restartNeeded.join(", ")}.`]),
   ];
 };

@@ -2,7 +2,7 @@ import type { ShownStep, ShownWay } from "@concordat/cli";
 import { sentence, withStop } from "../model/sentence.js";
 import { CommandLine } from "./command-line.js";
 
-/** The ways to solve a problem, each with its steps in order. */
+/** Lists the alternative ways to fix a problem, each as a sequence of steps. */
 export const RemedySteps = ({ ways }: { readonly ways: readonly ShownWay[] }) => {
   const [first, ...others] = ways;
   const words = first?.when === undefined && first?.steps.length === 1 ? first.steps[0]?.words : undefined;

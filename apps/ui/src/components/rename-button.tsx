@@ -7,7 +7,7 @@ export interface RenameButtonProps {
   readonly daemon: Daemon;
   readonly suffix: string;
   readonly onDone: () => void;
-  /** The member's present name. */
+  /** The member's current name. */
   readonly name: string;
 }
 
@@ -28,7 +28,9 @@ export const RenameButton = ({ daemon, suffix, onDone, name }: RenameButtonProps
       onOpen={() => setOrigin(name)}
       onDone={onDone}
     >
-      <p>All members then reach the node at its new origin, which already has to lead to it.</p>
+      <p>
+        All members will connect to the node at its new origin. Make sure that the address already reaches the node.
+      </p>
       <label>
         New origin
         <input type="text" value={origin} onInput={({ currentTarget }) => setOrigin(currentTarget.value)} />

@@ -19,8 +19,8 @@ export const RenewButton = ({ daemon, suffix, onDone }: RenewButtonProps) => (
     onDone={onDone}
   >
     <p>
-      The node creates a new key and certificate, announces the certificate to its partners, and uses it once they
-      accept it. Replication continues meanwhile.
+      The node will generate a new key and certificate, send the certificate to its partners, and switch to it once they
+      have accepted it. Replication continues during the renewal.
     </p>
   </ActionButton>
 );

@@ -21,19 +21,19 @@ export interface RuleTableProps extends RuleActions {
 }
 
 export const RuleTable = ({ rules, names, ...actions }: RuleTableProps) => (
-  <Section title="Rules" note="for attributes, on all nodes" action={<SetButton {...actions} />}>
+  <Section title="Rules" note="Attribute rules that apply on all nodes" action={<SetButton {...actions} />}>
     {rules.length === 0 ? (
-      <p class="empty">Nobody has stated any.</p>
+      <p class="empty">No rules are defined.</p>
     ) : (
-      <StackedTable columns={["Attribute", "Rules", "Stated"]} hasActions>
+      <StackedTable columns={["Attribute", "Rules", "Declared"]} hasActions>
         {rules.map(({ name, rules: own, statedAt, server, isOverruled }) => (
           <tr key={name}>
             <th scope="row">{name}</th>
             <td class="wide" data-label="Rules">
               {own.join(", ") || "none"}
-              {isOverruled && <span class="under">server.toml of this node says otherwise</span>}
+              {isOverruled && <span class="under">overridden by this node's server.toml</span>}
             </td>
-            <td class="wide" data-label="Stated">
+            <td class="wide" data-label="Declared">
               {statedAt.slice(0, 10)}
               <span class="under">{names.get(server) ?? server}</span>
             </td>
@@ -47,22 +47,25 @@ export const RuleTable = ({ rules, names, ...actions }: RuleTableProps) => (
 
 const UnsetButton = ({ name, daemon, suffix, onDone }: RuleActions & { readonly name: string }) => (
   <ActionButton
-    label="Take back"
-    about={`the rules of ${name}`}
-    title={`Take back the rules of ${name}?`}
+    label="Remove"
+    about={`the rules for ${name}`}
+    title={`Remove the rules for ${name}?`}
     command={TWINS.unsetRules(name)(suffix)}
-    action="Take back"
+    action="Remove"
     run={async () => {
       await daemon.changeRules({ name }, false);
       return [];
     }}
     onDone={onDone}
   >
-    <p>All nodes then accept any value, until a program declares other rules.</p>
+    <p>All nodes will accept any value for this attribute, until an application declares new rules.</p>
   </ActionButton>
 );
 
-/** Counts the entries that break the rules before they can be set. */
+/**
+ * Renders the button and dialog for setting an attribute's rules. The dialog first counts the entries that violate
+ * them.
+ */
 const SetButton = ({ daemon, suffix, onDone }: RuleActions) => {
   const [isOpen, setOpen] = useState(false);
   const [name, setName] = useState("");
@@ -121,6 +124,6 @@ const SetButton = ({ daemon, suffix, onDone }: RuleActions) => {
 };
 
 const breaksText = (count: number): string => {
-  if (count === 0) return "No entry breaks them.";
-  return `${count === 1 ? "1 entry breaks" : `${count} entries break`} them: they stay, and are listed as conflicts.`;
+  if (count === 0) return "No entries violate these rules.";
+  return `${count === 1 ? "1 entry violates" : `${count} entries violate`} these rules. Such entries are kept and listed as conflicts.`;
 };

@@ -3,20 +3,20 @@ import { ruvMatrix } from "../model/ruv-matrix.js";
 import { Section } from "./section.js";
 import { ToneMark } from "./tone-mark.js";
 
-/** The version vectors side by side: which replica has which changes of each server. */
+/** Renders the version vectors side by side, to show which replica has which changes from each server. */
 export const RuvTable = ({ status }: { readonly status: NodeStatus }) => {
   const { columns, rows } = ruvMatrix(status);
   return (
     <Section
       title="Version vectors"
-      note="The changes of each server that this node has and that partners have acknowledged. Times are local."
+      note="The changes from each server that this node has and that its partners have acknowledged. Times are in your local time zone."
     >
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: arrow keys scroll it on a narrow screen */}
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the table must be focusable to scroll by keyboard */}
       <section class="scroll" tabIndex={0} aria-label="Table of version vectors">
         <table>
           <thead>
             <tr>
-              <th scope="col">Changes of</th>
+              <th scope="col">Changes from</th>
               <th scope="col">Newest</th>
               {columns.map((column) => (
                 <th scope="col" key={column}>

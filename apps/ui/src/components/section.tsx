@@ -4,12 +4,12 @@ export interface SectionProps {
   readonly title: string;
   readonly note?: string;
   readonly action?: ComponentChildren;
-  /** Stays in view at the lower edge of the window. */
+  /** Pins the section to the bottom of the window. */
   readonly isAfloat?: boolean;
   readonly children: ComponentChildren;
 }
 
-/** A part of the page to which screen readers can jump. */
+/** Renders a titled section, which screen readers can navigate to as a landmark. */
 export const Section = ({ title, note, action, isAfloat, children }: SectionProps) => {
   const id = `section-${title.toLowerCase().replaceAll(" ", "-")}`;
   return (

@@ -2,13 +2,13 @@ import type { ComponentChildren } from "preact";
 
 export interface StackedTableProps {
   readonly columns: readonly string[];
-  /** One more column, with buttons. */
+  /** Adds a column for action buttons. */
   readonly hasActions?: boolean;
-  /** The rows. */
+  /** The table rows. */
   readonly children: ComponentChildren;
 }
 
-/** A table whose rows become cards on a narrow screen: cells name their column in `data-label`. */
+/** Renders a table whose rows become cards on narrow screens. Each cell names its column in `data-label`. */
 export const StackedTable = ({ columns, hasActions = false, children }: StackedTableProps) => (
   <div class="scroll">
     <table class="stacked">

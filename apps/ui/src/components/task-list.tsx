@@ -11,7 +11,7 @@ export interface TaskListProps {
   readonly status: NodeStatus;
 }
 
-/** At the lower edge of the window, so that it moves nothing when it comes and goes. */
+/** Lists the running tasks. The list is pinned to the bottom of the window so that it never shifts the layout. */
 export const TaskList = ({ refresh, status }: TaskListProps) => {
   const { run } = refresh;
   const tasks = runningTasks(status, run);
@@ -28,7 +28,8 @@ export const TaskList = ({ refresh, status }: TaskListProps) => {
               <button type="button" onClick={refresh.cancel}>
                 Stop the refresh
               </button>{" "}
-              Closing this page also stops it. Then nothing has changed, and the next refresh continues from there.
+              Closing this page also stops the refresh. The data is left unchanged, and the next refresh resumes where
+              this one stopped.
             </p>
           )}
         </div>

@@ -1,14 +1,17 @@
 import type { ComponentChildren } from "preact";
 import type { Tone } from "../model/tone.js";
 
-/** An icon whose shape and colour show the tone. The text beside it says the same. */
+/**
+ * Renders an icon whose shape and colour indicate the severity. It is decorative, because the adjacent text says the
+ * same.
+ */
 export const ToneMark = ({ tone }: { readonly tone: Tone }) => (
   <svg class={`mark ${tone}`} viewBox="0 0 16 16" aria-hidden="true">
     <path d={SHAPES[tone]} />
   </svg>
 );
 
-/** A state in words, with its mark. */
+/** Renders a status text with its severity icon. */
 export const ToneText = ({ tone, children }: { readonly tone: Tone; readonly children: ComponentChildren }) => (
   <span class={`state ${tone}`}>
     <ToneMark tone={tone} />

@@ -2,7 +2,7 @@ import type { NodeStatus } from "@concordat/daemon";
 import { BOX, layoutTopology, type TopologyLink, type TopologyNode } from "../model/topology.js";
 import { Section } from "./section.js";
 
-/** A picture of this node and its partners. The table of partners has the same information as text. */
+/** Draws this node and its partners as a graph. The partner table has the same information as text. */
 export const TopologyGraph = ({ status }: { readonly status: NodeStatus }) => {
   const { width, height, nodes, links, summary } = layoutTopology(status);
   return (

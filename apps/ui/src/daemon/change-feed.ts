@@ -1,11 +1,11 @@
 import type { EntryChange } from "../model/data/entry-change.js";
 
-/** `uuid` is undefined if anything may have changed. `own` is the change, if this page has just made it. */
+/** A change listener. `uuid` is undefined if any entry may have changed. `own` is set if this page made the change. */
 export type OnChange = (uuid: string | undefined, own?: EntryChange) => void;
 
 /**
- * Follows the changes of the database while anybody listens and the page is visible. A browser keeps few connections to
- * one server, and hidden pages would use them up.
+ * Subscribes to the database's change feed while there are listeners and the page is visible. Browsers limit the number
+ * of connections per server, and hidden tabs would otherwise exhaust that limit.
  */
 export class ChangeFeed {
   readonly #listeners = new Set<OnChange>();
@@ -15,7 +15,7 @@ export class ChangeFeed {
     document.addEventListener("visibilitychange", () => this.#follow());
   }
 
-  /** Returns a function that ends it. */
+  /** Adds a listener, and returns a function that removes it. */
   listen(onChange: OnChange): () => void {
     this.#listeners.add(onChange);
     this.#follow();
@@ -40,22 +40,22 @@ export class ChangeFeed {
   #open(): void {
     const source = new EventSource("api/v1/changes");
     this.#source = source;
-    // What changed before the stream began is not in it.
+    // The stream does not include changes made before it opened, so listeners must reload.
     source.addEventListener("open", () => this.tell(undefined));
     source.addEventListener("reset", () => this.tell(undefined));
     for (const kind of ["put", "delete"] as const)
       source.addEventListener(kind, ({ data }: MessageEvent<string>) => this.tell(UUID.exec(data)?.[1]));
-    // A browser does not try again after an error answer, such as from a node that restarts.
+    // Browsers do not reconnect after an error response, which happens for example while the node restarts.
     source.addEventListener("error", () => {
       if (source.readyState === EventSource.CLOSED) setTimeout(() => this.#follow(), RETRY_MS);
     });
   }
 }
 
-/** The page follows its database once. */
+/** The single change feed that all components share. */
 export const databaseFeed = new ChangeFeed();
 
 const RETRY_MS = 2_000;
 
-/** The first member of the data, which may be long. */
+/** Extracts the UUID from the start of an event, to avoid parsing data that may be large. */
 const UUID = /^\{"uuid":"([^"]{36})"/;

@@ -1,10 +1,10 @@
-/** A request that failed, or got no answer. */
+/** The error thrown when a request fails or gets no response. */
 export class DaemonProblem extends Error {
   override readonly name = "DaemonProblem";
 
   constructor(
     message: string,
-    /** The HTTP status; undefined without an answer. */
+    /** The HTTP status, or `undefined` if there was no response. */
     readonly status: number | undefined,
     readonly remedy: string | undefined,
   ) {
@@ -12,13 +12,16 @@ export class DaemonProblem extends Error {
   }
 }
 
-/** Reads the problem+json of an answer. Without one, the message names the status. */
+/**
+ * Converts a problem+json response into an error. If the body has no problem details, the message gives the HTTP
+ * status.
+ */
 export const problemOf = async (response: Response): Promise<DaemonProblem> => {
   const body: unknown = await response.json().catch(() => ({}));
   const { title, detail, remedy } = Object(body) as Record<string, unknown>;
   const message = [title, detail].filter((part) => typeof part === "string").join(": ");
   return new DaemonProblem(
-    message === "" ? `answered with status ${response.status}` : message,
+    message === "" ? `The server responded with status ${response.status}.` : message,
     response.status,
     typeof remedy === "string" ? remedy : undefined,
   );

@@ -6,7 +6,10 @@ import { answer, json, post } from "./request.js";
 
 export type MemberAct = "approve" | "promote" | "remove";
 
-/** The requests that the page sends to the node. Each throws a `DaemonProblem`, or the abort reason of its signal. */
+/**
+ * The requests that the web UI sends to the node. Each method rejects with a `DaemonProblem`, or with the abort reason
+ * of its signal.
+ */
 export interface Daemon {
   overview(signal: AbortSignal): Promise<Overview>;
   settle(id: string, body: object): Promise<void>;
@@ -18,9 +21,9 @@ export interface Daemon {
   revokeInvitation(id: string): Promise<void>;
   changeMember(act: MemberAct, name: string): Promise<void>;
   renameMember(name: string, origin: string): Promise<void>;
-  /** Without `isDry`, also sets them. */
+  /** Checks the rules against the existing entries, and applies them unless `isDry` is true. */
   changeRules(request: RuleRequest, isDry: boolean): Promise<RuleAnswer>;
-  /** Calls `onLine` for each line of the answer. An aborted refresh changes nothing. */
+  /** Runs a refresh and calls `onLine` for each line of the response. An aborted refresh changes nothing. */
   refresh(request: RefreshRequest, onLine: (line: RefreshLine) => void, signal: AbortSignal): Promise<void>;
 }
 
@@ -54,7 +57,7 @@ export const httpDaemon: Daemon = {
   },
 };
 
-/** Exchanges the token of the link for a session. @returns whether the token was valid. */
+/** Exchanges the one-time token from the link for a session. Returns whether the token was valid. */
 export const exchangeToken = async (token: string): Promise<boolean> => {
   const response = await fetch("session", { method: "POST", body: token });
   return response.ok;

@@ -1,7 +1,10 @@
 import type { ConflictPageJson, EntryJson, KindPageJson, SchemaJson } from "@concordat/http-api/json";
 import { answer, json, post } from "./request.js";
 
-/** An entry with the version that a write has to name, so that it replaces nothing that was not shown. */
+/**
+ * An entry with its version (ETag). A write sends the version so that it cannot overwrite changes that the user has not
+ * seen.
+ */
 export interface ReadEntry {
   readonly entry: EntryJson;
   readonly version: string;
@@ -11,7 +14,7 @@ export interface ListQuery {
   readonly kind?: string | undefined;
   readonly search?: string | undefined;
   readonly filter?: string | undefined;
-  /** An ordered attribute, with a minus for the greatest first. */
+  /** The name of an ordered attribute. A leading minus sign sorts in descending order. */
   readonly sort?: string | undefined;
   readonly cursor?: string | undefined;
   readonly limit: number;
@@ -23,18 +26,18 @@ export interface EntryPage {
   readonly searched?: number;
 }
 
-/** Each throws a `DaemonProblem`, or the abort reason of its signal. */
+/** The client for the data API. Each method rejects with a `DaemonProblem`, or with the abort reason of its signal. */
 export interface DataApi {
   schema(signal: AbortSignal): Promise<SchemaJson>;
   kinds(cursor: string | undefined, signal: AbortSignal): Promise<KindPageJson>;
   list(query: ListQuery, signal: AbortSignal): Promise<EntryPage>;
-  /** Those that are there, of at most 200. */
+  /** Fetches up to 200 entries by UUID. Entries that do not exist are omitted. */
   entries(uuids: readonly string[], signal: AbortSignal): Promise<EntryPage>;
   entry(uuid: string, signal?: AbortSignal): Promise<ReadEntry>;
-  /** At most 1,000. */
+  /** Fetches the first 1,000 conflicts. */
   conflicts(signal: AbortSignal): Promise<ConflictPageJson>;
   conflictsOf(uuid: string, signal: AbortSignal): Promise<ConflictPageJson>;
-  /** All or nothing. */
+  /** Applies the operations atomically. */
   transact(operations: readonly object[]): Promise<void>;
 }
 
@@ -51,7 +54,7 @@ export const httpData: DataApi = {
   },
 };
 
-/** The address of the entries that are found, as a file. */
+/** Returns the URL for downloading the matching entries as a file. */
 export const fileAddress = (
   format: "csv" | "ndjson",
   { uuids, ...found }: Pick<ListQuery, "search" | "filter"> & { readonly uuids?: readonly string[] },
@@ -61,7 +64,7 @@ export const fileAddress = (
     ? `api/table${queryOf({ ...found, uuids: uuids?.join(), decimal })}`
     : `api/v1/export${queryOf(found)}`;
 
-/** Spreadsheets of countries that write 1,5 take 1.5 for a date. */
+/** The decimal separator for CSV exports. In locales that write 1,5, spreadsheets would read 1.5 as a date. */
 export const DECIMAL = (1.5).toLocaleString().includes(",") ? "comma" : undefined;
 
 const pathOf = (uuid: string): string => `api/v1/entries/${encodeURIComponent(uuid)}`;

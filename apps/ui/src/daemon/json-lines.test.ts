@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { jsonLines } from "./json-lines.js";
 
-it("reads lines that are split at any byte", async () => {
+it("parses JSON lines regardless of where the stream is split into chunks", async () => {
   const bytes = new TextEncoder().encode('{"a":"ä"}\n{"b":2}\n\n{"c":3}');
   for (let size = 1; size <= bytes.length; size += 1) {
     const body = new ReadableStream<Uint8Array>({

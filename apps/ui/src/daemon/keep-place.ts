@@ -1,19 +1,19 @@
-/** What a list may need to be read again. */
+/** How long to keep trying to restore the scroll position while a list is loading. */
 const RESTORED_WITHIN_MS = 30_000;
-/** After this time in its place, the page has its content. */
+/** The content is considered loaded once the scroll position has been stable for this long. */
 const SETTLED_MS = 500;
-/** What people do to move the page themselves. */
+/** The events that indicate that the user is scrolling, which cancels the restoration. */
 const OWN_MOVES = ["wheel", "touchstart", "pointerdown", "keydown"] as const;
 
-/** The page, and a list that scrolls by itself. */
+/** Returns the scrollable elements: the document, and any list that has its own scrollbar. */
 const scrolled = (): readonly Element[] => [
   document.documentElement,
   ...document.querySelectorAll("[data-keeps-place]"),
 ];
 
 /**
- * Back and Forward return to where one was on the page, also if its content comes only then. A browser itself tries it
- * once, while the page is still short. A new place begins at its top.
+ * Restores the scroll position on Back and Forward, even if the content loads later. Browsers try only once, while the
+ * page is still too short. A newly visited page starts at the top.
  */
 export const keepPlace = (): void => {
   const places = new Map<string, readonly number[]>();
@@ -58,7 +58,7 @@ export const keepPlace = (): void => {
   });
 };
 
-/** Names this place in the history of the browser, which has one address maybe several times. */
+/** Returns a unique ID for the current history entry, because the same URL can occur several times in the history. */
 const visitOf = (): string => {
   const { visit = crypto.randomUUID() } = Object(history.state) as { readonly visit?: string };
   history.replaceState({ visit }, "");

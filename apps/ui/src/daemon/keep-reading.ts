@@ -1,28 +1,35 @@
 import type { ChangeFeed, OnChange } from "./change-feed.js";
 
 export interface ReadingOptions {
-  /** The shortest pause between two readings. */
+  /** The minimum delay between two reads. */
   readonly leastMs: number;
-  /** A pause is so many times as long as the reading before it took; 2 by default. */
+  /** The delay after a read, as a multiple of the time that the read took. The default is 2. */
   readonly pauses?: number | undefined;
-  /** Hears of each change, and says whether it calls for another reading; by default, each does. */
+  /**
+   * Is called for each change, and returns whether the data must be read again. By default, every change triggers a
+   * read.
+   */
   readonly isAffected?: (...change: Parameters<OnChange>) => boolean;
 }
 
-/** Runs `read` now, and again after changes, until the returned function is called. That also aborts its signal. */
+/**
+ * Runs `read` immediately and again after changes. Calling the returned function stops this and aborts the signal
+ * passed to `read`.
+ */
 export const keepReading = (
   feed: ChangeFeed,
   { leastMs, pauses = 2, isAffected = () => true }: ReadingOptions,
   read: (signal: AbortSignal) => Promise<void>,
 ): (() => void) => {
   const stopped = new AbortController();
-  let [isRunning, isWanted] = [false, true];
+  let isRunning = false;
+  let isWanted = true;
   const run = async (): Promise<void> => {
     isRunning = true;
     while (isWanted && !stopped.signal.aborted) {
       isWanted = false;
       const startedAt = performance.now();
-      // The page says that nobody answers, and the feed tells when somebody does again.
+      // Ignore errors. The connection notice reports outages, and the feed triggers another read when it reconnects.
       await read(stopped.signal).catch(() => undefined);
       const waitMs = Math.max(leastMs, pauses * (performance.now() - startedAt));
       await new Promise((resolve) => setTimeout(resolve, waitMs));

@@ -1,4 +1,7 @@
-/** Calls `ask` at once and then `intervalMs` after each call ended, until `signal` aborts. `wake` calls it earlier. */
+/**
+ * Calls `ask` immediately, and again `intervalMs` after each call finishes, until `signal` is aborted. `wake` skips the
+ * current delay.
+ */
 export const startPolling = (intervalMs: number, ask: () => Promise<void>, signal: AbortSignal): { wake(): void } => {
   let wake = (): void => {};
   const run = async (): Promise<void> => {

@@ -7,11 +7,14 @@ export const post = (body?: object): RequestInit => ({
 
 export const json = async <T>(path: string, init: RequestInit): Promise<T> => (await answer(path, init)).json();
 
-/** @throws DaemonProblem, or the abort reason of the signal */
+/**
+ * Sends a request and returns the successful response. Rejects with a `DaemonProblem`, or with the abort reason of the
+ * signal.
+ */
 export const answer = async (path: string, init: RequestInit): Promise<Response> => {
   const response = await fetch(path, init).catch((error: unknown) => {
     if (init.signal?.aborted && error === init.signal.reason) throw error;
-    throw new DaemonProblem("nobody answers", undefined, undefined);
+    throw new DaemonProblem("The server is not responding.", undefined, undefined);
   });
   if (response.ok) return response;
   throw await problemOf(response);

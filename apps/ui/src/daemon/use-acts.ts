@@ -1,31 +1,35 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { type DoneAct, type DoneActs, withAct } from "../model/data/done-acts.js";
 import { type EntryChange, reversed } from "../model/data/entry-change.js";
+import { withStop } from "../model/sentence.js";
 import type { ChangeFeed } from "./change-feed.js";
 import { DaemonProblem } from "./daemon-problem.js";
 import type { DataApi } from "./data-api.js";
 
-/** Writes and undos run one after the other, in the order in which somebody has asked for them. */
+/**
+ * The user's writes and their undo history. Writes and undos run one at a time, in the order in which they were
+ * requested.
+ */
 export interface Acts {
-  /** The last one that can be undone. */
+  /** The most recent action that can be undone. */
   readonly last: DoneAct | undefined;
-  /** What an undo had to say. */
+  /** A message that describes the result of the last undo. */
   readonly note: string | undefined;
   perform(write: () => Promise<DoneAct>): Promise<DoneAct>;
-  /** Resolves to what was undone, if anything. */
+  /** Undoes the last action. Resolves to that action, or to `undefined` if nothing was undone. */
   undo(): Promise<DoneAct | undefined>;
   dismiss(): void;
 }
 
-let turn: Promise<unknown> = Promise.resolve();
+let queue: Promise<unknown> = Promise.resolve();
 
-const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
-  const done = turn.then(work);
-  turn = done.catch(() => undefined);
+const enqueue = <T>(work: () => Promise<T>): Promise<T> => {
+  const done = queue.then(work);
+  queue = done.catch(() => undefined);
   return done;
 };
 
-/** What was done here. Forgets what others have written over. */
+/** Tracks the user's actions for undo. An action is dropped from the history once someone else overwrites it. */
 export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
   const [acts, setActs] = useState<DoneActs>([]);
   const [note, setNote] = useState<string | undefined>();
@@ -41,11 +45,11 @@ export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
     const uuids = last.changes.map(({ uuid }) => uuid);
     return feed.listen(async (changed, own) => {
       if (own || changed === undefined || !uuids.includes(changed)) return;
-      // The feed also tells of this page's own next write, maybe before its answer has come.
-      await turn;
-      const before = turn;
+      // Wait for pending writes, because the feed can report this page's next write before its response arrives.
+      await queue;
+      const before = queue;
       const read = await api.entries(uuids, new AbortController().signal).catch(() => undefined);
-      if (read === undefined || turn !== before || newest.current.at(-1) !== last) return;
+      if (read === undefined || queue !== before || newest.current.at(-1) !== last) return;
       if (!last.holds(new Map(read.entries.map((entry) => [entry.uuid, entry])))) forget(last);
     });
   }, [api, feed, last]);
@@ -70,8 +74,12 @@ export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
       return last;
     } catch (error) {
       const isChanged = error instanceof DaemonProblem && error.status === 412;
-      const reason = isChanged ? "somebody has written since" : error instanceof Error ? error.message : String(error);
-      setNote(`Not undone: ${reason}.`);
+      const reason = isChanged
+        ? "someone else has changed the data in the meantime"
+        : error instanceof Error
+          ? error.message
+          : String(error);
+      setNote(`Could not undo: ${withStop(reason)}`);
       if (isChanged) forget(last);
       return undefined;
     }
@@ -80,5 +88,5 @@ export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
     setNote(undefined);
     keep([]);
   };
-  return { last, note, perform: (write) => inTurn(() => perform(write)), undo: () => inTurn(undo), dismiss };
+  return { last, note, perform: (write) => enqueue(() => perform(write)), undo: () => enqueue(undo), dismiss };
 };

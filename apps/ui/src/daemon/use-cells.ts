@@ -10,25 +10,25 @@ import type { Acts } from "./use-acts.js";
 import { draftOf, useDraft } from "./use-draft.js";
 import type { EntryWriter } from "./write-entries.js";
 
-/** A cell that somebody writes into. */
+/** The unsaved state of a cell that is being edited. */
 export interface CellDraft {
   /** The entry as it was when the cell was opened. */
   readonly base: EntryJson;
   readonly field: Field;
   readonly isTyped?: boolean;
-  /** The entry as it is being saved. */
+  /** The new version of the entry, while the save request is in flight. */
   readonly saving?: EntryJson;
-  /** Why it is not saved. */
+  /** The reason why the value could not be saved. */
   readonly problem?: string | undefined;
 }
 
 export interface Cells {
   readonly draftOf: (entry: EntryJson, name: string) => CellDraft | undefined;
-  /** The cell that has the focus, by `keyOf`. */
+  /** The key of the cell that is open for editing, as returned by `keyOf`. */
   readonly open: string | undefined;
   readonly begin: (entry: EntryJson, name: string, rules: AttributeRulesJson | undefined) => void;
   readonly type: (entry: EntryJson, name: string, text: string) => void;
-  /** Writes what was typed, if that is a value, and keeps it otherwise. */
+  /** Closes the cell and saves its input. Invalid input is kept as a draft. */
   readonly leave: (entry: EntryJson, name: string) => void;
   readonly cancel: (entry: EntryJson, name: string) => void;
 }
@@ -39,15 +39,15 @@ type Drafts = ReadonlyMap<string, CellDraft>;
 
 const formOf = (list: string): string => `cells of ${list}`;
 
-/** The entries, as they were, into which somebody has typed what is not saved, and that `rows` lack. */
-export const typedBeside = (list: string, rows: readonly EntryJson[]): readonly EntryJson[] => {
+/** Returns the entries that have unsaved input but are no longer in `rows`, as they were when editing began. */
+export const rowsWithDrafts = (list: string, rows: readonly EntryJson[]): readonly EntryJson[] => {
   const typed = [...(draftOf<Drafts>(formOf(list))?.values() ?? [])].filter(({ saving }) => saving === undefined);
   const entries = new Map(typed.map(({ base }) => [base.uuid, base]));
   for (const { uuid } of rows) entries.delete(uuid);
   return [...entries.values()];
 };
 
-/** The cells of a list that somebody writes into. What was typed stays until it is saved or cancelled. */
+/** Manages the cells being edited in a list. Input is kept until it is saved or cancelled. */
 export const useCells = (
   list: string,
   rows: readonly EntryJson[],
@@ -81,14 +81,15 @@ export const useCells = (
       const isWritten = error instanceof DaemonProblem && error.status === 412;
       const latest = isWritten ? await api.entry(base.uuid).catch(() => undefined) : undefined;
       const theirs = latest && ownValue(latest.entry.attributes, name);
-      const shown = theirs === undefined ? "removed it" : `written ${shortened(shownValue(theirs).text, 80)}`;
+      const shown =
+        theirs === undefined ? "removed this value" : `changed this value to ${shortened(shownValue(theirs).text, 80)}`;
       const problem = latest
-        ? `Somebody has just ${shown}. Enter writes yours over it, Escape keeps theirs.`
+        ? `Someone else has just ${shown}. Press Enter to overwrite their change, or Escape to keep it.`
         : `Not saved: ${error instanceof Error ? error.message : String(error)}`;
       set(key, { base: latest?.entry ?? base, field: at(key)?.field ?? field, isTyped: true, problem });
     }
   };
-  /** What is being saved does not keep anybody from opening its cell again. */
+  /** Returns the draft to display. A cell can be reopened while its previous value is still being saved. */
   const draftAt = (key: string): CellDraft | undefined => {
     const draft = at(key);
     return opened?.key === key && (draft === undefined || draft.saving) ? opened.draft : draft;

@@ -2,7 +2,9 @@ import { useState } from "preact/hooks";
 
 type Choices = Readonly<Record<string, boolean>>;
 
-/** Which columns somebody has chosen to see or to hide. The browser keeps that for each kind. */
+/**
+ * Returns the columns that the user has shown or hidden, and a setter. The choices are kept per kind in local storage.
+ */
 export const useColumns = (kind: string | undefined): readonly [Choices, (name: string, isShown: boolean) => void] => {
   const place = `columns of ${kind ?? ""}`;
   const [choices, setChoices] = useState<Choices>(() => {

@@ -6,9 +6,9 @@ import { keepReading } from "./keep-reading.js";
 
 export interface Decisions {
   readonly all: readonly Decision[];
-  /** Whether there are more than the page reads. */
+  /** Whether there are more conflicts than were loaded. */
   readonly hasMore: boolean;
-  /** The entries that wait for one. */
+  /** The UUIDs of the entries that are involved in a conflict. */
   readonly uuids: ReadonlySet<string>;
 }
 
@@ -16,7 +16,7 @@ const NONE: Decisions = { all: [], hasMore: false, uuids: new Set() };
 
 const PACE = { leastMs: 500, pauses: 4 };
 
-/** What waits for a decision, read again after changes. */
+/** Loads the unresolved conflicts, and reloads them after changes. */
 export const useDecisions = (api: DataApi, feed: ChangeFeed): Decisions => {
   const [decisions, setDecisions] = useState(NONE);
   useEffect(

@@ -9,13 +9,13 @@ import { keepReading } from "./keep-reading.js";
 export type EntryReading =
   | { readonly kind: "reading" }
   | { readonly kind: "found"; readonly read: ReadEntry; readonly conflicts: readonly ConflictJson[] }
-  /** Deleted, or never there; there may be a conflict of its deletion. */
+  /** The entry was deleted or never existed. A deleted entry can still have a deletion conflict. */
   | { readonly kind: "missing"; readonly message: string; readonly conflicts: readonly ConflictJson[] }
   | { readonly kind: "failed"; readonly message: string };
 
 const RELOADED_EVERY_MS = 50;
 
-/** One entry with its conflicts, read again whenever it changes. */
+/** Loads an entry with its conflicts, and reloads it whenever it changes. */
 export const useEntry = (api: DataApi, feed: ChangeFeed, uuid: string): EntryReading => {
   const [reading, setReading] = useState<EntryReading>({ kind: "reading" });
   useEffect(() => {
@@ -29,7 +29,7 @@ export const useEntry = (api: DataApi, feed: ChangeFeed, uuid: string): EntryRea
     };
     return keepReading(feed, { leastMs: RELOADED_EVERY_MS, isAffected }, async (signal) => {
       const next = await readOnce(api, uuid, signal);
-      // What was read before stays while nobody answers.
+      // Keep showing the previous data while the server is unreachable.
       if (!signal.aborted)
         setReading((before) => (next.kind === "failed" && before.kind !== "reading" ? before : next));
     });

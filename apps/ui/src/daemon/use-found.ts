@@ -6,12 +6,12 @@ import { UUID } from "../model/data/value.js";
 import type { DataApi, ListQuery } from "./data-api.js";
 import { BEGINNING, searchedPages, type TableReading } from "./use-table.js";
 
-/** People type the next letter within this time. */
+/** The debounce delay. People usually type the next character within this time. */
 const TYPING_MS = 150;
 
 type Found = Pick<TableReading, "rows" | "searched" | "isReading">;
 
-/** The first entries with these words, found while somebody types them. One that is called so comes first. */
+/** Searches for entries as the user types. An entry whose name matches exactly is listed first. */
 export const useFound = (api: DataApi, { kind, search, limit }: ListQuery): Found => {
   const [found, setFound] = useState<Found>(BEGINNING);
   useEffect(() => {
@@ -34,7 +34,8 @@ export const useFound = (api: DataApi, { kind, search, limit }: ListQuery): Foun
 };
 
 /**
- * Many entries have "207" in them, so the one that is called 207 gets a search of its own, which an index can answer.
+ * Yields the search results as they arrive, with exact name matches first. Many entries may contain "207", so the entry
+ * named 207 is looked up with a separate query, which can use an index.
  */
 async function* foundPages(
   api: DataApi,

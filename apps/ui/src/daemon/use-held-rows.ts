@@ -2,7 +2,7 @@ import type { EntryJson } from "@concordat/http-api/json";
 import { useRef, useState } from "preact/hooks";
 import { heldRows } from "../model/data/grid-columns.js";
 
-export interface Hand {
+export interface HoldListeners {
   readonly onPointerEnter: () => void;
   readonly onPointerLeave: () => void;
   readonly onFocusIn: () => void;
@@ -10,14 +10,14 @@ export interface Hand {
 }
 
 /**
- * The rows of a list, which move only while nobody points at them or types into them. Another `list` is what somebody
- * has asked for.
+ * Returns the rows of a list, keeping them in place while the pointer or the focus is inside the table. When `list`
+ * changes, the user has asked for different rows, so those are shown immediately.
  */
 export const useHeldRows = (
   rows: readonly EntryJson[],
   isReading: boolean,
   list: string,
-): readonly [rows: readonly EntryJson[], hand: Hand, isHeld: boolean] => {
+): readonly [rows: readonly EntryJson[], listeners: HoldListeners, isHeld: boolean] => {
   const [isPointed, setPointed] = useState(false);
   const [isFocused, setFocused] = useState(false);
   const shown = useRef<readonly EntryJson[] | undefined>(undefined);
@@ -25,12 +25,12 @@ export const useHeldRows = (
   if (isReading || held.current !== list) shown.current = undefined;
   held.current = list;
   if (!isReading) shown.current = shown.current && (isPointed || isFocused) ? heldRows(shown.current, rows) : rows;
-  const hand: Hand = {
+  const listeners: HoldListeners = {
     onPointerEnter: () => setPointed(true),
     onPointerLeave: () => setPointed(false),
     onFocusIn: () => setFocused(true),
     onFocusOut: ({ currentTarget, relatedTarget }) =>
       setFocused((currentTarget as Element).contains(relatedTarget as Node | null)),
   };
-  return [shown.current ?? rows, hand, isPointed || isFocused];
+  return [shown.current ?? rows, listeners, isPointed || isFocused];
 };

@@ -1,6 +1,9 @@
 import { useRef } from "preact/hooks";
 
-/** `items` in the order in which they came, so that what is new pushes nothing aside. `isNew` begins another list. */
+/**
+ * Returns `items` in the order in which they first appeared, so that new items do not move existing ones. `isNew`
+ * resets the order.
+ */
 export const useKeptOrder = <T>(items: readonly T[], keyOf: (item: T) => string, isNew = false): readonly T[] => {
   const places = useRef(new Map<string, number>()).current;
   if (isNew) places.clear();

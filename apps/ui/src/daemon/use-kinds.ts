@@ -8,14 +8,17 @@ export interface Kinds {
   readonly kinds: KindPageJson["kinds"];
   readonly unnamed: number;
   readonly searched: number;
-  /** Whether all entries were counted. */
+  /** Whether all entries have been counted. */
   readonly isWhole: boolean;
 }
 
-/** Without an index, all entries are counted each time. */
+/** Recount rarely, because without an index each count scans all entries. */
 const PACE = { leastMs: 1_000, pauses: 20 };
 
-/** Counts the kinds, and counts again after changes. Keeps the last whole numbers until there are new ones. */
+/**
+ * Counts the entries of each kind, and recounts after changes. The last complete counts are kept until a recount
+ * finishes.
+ */
 export const useKinds = (api: DataApi, feed: ChangeFeed): Kinds | undefined => {
   const [kinds, setKinds] = useState<Kinds | undefined>();
   useEffect(
@@ -29,7 +32,7 @@ export const useKinds = (api: DataApi, feed: ChangeFeed): Kinds | undefined => {
   return kinds;
 };
 
-/** The sums after each page. */
+/** Yields the running totals after each page. */
 async function* countKinds(api: DataApi, signal: AbortSignal): AsyncGenerator<Kinds> {
   const counts = new Map<string, number>();
   let [unnamed, searched, cursor]: [number, number, string?] = [0, 0];

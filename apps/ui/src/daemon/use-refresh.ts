@@ -3,7 +3,7 @@ import { type RefreshDecision, refreshRequest } from "../model/refresh-decision.
 import { cancelledRun, type RefreshRun, runAfter } from "../model/refresh-run.js";
 import type { Daemon } from "./daemon.js";
 
-/** The refresh that this page started. There is at most one. */
+/** Controls the refresh that this page started. Only one refresh can run at a time. */
 export interface RefreshControl {
   readonly run: RefreshRun | undefined;
   ask(origin: string): void;

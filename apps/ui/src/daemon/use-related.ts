@@ -8,13 +8,16 @@ import type { DataApi } from "./data-api.js";
 import { keepReading } from "./keep-reading.js";
 import { searchedPages } from "./use-table.js";
 
-/** By uuid: the entry, or `undefined` if there is none. Uuids that are not in it were not looked up yet. */
+/**
+ * Referenced entries by UUID. The value is `undefined` if the entry does not exist. A UUID that is not in the map has
+ * not been looked up yet.
+ */
 export type Targets = ReadonlyMap<string, EntryJson | undefined>;
 
-/** As many as one request may name. */
+/** The maximum number of UUIDs in one request. */
 const TARGETS_AT_ONCE = 200;
 
-/** The entries with these uuids, to name them. `moment` changes when they have to be read again. */
+/** Loads the entries with the given UUIDs so that their names can be displayed. Changing `moment` reloads them. */
 export const useTargets = (api: DataApi, uuids: readonly string[], moment: string): Targets => {
   const [targets, setTargets] = useState<Targets>(new Map());
   const wanted = [...new Set(uuids)].join(" ");
@@ -28,7 +31,7 @@ export const useTargets = (api: DataApi, uuids: readonly string[], moment: strin
         setTargets((before) => new Map([...before, ...asked.map((uuid) => [uuid, found.get(uuid)] as const)]));
       }
     };
-    // Without them, uuids stand for the entries.
+    // If loading fails, the UUIDs are displayed instead of the names.
     if (wanted !== "") void read(wanted.split(" ")).catch(() => undefined);
     return () => stopped.abort();
   }, [api, wanted, moment]);
@@ -43,7 +46,9 @@ export interface ReferredMatch {
 
 const MATCHES_SHOWN = 5;
 
-/** Entries with these words to which others of the kind refer by one of the attributes. */
+/**
+ * Finds entries that match the search text and that are referenced by an entry of `kind` through one of `attributes`.
+ */
 export const useReferredMatches = (
   api: DataApi,
   kind: string | undefined,
@@ -70,21 +75,24 @@ export const useReferredMatches = (
         setMatches((await Promise.all(asked)).flat());
       }
     };
-    // Without an answer, the list itself says so.
+    // Ignore errors, because the list already reports them.
     void find().catch(() => undefined);
     return () => stopped.abort();
   }, [api, kind, names, search]);
   return matches;
 };
 
-/** The value that another entry of the kind has, if one is found soon. */
+/** Returns a sample value of the attribute from an entry of the kind, or `undefined` if none is found in time. */
 export const exampleOf = async (api: DataApi, kind: string | undefined, name: string): Promise<Json | undefined> => {
   const query = { kind: kind || undefined, filter: `${pathText(name)} pr`, limit: 1 };
   const page = await api.list(query, AbortSignal.timeout(EXAMPLE_WITHIN_MS)).catch(() => undefined);
   return page?.entries[0] && ownValue(page.entries[0].attributes, name);
 };
 
-/** The kind that entries have to which an attribute refers, if one is found soon. */
+/**
+ * Guesses which kind a reference attribute points to, from a sample entry. Returns `undefined` if no sample is found in
+ * time.
+ */
 export const targetKindOf = async (
   api: DataApi,
   kind: string | undefined,
@@ -99,7 +107,7 @@ export const targetKindOf = async (
 
 const EXAMPLE_WITHIN_MS = 2_000;
 
-/** The entries that refer to one by an attribute: the first of them. */
+/** The first page of the entries that refer to a given entry through one attribute. */
 export interface Referrers {
   readonly attribute: string;
   readonly kind: string | undefined;
@@ -112,7 +120,7 @@ const REFERRERS_SHOWN = 10;
 
 interface ReferenceAttribute {
   readonly attribute: string;
-  /** If it is declared for entries of this kind. */
+  /** Set if the attribute is declared only for this kind. */
   readonly kind?: string;
 }
 
@@ -125,7 +133,7 @@ const referenceAttributes = ({ attributes, kinds = {} }: SchemaJson): readonly R
   ];
 };
 
-/** How many other entries refer to any of these; `undefined` while they are counted. */
+/** Counts the other entries that refer to any of the given entries. Returns `undefined` until the count is complete. */
 export const useReferrerCount = (api: DataApi, schema: SchemaJson, uuids: readonly string[]): number | undefined => {
   const [count, setCount] = useState<number | undefined>();
   const asked = uuids.join(" ");

@@ -1,12 +1,12 @@
 import { useEffect, useState } from "preact/hooks";
 import { addressOf, parseRoute, type Route } from "../model/data/route.js";
 
-/** What the address says; `undefined` if it says nothing. */
+/** Returns the route in the URL fragment, or `undefined` if the fragment is not a route. */
 export const useRoute = (): Route | undefined => {
   const [hash, setHash] = useState(location.hash);
   useEffect(() => {
     const follow = (): void => setHash(location.hash);
-    // "hashchange" would come later, maybe after the next key.
+    // Use "popstate" because "hashchange" fires later, possibly after the next key press.
     addEventListener("popstate", follow);
     return () => removeEventListener("popstate", follow);
   }, []);

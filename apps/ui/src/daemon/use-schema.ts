@@ -5,7 +5,10 @@ import type { DataApi } from "./data-api.js";
 
 const NO_SCHEMA: SchemaJson = { attributes: {} };
 
-/** `undefined` until it is known. A reload of the node may change it, which its change feed then tells. */
+/**
+ * Returns the schema, or `undefined` until it has loaded. The schema is fetched again whenever the change feed
+ * reconnects or resets, because a configuration reload can change it.
+ */
 export const useSchema = (api: DataApi, feed: ChangeFeed): SchemaJson | undefined => {
   const [schema, setSchema] = useState<SchemaJson | undefined>();
   useEffect(() => {

@@ -6,16 +6,16 @@ import type { ChangeFeed } from "./change-feed.js";
 import type { DataApi, ListQuery } from "./data-api.js";
 import { keepReading } from "./keep-reading.js";
 
-/** What has just changed in a row, and when and on which server. */
+/** A recent change to a row, with its time and the server that made it. */
 export interface TableMark extends RowMark {
   readonly written: { readonly at: string; readonly server: string } | undefined;
 }
 
 export interface TableReading {
   readonly rows: readonly EntryJson[];
-  /** Where the next page begins. */
+  /** The cursor of the next page. */
   readonly next: string | undefined;
-  /** Entries that were compared with the filter. */
+  /** The number of entries that have been checked against the filter. */
   readonly searched: number;
   readonly isReading: boolean;
   readonly problem: string | undefined;
@@ -32,15 +32,15 @@ export const BEGINNING: TableReading = {
 };
 
 const RELOADED_EVERY_MS = 100;
-/** Words are looked for in all entries each time. */
+/** A text search scans all entries, so wait longer before repeating it. */
 const SEARCH_PAUSES = 20;
 const MARKED_MS = 60_000;
-/** After a change of so many rows at once, the page does not ask who wrote each. */
+/** If more rows than this change at once, skip the requests that look up who changed each row. */
 const ASKED_MAX = 20;
 
 /**
- * Reads a page of entries, also when few match and the search takes long, and again whenever something changes.
- * `undefined` as a query reads nothing yet.
+ * Loads a page of entries, and reloads it after changes. A slow search with few matches reports partial results as it
+ * runs. Nothing is loaded while `query` is undefined.
  */
 export const useTable = (api: DataApi, feed: ChangeFeed, query: ListQuery | undefined): TableReading => {
   const [reading, setReading] = useState(BEGINNING);
@@ -51,7 +51,7 @@ export const useTable = (api: DataApi, feed: ChangeFeed, query: ListQuery | unde
     if (!isKnown) return;
     let rows: readonly EntryJson[] | undefined;
     let changed = new Set<string>();
-    // What this page has written since the last reading began, which may lack it.
+    // The changes that this page has made since the last read started. The result of that read may not include them.
     let own: EntryChange[] = [];
     const read = async (signal: AbortSignal): Promise<void> => {
       const named = changed;
@@ -75,7 +75,7 @@ export const useTable = (api: DataApi, feed: ChangeFeed, query: ListQuery | unde
       } catch (error) {
         if (signal.aborted) return;
         const problem = error instanceof Error ? error.message : String(error);
-        // What was read before stays: the page says that nobody answers.
+        // Keep any rows that were already loaded. The connection notice reports the outage.
         if (rows === undefined) setReading({ ...BEGINNING, isReading: false, problem });
       }
     };
@@ -93,14 +93,15 @@ export const useTable = (api: DataApi, feed: ChangeFeed, query: ListQuery | unde
   return reading;
 };
 
-/** Goes on until the page is full or nothing is left. Yields what was found after each step. */
+/** Fetches entries until the page is full or no entries are left, and yields the results so far after each request. */
 export async function* searchedPages(
   api: DataApi,
   { limit, cursor, ...query }: ListQuery,
   signal: AbortSignal,
 ): AsyncGenerator<Pick<TableReading, "rows" | "next" | "searched" | "isReading">> {
   const rows: EntryJson[] = [];
-  let [next, searched] = [cursor, 0];
+  let next = cursor;
+  let searched = 0;
   do {
     const page = await api.list({ ...query, limit: limit - rows.length, cursor: next }, signal);
     rows.push(...page.entries);
@@ -110,7 +111,7 @@ export async function* searchedPages(
   } while (next !== undefined && rows.length < limit);
 }
 
-/** Says of each row who wrote the newest of what changed. */
+/** Adds the time and the server of the most recent change to each changed row. */
 const withWriters = async (
   api: DataApi,
   marks: ReadonlyMap<string, RowMark>,

@@ -5,10 +5,10 @@ import { DaemonProblem } from "./daemon-problem.js";
 import { startPolling } from "./poll.js";
 
 const OVERVIEW_INTERVAL_MS = 1_000;
-/** After this time without an answer, the page reports the node as gone. */
+/** The request timeout. After this time, the web UI reports that the connection is lost. */
 const ANSWER_TIMEOUT_MS = 10_000;
 
-/** Polls the state of the node. The returned function asks again at once, for use after an action. */
+/** Polls the node's state. The returned function polls immediately, for use after an action. */
 export const useView = (daemon: Daemon): readonly [View, () => void] => {
   const [view, tell] = useReducer<View, ViewEvent>(nextView, EMPTY_VIEW);
   const wake = useRef<() => void>(() => {});

@@ -18,14 +18,17 @@ import type { DataApi } from "./data-api.js";
 
 export interface CommandForm {
   readonly suffix: string;
-  /** Whether the page belongs to a program instead of a node. */
+  /** Whether the web UI is served for an embedded replica instead of a node. */
   readonly isProgram: boolean;
 }
 
 export const commandOf = (act: DataAct, { suffix, isProgram }: CommandForm): string =>
   dataCommand(act, suffix, isProgram);
 
-/** Writes of which each is one transaction, replaces nothing that was not shown, and can be undone. */
+/**
+ * Performs the web UI's writes. Each write is one transaction, can be undone, and never overwrites a value that the
+ * user has not seen.
+ */
 export class EntryWriter {
   readonly #api: DataApi;
   readonly #schema: SchemaJson;
@@ -37,13 +40,18 @@ export class EntryWriter {
     this.#form = form;
   }
 
-  /** A deleted entry comes back under its uuid, and what refers to it does so again. */
+  /**
+   * Creates an entry. Using the UUID of a deleted entry recreates that entry, and references to it become valid again.
+   */
   create(attributes: JsonObject, uuid: string): Promise<DoneAct> {
     const words = `Created ${labelOf({ uuid, attributes }, this.#schema)}`;
     return this.#write([{ uuid, before: undefined, after: { attributes } }], words, { act: "create", attributes });
   }
 
-  /** Makes `attributes` of what was read. What others have changed meanwhile stays. */
+  /**
+   * Updates an entry to `attributes`. Only the differences are written, so other people's changes to other attributes
+   * are kept.
+   */
   change(entry: ChangedEntry, attributes: JsonObject): Promise<DoneAct> {
     return this.changeAll([[entry, attributes]]);
   }
@@ -96,7 +104,7 @@ export class EntryWriter {
     const read = await Promise.all(created.map(({ uuid }) => this.#api.entry(uuid)));
     const versions = new Map(read.map(({ entry, version }) => [entry.uuid, version]));
     if (!read.every(({ entry }, at) => this.#holds(created[at] as EntryChange, entry)))
-      throw new DaemonProblem("somebody has written since", 412, undefined);
+      throw new DaemonProblem("someone else has changed the data in the meantime", 412, undefined);
     await this.#api.transact(changes.map((change) => operationOf(reversed(change), versions.get(change.uuid))));
   }
 }

@@ -13,10 +13,13 @@ export interface CertificateRow {
   readonly tone: Tone;
 }
 
-/** From this time on, the table warns that a certificate expires soon. */
+/** The table shows a warning for a certificate that expires within this time. */
 const SOON_MS = 30 * 86_400_000;
 
-/** This node's certificate, then the pinned certificates of its partners. */
+/**
+ * Returns the rows of the certificate table: this node's certificate, followed by the pinned certificates of its
+ * partners.
+ */
 export const certificateRows = ({ certificate, partners }: NodeStatus, nowMs: number): CertificateRow[] => [
   ...(certificate ? [certificateRow(SELF, true, certificate, nowMs)] : []),
   ...partners.flatMap(({ origin, certificates }) =>

@@ -1,6 +1,9 @@
 import { type RefreshDecision, refreshOptions } from "./refresh-decision.js";
 
-/** Returns the command that does the same as a button. `suffix` names the configuration file where necessary. */
+/**
+ * Returns the command that is equivalent to a button. `suffix` is the option that selects the configuration file, if
+ * one is needed.
+ */
 export type CommandTwin = (suffix: string) => string;
 
 const command =
@@ -28,6 +31,6 @@ export const TWINS = {
     command("conflicts", "resolve", shellWord(id), ...flags),
 } as const;
 
-/** Quotes a word for a shell where it needs that. */
+/** Quotes an argument for the shell if necessary. */
 export const shellWord = (text: string): string =>
   /^[\w./:@%+=,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;

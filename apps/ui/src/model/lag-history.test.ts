@@ -4,7 +4,7 @@ import { highestLagMs, LAG_SAMPLES_MAX, type LagHistories, withLags } from "./la
 
 const partner = (seconds: number) => partnerAnswer("repl://b:1", { lag: { seconds, changes: 1 } });
 
-it("keeps five minutes of each partner, with gaps for unknown lags, and forgets former partners", () => {
+it("keeps five minutes of lag per partner, records gaps for unknown lag, and drops removed partners", () => {
   let histories: LagHistories = new Map();
   for (let second = 0; second < LAG_SAMPLES_MAX + 10; second += 1) {
     histories = withLags(histories, [partner(second), partnerAnswer("repl://c:1")], second * 1_000);

@@ -1,19 +1,19 @@
 import type { NodePartnerJson } from "@concordat/daemon";
 import { lagMsOf } from "./lag.js";
 
-/** Five minutes with one sample a second. */
+/** The number of samples to keep: five minutes at one sample per second. */
 export const LAG_SAMPLES_MAX = 300;
 
-/** The lags of one partner, oldest first. `null` is an unknown lag. */
+/** The lag samples of one partner, oldest first. `null` means that the lag was unknown. */
 export interface LagHistory {
   readonly atMs: readonly number[];
   readonly lagMs: readonly (number | null)[];
 }
 
-/** By origin. */
+/** The lag history of each partner, by origin. */
 export type LagHistories = ReadonlyMap<string, LagHistory>;
 
-/** Adds a sample of each partner, and forgets former partners. */
+/** Adds a sample for each partner, and drops the history of removed partners. */
 export const withLags = (before: LagHistories, partners: readonly NodePartnerJson[], nowMs: number): LagHistories =>
   new Map(
     partners.map((partner) => {

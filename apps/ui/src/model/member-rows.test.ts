@@ -21,7 +21,7 @@ const reportAt = (at: string): NonNullable<MemberJson["report"]> => ({
   ],
 });
 
-it("shows the areas of a site, which cannot be promoted or renamed", () => {
+it("shows the areas of a site, and does not offer to promote or rename it", () => {
   const site = { attribute: "area", reads: ["all", "shop-7"], writes: [] };
   const members = [member("a", { isSelf: true }), member("b", { origin: "shop-7", role: "reader", site })];
   expect(memberRows({ members, waiting: [], recoveries: [], isInUseElsewhere: false }, nowMs)[1]).toMatchObject({
@@ -42,13 +42,13 @@ it("shows the state of each member from its last report", () => {
   expect(rows.map(({ state }) => state)).toEqual([
     "this node",
     "up",
-    expect.stringMatching(/^does not answer, seen /),
+    expect.stringMatching(/^not responding, seen /),
     "no report yet",
   ]);
   expect(rows[1]?.pullsFrom).toEqual(["repl://a:8444", "repl://b:8444: never connected"]);
 });
 
-it("offers changes to administrators, and to others only to rename themselves", () => {
+it("lets administrators change any member, and lets other members only rename themselves", () => {
   const canRemove = (role: MemberJson["role"]) =>
     memberRows(
       {
@@ -69,14 +69,14 @@ it("offers changes to administrators, and to others only to rename themselves", 
   ]);
 });
 
-it("offers no other origin, and no administration, to a node without an open port", () => {
+it("does not offer to rename or promote an outbound-only node", () => {
   const members = [member("a", { isSelf: true }), member("b", { origin: "anna-laptop", role: "writer" })];
   const [, laptop] = memberRows({ members, waiting: [], recoveries: [], isInUseElsewhere: false }, nowMs);
   expect(laptop).toMatchObject({ name: "anna-laptop", canRename: false, canPromote: false, canRemove: true });
 });
 
-it("sees no trouble in a node without an open port that is switched off", () => {
+it("does not report an offline outbound-only node as a problem", () => {
   const members = [member("b", { origin: "anna-laptop", report: reportAt("2026-11-27T03:00:00.000Z") })];
   const [laptop] = memberRows({ members, waiting: [], recoveries: [], isInUseElsewhere: false }, nowMs);
-  expect(laptop).toMatchObject({ state: expect.stringMatching(/^away, seen /), tone: "well" });
+  expect(laptop).toMatchObject({ state: expect.stringMatching(/^offline, seen /), tone: "well" });
 });

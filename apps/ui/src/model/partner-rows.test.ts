@@ -4,7 +4,7 @@ import { partnerRows } from "./partner-rows.js";
 
 const NOW_MS = Date.parse("2026-11-27T12:00:10.000Z");
 
-it("lists partners with problems first, without a message that the findings already show", () => {
+it("lists partners with problems first, and omits messages that the findings already show", () => {
   const rows = partnerRows(
     [
       partnerAnswer("repl://a:1"),
@@ -22,7 +22,7 @@ it("lists partners with problems first, without a message that the findings alre
   ]);
 });
 
-it("shows only the directions in which data flows", () => {
+it("shows only the directions in which a partner replicates", () => {
   const times = { lastPullAt: "2026-11-27T12:00:05.000Z", lastSuppliedAt: "2026-11-27T12:00:08.000Z" };
   const [both, pull, supply] = partnerRows(
     [
@@ -38,11 +38,11 @@ it("shows only the directions in which data flows", () => {
     exchanged: ["pulled 5 s ago", "supplied 2 s ago"],
     canRefresh: true,
   });
-  expect(pull).toMatchObject({ lag: "not known", behind: undefined, exchanged: ["pulled never"], canRefresh: true });
+  expect(pull).toMatchObject({ lag: "unknown", behind: undefined, exchanged: ["pulled never"], canRefresh: true });
   expect(supply).toMatchObject({ lag: undefined, exchanged: ["supplied 2 s ago"], canRefresh: false });
 });
 
-it("offers no refresh from a paused partner", () => {
+it("does not offer a refresh from a paused partner", () => {
   const [row] = partnerRows([partnerAnswer("repl://a:1", { state: "paused" })], NOW_MS);
   expect(row).toMatchObject({ isPaused: true, canRefresh: false, tone: "trouble" });
 });

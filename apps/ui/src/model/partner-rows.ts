@@ -8,11 +8,11 @@ export interface PartnerRow {
   readonly type: string;
   readonly state: string;
   readonly tone: Tone;
-  /** What is happening, or the time until a refresh is needed. */
+  /** The status message, shown only while the link is in a transient state. */
   readonly message: string | undefined;
-  /** How far this node is behind the partner; undefined if it does not pull from it. */
+  /** How far this node is behind the partner, or `undefined` if this node does not pull from the partner. */
   readonly lag: string | undefined;
-  /** How far the partner is behind this node; undefined if it does not pull from this node. */
+  /** How far the partner is behind this node, or `undefined` if the partner does not pull from this node. */
   readonly behind: string | undefined;
   readonly exchanged: readonly string[];
   readonly received: readonly string[];
@@ -20,7 +20,9 @@ export interface PartnerRow {
   readonly canRefresh: boolean;
 }
 
-/** Partners with problems first, the others in the order of the configuration. */
+/**
+ * Returns the rows of the partner table. Partners with problems come first, and the rest keep their configured order.
+ */
 export const partnerRows = (partners: readonly NodePartnerJson[], nowMs: number): PartnerRow[] =>
   partners
     .map((partner) => partnerRow(partner, nowMs))

@@ -11,9 +11,9 @@ it.each([
   [3_600_000, "1 h"],
   [90_000_000, "1 d"],
   [-5, "0 s"],
-])("says %d ms as %s", (ms, text) => expect(formatDuration(ms)).toBe(text));
+])("formats %d ms as %s", (ms, text) => expect(formatDuration(ms)).toBe(text));
 
-it("formats ages, amounts and times", () => {
+it("formats ages, counts, sizes and times", () => {
   const nowMs = Date.parse("2026-11-27T12:00:10.000Z");
   expect(formatAge("2026-11-27T12:00:09.500000Z", nowMs)).toBe("now");
   expect(formatAge("2026-11-27T12:00:08.500000Z", nowMs)).toBe("1 s ago");
@@ -24,7 +24,7 @@ it("formats ages, amounts and times", () => {
   expect(formatTime("2026-11-27T12:00:09.500000Z")).toBe("2026-11-27 12:00:09");
 });
 
-it("shows times as the clocks of the browser do", () => {
+it("formats times in the browser's time zone", () => {
   vi.stubEnv("TZ", "Europe/Berlin");
   const at = "2026-11-27T12:00:09.500000Z";
   expect([formatTime(at), zoneAt(at)]).toEqual(["2026-11-27 13:00:09", "UTC+01:00"]);

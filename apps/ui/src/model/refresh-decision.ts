@@ -1,4 +1,4 @@
-/** What a refresh does with data that only this node has. */
+/** The user's choice of how a refresh handles data that only this node has. */
 export type RefreshDecision = "discard-local-changes" | "keep-local-changes" | "keep-deletions" | "undo-deletions";
 
 export interface RefreshRequest {
@@ -8,7 +8,7 @@ export interface RefreshRequest {
   readonly localDeletions?: "keep" | "undo";
 }
 
-/** A decision in the request to the daemon and in the options of the command. */
+/** A decision expressed as request fields and as command-line options. */
 interface Wording {
   readonly request: Omit<RefreshRequest, "from">;
   readonly options: readonly string[];

@@ -1,6 +1,7 @@
 import type { RefreshLine, WouldDiscardLine } from "@concordat/daemon";
 import type { RefreshJson } from "@concordat/http-api/json";
 import { formatBytes, formatEntries } from "./quantity.js";
+import { withStop } from "./sentence.js";
 
 export type RefreshRun =
   | { readonly kind: "asked"; readonly origin: string }
@@ -8,7 +9,7 @@ export type RefreshRun =
   | WouldDiscardLine
   | { readonly kind: "ended"; readonly origin: string; readonly isGood: boolean; readonly message: string };
 
-/** The state of the refresh from `origin` after a line of the daemon's answer. */
+/** Returns the state of the refresh from `origin` after receiving one line of the daemon's response. */
 export const runAfter = (origin: string, answer: RefreshLine): RefreshRun => {
   switch (answer.kind) {
     case "progress":
@@ -18,14 +19,22 @@ export const runAfter = (origin: string, answer: RefreshLine): RefreshRun => {
     case "refreshed":
       return ended(origin, true, refreshedSentence(answer));
     case "refused":
-      return ended(origin, false, `Refused, nothing changed: ${answer.reason}. ${answer.remedy}`);
+      return ended(
+        origin,
+        false,
+        `The refresh was rejected, and nothing was changed: ${withStop(answer.reason)} ${answer.remedy}`,
+      );
     case "failed":
-      return ended(origin, false, `Failed, nothing changed: ${answer.message}`);
+      return ended(origin, false, `The refresh failed, and nothing was changed: ${answer.message}`);
   }
 };
 
 export const cancelledRun = (origin: string): RefreshRun =>
-  ended(origin, true, "Cancelled: nothing changed, and the next refresh continues where this one stopped.");
+  ended(
+    origin,
+    true,
+    "The refresh was cancelled, and nothing was changed. The next refresh will resume where this one stopped.",
+  );
 
 const ended = (origin: string, isGood: boolean, message: string): RefreshRun => ({
   kind: "ended",
@@ -36,7 +45,7 @@ const ended = (origin: string, isGood: boolean, message: string): RefreshRun => 
 
 const refreshedSentence = (answer: Extract<RefreshLine, { kind: "refreshed" }>): string => {
   const { entries, bytes, origin, discarded, discardedFile } = answer;
-  const kept = discardedFile === undefined ? "" : `, kept in ${discardedFile}`;
-  const lost = discarded === 0 ? "" : `; discarded ${formatEntries(discarded)} that only this node had${kept}`;
-  return `Took over ${formatEntries(entries)} (${formatBytes(bytes)}) from ${origin}${lost}.`;
+  const kept = discardedFile === undefined ? "" : ` (saved to ${discardedFile})`;
+  const lost = discarded === 0 ? "" : `, and discarded ${formatEntries(discarded)} that only this node had${kept}`;
+  return `Copied ${formatEntries(entries)} (${formatBytes(bytes)}) from ${origin}${lost}.`;
 };

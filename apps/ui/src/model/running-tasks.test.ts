@@ -5,7 +5,7 @@ import { runningTasks } from "./running-tasks.js";
 
 const progress = { entries: 5, entriesEstimate: 10, bytes: 100, bytesEstimate: 200 };
 
-it("shows pulls, and a refresh that another client started", () => {
+it("lists running pulls and a refresh that another client started", () => {
   const tasks = runningTasks(
     statusAnswer({
       refresh: { origin: "repl://b:1", ...progress },
@@ -22,7 +22,7 @@ it("shows pulls, and a refresh that another client started", () => {
   ]);
 });
 
-it("shows the page's own refresh once, from the click on", () => {
+it("lists a refresh started by this page immediately, and only once", () => {
   const run = { kind: "running", origin: "repl://b:1", progress: undefined } as const;
   expect(runningTasks(statusAnswer(), run)).toMatchObject([{ isOwn: true, progress: undefined }]);
   const refresh = { origin: "repl://b:1", ...progress };
@@ -35,7 +35,7 @@ it("shows the result of a refresh", () => {
   const refreshed = { kind: "refreshed", origin, entries: 2, bytes: 300, discarded: 1 } as const;
   expect(runAfter(origin, refreshed)).toMatchObject({
     isGood: true,
-    message: "Took over 2 entries (300 B) from repl://b:1; discarded 1 entry that only this node had.",
+    message: "Copied 2 entries (300 B) from repl://b:1, and discarded 1 entry that only this node had.",
   });
   expect(runAfter(origin, { kind: "failed", code: "x", message: "cut" })).toMatchObject({ isGood: false });
   expect(runAfter(origin, { kind: "progress", origin, ...progress })).toMatchObject({ kind: "running" });

@@ -4,10 +4,10 @@ import type { RefreshRun } from "./refresh-run.js";
 
 export interface Task {
   readonly title: string;
-  /** Undefined until the size is known. */
+  /** The progress, or `undefined` until the total size is known. */
   readonly progress: CatchingUpJson | undefined;
   readonly secondsLeft: number | undefined;
-  /** This page started the task and can stop it. */
+  /** Whether this page started the task and can therefore stop it. */
   readonly isOwn: boolean;
 }
 

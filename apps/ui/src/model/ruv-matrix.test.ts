@@ -27,14 +27,14 @@ it("lists this node first, then the servers with the newest changes, and names p
   expect(rows.map(({ shortName, owner, newest, purged }) => [shortName, owner, newest, purged])).toEqual([
     ["50000000", "this node", "2026-11-20 00:00:00", "nothing"],
     ["b0000000", "repl://b:1", "2026-11-27 11:00:05", "nothing"],
-    ["c0000000", undefined, "2026-11-01 00:00:00", "to 2026-10-01 00:00:00"],
+    ["c0000000", undefined, "2026-11-01 00:00:00", "up to 2026-10-01 00:00:00"],
   ]);
 });
 
 it("shows how much of each server's changes every replica has", () => {
   expect(ruvMatrix(status).rows.map(({ cells }) => cells.map(({ text }) => text))).toEqual([
     ["all", "all"],
-    ["to 5.0 s before", "all"],
+    ["5.0 s behind", "all"],
     ["all", "nothing"],
   ]);
 });

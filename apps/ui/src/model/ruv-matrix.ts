@@ -2,9 +2,9 @@ import type { NodeStatus } from "@concordat/daemon";
 import { formatDuration, formatTime } from "./quantity.js";
 import { SELF, serverNames, shortName } from "./server-names.js";
 
-/** Which replica has seen which changes, as far as this node knows. */
+/** A table of which replica has seen which changes, as far as this node knows. */
 export interface RuvMatrix {
-  /** This node, and the partners that have acknowledged changes. */
+  /** The column names: this node, followed by the partners that have acknowledged changes. */
   readonly columns: readonly string[];
   readonly rows: readonly RuvRow[];
 }
@@ -12,12 +12,12 @@ export interface RuvMatrix {
 export interface RuvRow {
   readonly server: string;
   readonly shortName: string;
-  /** The node with this server uuid, if it is this node or a partner. */
+  /** The name of the node with this server UUID, if it is this node or a partner. */
   readonly owner: string | undefined;
-  /** The time of the newest change that any replica has. */
+  /** The time of this server's newest change that any replica has. */
   readonly newest: string;
   readonly cells: readonly RuvCell[];
-  /** Up to which time this node has purged tombstones. */
+  /** The time up to which this node has purged the server's tombstones. */
   readonly purged: string;
 }
 
@@ -26,7 +26,7 @@ export interface RuvCell {
   readonly text: string;
 }
 
-/** This node first, then the servers with the newest changes. */
+/** Builds the version vector table. This node's row comes first, followed by the servers with the newest changes. */
 export const ruvMatrix = (status: NodeStatus): RuvMatrix => {
   const { ruv, serverUuid, partners } = status;
   const names = serverNames(status);
@@ -35,7 +35,7 @@ export const ruvMatrix = (status: NodeStatus): RuvMatrix => {
   const vectors = [own, ...told.map(({ acknowledged }) => acknowledged)];
   const servers = [...new Set(vectors.flatMap((vector) => Object.keys(vector)))];
   const rows = servers.map((server): RuvRow & { readonly newestAt: string } => {
-    // Times of the same format sort as text.
+    // ISO timestamps in the same format sort correctly as strings.
     const newestAt =
       vectors
         .map((vector) => vector[server] ?? "")
@@ -49,7 +49,7 @@ export const ruvMatrix = (status: NodeStatus): RuvMatrix => {
       newestAt,
       newest: formatTime(newestAt),
       cells: vectors.map((vector) => cellOf(vector[server], newestAt)),
-      purged: purged === undefined ? "nothing" : `to ${formatTime(purged)}`,
+      purged: purged === undefined ? "nothing" : `up to ${formatTime(purged)}`,
     };
   });
   return {
@@ -66,5 +66,5 @@ export const ruvMatrix = (status: NodeStatus): RuvMatrix => {
 const cellOf = (seen: string | undefined, newestAt: string): RuvCell => {
   if (seen === newestAt) return { isWhole: true, text: "all" };
   if (seen === undefined) return { isWhole: false, text: "nothing" };
-  return { isWhole: false, text: `to ${formatDuration(Date.parse(newestAt) - Date.parse(seen))} before` };
+  return { isWhole: false, text: `${formatDuration(Date.parse(newestAt) - Date.parse(seen))} behind` };
 };

@@ -1,11 +1,11 @@
 import type { NodeStatus } from "@concordat/daemon";
 
-/** By server uuid. */
+/** Display names by server UUID. */
 export type ServerNames = ReadonlyMap<string, string>;
 
 export const SELF = "this node";
 
-/** The names of this node and of the partners whose server uuid is known. */
+/** Returns the display names of this node and of the partners whose server UUID is known. */
 export const serverNames = ({ serverUuid, partners }: NodeStatus): ServerNames =>
   new Map([
     ...partners.flatMap(({ peer, origin }): [string, string][] => (peer ? [[peer.serverUuid, origin]] : [])),

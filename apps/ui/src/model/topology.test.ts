@@ -7,7 +7,7 @@ const withPartners = (count: number) =>
     statusAnswer({ partners: Array.from({ length: count }, (_, index) => partnerAnswer(`repl://node-${index}:8444`)) }),
   );
 
-it.each([0, 1, 2, 7, 40])("draws %d partners without overlap, inside the picture", (count) => {
+it.each([0, 1, 2, 7, 40])("lays out %d partners within the graph's bounds and without overlap", (count) => {
   const { nodes, links, width, height } = withPartners(count);
   expect([nodes.length, links.length]).toEqual([count + 1, count]);
   for (const [index, { x, y }] of nodes.entries()) {
@@ -21,7 +21,7 @@ it.each([0, 1, 2, 7, 40])("draws %d partners without overlap, inside the picture
   }
 });
 
-it("starts every link at a different place of this node's box", () => {
+it("starts every link at a different point on this node's box", () => {
   const [self] = withPartners(12).nodes;
   const starts = withPartners(12).links.map(({ path }) => Number(/^M \S+ (\S+)/.exec(path)?.[1]));
   expect(new Set(starts).size).toBe(12);

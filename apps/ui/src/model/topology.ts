@@ -10,13 +10,13 @@ export interface TopologyNode {
   readonly y: number;
 }
 
-/** A line from this node's right side to the partner's left side. */
+/** A line from the right side of this node's box to the left side of a partner's box. */
 export interface TopologyLink {
   readonly id: string;
   readonly path: string;
   readonly tone: Tone;
   readonly connected: boolean;
-  /** This node pulls from the partner. */
+  /** Whether this node pulls from the partner. */
   readonly pulls: boolean;
   readonly supplies: boolean;
 }
@@ -26,7 +26,7 @@ export interface Topology {
   readonly height: number;
   readonly nodes: readonly TopologyNode[];
   readonly links: readonly TopologyLink[];
-  /** For screen readers. */
+  /** A text description of the graph for screen readers. */
   readonly summary: string;
 }
 
@@ -64,7 +64,7 @@ export const layoutTopology = ({ origin, health, partners }: NodeStatus): Topolo
   return { width: TOPOLOGY_WIDTH, height, nodes: [self, ...others], links, summary };
 };
 
-/** Moves the start of a link up or down, so that arrows do not overlap. */
+/** Returns the vertical offset of a link's starting point, so that the arrowheads do not overlap. */
 const spread = (row: number, count: number): number => {
   const stepMax = (BOX.height - 2 * ARROW) / Math.max(1, count - 1);
   return (row - (count - 1) / 2) * Math.min(ARROW * 1.5, stepMax);
@@ -78,7 +78,8 @@ interface Point {
 }
 
 const curve = (from: Point, to: Point): string => {
-  const [left, right] = [from.x + BOX.width / 2 + ARROW, to.x - BOX.width / 2 - ARROW];
+  const left = from.x + BOX.width / 2 + ARROW;
+  const right = to.x - BOX.width / 2 - ARROW;
   const middle = (left + right) / 2;
   return `M ${left} ${from.y} C ${middle} ${from.y}, ${middle} ${to.y}, ${right} ${to.y}`;
 };

@@ -20,7 +20,7 @@ const gone = (nowMs: number): ViewEvent => ({
   nowMs,
 });
 
-it("keeps the last answer while the daemon is gone, and recovers when it is back", () => {
+it("keeps the last status while the daemon is down, and recovers when it restarts", () => {
   const view = after({ kind: "overview", overview }, gone(10), gone(20));
   expect(view.connection).toEqual({ kind: "daemon-gone", message: "gone", remedy: "start it", sinceMs: 10 });
   expect(view.overview).toBe(overview);
@@ -33,13 +33,13 @@ it("distinguishes a stopped daemon from a stopped `concordat ui`", () => {
   expect(nextView(view, gone(7)).connection).toMatchObject({ kind: "daemon-gone", sinceMs: 7 });
 });
 
-it.each([401, 403])("shows that the session is not valid after status %d", (status) => {
+it.each([401, 403])("reports an invalid session after HTTP status %d", (status) => {
   expect(after({ kind: "problem", status, message: "no", remedy: undefined, nowMs: 0 }).connection.kind).toBe(
     "shut-out",
   );
 });
 
-it("records a sample of each lag with every answer, at the node's time", () => {
+it("records a lag sample for each partner on every poll, using the node's clock", () => {
   const { lags } = after({ kind: "overview", overview }, { kind: "overview", overview });
   expect(lags.get("repl://b:1")).toEqual({ atMs: [1_795_780_800_000, 1_795_780_800_000], lagMs: [1_000, 1_000] });
 });

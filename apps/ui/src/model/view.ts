@@ -1,7 +1,7 @@
 import type { Overview } from "@concordat/cli";
 import { type LagHistories, withLags } from "./lag-history.js";
 
-/** Everything that the page shows. Without a connection it keeps the last answers. */
+/** The state that the web UI displays. The last responses are kept while the connection is down. */
 export interface View {
   readonly connection: Connection;
   readonly overview: Overview | undefined;
@@ -11,16 +11,16 @@ export interface View {
 export type Connection =
   | { readonly kind: "opening" }
   | { readonly kind: "live" }
-  /** `concordat ui` answers, but the daemon does not. The page keeps asking. */
+  /** `concordat ui` responds, but the daemon does not. The web UI keeps polling. */
   | {
       readonly kind: "daemon-gone";
       readonly message: string;
       readonly remedy: string | undefined;
       readonly sinceMs: number;
     }
-  /** `concordat ui` does not answer. The page keeps asking. */
+  /** `concordat ui` does not respond. The web UI keeps polling. */
   | { readonly kind: "page-gone"; readonly sinceMs: number }
-  /** There is no session: the link was already used, or the session has ended. */
+  /** There is no session, because the link was already used or the session has expired. */
   | { readonly kind: "shut-out" };
 
 export type ViewEvent =

@@ -1,7 +1,7 @@
 import type { NodePartnerJson, NodeStatus } from "@concordat/daemon";
 import type { PeerJson } from "@concordat/http-api/json";
 
-/** The status of a node without partners. `more` replaces fields. */
+/** Returns the status of a node without partners. `more` overrides fields. */
 export const statusAnswer = (more: Partial<NodeStatus> = {}): NodeStatus => ({
   verdict: "On its own, without partners, holding 0 entries.",
   health: "ok",
@@ -19,7 +19,7 @@ export const statusAnswer = (more: Partial<NodeStatus> = {}): NodeStatus => ({
   ...more,
 });
 
-/** The status of a partner in sync. `more` replaces fields. */
+/** Returns the status of a partner that is in sync. `more` overrides fields. */
 export const partnerAnswer = (origin: string, more: Partial<NodePartnerJson> = {}): NodePartnerJson => ({
   origin,
   type: "mutual-pull",
@@ -36,7 +36,7 @@ export const partnerAnswer = (origin: string, more: Partial<NodePartnerJson> = {
   ...more,
 });
 
-/** The data that a partner of the same version sends about itself. */
+/** Returns the details that a partner running the same version reports about itself. */
 export const peerAnswer = (serverUuid: string): PeerJson => ({
   serverUuid,
   domainUuid: "d0000000-0000-4000-8000-000000000000",

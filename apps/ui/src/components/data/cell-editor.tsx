@@ -14,7 +14,9 @@ export interface CellEditorProps {
   readonly onOnly: (condition: string) => void;
 }
 
-/** An open cell: its value to change, and what else one can do with it. */
+/**
+ * Renders the editor for an open cell: the input control, any validation error, and a button to filter by the value.
+ */
 export const CellEditor = ({ entry, column: { name, rules }, draft, cells, onOnly }: CellEditorProps) => {
   const { canWrite } = useData();
   const value = ownValue(entry.attributes, name);
@@ -24,7 +26,7 @@ export const CellEditor = ({ entry, column: { name, rules }, draft, cells, onOnl
     <div
       class="editor"
       onFocusOut={({ currentTarget, relatedTarget }) => {
-        // A press on what is no control leaves the cell, too.
+        // Clicking on something that cannot take focus also counts as leaving the cell.
         if (!currentTarget.contains(relatedTarget as Node | null)) cells.leave(entry, name);
       }}
     >
@@ -47,7 +49,7 @@ export const CellEditor = ({ entry, column: { name, rules }, draft, cells, onOnl
         </p>
         {condition !== undefined && (
           <button type="button" class="quiet" onClick={() => onOnly(condition)}>
-            Only these
+            Filter by this value
           </button>
         )}
       </div>

@@ -6,7 +6,7 @@ export interface ColumnMenuProps {
   readonly onChoose: (name: string, isShown: boolean) => void;
 }
 
-/** Which columns the table has. */
+/** Renders the menu for showing and hiding table columns. */
 export const ColumnMenu = ({ columns, shown, onChoose }: ColumnMenuProps) => (
   <details
     class="menu"

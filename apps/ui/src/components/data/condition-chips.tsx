@@ -6,7 +6,7 @@ import { useData } from "./data-context.js";
 
 const UUIDS = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 
-/** The conditions of the list, of which each can be removed. */
+/** Renders the active filter conditions as chips that the user can remove individually. */
 export const ConditionChips = ({ route }: { readonly route: TableRoute }) => {
   const { api } = useData();
   const { kind, search, filter, sort } = route;
@@ -18,7 +18,7 @@ export const ConditionChips = ({ route }: { readonly route: TableRoute }) => {
   };
   if (conditions.length === 0) return null;
   return (
-    <ul class="chips" aria-label="Only entries where">
+    <ul class="chips" aria-label="Active filters">
       {conditions.map((condition) => {
         const words = conditionWords(condition, nameOf);
         const others = conditions.filter((one) => one !== condition).map(({ text }) => text);
@@ -27,7 +27,7 @@ export const ConditionChips = ({ route }: { readonly route: TableRoute }) => {
             <bdi>{words}</bdi>
             <a
               href={addressOf({ view: "table", kind, search, sort, filter: joined(...others) })}
-              aria-label={`Remove: ${words}`}
+              aria-label={`Remove filter: ${words}`}
             >
               ×
             </a>
@@ -40,11 +40,14 @@ export const ConditionChips = ({ route }: { readonly route: TableRoute }) => {
 
 export interface ReferredMatchesProps {
   readonly route: TableRoute;
-  /** The attributes that refer to others. */
+  /** The names of the reference attributes. */
   readonly references: readonly string[];
 }
 
-/** The names of entries that a list refers to are on the screen, too, and not in its entries. */
+/**
+ * Suggests filters when the search text matches a referenced entry. The table displays the names of referenced entries,
+ * but a search does not find those names, because the rows store only UUIDs.
+ */
 export const ReferredMatches = ({ route, references }: ReferredMatchesProps) => {
   const { api } = useData();
   const { kind, search, filter, sort } = route;
@@ -52,7 +55,7 @@ export const ReferredMatches = ({ route, references }: ReferredMatchesProps) => 
   if (matches.length === 0) return null;
   return (
     <p class="matches">
-      Show those where{" "}
+      Show entries where{" "}
       {matches.map(({ condition, attribute, entry }) => (
         <a key={condition} href={addressOf({ view: "table", kind, sort, filter: joined(filter, condition) })}>
           <bdi>

@@ -10,11 +10,11 @@ import type { CommandForm, EntryWriter } from "../../daemon/write-entries.js";
 import { schemaFor } from "../../model/data/columns.js";
 import type { ServerNames } from "../../model/server-names.js";
 
-/** What all parts of the data browser use. */
+/** The services and state that all components of the data browser share. */
 export interface DataContext {
   readonly api: DataApi;
   readonly feed: ChangeFeed;
-  /** Settles conflicts. */
+  /** The client used to resolve conflicts. */
   readonly daemon: Daemon;
   readonly schema: SchemaJson;
   readonly names: ServerNames;
@@ -23,15 +23,15 @@ export interface DataContext {
   readonly acts: Acts;
   readonly decisions: Decisions;
   readonly command: CommandForm;
-  /** Calls the tab of the browser after what it shows. */
+  /** Sets the title of the browser tab. */
   readonly onTitle: (title: string | undefined) => void;
-  /** The time of the node's machine. */
+  /** The current time according to the node's clock. */
   readonly nowMs: number;
 }
 
 export const DataContext = createContext<DataContext | undefined>(undefined);
 
-/** The rules for entries of a kind, or of any. */
+/** Returns the schema for entries of `kind`, or the combined schema of all kinds if `kind` is undefined. */
 export const useSchemaFor = (kind: string | undefined): SchemaJson => {
   const { schema } = useData();
   return useMemo(() => schemaFor(schema, kind), [schema, kind]);

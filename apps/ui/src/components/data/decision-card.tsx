@@ -14,13 +14,16 @@ import { DiffedText } from "./diffed-text.js";
 
 export interface DecisionCardProps {
   readonly decision: Decision;
-  readonly onSettled?: (label: string) => void;
+  readonly onResolved?: (label: string) => void;
 }
 
 const ENTRIES_NAMED = 10;
 
-/** One decision: both sides with their differences, and a key for each way to settle it. */
-export const DecisionCard = ({ decision, onSettled }: DecisionCardProps) => {
+/**
+ * Renders a conflict: the competing values with their differences highlighted, and a button and shortcut key for each
+ * resolution.
+ */
+export const DecisionCard = ({ decision, onResolved }: DecisionCardProps) => {
   const { api, feed, daemon, canWrite, command } = useData();
   const [failure, setFailure] = useState<string | undefined>();
   const { conflicts } = decision;
@@ -35,14 +38,14 @@ export const DecisionCard = ({ decision, onSettled }: DecisionCardProps) => {
   const settle = async ({ body, label }: Choice): Promise<void> => {
     try {
       await daemon.settle(decision.id, body);
-      onSettled?.(label);
+      onResolved?.(label);
     } catch (error) {
-      setFailure(`Not settled: ${error instanceof Error ? error.message : String(error)}`);
+      setFailure(`Could not resolve the conflict: ${error instanceof Error ? error.message : String(error)}`);
     }
-    // Also after a refusal: the feed does not tell of a purge.
+    // Reload even if the request was rejected, because the change feed does not report purges.
     feed.tell(undefined);
   };
-  const enterAnew = async (): Promise<void> => {
+  const recreate = async (): Promise<void> => {
     const referrer = targets.get(uuid);
     const kindOfIt = referrer && ownValue(referrer.attributes, KIND);
     const missing = losers[0]?.value;
@@ -53,13 +56,13 @@ export const DecisionCard = ({ decision, onSettled }: DecisionCardProps) => {
     const choice = choices[Number(event.key) - 1];
     if (choice === undefined || event.ctrlKey || event.metaKey || event.altKey) return;
     event.preventDefault();
-    // The next key is meant for the next card.
+    // Move focus immediately, so that the next key press applies to the next card.
     ((event.currentTarget as Element).nextElementSibling as HTMLElement | null)?.focus();
     void settle(choice);
   };
   return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex: its keys work while it has the focus
-    <article class="card" tabIndex={0} aria-label={`${kind} conflict of ${attribute ?? uuid}`} onKeyDown={onKey}>
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: the card's shortcut keys work only while it has focus
+    <article class="card" tabIndex={0} aria-label={`${kind} conflict on ${attribute ?? uuid}`} onKeyDown={onKey}>
       <h3>
         <span class="kind">{kind}</span> {attribute ?? "entry"} of{" "}
         {named.map((one, index) => (
@@ -78,7 +81,7 @@ export const DecisionCard = ({ decision, onSettled }: DecisionCardProps) => {
           {sides.map((side, index) => (
             <Side
               key={`${side.server} ${side.writtenAt} ${side.uuid}`}
-              title={side === winner ? "Won" : losers.length > 1 ? `Lost (${losers.indexOf(side) + 1})` : "Lost"}
+              title={side === winner ? "Winner" : losers.length > 1 ? `Loser (${losers.indexOf(side) + 1})` : "Loser"}
               side={side}
               text={texts[index] ?? ""}
               other={texts[index === 0 ? 1 : 0]}
@@ -88,7 +91,7 @@ export const DecisionCard = ({ decision, onSettled }: DecisionCardProps) => {
       )}
       {choices.length > 0 ? (
         <>
-          <ul class="choices" aria-label="Settle it on every node">
+          <ul class="choices" aria-label="Resolve the conflict on all nodes">
             {choices.map((choice, index) => (
               <li key={choice.label}>
                 <button type="button" aria-keyshortcuts={`${index + 1}`} onClick={() => void settle(choice)}>
@@ -99,15 +102,15 @@ export const DecisionCard = ({ decision, onSettled }: DecisionCardProps) => {
             ))}
             {kind === "reference" && (target === undefined || failure !== undefined) && (
               <li>
-                <button type="button" onClick={() => void enterAnew()}>
-                  Enter it anew
+                <button type="button" onClick={() => void recreate()}>
+                  Recreate the entry
                 </button>
-                <span class="under">without what it held, and all refer to it again</span>
+                <span class="under">starts with an empty entry, and existing references point to it again</span>
               </li>
             )}
           </ul>
           <details class="commands">
-            <summary>{command.isProgram ? "In the program" : "On the command line"}</summary>
+            <summary>{command.isProgram ? "Equivalent code" : "Equivalent command"}</summary>
             {choices.map((choice) => (
               <CommandLine
                 key={choice.label}
@@ -117,7 +120,7 @@ export const DecisionCard = ({ decision, onSettled }: DecisionCardProps) => {
           </details>
         </>
       ) : (
-        canWrite && <p class="hint">The next write to the {isOne ? "entry" : "entries"} settles this.</p>
+        canWrite && <p class="hint">The next write to the {isOne ? "entry" : "entries"} will resolve this conflict.</p>
       )}
       <p role="alert" class="problem">
         {failure}

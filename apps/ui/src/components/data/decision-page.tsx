@@ -5,15 +5,15 @@ import { useData } from "./data-context.js";
 import { DecisionCard } from "./decision-card.js";
 import { PageTitle } from "./page-title.js";
 
-/** Everything that waits for a decision. Each that is settled gives the focus to the next. */
+/** Lists all unresolved conflicts. After a conflict is resolved, focus moves to the next one. */
 export const DecisionPage = () => {
   const { decisions } = useData();
   const [told, setTold] = useState("");
   const list = useRef<HTMLDivElement>(null);
   const settled = useRef<number | undefined>(undefined);
-  // Those that were settled here go at once, so that the next key meets the next card.
+  // Hide resolved conflicts immediately, so that the next key press applies to the next card.
   const [gone, setGone] = useState<ReadonlySet<string>>(new Set());
-  // One that has left the list may come again, as when an entry is deleted once more.
+  // Forget IDs that have left the list, because a conflict can reappear, for example if an entry is deleted again.
   useEffect(
     () => setGone((before) => new Set(decisions.all.map(({ id }) => id).filter((id) => before.has(id)))),
     [decisions.all],
@@ -26,9 +26,9 @@ export const DecisionPage = () => {
       (cards[settled.current] ?? cards[settled.current - 1])?.focus();
     settled.current = undefined;
   }, [ids]);
-  const onSettled = ({ id, conflicts: [{ kind, attribute, uuid }] }: Decision, index: number, label: string): void => {
+  const onResolved = ({ id, conflicts: [{ kind, attribute, uuid }] }: Decision, index: number, label: string): void => {
     setGone((before) => new Set([...before, id]));
-    setTold(`Settled the ${kind} of ${attribute ?? "entry"} ${uuid.slice(0, 8)}: ${label.toLowerCase()}.`);
+    setTold(`Resolved the ${kind} conflict on ${attribute ?? "entry"} ${uuid.slice(0, 8)}: ${label.toLowerCase()}.`);
     settled.current = index;
   };
   return (
@@ -40,17 +40,17 @@ export const DecisionPage = () => {
         {told}
       </p>
       {shown.length === 0 && <p class="empty">There are no conflicts.</p>}
-      <h2 class="unseen">What waits for a decision</h2>
+      <h2 class="unseen">Unresolved conflicts</h2>
       <div ref={list}>
         {shown.map((decision, index) => (
           <DecisionCard
             key={decision.id}
             decision={decision}
-            onSettled={(label) => onSettled(decision, index, label)}
+            onResolved={(label) => onResolved(decision, index, label)}
           />
         ))}
       </div>
-      {decisions.hasMore && <p>More appear here when these are settled.</p>}
+      {decisions.hasMore && <p>More conflicts will appear here when you have resolved these.</p>}
     </section>
   );
 };

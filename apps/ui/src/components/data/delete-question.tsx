@@ -2,7 +2,7 @@ import { useReferrerCount } from "../../daemon/use-related.js";
 import { formatCount } from "../../model/quantity.js";
 import { useData } from "./data-context.js";
 
-/** What one should know before a deletion. */
+/** Explains the consequences of a deletion, including how many other entries refer to the selected entries. */
 export const DeleteQuestion = ({ uuids }: { readonly uuids: readonly string[] }) => {
   const { api, schema } = useData();
   const count = useReferrerCount(api, schema, uuids);
@@ -11,12 +11,12 @@ export const DeleteQuestion = ({ uuids }: { readonly uuids: readonly string[] })
     <>
       <p role="status">
         {count === undefined
-          ? `Counting what refers to ${what}…`
+          ? `Counting references to ${what}…`
           : count === 0
             ? `No other entry refers to ${what}.`
             : `${formatCount(count)} ${count === 1 ? "other entry refers" : "other entries refer"} to ${what}.`}
       </p>
-      <p>This deletes {what} on every node. You can undo that here as long as this page is open.</p>
+      <p>This deletes {what} on every node. You can undo the deletion as long as this page stays open.</p>
     </>
   );
 };

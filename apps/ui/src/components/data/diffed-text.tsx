@@ -3,14 +3,14 @@ import { useMemo } from "preact/hooks";
 
 export interface DiffedTextProps {
   readonly text: string;
-  /** What it stands beside. */
+  /** The string to compare `text` with. */
   readonly other: string | undefined;
 }
 
-/** Longer comparisons would hold up the page. */
+/** The time limit for computing a diff. A longer computation would freeze the page. */
 const COMPARED_WITHIN_MS = 200;
 
-/** A text, with what the other one does not have marked. */
+/** Renders a string and highlights the words that are missing from the other string. */
 export const DiffedText = ({ text, other }: DiffedTextProps) => {
   const parts = useMemo(
     () => (other === undefined ? undefined : diffWordsWithSpace(other, text, { timeout: COMPARED_WITHIN_MS })),

@@ -16,14 +16,17 @@ export interface EntryEditorProps {
 }
 
 export interface EntryDraft {
-  /** What was read before the fields were changed. */
+  /** The entry as it was read before the user started editing. */
   readonly base: ChangedEntry;
   readonly fields: readonly Field[];
-  /** What somebody else has written since. */
+  /** Descriptions of the attributes that someone else has changed since the entry was read. */
   readonly others: readonly string[];
 }
 
-/** Changes the entry as it was read. If somebody wrote meanwhile, shows that, and keeps what was typed. */
+/**
+ * Renders the form for editing an entry. If someone else changes the entry in the meantime, the form shows their change
+ * and keeps the user's input.
+ */
 export const EntryEditor = ({ entry, onEnd }: EntryEditorProps) => {
   const { api, writer, acts } = useData();
   const kind = ownValue(entry.attributes, KIND);
@@ -43,16 +46,17 @@ export const EntryEditor = ({ entry, onEnd }: EntryEditorProps) => {
     if (Object.keys(mergePatchBetween(shown, values)).length === 0) return end();
     try {
       await acts.perform(() => writer.change(base, values));
-      // What was typed while the answer was on its way is the next change.
+      // Anything typed while the request was in flight becomes the next draft.
       if (fieldsNow() === fields) end();
       else setDraft({ base: { ...base, attributes: values }, fields: fieldsNow(), others: [] });
     } catch (error) {
       if (!(error instanceof DaemonProblem && error.status === 412)) throw error;
       const { entry: latest } = await api.entry(uuid);
-      const [old, now] = [fieldsOf(base), fieldsOf(latest)];
+      const old = fieldsOf(base);
+      const now = fieldsOf(latest);
       const names = [...new Set([...old, ...now].map(({ name }) => name))];
       const typed = fieldsNow().filter(({ name, text }) => text !== old.find((field) => field.name === name)?.text);
-      // Elements of a set merge each by itself: what was typed there stays a change of what was read first.
+      // Sets and other merged types combine concurrent edits, so keep the user's edit relative to the original value.
       const kept = typed.filter(({ name }) => (rulesOf(schema, name)?.merge ?? "register") !== "register");
       const attributes = kept.reduce(
         (all, { name }) => withValue(all, name, ownValue(base.attributes, name)),
@@ -82,8 +86,8 @@ export const EntryEditor = ({ entry, onEnd }: EntryEditorProps) => {
     >
       {others.length > 0 && (
         <p role="alert" class="problem">
-          Nothing was saved: somebody has just written {others.join(", ")}. What you did not change now shows that. Save
-          again to write your changes over it.
+          Nothing was saved, because someone else has just changed {others.join(", ")}. The fields that you did not edit
+          now show the new values. Save again to overwrite the others with your changes.
         </p>
       )}
     </EntryForm>
@@ -95,7 +99,7 @@ const WRITTEN_CHARACTERS = 200;
 const writtenText = (name: string, value: Json | undefined): string =>
   value === undefined ? `${name} (removed)` : `${name} (${shortened(shownValue(value).text, WRITTEN_CHARACTERS)})`;
 
-/** What was typed stays; everything else becomes what is there now. */
+/** Keeps the fields that the user has edited, and updates all other fields to their current values. */
 const rebased = (typed: readonly Field[], old: readonly Field[], now: readonly Field[]): readonly Field[] => {
   const textIn = (fields: readonly Field[], name: string) => fields.find((field) => field.name === name)?.text;
   const isTyped = ({ name, text }: Field): boolean => text !== textIn(old, name);

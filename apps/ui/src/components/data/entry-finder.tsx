@@ -6,19 +6,19 @@ import { KIND, labelOf } from "../../model/data/columns.js";
 import { ownValue } from "../../model/data/value.js";
 import { formatEntries } from "../../model/quantity.js";
 
-/** What tells a screen reader that the value of a field is wrong, and where it says why. */
+/** ARIA attributes that mark a field as invalid and point to its error message. */
 export interface FieldProblem {
   readonly "aria-invalid": boolean;
   readonly "aria-describedby": string;
 }
 
 export interface EntryFinderProps {
-  /** Of the field, which then has a label of its own. */
+  /** The ID of the input element. If it is set, the parent component must render the label. */
   readonly id?: string;
   readonly problem?: FieldProblem;
   readonly api: DataApi;
   readonly label: string;
-  /** Only entries of this kind. */
+  /** Restricts the search to entries of this kind. */
   readonly kind?: string | undefined;
   readonly text: string;
   readonly onText: (text: string) => void;
@@ -27,7 +27,10 @@ export interface EntryFinderProps {
 
 const FOUND_SHOWN = 8;
 
-/** Finds an entry by what one knows of it: arrow keys choose, Enter takes, also what is not found yet. */
+/**
+ * Renders a search box for picking an entry. The arrow keys move through the results, and Enter selects one. If the
+ * search is still running, Enter selects the first result when it arrives.
+ */
 export const EntryFinder = (props: EntryFinderProps) => {
   const { api, label, kind, text, onText, onChoose } = props;
   const [isOpen, setOpen] = useState(false);
@@ -98,8 +101,8 @@ export const EntryFinder = (props: EntryFinderProps) => {
       <div id={`${id}-options`} role="listbox" aria-label="Entries" class="options" hidden={!isListed}>
         {isListed &&
           rows.map((entry, index) => (
-            // biome-ignore lint/a11y/useKeyWithClickEvents: the input has the focus, and its keys choose
-            // biome-ignore lint/a11y/useFocusableInteractive: as above
+            // biome-ignore lint/a11y/useKeyWithClickEvents: the input keeps focus and handles the keys
+            // biome-ignore lint/a11y/useFocusableInteractive: the input keeps focus
             <div
               key={entry.uuid}
               id={`${id}-${index}`}
@@ -114,7 +117,7 @@ export const EntryFinder = (props: EntryFinderProps) => {
       </div>
       <p role="status" class="hint">
         {search !== undefined && (isReading || rows.length === 0) && isOpen
-          ? `${isReading ? "Searching" : "None"} in ${formatEntries(searched)}`
+          ? `${isReading ? "Searching" : "No matches"} in ${formatEntries(searched)}`
           : ""}
       </p>
     </div>

@@ -13,18 +13,18 @@ import { FieldControl } from "./field-control.js";
 export interface EntryFormProps {
   readonly fields: readonly Field[];
   readonly onFields: (fields: readonly Field[]) => void;
-  /** The values that fields still say, if nobody changed them. */
+  /** The original values, which are used for the fields that the user has not edited. */
   readonly shown?: JsonObject;
-  /** Leaves out empty fields. */
+  /** Whether the form creates a new entry. Empty fields are then omitted. */
   readonly isNew: boolean;
-  /** `undefined` if there is nothing to write. */
+  /** Describes the write that saving would perform, or returns `undefined` if there is nothing to write. */
   readonly actOf: (attributes: JsonObject) => DataAct | undefined;
   readonly save: (attributes: JsonObject) => Promise<void>;
   readonly onCancel: () => void;
   readonly children?: ComponentChildren;
 }
 
-/** The attributes of an entry to write: each by its type, with the command that writes the same. */
+/** Renders an input for each attribute of an entry, and the command that would perform the same write. */
 export const EntryForm = (props: EntryFormProps) => {
   const { fields, onFields, shown, isNew, actOf, save, onCancel, children } = props;
   const { api, command } = useData();
@@ -41,7 +41,7 @@ export const EntryForm = (props: EntryFormProps) => {
   const submit = async (event: Event): Promise<void> => {
     event.preventDefault();
     if (isSaving) return;
-    if (read.kind === "wrong") return setFailure("Some values cannot be written yet.");
+    if (read.kind === "wrong") return setFailure("Some values are invalid. Correct them and try again.");
     setSaving(true);
     setFailure(undefined);
     await save(read.attributes).catch((error: Error) => setFailure(error.message));
@@ -71,7 +71,7 @@ export const EntryForm = (props: EntryFormProps) => {
         />
       ))}
       <p class="add-attribute">
-        <label for={`${id}-added`}>Another attribute</label>
+        <label for={`${id}-added`}>Add an attribute</label>
         <input
           id={`${id}-added`}
           type="text"
@@ -98,7 +98,7 @@ export const EntryForm = (props: EntryFormProps) => {
           {isNew ? "Create" : "Save"}
         </button>
       </div>
-      {/* Below the buttons, which it would push away while somebody aims at them. */}
+      {/* The command is placed below the buttons so that it does not move them when it appears. */}
       {act !== undefined && <CommandLine command={commandOf(act, command)} />}
     </form>
   );

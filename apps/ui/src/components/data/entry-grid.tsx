@@ -1,6 +1,6 @@
 import type { EntryJson } from "@concordat/http-api/json";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { keyOf, typedBeside, useCells } from "../../daemon/use-cells.js";
+import { keyOf, rowsWithDrafts, useCells } from "../../daemon/use-cells.js";
 import { useHeldRows } from "../../daemon/use-held-rows.js";
 import type { Targets } from "../../daemon/use-related.js";
 import type { TableMark } from "../../daemon/use-table.js";
@@ -13,27 +13,30 @@ import { GridRow } from "./grid-row.js";
 
 export interface EntryGridProps {
   readonly caption: string;
-  /** The column that entries are called by; without one, the first shows what each is called. */
+  /** The column that holds the entries' names. If it is undefined, an extra first column shows each entry's label. */
   readonly naming: Column | undefined;
   readonly columns: readonly Column[];
   readonly entries: readonly EntryJson[];
   readonly isReading: boolean;
   readonly marks: ReadonlyMap<string, TableMark>;
   readonly targets: Targets;
-  /** With the order that the rows have. */
+  /** The current route. Its `sort` is the order that the rows actually have. */
   readonly route: TableRoute;
-  /** Whether all entries of the list are there, so that any column can sort them. */
+  /** Whether all matching entries are loaded, in which case the browser can sort them by any column. */
   readonly isWhole: boolean;
   readonly ticked: ReadonlySet<string>;
   readonly onTick: (ticked: ReadonlySet<string>) => void;
-  /** Adds a condition to those of the list. */
+  /** Adds a condition to the current filter. */
   readonly onOnly: (condition: string) => void;
 }
 
-/** The cell that had the focus last, by list, for the way back to it. */
+/** The last focused cell of each list, so that focus can be restored when the user navigates back. */
 const places = new Map<string, string>();
 
-/** A table to work in: arrow keys move, Enter or a click opens a cell, Tab and Enter go on, Escape leaves. */
+/**
+ * Renders an editable table. The arrow keys move between cells, and Enter or a click opens a cell. While editing, Tab
+ * and Enter save and move to the next cell, and Escape cancels.
+ */
 export const EntryGrid = (props: EntryGridProps) => {
   const { caption, naming, columns, entries, isReading, marks, targets, route, isWhole, ticked, onTick, onOnly } =
     props;
@@ -43,8 +46,8 @@ export const EntryGrid = (props: EntryGridProps) => {
   const table = useRef<HTMLTableElement>(null);
   const [active, setActive] = useState(() => places.get(list));
   const deleted = new Set(acts.last?.changes.flatMap(({ uuid, after }) => (after === undefined ? [uuid] : [])));
-  const [held, hand, isHeld] = useHeldRows(entries, isReading, list);
-  const rows = [...held, ...typedBeside(route.kind ?? "", held)].filter(({ uuid }) => !deleted.has(uuid));
+  const [held, holdListeners, isHeld] = useHeldRows(entries, isReading, list);
+  const rows = [...held, ...rowsWithDrafts(route.kind ?? "", held)].filter(({ uuid }) => !deleted.has(uuid));
   const present = new Set(entries.map(({ uuid }) => uuid));
   const all = [...(naming ? [naming] : []), ...columns];
   useEffect(() => {
@@ -60,7 +63,8 @@ export const EntryGrid = (props: EntryGridProps) => {
 
   const begin = (cell: HTMLTableCellElement | null | undefined): void => {
     const { uuid, name } = cell?.dataset ?? {};
-    const [entry, column] = [rows.find((one) => one.uuid === uuid), all.find((one) => one.name === name)];
+    const entry = rows.find((one) => one.uuid === uuid);
+    const column = all.find((one) => one.name === name);
     if (entry && column) cells.begin(entry, column.name, column.rules);
   };
   const onKey = (event: KeyboardEvent): void => {
@@ -72,9 +76,9 @@ export const EntryGrid = (props: EntryGridProps) => {
     const isEditing = name !== undefined && target.closest(".editor") !== null;
     const step = gridStep(event, isEditing, target.matches("textarea") && (target as HTMLTextAreaElement).rows > 1);
     const isLink = target.matches("a, button, input") && !isEditing;
-    // A link and a tick box have an Enter of their own.
+    // Leave Enter to the browser when a link, button or checkbox has focus.
     if (step === undefined || (isLink && event.key === "Enter") || (step.act === "type" && name === undefined)) return;
-    // The browser gives a letter to the field that has the focus by then.
+    // Do not cancel a typed character, because the browser delivers it to the input that is about to get focus.
     if (step.act !== "type") event.preventDefault();
     if (step.act === "cancel") cells.cancel(entry, name ?? "");
     else if (isEditing) cells.leave(entry, name);
@@ -94,9 +98,9 @@ export const EntryGrid = (props: EntryGridProps) => {
   };
   const isActiveShown = rows.some(({ uuid }) => active?.startsWith(uuid));
   return (
-    <div class="grid" data-keeps-place {...hand}>
+    <div class="grid" data-keeps-place {...holdListeners}>
       <table
-        // biome-ignore lint/a11y/noNoninteractiveElementToInteractiveRole: arrow keys move in it, as in any grid
+        // biome-ignore lint/a11y/noNoninteractiveElementToInteractiveRole: the arrow keys move between cells, as in any grid
         role="grid"
         class="entries"
         ref={table}
@@ -110,7 +114,7 @@ export const EntryGrid = (props: EntryGridProps) => {
             <td class="tick">
               <input
                 type="checkbox"
-                aria-label="Tick all rows"
+                aria-label="Select all rows"
                 checked={rows.length > 0 && rows.every(({ uuid }) => ticked.has(uuid))}
                 onChange={({ currentTarget }) =>
                   onTick(new Set(currentTarget.checked ? rows.map(({ uuid }) => uuid) : []))
@@ -129,7 +133,7 @@ export const EntryGrid = (props: EntryGridProps) => {
               />
             ))}
             <th scope="col" class="written">
-              Just written
+              Recent changes
             </th>
           </tr>
         </thead>
@@ -158,9 +162,7 @@ export const EntryGrid = (props: EntryGridProps) => {
   );
 };
 
-/**
- * Keeps the columns as wide as they are now, whatever others write into them, until the returned function is called.
- */
+/** Freezes the column widths until the returned function is called, so that live updates do not shift the layout. */
 const holdWidths = (table: HTMLTableElement): (() => void) => {
   const headings = [...(table.rows[0]?.cells ?? [])];
   const widths = headings.map((heading) => heading.getBoundingClientRect().width);
@@ -174,7 +176,7 @@ const holdWidths = (table: HTMLTableElement): (() => void) => {
 const cellAt = (table: HTMLTableElement | null, place: string): HTMLTableCellElement | undefined =>
   [...(table?.querySelectorAll<HTMLTableCellElement>("[data-place]") ?? [])].find((one) => one.dataset.place === place);
 
-/** The cell that is so many rows and columns away, or the last one on the way there. */
+/** Returns the cell at the given row and column offset, stopping at the edges of the table. */
 const neighbour = (cell: HTMLTableCellElement, rows: number, columns: number): HTMLTableCellElement | undefined => {
   const row = cell.parentElement as HTMLTableRowElement;
   const body = row.parentElement as HTMLTableSectionElement;
@@ -183,13 +185,13 @@ const neighbour = (cell: HTMLTableCellElement, rows: number, columns: number): H
   return next?.cells[within(cell.cellIndex + columns, next.cells.length - 1)];
 };
 
-/** The cell before or after it that one can write into, maybe in another row. */
+/** Returns the previous or next editable cell, which may be in another row. */
 const nextToWrite = (cell: HTMLTableCellElement, step: number): HTMLTableCellElement | undefined => {
   const all = [...(cell.closest("tbody")?.querySelectorAll<HTMLTableCellElement>("[data-name]") ?? [])];
   return all[all.indexOf(cell) + step];
 };
 
-/** The name of an entry is a link, and takes the focus for its cell, as does a tick box. */
+/** Focuses a cell. If the cell contains the link to the entry or a checkbox, that element gets focus instead. */
 const focusOn = (cell: HTMLTableCellElement | undefined, isBack = false): void => {
   const inside = cell?.querySelector<HTMLElement>(":scope > a.name, :scope > input");
   (inside ?? cell)?.focus({ preventScroll: isBack });

@@ -19,13 +19,13 @@ import { ReferrerList } from "./referrer-list.js";
 import { linkedUuids, WholeValue } from "./value-view.js";
 import { WrittenBy } from "./written-by.js";
 
-/** One entry: its values with their history, its conflicts, and what refers to it. */
+/** Renders one entry: its values, when they were written, its conflicts, and the entries that refer to it. */
 export const EntryPage = ({ uuid }: { readonly uuid: string }) => {
   const { api, feed } = useData();
   const reading = useEntry(api, feed, uuid);
   switch (reading.kind) {
     case "reading":
-      return <p class="hint">Reading…</p>;
+      return <p class="hint">Loading…</p>;
     case "failed":
       return (
         <p role="alert" class="problem">
@@ -35,8 +35,8 @@ export const EntryPage = ({ uuid }: { readonly uuid: string }) => {
     case "missing":
       return (
         <section class="entry-page">
-          <PageTitle id="entry-title" tab="No entry">
-            No entry
+          <PageTitle id="entry-title" tab="Entry not found">
+            Entry not found
           </PageTitle>
           <p>{reading.message}</p>
           <OrphanedDraft key={uuid} uuid={uuid} />
@@ -49,7 +49,7 @@ export const EntryPage = ({ uuid }: { readonly uuid: string }) => {
   }
 };
 
-/** What was typed before somebody else deleted the entry. */
+/** Keeps the editor open with the user's unsaved input after someone else has deleted the entry. */
 const OrphanedDraft = ({ uuid }: { readonly uuid: string }) => {
   const [draft, setDraft] = useState(() => draftOf<EntryDraft>(uuid));
   return draft ? <EntryEditor entry={draft.base} onEnd={() => setDraft(undefined)} /> : null;
@@ -109,7 +109,7 @@ const FoundEntry = ({ read, conflicts }: FoundEntryProps) => {
               </dt>
               <dd>
                 <pre>{JSON.stringify(versions, undefined, 2)}</pre>
-                <p class="under">Only programs that know the merge kind {merge} can join and write it.</p>
+                <p class="under">Only applications that define the merge type {merge} can merge or edit this value.</p>
               </dd>
             </div>
           ))}
@@ -138,7 +138,8 @@ const Attribute = ({
   targets,
   children,
 }: AttributeProps) => {
-  const [value, hidden] = [ownValue(attributes, name), ownValue(hiddenValues, name)];
+  const value = ownValue(attributes, name);
+  const hidden = ownValue(hiddenValues, name);
   const change = Object.hasOwn(written, name) ? written[name] : undefined;
   const view = (json: Json) => <WholeValue value={json} rules={rules} targets={targets} />;
   return (
@@ -164,7 +165,7 @@ const Attribute = ({
 const Conflicts = ({ conflicts }: { readonly conflicts: readonly ConflictJson[] }) => (
   <>
     {conflicts.map((conflict) => {
-      // Only the first of a cause says what was deleted.
+      // Among conflicts with the same cause, only the first includes the deleted target.
       const target = conflicts.find(({ cause }) => cause === conflict.cause)?.target;
       const whole = { ...conflict, ...(target && { target }) };
       return <DecisionCard key={conflict.id} decision={{ id: conflict.id, conflicts: [whole] }} />;

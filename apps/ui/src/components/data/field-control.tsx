@@ -10,7 +10,7 @@ export interface FieldControlProps {
   readonly field: Pick<Field, "name" | "type" | "text">;
   readonly rules: AttributeRulesJson | undefined;
   readonly problem: string | undefined;
-  /** Takes the focus, with all of its text chosen or behind it. */
+  /** If set, the control takes focus, and either selects all of its text or leaves the caret at the end. */
   readonly focus?: "all" | "end" | undefined;
   readonly onText: (text: string) => void;
 }
@@ -18,7 +18,7 @@ export interface FieldControlProps {
 const ROWS_MAX = 12;
 const LINE_CHARACTERS = 70;
 
-/** What somebody types or chooses a value with, by its type. */
+/** Renders the input control for an attribute's type. */
 export const FieldControl = (props: FieldControlProps) => {
   const { id, field, problem, focus, onText } = props;
   const { type, text } = field;
@@ -68,7 +68,7 @@ export const FieldControl = (props: FieldControlProps) => {
   );
 };
 
-/** The calendar of the browser. */
+/** Renders a button that opens the browser's date and time picker. */
 const Calendar = ({ name, onTime }: { readonly name: string; readonly onTime: (text: string) => void }) => {
   const input = useRef<HTMLInputElement>(null);
   return (

@@ -12,7 +12,7 @@ export interface GridHeadingProps {
   readonly onOnly: (condition: string) => void;
 }
 
-/** A column's name, which sorts by it where that is possible. */
+/** Renders a column header. Clicking it sorts the table, if the column is sortable. */
 export const GridHeading = ({ column, route, isWhole, entries, onOnly }: GridHeadingProps) => {
   const { name, rules } = column;
   const { kind, search, filter, sort } = route;
@@ -28,7 +28,7 @@ export const GridHeading = ({ column, route, isWhole, entries, onOnly }: GridHea
           <span aria-hidden="true">{order === undefined ? "" : order === "ascending" ? " ↑" : " ↓"}</span>
         </a>
       ) : (
-        <bdi title={`To sort so many entries by it, say "ordered = true" for ${name} in the schema`}>{name}</bdi>
+        <bdi title={`To sort this many entries by ${name}, set "ordered = true" for it in the schema.`}>{name}</bdi>
       )}
       <HeadingFilter name={name} example={exampleIn(entries, name)} onOnly={onOnly} />
     </th>

@@ -13,14 +13,14 @@ import { WrittenBy } from "./written-by.js";
 
 export interface GridRowProps {
   readonly entry: EntryJson;
-  /** Whether it was deleted, or is no longer like the others of the list. */
+  /** Whether the entry has been deleted or no longer matches the filter. */
   readonly isGone: boolean;
   readonly naming: Column | undefined;
   readonly columns: readonly Column[];
   readonly mark: TableMark | undefined;
   readonly targets: Targets;
   readonly cells: Cells;
-  /** The cell of the table that a Tab leads to. */
+  /** The key of the cell that receives focus when the user tabs into the table. */
   readonly active: string | undefined;
   readonly isTicked: boolean;
   readonly onTick: (isTicked: boolean) => void;
@@ -44,7 +44,7 @@ export const GridRow = (props: GridRowProps) => {
     );
   };
   const onClick = (event: Event, { name, rules }: Column): void => {
-    // What is in the cell has clicks of its own.
+    // Links, buttons and the editor handle their own clicks.
     if ((event.target as Element).closest("a, button, .editor") === null) cells.begin(entry, name, rules);
   };
   const label = labelOf(entry, schema);
@@ -53,7 +53,7 @@ export const GridRow = (props: GridRowProps) => {
       <td class="tick" data-uuid={uuid} data-place={uuid}>
         <input
           type="checkbox"
-          aria-label={`Tick ${label}`}
+          aria-label={`Select ${label}`}
           tabIndex={active === uuid ? 0 : -1}
           checked={isTicked}
           onChange={({ currentTarget }) => onTick(currentTarget.checked)}
@@ -88,7 +88,7 @@ export const GridRow = (props: GridRowProps) => {
         const { name, rules } = column;
         const value = ownValue(attributes, name);
         return (
-          // biome-ignore lint/a11y/useKeyWithClickEvents: the table has the keys
+          // biome-ignore lint/a11y/useKeyWithClickEvents: the table handles the keys
           <td
             key={name}
             class={mark?.attributes.includes(name) ? "fresh" : ""}

@@ -5,20 +5,21 @@ import { pathText } from "../../model/data/filter-completion.js";
 
 export interface HeadingFilterProps {
   readonly name: string;
-  /** What a value of the column is like. */
+  /** A sample value from the column, which determines whether the filter is numeric. */
   readonly example: Json | undefined;
   readonly onOnly: (condition: string) => void;
 }
 
-/** What the open form needs. */
+/** The width needed to display the open form. */
 const WIDTH_PX = 540;
 
-/** A condition for a column, from its heading. */
+/** Renders the filter button in a column header, and the form that it opens. */
 export const HeadingFilter = ({ name, example, onOnly }: HeadingFilterProps) => {
   const [place, setPlace] = useState<{ readonly top: string; readonly left: string } | undefined>();
   const [text, setText] = useState("");
   const id = useId();
-  const [button, input] = [useRef<HTMLButtonElement>(null), useRef<HTMLInputElement>(null)];
+  const button = useRef<HTMLButtonElement>(null);
+  const input = useRef<HTMLInputElement>(null);
   useEffect(() => input.current?.focus(), [place]);
   const close = (): void => {
     button.current?.focus();
@@ -31,7 +32,7 @@ export const HeadingFilter = ({ name, example, onOnly }: HeadingFilterProps) => 
     onOnly(`${pathText(name)} ${condition}`);
   };
   return (
-    // biome-ignore lint/a11y/noStaticElementInteractions: leaving it, by key or otherwise, closes what is open
+    // biome-ignore lint/a11y/noStaticElementInteractions: Escape or losing focus closes the form
     <span
       class="heading-filter"
       onKeyDown={({ key }) => key === "Escape" && close()}
@@ -44,7 +45,7 @@ export const HeadingFilter = ({ name, example, onOnly }: HeadingFilterProps) => 
         type="button"
         class="quiet"
         aria-expanded={place !== undefined}
-        aria-label={`Only some ${name}`}
+        aria-label={`Filter by ${name}`}
         onClick={({ currentTarget }) => {
           const { bottom, left } = currentTarget.getBoundingClientRect();
           const shownAt = Math.max(10, Math.min(left, innerWidth - WIDTH_PX));
@@ -73,12 +74,12 @@ export const HeadingFilter = ({ name, example, onOnly }: HeadingFilterProps) => 
             value={text}
             onInput={({ currentTarget }) => setText(currentTarget.value)}
           />
-          <button type="submit">Only these</button>
+          <button type="submit">Apply</button>
           <button type="button" class="quiet" onClick={() => choose("pr")}>
-            With a value
+            Has a value
           </button>
           <button type="button" class="quiet" onClick={() => choose("eq null")}>
-            Without
+            Has no value
           </button>
         </form>
       )}

@@ -3,7 +3,7 @@ import type { DataApi } from "../../daemon/data-api.js";
 import { goTo } from "../../daemon/use-route.js";
 import { EntryFinder } from "./entry-finder.js";
 
-/** Ctrl-K, or ⌘K, finds any entry from every page. */
+/** Renders the dialog for finding any entry. Ctrl+K or ⌘K opens it on every page. */
 export const JumpDialog = ({ api }: { readonly api: DataApi }) => {
   const [isOpen, setOpen] = useState(false);
   const [text, setText] = useState("");
@@ -19,7 +19,7 @@ export const JumpDialog = ({ api }: { readonly api: DataApi }) => {
     return () => removeEventListener("keydown", onKey);
   }, []);
   useEffect(() => {
-    // The first field has the focus then.
+    // `showModal` also focuses the first input.
     if (isOpen) element.current?.showModal();
   }, [isOpen]);
   const close = (): void => {
@@ -36,7 +36,7 @@ export const JumpDialog = ({ api }: { readonly api: DataApi }) => {
         <dialog ref={element} class="jump" aria-label="Find an entry" onCancel={close}>
           <EntryFinder
             api={api}
-            label="Find an entry by its name, number or other words"
+            label="Find an entry by name, number or keyword"
             text={text}
             onText={setText}
             onChoose={({ uuid }) => {

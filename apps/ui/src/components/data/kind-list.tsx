@@ -9,7 +9,7 @@ export interface KindListProps {
   readonly route: TableRoute | undefined;
 }
 
-/** With more, the others are found by a filter. */
+/** The maximum number of kinds to list. Users can reach the other kinds with a filter. */
 const KINDS_SHOWN = 200;
 
 const UNNAMED = "kind eq null";
@@ -18,7 +18,7 @@ export const KindList = ({ kinds, total, route }: KindListProps) => {
   const isAll = route !== undefined && route.kind === undefined && route.filter !== UNNAMED;
   const shown = useKeptOrder(kinds?.kinds ?? [], ({ kind }) => kind, kinds?.isWhole !== true).slice(0, KINDS_SHOWN);
   return (
-    <nav class="kinds" aria-label="Kinds of entries">
+    <nav class="kinds" aria-label="Entry kinds">
       <ul>
         <KindLink name="All entries" count={total} to={{}} isCurrent={isAll} />
         {shown.map(({ kind, entries }) => (

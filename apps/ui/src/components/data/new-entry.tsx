@@ -11,7 +11,7 @@ import type { EntryDraft } from "./entry-editor.js";
 import { EntryForm } from "./entry-form.js";
 import { PageTitle } from "./page-title.js";
 
-/** So many entries show which attributes the others of the kind have. */
+/** The number of existing entries that are sampled to find the usual attributes of the kind. */
 const EXAMPLES = 20;
 
 export const NewEntry = ({ kind, from, uuid }: NewRoute) => {
@@ -49,7 +49,7 @@ export const NewEntry = ({ kind, from, uuid }: NewRoute) => {
   const save = async (attributes: JsonObject): Promise<void> => {
     const base = { uuid: uuid ?? crypto.randomUUID(), attributes };
     await acts.perform(() => writer.create(attributes, base.uuid));
-    // What was typed while the answer was on its way is the first change of the entry.
+    // Anything typed while the request was in flight becomes a draft edit of the new entry.
     const typed = draftOf<readonly Field[]>(form);
     if (typed !== undefined && typed !== fields)
       keepDraft(base.uuid, { base, fields: typed.filter(({ text }) => text !== ""), others: [] } satisfies EntryDraft);

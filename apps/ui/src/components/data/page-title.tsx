@@ -4,16 +4,16 @@ import { useData } from "./data-context.js";
 
 export interface PageTitleProps {
   readonly id: string;
-  /** What the tab of the browser is called. */
+  /** The title of the browser tab. */
   readonly tab: string;
-  /** Changes when a part of the page is replaced, which may have had the focus. */
+  /** A value that changes whenever part of the page is replaced, since the replaced part may have had focus. */
   readonly part?: string | boolean;
   readonly children: ComponentChildren;
 }
 
 /**
- * The heading of what a link has opened. Takes the focus that went with the link, so that a keyboard and a screen
- * reader go on here.
+ * Renders the heading of a page. If navigation has removed the focused element, the heading takes focus so that
+ * keyboard and screen reader users continue from here.
  */
 export const PageTitle = ({ id, tab, part, children }: PageTitleProps) => {
   const { onTitle } = useData();

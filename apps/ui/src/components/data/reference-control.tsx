@@ -8,18 +8,18 @@ import { EntryFinder, type FieldProblem } from "./entry-finder.js";
 export interface ReferenceControlProps extends FieldProblem {
   readonly id: string;
   readonly name: string;
-  /** The uuid of the entry, or what was typed to find one. */
+  /** The UUID of the selected entry, or the search text if no entry is selected yet. */
   readonly text: string;
   readonly onText: (text: string) => void;
 }
 
-/** An entry, which is found by its name. */
+/** Renders the input for a reference attribute, in which the user picks an entry by name. */
 export const ReferenceControl = ({ id, name, text, onText, ...problem }: ReferenceControlProps) => {
   const { api } = useData();
   const isChosen = UUID.test(text);
   const target = useTargets(api, isChosen ? [text.toLowerCase()] : [], "").get(text.toLowerCase());
   useEffect(() => {
-    // The name has replaced the uuid, and the next letter begins another search.
+    // Select the name once it has replaced the UUID, so that typing starts a new search.
     const input = document.activeElement;
     if (target && input instanceof HTMLInputElement && input.id === id) input.select();
   }, [id, target?.uuid]);
@@ -28,7 +28,7 @@ export const ReferenceControl = ({ id, name, text, onText, ...problem }: Referen
       id={id}
       problem={problem}
       api={api}
-      label={`Find the entry for ${name}`}
+      label={`Find an entry for ${name}`}
       text={target ? labelOf(target) : text}
       onText={onText}
       onChoose={({ uuid }) => onText(uuid)}

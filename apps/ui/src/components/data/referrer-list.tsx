@@ -6,13 +6,13 @@ import { ownValue } from "../../model/data/value.js";
 import { Section } from "../section.js";
 import { useData } from "./data-context.js";
 
-/** The way back along references: the entries that refer to this one. */
+/** Lists the entries that refer to the given entry. */
 export const ReferrerList = ({ uuid }: { readonly uuid: string }) => {
   const { api, feed, schema } = useData();
   const referrers = useReferrers(api, feed, schema, uuid);
   if (referrers === undefined || referrers.length === 0) return null;
   return (
-    <Section title="Referred to by">
+    <Section title="Referenced by">
       <dl class="attributes">
         {referrers.map(({ attribute, kind, filter, entries, hasMore }) => (
           <div key={`${kind} ${attribute}`}>
@@ -26,7 +26,7 @@ export const ReferrerList = ({ uuid }: { readonly uuid: string }) => {
                   <bdi>{labelOf(entry, schema)}</bdi>
                 </a>
               ))}
-              {hasMore && <a href={addressOf({ view: "table", kind, filter })}>All of them</a>}
+              {hasMore && <a href={addressOf({ view: "table", kind, filter })}>Show all</a>}
             </dd>
           </div>
         ))}
@@ -37,7 +37,7 @@ export const ReferrerList = ({ uuid }: { readonly uuid: string }) => {
 
 const ofKind = (kind: string | undefined): string => (kind === undefined ? "" : ` of ${kind}`);
 
-/** The kind that all of them are of. */
+/** Returns the kind of the entries, or `undefined` if they do not all have the same kind. */
 const kindOf = (entries: readonly EntryJson[]): string | undefined => {
   const [kind, ...others] = new Set(entries.map(({ attributes }) => ownValue(attributes, KIND)));
   return typeof kind === "string" && others.length === 0 ? kind : undefined;

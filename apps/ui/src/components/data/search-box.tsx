@@ -13,8 +13,10 @@ export interface SearchBoxProps {
 }
 
 /**
- * A field for words. What is a filter becomes one. "As filter" shows all conditions in their language, and completes
- * them: arrow keys choose, Enter or Tab takes, Escape closes.
+ * Renders the search box. Input that parses as a filter is applied as a filter, and any other input is a text search.
+ *
+ * The "Edit filter" button shows the conditions in filter syntax, with autocompletion. The arrow keys move through the
+ * suggestions, Enter or Tab accepts one, and Escape closes the list.
  */
 export const SearchBox = ({ search = "", filter, words, onFind, onUuid }: SearchBoxProps) => {
   const [text, setText] = useState(search);
@@ -32,7 +34,7 @@ export const SearchBox = ({ search = "", filter, words, onFind, onUuid }: Search
     setOpen(false);
   };
   useEffect(() => begin(false, search), [search]);
-  // Another condition leaves alone the words that somebody has begun to type.
+  // When the filter changes, keep any search text that the user has started typing.
   useEffect(() => (isAsFilter ? begin(false, search) : undefined), [filter]);
   const { from, options } = isAsFilter ? completionsOf(text.slice(0, caret), words) : NOTHING;
   const isListed = isOpen && options.length > 0;
@@ -44,7 +46,7 @@ export const SearchBox = ({ search = "", filter, words, onFind, onUuid }: Search
     setText(before + text.slice(caret).trimStart());
     setCaret(before.length);
     setChosen(-1);
-    // The browser would put the caret at the end, once the field has its text.
+    // Restore the caret after rendering, because the browser moves it to the end when the input's value changes.
     queueMicrotask(() => input.current?.setSelectionRange(before.length, before.length));
   };
   const submit = (): void => {
@@ -81,7 +83,7 @@ export const SearchBox = ({ search = "", filter, words, onFind, onUuid }: Search
   };
 
   return (
-    // biome-ignore lint/a11y/useSemanticElements: <search> is younger than the browsers of the target
+    // biome-ignore lint/a11y/useSemanticElements: <search> is not supported by all target browsers
     <form
       role="search"
       class="search"
@@ -102,7 +104,7 @@ export const SearchBox = ({ search = "", filter, words, onFind, onUuid }: Search
         spellcheck={false}
         autocomplete="off"
         autocapitalize="off"
-        placeholder={isAsFilter ? 'title sw "he" and price gt 5' : "Words, numbers or a uuid"}
+        placeholder={isAsFilter ? 'title sw "he" and price gt 5' : "Search by text, number or UUID"}
         aria-expanded={isListed}
         aria-controls={`${id}-options`}
         aria-autocomplete={isAsFilter ? "list" : "none"}
@@ -130,7 +132,7 @@ export const SearchBox = ({ search = "", filter, words, onFind, onUuid }: Search
           input.current?.focus();
         }}
       >
-        As filter
+        Edit filter
       </button>
       {(search !== "" || filter !== undefined) && (
         <button
@@ -148,8 +150,8 @@ export const SearchBox = ({ search = "", filter, words, onFind, onUuid }: Search
       <div id={`${id}-options`} role="listbox" aria-label="Completions" class="options" hidden={!isListed}>
         {isListed &&
           options.map((option, index) => (
-            // biome-ignore lint/a11y/useKeyWithClickEvents: the input has the focus, and its keys choose
-            // biome-ignore lint/a11y/useFocusableInteractive: as above
+            // biome-ignore lint/a11y/useKeyWithClickEvents: the input keeps focus and handles the keys
+            // biome-ignore lint/a11y/useFocusableInteractive: the input keeps focus
             <div
               key={option.text}
               id={`${id}-${index}`}

@@ -11,13 +11,13 @@ import { linkedUuids } from "./value-view.js";
 export interface SetControlProps {
   readonly id: string;
   readonly name: string;
-  /** The elements as JSON. */
+  /** The elements of the set, as a JSON array. */
   readonly text: string;
   readonly rules: AttributeRulesJson | undefined;
   readonly onText: (text: string) => void;
 }
 
-/** The elements of a set, to remove one by one, and a field that adds others. */
+/** Renders the elements of a set as removable chips, followed by an input for adding elements. */
 export const SetControl = ({ id, name, text, rules, onText }: SetControlProps) => {
   const { api } = useData();
   const [typing, setTyping] = useState<{ readonly typed: string; readonly settled: readonly Json[] } | undefined>();
@@ -27,7 +27,7 @@ export const SetControl = ({ id, name, text, rules, onText }: SetControlProps) =
   const targets = useTargets(api, linkedUuids(elements), "");
   const write = (settled: readonly Json[], more: readonly Json[] = []): void =>
     onText(JSON.stringify([...settled, ...more.filter((one) => !settled.some((other) => isEqual(one, other)))]));
-  // What is being typed belongs to the set, also before somebody ends it with Enter.
+  // Include the text being typed in the set, even before the user confirms it with Enter.
   const follow = (text: string): void => {
     setTyping({ typed: text, settled: elements });
     write(elements, text.trim() === "" ? [] : elementsIn(text.trim(), elements, rules));
@@ -87,7 +87,10 @@ export const SetControl = ({ id, name, text, rules, onText }: SetControlProps) =
   );
 };
 
-/** A text, or a number where the others are; a list in JSON is all of its elements. */
+/**
+ * Parses typed input into set elements. A JSON array yields all of its elements. Other input yields one element: a
+ * number if the set is numeric, and otherwise a string.
+ */
 const elementsIn = (typed: string, others: readonly Json[], rules: AttributeRulesJson | undefined): readonly Json[] => {
   const list = typed.startsWith("[") ? readField({ type: "set", text: typed }) : undefined;
   if (list && "value" in list && Array.isArray(list.value)) return list.value as readonly Json[];

@@ -1,7 +1,7 @@
 import type { EntryJson, Json, SchemaJson } from "@concordat/http-api/json";
 import { useRef, useState } from "preact/hooks";
 import { DECIMAL, fileAddress, type ListQuery } from "../../daemon/data-api.js";
-import { typedBeside } from "../../daemon/use-cells.js";
+import { rowsWithDrafts } from "../../daemon/use-cells.js";
 import { useColumns } from "../../daemon/use-columns.js";
 import { useKeptOrder } from "../../daemon/use-kept-order.js";
 import { useTargets } from "../../daemon/use-related.js";
@@ -27,13 +27,13 @@ import { linkedInCell } from "./value-view.js";
 
 export interface TablePageProps {
   readonly route: TableRoute;
-  /** The entries of the kind, or all, if that is known. */
+  /** The number of entries of the selected kind (or of all kinds), if it is known. */
   readonly total: number | undefined;
 }
 
 const PAGE_ENTRIES = 50;
 
-/** The entries of a kind: filtered, sorted, a page at a time. */
+/** Renders the entries of a kind as a table with filtering, sorting and pagination. */
 export const TablePage = ({ route, total }: TablePageProps) => {
   const { api, feed, canWrite } = useData();
   const { kind, search, filter, sort, cursor, page = 1 } = route;
@@ -46,8 +46,8 @@ export const TablePage = ({ route, total }: TablePageProps) => {
   const known = useKnownColumns(schema, `${kind}`, rows);
   const isWhole = !isReading && next === undefined && cursor === undefined;
   const entries = sort !== undefined && !isOrdered && isWhole ? sortedBy(rows, sort) : rows;
-  // What was typed into a row stays in view, also if the row has left the list.
-  const withTyped = isReading ? rows : [...rows, ...typedBeside(kind ?? "", rows)];
+  // A row with unsaved input stays visible, even if its entry no longer matches the filter.
+  const withTyped = isReading ? rows : [...rows, ...rowsWithDrafts(kind ?? "", rows)];
   const present = columnsOf(schema, withTyped).filter((column) => kind === undefined || column.name !== KIND);
   const columns = useKeptOrder(present, (column) => column.name, isReading);
   const [choices, choose] = useColumns(kind);
@@ -123,7 +123,7 @@ export const TablePage = ({ route, total }: TablePageProps) => {
         </>
       )}
       <div class="table-foot">
-        {/* A reader hears what a search has found, and neither each of its steps nor each write of others. */}
+        {/* Screen readers announce the result of a search, but not its progress or other people's writes. */}
         <p role="status" aria-busy={isReading} aria-live={isAll ? "off" : "polite"}>
           {problem === undefined && stateOf(reading, total, isAll, isOrdered ? sort : undefined)}
         </p>
@@ -142,7 +142,7 @@ export const TablePage = ({ route, total }: TablePageProps) => {
         )}
       </div>
       {!isReading && rows.length > 0 && (
-        <TakeAlong found={{ search, filter: ofKind(kind, filter) }} name={kind ?? "entries"} />
+        <ExportLinks found={{ search, filter: ofKind(kind, filter) }} name={kind ?? "entries"} />
       )}
     </section>
   );
@@ -154,7 +154,7 @@ const stateOf = (
   isAll: boolean,
   sort: string | undefined,
 ): string => {
-  const among = !isAll && searched > rows.length ? `, after a search in ${formatEntries(searched)}` : "";
+  const among = !isAll && searched > rows.length ? ` (searched ${formatEntries(searched)})` : "";
   if (isReading) {
     if (searched === 0) return "Reading…";
     const all =
@@ -163,21 +163,21 @@ const stateOf = (
         : `${formatCount(searched)} of ${formatEntries(total)}`;
     return `Found ${formatCount(rows.length)}, searched ${all} so far…`;
   }
-  if (rows.length === 0) return `No entry is like that${among}.`;
-  const lacking = sort === undefined ? "" : ` Entries without ${parseSort(sort).name} are left out.`;
+  if (rows.length === 0) return `No matching entries${among}.`;
+  const lacking = sort === undefined ? "" : ` Entries with no value for ${parseSort(sort).name} are not shown.`;
   const of = isAll && total !== undefined && total > rows.length ? ` of ${formatCount(total)}` : "";
-  const more = next !== undefined && of === "" ? ", and there are more" : "";
+  const more = next !== undefined && of === "" ? ", with more on the next page" : "";
   return `${formatCount(rows.length)}${of} ${rows.length === 1 && of === "" ? "entry" : "entries"}${among}${more}.${lacking}`;
 };
 
-/** The useful columns of the first rows: live news change no columns. */
+/** Picks the default columns from the first rows that load, so that live updates do not change the columns. */
 const useFirstColumns = (columns: readonly Column[], rows: readonly EntryJson[]): ReadonlySet<string> => {
   const first = useRef<ReadonlySet<string> | undefined>(undefined);
   if (first.current === undefined && rows.length > 0) first.current = firstColumns(columns, rows);
   return first.current ?? new Set();
 };
 
-/** The columns that the kind had on any page, so that a filter without results can still be completed. */
+/** Returns all columns seen so far for this kind, so that autocompletion still works when a filter matches nothing. */
 const useKnownColumns = (schema: SchemaJson, kind: string, rows: readonly EntryJson[]): readonly Column[] => {
   const seen = useRef({ kind, names: new Set<string>() });
   if (seen.current.kind !== kind) seen.current = { kind, names: new Set() };
@@ -194,8 +194,8 @@ const valuesIn = (rows: readonly EntryJson[], name: string): readonly Json[] =>
     Object.hasOwn(attributes, name) ? [attributes[name] as Json].flat() : [],
   ) as Json[];
 
-/** The list as a file, as `export` writes it. */
-const TakeAlong = ({
+/** Renders the links for downloading the current list, and the equivalent `concordat export` commands. */
+const ExportLinks = ({
   found,
   name,
 }: {
@@ -205,14 +205,14 @@ const TakeAlong = ({
   const { command } = useData();
   const file = name.replace(/[^\p{L}\p{N}-]+/gu, "-");
   return (
-    <details class="take-along">
-      <summary>Take these entries along</summary>
+    <details class="export-links">
+      <summary>Export</summary>
       <p>
         <a href={fileAddress("csv", found)} download={`${file}.csv`}>
-          CSV for a spreadsheet
+          CSV (for spreadsheets)
         </a>
         <a href={fileAddress("ndjson", found)} download={`${file}.ndjson`}>
-          NDJSON for programs
+          NDJSON (for scripts)
         </a>
       </p>
       {found.search === undefined && (

@@ -13,13 +13,13 @@ import { FieldControl } from "./field-control.js";
 
 export interface TickedActionsProps {
   readonly entries: readonly EntryJson[];
-  /** The whole list, which shows what values are like. */
+  /** All rows of the list, which provide sample values for choosing an input type. */
   readonly rows: readonly EntryJson[];
   readonly columns: readonly Column[];
   readonly onDone: () => void;
 }
 
-/** What can be done with all ticked rows: each in one transaction, and undone at once. */
+/** Renders the bulk actions for the selected rows. Each write is one transaction and can be undone in one step. */
 export const TickedActions = ({ entries, rows, columns, onDone }: TickedActionsProps) => {
   const { writer, acts, canWrite } = useData();
   const [field, setField] = useState<Field | undefined>();
@@ -30,9 +30,9 @@ export const TickedActions = ({ entries, rows, columns, onDone }: TickedActionsP
     setField(fieldOf(name, undefined, rules, exampleIn(rows, name)));
   };
   const change = async (): Promise<readonly string[]> => {
-    if (field === undefined) throw new Error("choose an attribute.");
+    if (field === undefined) throw new Error("Choose an attribute.");
     const read = readForm(field.text === "" ? [] : [field]);
-    if (read.kind === "wrong") throw new Error(`${[...read.problems.values()].join(", ")}.`);
+    if (read.kind === "wrong") throw new Error([...read.problems.values()].join(" "));
     const value = ownValue(read.attributes, field.name);
     const changes = entries.map((entry) => [entry, withValue(entry.attributes, field.name, value)] as const);
     await acts.perform(() => writer.changeAll(changes));
@@ -45,13 +45,13 @@ export const TickedActions = ({ entries, rows, columns, onDone }: TickedActionsP
   };
   return (
     <div class="ticked">
-      <span role="status">{formatCount(entries.length)} ticked</span>
+      <span role="status">{formatCount(entries.length)} selected</span>
       {canWrite && (
         <ActionButton
-          label="Change"
+          label="Edit"
           isDisabled={isNone}
-          title={`Change ${formatEntries(entries.length)}`}
-          action="Change all"
+          title={`Edit ${formatEntries(entries.length)}`}
+          action="Apply to all"
           run={change}
           onOpen={() => setField(undefined)}
           onDone={() => undefined}
@@ -59,7 +59,7 @@ export const TickedActions = ({ entries, rows, columns, onDone }: TickedActionsP
           <label for={`${id}-name`}>
             Attribute{" "}
             <select id={`${id}-name`} value={field?.name} onChange={({ currentTarget }) => choose(currentTarget.value)}>
-              <option value="">choose</option>
+              <option value="">Choose…</option>
               {columns
                 .filter(({ name }) => name !== KIND)
                 .map(({ name }) => (
@@ -71,7 +71,7 @@ export const TickedActions = ({ entries, rows, columns, onDone }: TickedActionsP
           </label>
           {field && (
             <>
-              <label for={`${id}-value`}>New value, empty to remove it</label>
+              <label for={`${id}-value`}>New value (leave empty to remove the attribute)</label>
               <FieldControl
                 key={field.name}
                 id={`${id}-value`}

@@ -3,13 +3,13 @@ import { goTo } from "../../daemon/use-route.js";
 import { CommandLine } from "../command-line.js";
 import { useData } from "./data-context.js";
 
-/** What was done last, with the command that does the same, and the way back, which Ctrl-Z takes, too. */
+/** Shows the user's last action with the equivalent command and an Undo button. Ctrl+Z also undoes the action. */
 export const UndoBar = () => {
   const { acts } = useData();
   const { last, note } = acts;
   const undo = async (): Promise<void> => {
     const [change, ...others] = (await acts.undo())?.changes ?? [];
-    // A deleted entry comes back where somebody can see it.
+    // After undoing a deletion, open the restored entry so that the user can see it.
     if (change?.after === undefined && change?.before && others.length === 0)
       goTo({ view: "entry", uuid: change.uuid });
   };
@@ -19,7 +19,7 @@ export const UndoBar = () => {
     const onKey = (event: KeyboardEvent): void => {
       const isUndo =
         event.key.toLowerCase() === "z" && (event.ctrlKey || event.metaKey) && !event.shiftKey && !event.altKey;
-      // A field that somebody types into has an undo of its own.
+      // Text inputs have their own undo history.
       if (!isUndo || (event.target as Element).matches("input[type=text], textarea")) return;
       event.preventDefault();
       void latest.current();
@@ -29,8 +29,8 @@ export const UndoBar = () => {
   }, []);
   const isEmpty = last === undefined && note === undefined;
   return (
-    // A screen reader tells only of changes in what was there before.
-    <aside aria-label="What you did last" class={isEmpty ? "unseen" : "undo-bar"}>
+    // Render the element even when it is empty, because screen readers only announce changes to existing elements.
+    <aside aria-label="Last action" class={isEmpty ? "unseen" : "undo-bar"}>
       <p role="status">
         {note} {last && <bdi class={note === undefined ? "" : "hint"}>{last.words}.</bdi>}
       </p>

@@ -8,9 +8,9 @@ import { formatCount } from "../../model/quantity.js";
 export interface ValueViewProps {
   readonly value: Json;
   readonly rules: AttributeRulesJson | undefined;
-  /** The entries that its uuids name, as far as they were looked up. */
+  /** The referenced entries that have been loaded so far, by UUID. */
   readonly targets: Targets;
-  /** Of its links. */
+  /** The `tabIndex` for any links in the value. */
   readonly tabIndex?: number | undefined;
 }
 
@@ -18,7 +18,7 @@ const CELL_CHARACTERS = 80;
 const CELL_REFERENCES = 10;
 const WHOLE_REFERENCES = 1_000;
 
-/** A value in a table, on one line. */
+/** Renders a value on a single line for a table cell. */
 export const ValueCell = ({ value, rules, targets, tabIndex }: ValueViewProps) => {
   if (rules?.reference === true)
     return <References value={value} targets={targets} limit={CELL_REFERENCES} tabIndex={tabIndex} />;
@@ -27,13 +27,13 @@ export const ValueCell = ({ value, rules, targets, tabIndex }: ValueViewProps) =
   return <bdi class={type}>{shortened(text.replace(/\s+/g, " "), CELL_CHARACTERS)}</bdi>;
 };
 
-/** All of a value. */
+/** Renders a value in full, for the entry page. */
 export const WholeValue = ({ value, rules, targets }: ValueViewProps) => {
   if (rules?.reference === true || linkedUuids(value).some((uuid) => targets.get(uuid)))
     return <References value={value} targets={targets} limit={WHOLE_REFERENCES} />;
   const { type, text } = shownValue(value, rules);
   if (type === "time") return <Time at={value as string} text={text} />;
-  if (Array.isArray(value) && value.length === 0) return <span class="hint">an empty list</span>;
+  if (Array.isArray(value) && value.length === 0) return <span class="hint">(empty list)</span>;
   if (Array.isArray(value)) {
     return (
       <ul class="elements">
@@ -61,16 +61,16 @@ export const WholeValue = ({ value, rules, targets }: ValueViewProps) => {
       </dl>
     );
   }
-  return <bdi class={`whole ${type}`}>{text === "" ? <span class="hint">an empty text</span> : text}</bdi>;
+  return <bdi class={`whole ${type}`}>{text === "" ? <span class="hint">(empty string)</span> : text}</bdi>;
 };
 
-/** The uuids in a value or a list. */
+/** Returns the UUIDs in a single value or a list. */
 export const linkedUuids = (value: Json): readonly string[] =>
   (Array.isArray(value) ? (value as readonly Json[]) : [value]).filter(
     (one): one is string => typeof one === "string" && UUID.test(one),
   );
 
-/** Those that a cell of a table shows. */
+/** Returns the UUIDs that a table cell displays for a value. */
 export const linkedInCell = (value: Json | undefined): readonly string[] =>
   value === undefined ? [] : linkedUuids(value).slice(0, CELL_REFERENCES);
 

@@ -2,7 +2,7 @@ import { formatAge, formatTime, zoneAt } from "../../model/quantity.js";
 import { shortName } from "../../model/server-names.js";
 import { useData } from "./data-context.js";
 
-/** When and on which node a value was written. */
+/** Shows when a value was written, and on which node. */
 export const WrittenBy = ({ at, server }: { readonly at: string; readonly server: string }) => {
   const { names, nowMs } = useData();
   return (

@@ -6,12 +6,12 @@ export interface Column {
   readonly rules: AttributeRulesJson | undefined;
 }
 
-/** The name of the attribute that says of which kind an entry is. */
+/** The name of the attribute that holds an entry's kind. */
 export const KIND = "kind";
 
 /**
- * The rules for entries of a kind. Without one, those of all kinds together, but for their order, which is within each
- * kind.
+ * Returns the schema for entries of a kind. If `kind` is undefined, combines the schemas of all kinds, without
+ * `ordered` and `required`, which apply only within a kind.
  */
 export const schemaFor = ({ attributes, kinds = {} }: SchemaJson, kind: string | undefined): SchemaJson => {
   if (kind !== undefined) return { attributes: { ...attributes, ...(Object.hasOwn(kinds, kind) && kinds[kind]) } };
@@ -21,30 +21,36 @@ export const schemaFor = ({ attributes, kinds = {} }: SchemaJson, kind: string |
   return { attributes: { ...Object.fromEntries(ofKinds), ...attributes } };
 };
 
-/** The rules of an attribute. */
+/** Returns an attribute's rules, or `undefined` if the schema does not declare the attribute. */
 export const rulesOf = ({ attributes }: SchemaJson, name: string): AttributeRulesJson | undefined =>
   Object.hasOwn(attributes, name) ? attributes[name] : undefined;
 
-/** What entries have, in the order of the schema, then by name. */
+/**
+ * Returns a column for each attribute that the entries have: declared attributes in schema order, then the rest by
+ * name.
+ */
 export const columnsOf = (schema: SchemaJson, entries: readonly Pick<EntryJson, "attributes">[]): readonly Column[] => {
   const present = new Set(entries.flatMap(({ attributes }) => Object.keys(attributes)));
   const declared = Object.keys(schema.attributes).filter((name) => present.delete(name));
   return [...declared, ...[...present].sort()].map((name) => ({ name, rules: rulesOf(schema, name) }));
 };
 
-/** The value that some of the entries has, which shows what the others would have. */
+/** Returns the first value of an attribute among the entries, as a sample of its type. */
 export const exampleIn = (entries: readonly Pick<EntryJson, "attributes">[], name: string): Json | undefined =>
   entries.map(({ attributes }) => ownValue(attributes, name)).find((value) => value !== undefined);
 
 const NAMES = ["name", "title", "label", "subject", "number", "key", "email", "id"];
 
-/** What people would call the entry: its name or title, or another short text; without any, the start of its uuid. */
+/**
+ * Returns a display name for an entry: its name, its title or another text attribute. Falls back to the start of its
+ * UUID.
+ */
 export const labelOf = ({ uuid, attributes }: Pick<EntryJson, "uuid" | "attributes">, schema?: SchemaJson): string => {
   const name = labelNameOf(attributes, schema);
   return name === undefined ? uuid.slice(0, 8) : shortened(String(attributes[name]), 60);
 };
 
-/** The attribute that `labelOf` takes. */
+/** Returns the name of the attribute that `labelOf` displays. */
 export const labelNameOf = (attributes: JsonObject, schema?: SchemaJson): string | undefined => {
   const names = [...NAMES, ...Object.keys(schema?.attributes ?? {}), ...Object.keys(attributes)];
   return names.find((one) => one !== KIND && isLabel(attributes, one));

@@ -4,8 +4,8 @@ import { conditionFor, conditionsOf, conditionWords, isFilter, joined, ofKind } 
 
 const texts = (filter: string | undefined): readonly string[] => conditionsOf(filter).map(({ text }) => text);
 
-describe("what is typed", () => {
-  it("is a filter where it is one of attributes that there are, and words everywhere else", () => {
+describe("search box input", () => {
+  it("treats input as a filter only if it parses and uses known attributes", () => {
     const attributes = ["number", "first name", "Noisy"];
     for (const filter of ["number lt 20", '"first name" eq "Ada" or number pr', 'Noisy.le eq "x"'])
       expect([filter, isFilter(filter, attributes)]).toEqual([filter, true]);
@@ -14,8 +14,8 @@ describe("what is typed", () => {
   });
 });
 
-describe("conditions", () => {
-  it("are joined and taken apart, and mean the same", () => {
+describe("filter conditions", () => {
+  it("splits a joined filter back into equivalent conditions", () => {
     const parts = ["a eq 1 or b pr", 'not (c co "x and y") and d.e gt 12345678901234567890', '"f g" ne null'];
     const filter = joined(...parts);
     expect(texts(filter)).toEqual([
@@ -34,12 +34,12 @@ describe("conditions", () => {
     ]);
   });
 
-  it("go with the kind", () => {
+  it("adds a condition for the kind to a filter", () => {
     expect(ofKind("order", 'a eq 1 or b eq "x"')).toBe('(a eq 1 or b eq "x") and kind eq "order"');
     expect([ofKind("order", undefined), ofKind(undefined, "a pr")]).toEqual(['kind eq "order"', "a pr"]);
   });
 
-  it("come from values, and read like a sentence", () => {
+  it("builds conditions from values and describes them in plain words", () => {
     const words = (name: string, value: Parameters<typeof conditionFor>[1]): string =>
       conditionWords(conditionsOf(conditionFor(name, value))[0] as never, (uuid) => (uuid === "u" ? "Ada" : undefined));
     expect([words("state", "paid"), words("customer", "u"), words("n", { $integer: "9007199254740993" })]).toEqual([

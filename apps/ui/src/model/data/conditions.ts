@@ -3,15 +3,15 @@ import type { Json } from "@concordat/http-api/json";
 import { OPERATORS, pathText } from "./filter-completion.js";
 import { isObject } from "./value.js";
 
-/** One of the conditions that a list has to meet. */
+/** One of the conditions that the listed entries must match. */
 export interface Condition {
-  /** In the filter language. */
+  /** The condition in filter syntax. */
   readonly text: string;
-  /** `undefined` if it cannot be read. */
+  /** The parsed condition, or `undefined` if it has a syntax error. */
   readonly filter: Filter | undefined;
 }
 
-/** The conditions of a filter that must all hold. */
+/** Splits a filter into the conditions that are joined by a top-level `and`. */
 export const conditionsOf = (filter: string | undefined): readonly Condition[] => {
   if (filter === undefined) return [];
   const parsed = parsedFilter(filter);
@@ -19,14 +19,14 @@ export const conditionsOf = (filter: string | undefined): readonly Condition[] =
   return parsed.filters.map((one) => ({ text: filterText(one), filter: one }));
 };
 
-/** The filter that wants all of them. */
+/** Combines filters with `and`. */
 export const joined = (...filters: readonly (string | undefined)[]): string | undefined => {
   const all = filters.flatMap(conditionsOf);
   if (all.length < 2) return all[0]?.text;
   return all.map(({ text, filter }) => (filter?.kind === "or" ? filterText(filter) : text)).join(" and ");
 };
 
-/** Whether somebody has typed a filter, and no words: it is one, of attributes that there are. */
+/** Returns whether the input is a filter rather than search text. A filter must parse and use only known attributes. */
 export const isFilter = (typed: string, attributes: readonly string[]): boolean => {
   const parsed = parsedFilter(typed);
   return parsed !== undefined && pathsIn(parsed).every((path) => attributes.some((name) => isIn(path, name)));
@@ -40,7 +40,7 @@ const pathsIn = (filter: Filter): readonly string[] => {
   return "path" in filter ? [filter.path] : [];
 };
 
-/** What is wrong with a filter, and where. */
+/** Returns the syntax error in a filter, or `undefined` if the filter is valid. */
 export const mistakeIn = (filter: string): string | undefined => {
   try {
     parseFilter(filter);
@@ -73,7 +73,7 @@ const filterText = (filter: Filter): string => {
 const operandText = (operand: unknown): string =>
   typeof operand === "bigint" ? String(operand) : JSON.stringify(operand);
 
-/** A condition in words; `nameOf` gives those of an entry that it names by its uuid. */
+/** Describes a condition in plain words. `nameOf` returns the display name for a UUID in the condition. */
 export const conditionWords = ({ text, filter }: Condition, nameOf: (value: string) => string | undefined): string => {
   if (filter?.kind === "present") return `${filter.path} ${OPERATORS.pr}`;
   if (filter?.kind !== "compare") return text;
@@ -82,13 +82,16 @@ export const conditionWords = ({ text, filter }: Condition, nameOf: (value: stri
   return `${path} ${OPERATORS[operator]} ${typeof operand === "string" ? (nameOf(operand) ?? operand) : operand}`;
 };
 
-/** The condition that entries have this value, or have it among others. */
+/** Returns the condition that an attribute equals or contains `value`, or `undefined` if a filter cannot express it. */
 export const conditionFor = (name: string, value: Json): string | undefined => {
   if (isObject(value)) return typeof value.$integer === "string" ? `${pathText(name)} eq ${value.$integer}` : undefined;
   if (Array.isArray(value)) return value.length === 1 ? conditionFor(name, value[0] as Json) : undefined;
   return `${pathText(name)} eq ${JSON.stringify(value)}`;
 };
 
-/** A node reads the entries of the first condition that an index answers: the kind has most. */
+/**
+ * Adds a condition for the kind. It goes last, because the node uses the first indexed condition, and the kind is the
+ * least selective.
+ */
 export const ofKind = (kind: string | undefined, filter: string | undefined): string | undefined =>
   joined(filter, kind === undefined ? undefined : conditionFor("kind", kind));

@@ -1,18 +1,18 @@
 import type { Json, JsonObject } from "@concordat/http-api/json";
 import { shellWord } from "../command-twin.js";
 
-/** A write to entries, or a file of them, as the page does it. */
+/** An operation of the web UI on entries: a write, a listing or an export. */
 export type DataAct =
   | { readonly act: "create"; readonly attributes: JsonObject }
-  /** A merge patch, and the whole new values, of which a program writes what differs. */
+  /** `attributes` is a merge patch. `values` holds the complete new values, which the library call needs. */
   | { readonly act: "patch"; readonly uuid: string; readonly attributes: JsonObject; readonly values: JsonObject }
   | { readonly act: "delete"; readonly uuid: string }
   | { readonly act: "list"; readonly filter?: string | undefined; readonly sort?: string | undefined }
   | { readonly act: "export"; readonly filter?: string | undefined; readonly csv?: boolean; readonly comma?: boolean };
 
 /**
- * What does the same: a command, with the option `suffix` that names the node's configuration, or, without a node, a
- * line of a program.
+ * Returns the command that is equivalent to an operation. `suffix` is the option that selects the node's configuration
+ * file. If `isProgram` is true, returns the equivalent library call instead.
  */
 export const dataCommand = (act: DataAct, suffix: string, isProgram: boolean): string =>
   isProgram ? programLine(act) : `concordat ${wordsOf(act).map(shellWord).join(" ")}${suffix}`;
@@ -39,7 +39,7 @@ const wordsOf = (act: DataAct): readonly string[] => {
 
 const option = (name: string, value: string | undefined): readonly string[] => {
   if (value === undefined) return [];
-  // A value that begins with a minus would be taken for another option.
+  // A separate argument that starts with a minus sign would be parsed as another option.
   return value.startsWith("-") ? [`${name}=${value}`] : [name, value];
 };
 
@@ -60,7 +60,7 @@ const programLine = (act: DataAct): string => {
 const changesIn = ({ attributes, values }: Extract<DataAct, { act: "patch" }>): JsonObject =>
   Object.fromEntries(Object.keys(attributes).map((name) => [name, values[name] ?? null]));
 
-/** A removed attribute is `undefined` in a program. */
+/** Formats attributes as a JavaScript object literal, in which a removed attribute is `undefined`. */
 const codeOf = (attributes: JsonObject): string => {
   const members = Object.entries(attributes).map(([name, value]) => `${JSON.stringify(name)}: ${valueCode(value)}`);
   return members.length === 0 ? "{}" : `{ ${members.join(", ")} }`;

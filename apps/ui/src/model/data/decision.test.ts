@@ -17,7 +17,7 @@ const conflict = (more: Partial<ConflictJson>): ConflictJson => ({
 
 const choices = (one: ConflictJson): ReturnType<typeof choicesOf> => choicesOf({ id: one.id, conflicts: [one] });
 
-it("is one for all conflicts of a cause, and settles them by it", () => {
+it("groups conflicts with the same cause into one decision and resolves them together", () => {
   const reference = (uuid: string, target: string): ConflictJson =>
     conflict({
       id: `reference.${target}.${uuid}.product`,
@@ -34,7 +34,7 @@ it("is one for all conflicts of a cause, and settles them by it", () => {
   ]);
   const [first] = decisions as readonly [Decision];
   expect(decisionText(first, new Map())).toBe(
-    "An entry was deleted and purged, or is not here yet; 2 entries refer to it.",
+    "The referenced entry has been purged or has not been replicated yet, but 2 entries refer to it.",
   );
   expect(choicesOf(first).map(({ label, twin }) => [label, twin("")])).toEqual([
     ["Remove the reference", "concordat conflicts resolve reference.tea --keep winner"],
@@ -48,32 +48,32 @@ it.each([
   [["settings", "settings"], "2 settings refer"],
   [["order", "offer"], "2 entries refer"],
   [["order"], "this order refers"],
-])("names a deleted entry, and those of the kinds %j that refer to it", (kinds, words) => {
+])("describes a deleted entry that is referenced by entries of the kinds %j", (kinds, words) => {
   const entries = new Map(kinds.map((kind, at) => [`u${at}`, { attributes: { kind } }]));
   const target = { ...side, attributes: { name: "Assam" } };
   const conflicts = [...entries.keys()].map((uuid) => conflict({ kind: "reference", cause: "tea", uuid, target }));
   expect(decisionsOf(conflicts).map((one) => decisionText(one, entries))).toEqual([
-    `Assam was deleted; ${words} to it.`,
+    `Assam was deleted, but ${words} to it.`,
   ]);
 });
 
-it("offers each resolution with its request and its command", () => {
+it("offers each conflict resolution with its request body and equivalent command", () => {
   expect(choices(conflict({})).map(({ body, label, twin }) => [body, label, twin(" -c /a.toml")])).toEqual([
     [
       { action: "keep-winner" },
-      "Keep what won",
+      "Keep the winner",
       "concordat conflicts resolve overwrite.u.title --keep winner -c /a.toml",
     ],
     [
       { action: "keep-loser" },
-      "Keep what lost",
+      "Keep the loser",
       "concordat conflicts resolve overwrite.u.title --keep loser -c /a.toml",
     ],
     [{ action: "restore" }, "Keep both", "concordat conflicts resolve overwrite.u.title --restore -c /a.toml"],
   ]);
 });
 
-it("offers each of several losers", () => {
+it("offers a separate choice for each losing value", () => {
   const losers = [
     { ...side, value: 1 },
     { ...side, value: 2 },
@@ -85,36 +85,36 @@ it("offers each of several losers", () => {
       twin(""),
     ]),
   ).toEqual([
-    [{ action: "keep-winner" }, "Keep what won", "concordat conflicts resolve overwrite.u.title --keep winner"],
+    [{ action: "keep-winner" }, "Keep the winner", "concordat conflicts resolve overwrite.u.title --keep winner"],
     [
       { action: "keep-loser", loser: 0 },
-      "Keep what lost (1)",
+      "Keep the loser (1)",
       "concordat conflicts resolve overwrite.u.title --keep loser --loser 0",
     ],
     [
       { action: "keep-loser", loser: 1 },
-      "Keep what lost (2)",
+      "Keep the loser (2)",
       "concordat conflicts resolve overwrite.u.title --keep loser --loser 1",
     ],
   ]);
 });
 
-it("offers nothing without a known resolution", () => {
+it("offers no choices if a conflict has no known resolution", () => {
   expect(choices(conflict({ resolutions: [] }))).toEqual([]);
   expect(choices(conflict({ resolutions: ["of-a-later-version"] }))).toEqual([]);
 });
 
-it("says that a deleted entry comes back", () => {
+it("says that keeping the losing value restores a deleted entry", () => {
   const [choice] = choices(conflict({ winner: { ...side, deleted: true }, resolutions: ["keep-loser"] }));
-  expect(choice?.meaning).toBe("the deleted entry comes back");
+  expect(choice?.meaning).toBe("restores the deleted entry");
 });
 
-it("quotes an id for the shell", () => {
+it("quotes a conflict ID for the shell", () => {
   const [choice] = choices(conflict({ id: "overwrite.u.it's $(x)" }));
   expect(choice?.twin("")).toBe("concordat conflicts resolve 'overwrite.u.it'\\''s $(x)' --keep winner");
 });
 
-it("shows sides as texts if they are, and otherwise as JSON, or as removed or deleted", () => {
+it('formats conflicting values as plain strings, as JSON, or as "removed" or "deleted"', () => {
   const texts = (...values: readonly Json[]): readonly string[] =>
     sideTexts(values.map((value) => ({ ...side, value })));
   expect([texts("a", "b"), texts("5", 5), texts(false)]).toEqual([["a", "b"], ['"5"', "5"], ["false"]]);

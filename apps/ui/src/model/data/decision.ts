@@ -1,13 +1,13 @@
 import type { ConflictJson, ConflictSideJson, EntryJson } from "@concordat/http-api/json";
 import { type CommandTwin, TWINS } from "../command-twin.js";
 import { formatCount } from "../quantity.js";
-import { sentence } from "../sentence.js";
+import { sentence, withStop } from "../sentence.js";
 import { KIND, labelOf } from "./columns.js";
 import { ownValue } from "./value.js";
 
-/** Conflicts of one cause, which are settled together. */
+/** A group of conflicts that have the same cause and are resolved together. */
 export interface Decision {
-  /** Of the cause, or of the only conflict. */
+  /** The ID of the cause, or of the conflict if there is only one. */
   readonly id: string;
   readonly conflicts: readonly [ConflictJson, ...ConflictJson[]];
 }
@@ -25,10 +25,10 @@ export const decisionsOf = (conflicts: readonly ConflictJson[]): readonly Decisi
   return [...decisions.values()];
 };
 
-/** By uuid, as far as they were read. */
+/** The entries that have been loaded so far, by UUID. */
 type Entries = ReadonlyMap<string, Pick<EntryJson, "attributes"> | undefined>;
 
-/** What is to be decided, in one sentence. */
+/** Returns a short description of a group of conflicts. */
 export const decisionText = ({ conflicts }: Decision, entries: Entries): string => {
   const [{ kind, message, violations = [] }] = conflicts;
   if (kind === "reference") return referenceText(conflicts, entries);
@@ -36,13 +36,13 @@ export const decisionText = ({ conflicts }: Decision, entries: Entries): string 
   const count = formatCount(conflicts.length);
   switch (kind) {
     case "deletion":
-      return `${count} entries were deleted while somebody changed them elsewhere.`;
+      return `${count} entries were deleted on one node while they were being changed on another.`;
     case "overwrite":
-      return `One write won over ${count} values that were written elsewhere at the same time.`;
+      return `One write overwrote ${count} values that were written concurrently on other nodes.`;
     case "invalid":
-      return `${count} entries have the same mistake: ${violations.map(({ attribute, message }) => `${attribute} ${message}`).join(", ")}.`;
+      return `${count} entries violate the schema in the same way: ${withStop(violations.map(({ attribute, message }) => `${attribute} ${message}`).join(", "))}`;
     default:
-      return `${count} conflicts have one cause. ${sentence(message)}`;
+      return `${count} conflicts have the same cause. ${sentence(message)}`;
   }
 };
 
@@ -50,16 +50,16 @@ const referenceText = (conflicts: Decision["conflicts"], entries: Entries): stri
   const [{ target }] = conflicts;
   const what = target
     ? `${labelOf({ attributes: {}, ...target })} was deleted`
-    : "An entry was deleted and purged, or is not here yet";
+    : "The referenced entry has been purged or has not been replicated yet";
   const referrers = [...new Set(conflicts.map(({ uuid }) => uuid))];
   const [kind, ...others] = new Set(referrers.map((uuid) => ownValue(entries.get(uuid)?.attributes ?? {}, KIND)));
   const noun = typeof kind === "string" && kind !== "" && others.length === 0 ? kind : "entry";
   return referrers.length === 1
-    ? `${what}; this ${noun} refers to it.`
-    : `${what}; ${formatCount(referrers.length)} ${pluralOf(noun)} refer to it.`;
+    ? `${what}, but this ${noun} refers to it.`
+    : `${what}, but ${formatCount(referrers.length)} ${pluralOf(noun)} refer to it.`;
 };
 
-/** By the rules of English. A kind such as "settings" is one already. */
+/** Returns the English plural of a noun. A noun such as "settings" is treated as already plural. */
 const pluralOf = (noun: string): string => {
   if (/(ss|us|x|ch|sh)$/.test(noun)) return `${noun}es`;
   return /[^aeiou]y$/.test(noun) ? `${noun.slice(0, -1)}ies` : noun.replace(/s?$/, "s");
@@ -72,7 +72,7 @@ export interface Choice {
   readonly twin: CommandTwin;
 }
 
-/** The ways to settle it. Empty when only other writes to the entries do. */
+/** Returns the available resolutions. The list is empty if only a new write to the entries can resolve the conflict. */
 export const choicesOf = ({ id, conflicts }: Decision): readonly Choice[] => {
   const [{ kind, winner, losers, target, resolutions }] = conflicts;
   const several = conflicts.length === 1 && losers.length > 1;
@@ -99,27 +99,30 @@ interface ActionWords {
 }
 
 const ACTIONS: Readonly<Record<string, ActionWords>> = {
-  "keep-winner": { label: "Keep what won", meaning: "the losing side is discarded", flags: ["--keep", "winner"] },
-  "keep-loser": { label: "Keep what lost", meaning: "it replaces the winning side", flags: ["--keep", "loser"] },
-  restore: { label: "Keep both", meaning: "the losing side becomes a new entry", flags: ["--restore"] },
+  "keep-winner": { label: "Keep the winner", meaning: "discards the losing version", flags: ["--keep", "winner"] },
+  "keep-loser": { label: "Keep the loser", meaning: "replaces the winning version", flags: ["--keep", "loser"] },
+  restore: { label: "Keep both", meaning: "saves the losing version as a new entry", flags: ["--restore"] },
 };
 
 const REFERENCE: Readonly<Record<string, ActionWords>> = {
   "keep-winner": {
     label: "Remove the reference",
-    meaning: "where an entry needs one, it stays and leads nowhere",
+    meaning: "a required reference is kept, but points to nothing",
     flags: ["--keep", "winner"],
   },
   "bring-back": {
-    label: "Bring it back",
-    meaning: "with what it held, and all refer to it again",
+    label: "Restore the entry",
+    meaning: "restores its values, and existing references point to it again",
     flags: ["--bring-back"],
   },
 };
 
-const COMES_BACK = "the deleted entry comes back";
+const COMES_BACK = "restores the deleted entry";
 
-/** The sides as texts: values as JSON unless all are texts, or "removed" or "deleted". */
+/**
+ * Formats the versions in a conflict for display. Values are shown as JSON unless they are all strings. A missing value
+ * is shown as "removed" or "deleted".
+ */
 export const sideTexts = (sides: readonly ConflictSideJson[]): readonly string[] => {
   const arePlain = sides.every(({ value }) => value === undefined || typeof value === "string");
   return sides.map(({ value, attributes, removed, deleted }) => {

@@ -1,22 +1,22 @@
 import type { EntryJson } from "@concordat/http-api/json";
 import type { EntryChange } from "./entry-change.js";
 
-/** A write that this page has made, as far as it can be undone. */
+/** A write that this page has made, with the information needed to undo it. */
 export interface DoneAct {
-  /** What was done, in words. */
+  /** A description of the action for the user. */
   readonly words: string;
-  /** What does the same, if one command does. */
+  /** The equivalent command, if a single command can do the same. */
   readonly command: string | undefined;
   readonly changes: readonly EntryChange[];
-  /** Whether the entries are as the act left them. */
+  /** Returns whether the entries still have the values that the action wrote. */
   readonly holds: (entries: ReadonlyMap<string, EntryJson>) => boolean;
-  /** Refused if somebody else has written over it. */
+  /** Undoes the action. Rejects if someone else has overwritten it. */
   readonly undo: () => Promise<void>;
 }
 
 const KEPT_MAX = 50;
 
-/** The newest last. */
+/** The undo history, oldest action first. */
 export type DoneActs = readonly DoneAct[];
 
 export const withAct = (acts: DoneActs, act: DoneAct): DoneActs => [...acts, act].slice(-KEPT_MAX);

@@ -9,8 +9,8 @@ const change: EntryChange = {
 const creation: EntryChange = { uuid: "u", before: undefined, after: { attributes: { name: "a" } } };
 const never = (): boolean => false;
 
-describe("a change of an entry", () => {
-  it("writes what differs, and says what was read of it", () => {
+describe("entry changes", () => {
+  it("writes only the changed attributes and sends their previous values", () => {
     expect(operationOf(change, undefined)).toEqual({
       op: "modify",
       uuid: "u",
@@ -19,7 +19,7 @@ describe("a change of an entry", () => {
     });
   });
 
-  it("knows a hidden value, which it replaces, and brings back", () => {
+  it("replaces a hidden value and restores it on undo", () => {
     const chosen: EntryChange = {
       uuid: "u",
       before: { attributes: {}, hiddenValues: { product: "gone" } },
@@ -29,7 +29,7 @@ describe("a change of an entry", () => {
     expect(operationOf(reversed(chosen), undefined)).toMatchObject({ attributes: { product: "gone" } });
   });
 
-  it("is undone by the change back: a deleted entry returns under its uuid", () => {
+  it("undoes a change by reversing it, and restores a deleted entry with its UUID", () => {
     expect(operationOf(reversed(change), undefined)).toMatchObject({ attributes: { name: "a", old: 1, more: null } });
     expect(operationOf(reversed(creation), '"v"')).toEqual({ op: "delete", uuid: "u", ifMatch: '"v"' });
     expect(operationOf(reversed(reversed(creation)), undefined)).toEqual({
@@ -40,7 +40,7 @@ describe("a change of an entry", () => {
     });
   });
 
-  it("holds until somebody writes one of its values, and not while others add to a set", () => {
+  it("detects that a change was overwritten, but ignores other people's additions to a set", () => {
     const now = { attributes: { name: "b", same: [2], more: true, other: 1 } };
     expect(holds(change, now, never)).toBe(true);
     expect(holds(change, { attributes: { ...now.attributes, name: "c" } }, never)).toBe(false);

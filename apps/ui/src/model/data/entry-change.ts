@@ -1,7 +1,7 @@
 import type { EntryJson, Json, JsonObject } from "@concordat/http-api/json";
 import { isEqual, ownValue } from "./value.js";
 
-/** What an entry had, and what it has since; `undefined` where there is no entry. */
+/** An entry's content before and after a change. A side is `undefined` if the entry does not exist at that point. */
 export interface EntryChange {
   readonly uuid: string;
   readonly before: EntryContent | undefined;
@@ -10,11 +10,12 @@ export interface EntryChange {
 
 export type EntryContent = Pick<EntryJson, "attributes" | "hiddenValues">;
 
-/** What a change needs to know of its entry. */
+/** The parts of an entry that are needed to change it. */
 export type ChangedEntry = EntryContent & Pick<EntryJson, "uuid">;
 
 export const changedNames = ({ before, after }: EntryChange): readonly string[] => {
-  const [had, has] = [before?.attributes ?? {}, after?.attributes ?? {}];
+  const had = before?.attributes ?? {};
+  const has = after?.attributes ?? {};
   return [...new Set([...Object.keys(had), ...Object.keys(has)])].filter(
     (name) => !isEqual(ownValue(had, name), ownValue(has, name)),
   );
@@ -23,7 +24,8 @@ export const changedNames = ({ before, after }: EntryChange): readonly string[] 
 export const reversed = ({ uuid, before, after }: EntryChange): EntryChange => ({ uuid, before: after, after: before });
 
 /**
- * The operation that makes a change. It is refused if somebody else has written one of its values, or a deleted entry.
+ * Returns the transaction operation that applies a change. The server rejects the operation if someone else has
+ * modified one of the changed values, or the entry that is to be deleted.
  */
 export const operationOf = (change: EntryChange, version: string | undefined): object => {
   const { uuid, before, after } = change;
@@ -45,11 +47,14 @@ export const operationOf = (change: EntryChange, version: string | undefined): o
   };
 };
 
-/** What is hidden, such as a reference to a deleted entry, is there as well. */
+/** Returns the stored value of an attribute, even if it is hidden, such as a reference to a deleted entry. */
 const storedValue = ({ attributes, hiddenValues = {} }: EntryContent, name: string): Json | undefined =>
   ownValue(attributes, name) ?? ownValue(hiddenValues, name);
 
-/** Whether an entry still has what the change gave it. `isMerged` are attributes to which others may add. */
+/**
+ * Returns whether an entry still has the values that the change wrote. Attributes for which `isMerged` is true are
+ * ignored, because other people may add to them.
+ */
 export const holds = (
   change: EntryChange,
   now: EntryContent | undefined,
@@ -63,7 +68,7 @@ export const holds = (
   );
 };
 
-/** An entry that was read before a change, with the values that the change gave it. */
+/** Applies a change to a copy of an entry that was read before the change. */
 export const withChange = (entry: EntryJson, change: EntryChange): EntryJson => {
   const { uuid, after } = change;
   if (uuid !== entry.uuid || after === undefined) return entry;
@@ -74,7 +79,7 @@ export const withChange = (entry: EntryJson, change: EntryChange): EntryJson => 
   return { ...entry, attributes };
 };
 
-/** `attributes` with one other value; `undefined` removes it. */
+/** Returns a copy of `attributes` with one value replaced. Passing `undefined` removes the attribute. */
 export const withValue = (attributes: JsonObject, name: string, value: Json | undefined): JsonObject =>
   Object.fromEntries([
     ...Object.entries(attributes).filter(([other]) => other !== name),

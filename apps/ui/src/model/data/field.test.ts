@@ -5,7 +5,7 @@ import { fieldOf, plainNumber, readField, readForm } from "./field.js";
 
 const REGISTER: AttributeRulesJson = { merge: "register" };
 
-describe("a form", () => {
+describe("entry forms", () => {
   const values: readonly (readonly [Json | undefined, AttributeRulesJson | undefined])[] = [
     ["text\nwith lines", undefined],
     ["5", undefined],
@@ -20,18 +20,21 @@ describe("a form", () => {
     [{ $object: null }, { ...REGISTER, type: "json" }],
   ];
 
-  it.each(values)("keeps %j as it is", (value, rules) => {
+  it.each(values)("preserves the unedited value %j", (value, rules) => {
     const attributes = { name: value as Json };
     expect(readForm([fieldOf("name", value, rules)], attributes)).toEqual({ kind: "read", attributes });
   });
 
-  it.each(["2026-10-21T09:37:00.000Z", "2026-07-01T00:00:00+05:00"])("shows the time %s as lists do", (at) => {
-    const field = fieldOf("placedAt", at, undefined);
-    expect(field).toMatchObject({ type: "time", text: formatTime(at) });
-    expect(readField(field)).toEqual({ value: new Date(at).toISOString() });
-  });
+  it.each(["2026-10-21T09:37:00.000Z", "2026-07-01T00:00:00+05:00"])(
+    "formats the time %s in the same way as the table",
+    (at) => {
+      const field = fieldOf("placedAt", at, undefined);
+      expect(field).toMatchObject({ type: "time", text: formatTime(at) });
+      expect(readField(field)).toEqual({ value: new Date(at).toISOString() });
+    },
+  );
 
-  it("takes the type of a new value from another entry", () => {
+  it("infers the type of a new value from another entry", () => {
     expect(
       [9.5, true, "2026-10-21T09:37:00Z", ["a"], "x"].map((one) => fieldOf("name", undefined, undefined, one)),
     ).toEqual(
@@ -44,20 +47,20 @@ describe("a form", () => {
     );
   });
 
-  it("takes another type with the same text for a change", () => {
+  it("treats a different type with the same text as a change", () => {
     const field = { ...fieldOf("name", "5", undefined), type: "number" as const };
     expect(readForm([field], { name: "5" })).toEqual({ kind: "read", attributes: { name: 5 } });
   });
 
   it.each(["null", '{ "room": null }', '[{ "a": [null] }]'])(
-    "refuses %s, which a patch takes for a removal",
+    "rejects %s, because a merge patch treats null as a removal",
     (text) => {
       expect(readField({ type: "json", text })).toEqual({ problem: expect.stringContaining("null is not a value") });
       expect(readField({ type: "json", text: text.replace("null", '{ "$object": null }') })).toHaveProperty("value");
     },
   );
 
-  it("says what is wrong, by attribute", () => {
+  it("reports validation errors per attribute", () => {
     const fields = [fieldOf("price", undefined, { ...REGISTER, type: "integer" }), fieldOf("", "x", undefined)];
     const read = readForm(fields);
     expect(read.kind === "wrong" && [...read.problems.keys()]).toEqual(["price", ""]);
@@ -72,7 +75,7 @@ it.each([
   ["time", "2026-12-31", new Date(2026, 11, 31).toISOString()],
   ["time", "2026-12-24 18:00", new Date(2026, 11, 24, 18).toISOString()],
   ["json", "[1]", [1]],
-] as const)("reads the %s %s", (type, text, value) => {
+] as const)("parses the %s input %s", (type, text, value) => {
   expect(readField({ type, text })).toEqual({ value });
 });
 
@@ -89,6 +92,6 @@ it.each([
   ["-1'234.50", ".", "-1234.50"],
   ["1,234,567", ",", "1234567"],
   ["1.2.3", ".", "1.2.3"],
-])("reads %s, where %s is the decimal sign, as %s", (text, sign, plain) => {
+])("parses %s with the decimal separator %s as %s", (text, sign, plain) => {
   expect(plainNumber(text, sign)).toBe(plain);
 });

@@ -14,16 +14,22 @@ export const FIELD_TYPES: Readonly<Record<FieldType, string>> = {
   json: "JSON",
 };
 
-/** An attribute in a form. */
+/** The form field for one attribute. */
 export interface Field {
   readonly name: string;
   readonly type: FieldType;
   readonly text: string;
-  /** The types that it may have: one if the schema decides, and JSON beside it where that says more. */
+  /**
+   * The types that the user can choose from. If the schema fixes the type, only that type is offered, plus JSON for a
+   * set.
+   */
   readonly types: readonly FieldType[];
 }
 
-/** Without a value and a declared type, the field has the type of `example`: the value of another entry. */
+/**
+ * Creates the form field for an attribute. If there is neither a value nor a declared type, the type is inferred from
+ * `example`, a value from another entry.
+ */
 export const fieldOf = (
   name: string,
   value: Json | undefined,
@@ -52,14 +58,14 @@ const typeOf = (value: Json | undefined, { merge, type, reference }: Partial<Att
   return shownValue(value).type === "number" ? "number" : "json";
 };
 
-/** The value as a field shows it: a time as everywhere on the page. */
+/** Formats a value for an input field. Times have the same format as elsewhere in the web UI. */
 export const textOf = (value: Json, type: FieldType): string => {
   if (type === "json" || type === "set") return JSON.stringify(value, undefined, 2);
   if (type === "time" && typeof value === "string" && !Number.isNaN(Date.parse(value))) return formatTime(value);
   return typeof value === "object" ? shownValue(value).text : String(value);
 };
 
-/** The value of a field as JSON, or what is wrong with it. */
+/** The result of parsing a field: its JSON value, or a validation error. */
 export type Reading = { readonly value: Json } | { readonly problem: string };
 
 export const readField = ({ type, text }: Pick<Field, "type" | "text">): Reading => {
@@ -67,15 +73,15 @@ export const readField = ({ type, text }: Pick<Field, "type" | "text">): Reading
     case "text":
       return { value: text };
     case "boolean":
-      return text === "true" || text === "false" ? { value: text === "true" } : { problem: "choose yes or no" };
+      return text === "true" || text === "false" ? { value: text === "true" } : { problem: "Choose yes or no." };
     case "number":
       return readNumber(plainNumber(text.trim()));
     case "reference":
-      return UUID.test(text) ? { value: text } : { problem: "choose one of the entries that are found" };
+      return UUID.test(text) ? { value: text } : { problem: "Choose an entry from the search results." };
     case "time": {
       const time = timeOf(text.trim());
       const isTime = !Number.isNaN(time.getTime());
-      return isTime ? { value: time.toISOString() } : { problem: "write a time such as 2026-12-24 18:00" };
+      return isTime ? { value: time.toISOString() } : { problem: "Enter a time such as 2026-12-24 18:00." };
     }
     case "set":
     case "json":
@@ -83,26 +89,29 @@ export const readField = ({ type, text }: Pick<Field, "type" | "text">): Reading
         const value = JSON.parse(text) as Json;
         return hasNull(value) ? { problem: NO_NULL } : { value };
       } catch (error) {
-        return { problem: `is no JSON: ${error instanceof Error ? error.message : error}` };
+        return { problem: `Invalid JSON: ${error instanceof Error ? error.message : error}` };
       }
   }
 };
 
-/** In the browser's time zone, unless the text names one. A day alone is its beginning there, and not in UTC. */
+/**
+ * Parses a time in the browser's time zone, unless the input specifies a zone. A date without a time means local
+ * midnight.
+ */
 const timeOf = (text: string): Date => new Date(/^\d{4}-\d\d-\d\d$/.test(text) ? `${text}T00:00` : text);
 
-const NO_NULL = 'null is not a value: leave it out, or write the null of a JSON document as {"$object": null}';
+const NO_NULL = 'null is not a value. Omit it, or write {"$object": null} to store a null inside a JSON document.';
 
-/** A patch would take a null for a removal. */
+/** Returns whether the value contains a null, which a merge patch would treat as a removal. */
 const hasNull = (json: Json): boolean =>
   json === null || (typeof json === "object" && !isNullOfDocument(json) && Object.values(json).some(hasNull));
 
 const isNullOfDocument = (json: Json): boolean => isObject(json) && isTagged(json) && json.$object === null;
 
-/** Which of 1,234 and 1.234 is above a thousand, the reader's country decides. */
+/** The decimal separator of the user's locale, which decides whether 1,234 or 1.234 means more than a thousand. */
 const DECIMAL_SIGN = (1.5).toLocaleString().includes(",") ? "," : ".";
 
-/** A number as people type it, with signs between thousands and a decimal comma, as JSON has it. */
+/** Converts a number that may have thousands separators or a decimal comma to JSON syntax. */
 export const plainNumber = (text: string, decimalSign = DECIMAL_SIGN): string => {
   const compact = text.replace(/(?<=\d)[\s'’](?=\d{3}(?!\d))/g, "");
   const signs = compact.match(/[.,]/g) ?? [];
@@ -110,18 +119,22 @@ export const plainNumber = (text: string, decimalSign = DECIMAL_SIGN): string =>
   if (last === undefined) return compact;
   const isGrouped = /^-?\d{1,3}(?:[.,]\d{3})+(?:[.,]\d*)?$/.test(compact);
   const areEqual = signs.every((sign) => sign === last);
-  // With one sign, three digits behind it may be thousands; with several equal ones, they are.
+  // A repeated separator groups thousands. A single one before three digits does too, unless it is the decimal
+  // separator.
   const isThousands = isGrouped && areEqual && (signs.length > 1 || last !== decimalSign);
   if (isThousands) return compact.replaceAll(last, "");
   if (areEqual && signs.length > 1) return text;
   return compact.replaceAll(last === "," ? "." : ",", "").replace(last, ".");
 };
 
-/** Whole numbers that a browser would round are sent as their digits. */
+/**
+ * Parses a number. Integers that are too large for a JavaScript number are sent as strings, so that they are not
+ * rounded.
+ */
 const readNumber = (text: string): Reading => {
-  if (!/^-?\d+(\.\d+)?([eE][+-]?\d+)?$/.test(text)) return { problem: "write a number such as 12 or 1.5" };
+  if (!/^-?\d+(\.\d+)?([eE][+-]?\d+)?$/.test(text)) return { problem: "Enter a number such as 12 or 1.5." };
   const number = Number(text);
-  if (!Number.isFinite(number)) return { problem: "is too large a number" };
+  if (!Number.isFinite(number)) return { problem: "The number is too large." };
   if (!Number.isInteger(number) || Number.isSafeInteger(number)) return { value: number };
   return { value: /^-?\d+$/.test(text) ? { $integer: text } : { $double: text } };
 };
@@ -130,7 +143,10 @@ export type ReadForm =
   | { readonly kind: "read"; readonly attributes: JsonObject }
   | { readonly kind: "wrong"; readonly problems: ReadonlyMap<string, string> };
 
-/** A field that still says what `shown` has keeps that value, since a text may not say all of it. */
+/**
+ * Parses all fields of a form. An unedited field keeps its original value from `shown`, because its text may be less
+ * precise than that value.
+ */
 export const readForm = (fields: readonly Field[], shown: JsonObject = {}): ReadForm => {
   const problems = new Map<string, string>();
   const attributes: [string, Json][] = [];
@@ -138,14 +154,17 @@ export const readForm = (fields: readonly Field[], shown: JsonObject = {}): Read
     const before = Object.hasOwn(shown, field.name) ? shown[field.name] : undefined;
     const isSame = before !== undefined && textOf(before, field.type) === field.text;
     const reading: Reading = isSame && canBe(before, field.type) ? { value: before } : readField(field);
-    if (field.name.trim() === "") problems.set(field.name, "give the attribute a name");
+    if (field.name.trim() === "") problems.set(field.name, "Enter a name for the attribute.");
     else if ("problem" in reading) problems.set(field.name, reading.problem);
     else attributes.push([field.name, reading.value]);
   }
   return problems.size > 0 ? { kind: "wrong", problems } : { kind: "read", attributes: Object.fromEntries(attributes) };
 };
 
-/** Whether a value of this type may be `value`, so that another type with the same text is a change. */
+/**
+ * Returns whether a field of this type can represent `value`. If it cannot, switching to the type is a change even
+ * though the text is the same.
+ */
 const canBe = (value: Json, type: FieldType): boolean => {
   const reading = readField({ type, text: textOf(value, type) });
   return type === "time" ? typeof value === "string" : "value" in reading && isEqual(reading.value, value);

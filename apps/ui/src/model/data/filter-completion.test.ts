@@ -9,7 +9,7 @@ const words = {
 
 const offered = (text: string): readonly string[] => completionsOf(text, words).options.map((option) => option.text);
 
-describe("a filter is completed", () => {
+describe("filter autocompletion", () => {
   it.each([
     ["", ["title", "price", '"first name"', "not"]],
     ["ti", ["title"]],
@@ -21,9 +21,9 @@ describe("a filter is completed", () => {
     ['title eq "Tea" ', ["and", "or"]],
     ["title pr and (not (price ge 5) o", ["or"]],
     ['title eq "Tea" and p', ["price"]],
-  ])("%s", (text, options) => expect(offered(text)).toEqual(options));
+  ])('suggests completions for "%s"', (text, options) => expect(offered(text)).toEqual(options));
 
-  it("so that taking the first option each time makes filters that can be read", () => {
+  it("produces a valid filter when the first suggestion is always accepted", () => {
     let text = "";
     for (let step = 0; step < 7; step += 1) {
       const { from, options } = completionsOf(text, words);

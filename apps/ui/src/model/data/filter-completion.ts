@@ -1,7 +1,7 @@
 import type { Json } from "@concordat/http-api/json";
 
 export interface Completion {
-  /** What takes the place of the text between `from` and the caret. */
+  /** The text that replaces the input between `from` and the caret. */
   readonly text: string;
   readonly hint: string;
 }
@@ -13,7 +13,7 @@ export interface Completions {
 
 export interface FilterWords {
   readonly attributes: readonly string[];
-  /** Some values of an attribute, the most useful first. */
+  /** Returns sample values of an attribute, most useful first. */
   readonly valuesOf: (attribute: string) => readonly Json[];
 }
 
@@ -22,7 +22,7 @@ type Place = "name" | "operator" | "value" | "joint";
 export const OPERATORS: Readonly<Record<string, string>> = {
   eq: "is",
   ne: "is not",
-  co: "contains the text",
+  co: "contains",
   sw: "starts with",
   ew: "ends with",
   gt: "is greater than",
@@ -36,7 +36,7 @@ const OPTIONS_MAX = 12;
 
 const TOKEN = /"(?:[^"\\]|\\.)*"?|[()]|[^\s()"]+/g;
 
-/** What may stand at the end of `before`, the text up to the caret. */
+/** Returns the completions for `before`, which is the input up to the caret. */
 export const completionsOf = (before: string, { attributes, valuesOf }: FilterWords): Completions => {
   const tokens = [...before.matchAll(TOKEN)];
   const last = tokens.at(-1);
@@ -93,12 +93,12 @@ const optionsAt = (
     }
     case "joint":
       return [
-        { text: "and", hint: "both must hold" },
-        { text: "or", hint: "one must hold" },
+        { text: "and", hint: "both conditions must match" },
+        { text: "or", hint: "either condition must match" },
       ];
   }
 };
 
-/** Names with other characters stand in quotes. */
+/** Formats an attribute name for a filter, with quotes if it contains special characters. */
 export const pathText = (attribute: string): string =>
   /^[\p{L}\p{N}_$][\p{L}\p{M}\p{N}_$.:-]*$/u.test(attribute) ? attribute : JSON.stringify(attribute);

@@ -6,7 +6,7 @@ import { firstColumns, heldRows, namingAttribute } from "./grid-columns.js";
 const entry = (uuid: string, attributes: EntryJson["attributes"]): EntryJson => ({ uuid, attributes }) as EntryJson;
 const schema = { attributes: { due: { merge: "register", ordered: true } } };
 
-it("begins with the useful ones of sixty columns", () => {
+it("shows the most useful of sixty columns by default", () => {
   const rare = Object.fromEntries(Array.from({ length: 57 }, (_, at) => [`a${at}`, 1]));
   const rows = [
     entry("1", { ...rare, name: "x", total: 1, text: "long ".repeat(50) }),
@@ -22,13 +22,16 @@ it("begins with the useful ones of sixty columns", () => {
   ]);
 });
 
-it("calls entries by what most of them have", () => {
+it("labels entries with the attribute that most of them have", () => {
   const rows = [entry("1", { name: "a" }), entry("2", { name: "b", number: 1 }), entry("3", { number: 3 })];
   expect([namingAttribute(rows, schema), namingAttribute(rows, schema, true)]).toEqual(["name", undefined]);
   expect(namingAttribute([...rows, entry("4", { number: 4 })], schema)).toBeUndefined();
 });
 
-it("moves no row while somebody's hand is at them", () => {
-  const [a, b, c, changed] = [entry("a", {}), entry("b", {}), entry("c", {}), entry("b", { x: 1 })];
+it("keeps rows in place while the user is interacting with the table", () => {
+  const a = entry("a", {});
+  const b = entry("b", {});
+  const c = entry("c", {});
+  const changed = entry("b", { x: 1 });
   expect(heldRows([a, b], [c, changed])).toEqual([a, changed, c]);
 });

@@ -4,7 +4,10 @@ import { ownValue, shownValue } from "./value.js";
 
 type Rows = readonly Pick<EntryJson, "uuid" | "attributes">[];
 
-/** The attribute that most entries of a kind are called by, or all where kinds are mixed. */
+/**
+ * Returns the attribute that provides the label for most rows. If the rows are of mixed kinds, it must provide the
+ * label for all of them.
+ */
 export const namingAttribute = (rows: Rows, schema: SchemaJson, areMixed = false): string | undefined => {
   const names = rows.map(({ attributes }) => labelNameOf(attributes, schema));
   const counts = new Map(names.map((name) => [name, names.filter((other) => other === name).length]));
@@ -12,11 +15,14 @@ export const namingAttribute = (rows: Rows, schema: SchemaJson, areMixed = false
   return (areMixed ? count === rows.length : count * 2 > rows.length) ? name : undefined;
 };
 
-/** So many columns fit beside each other. */
+/** The number of columns that are shown by default. */
 export const SHOWN_AT_FIRST = 12;
 const LONG_CHARACTERS = 60;
 
-/** The columns that show until somebody chooses others: those that rules speak of, and that most entries have. */
+/**
+ * Returns the default columns. Prefers attributes that are indexed or constrained, and those for which most entries
+ * have a short value.
+ */
 export const firstColumns = (columns: readonly Column[], rows: Rows): ReadonlySet<string> => {
   const usefulness = ({ name, rules = { merge: "" } }: Column): number => {
     const values = rows.flatMap(({ attributes }) => ownValue(attributes, name) ?? []);
@@ -30,9 +36,7 @@ export const firstColumns = (columns: readonly Column[], rows: Rows): ReadonlySe
   return new Set(ranked.slice(0, SHOWN_AT_FIRST).map(({ column }) => column.name));
 };
 
-/**
- * Rows that stay in their place while somebody's hand is at them: what is new comes last, what has gone stays.
- */
+/** Updates the rows without moving any. New rows are appended, and removed rows stay in place. */
 export const heldRows = (before: readonly EntryJson[], now: readonly EntryJson[]): readonly EntryJson[] => {
   const latest = new Map(now.map((entry) => [entry.uuid, entry]));
   const known = new Set(before.map(({ uuid }) => uuid));

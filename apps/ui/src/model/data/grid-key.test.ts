@@ -8,7 +8,7 @@ const steps = (keys: string, isEditing: boolean, hasLines = false): readonly (st
     return step && `${step.act} ${step.rows} ${step.columns}`;
   });
 
-it("moves among cells, opens them, and begins to type", () => {
+it("maps keys to moving between cells, opening a cell and typing into it", () => {
   expect(steps("ArrowUp ArrowRight End Enter F2 7 Tab Escape", false)).toEqual([
     "move -1 0",
     "move 0 1",
@@ -21,7 +21,7 @@ it("moves among cells, opens them, and begins to type", () => {
   ]);
 });
 
-it("goes on from a cell that somebody types into, and leaves its own keys to it", () => {
+it("moves out of an open cell on Enter or Tab, and leaves editing keys to the input", () => {
   expect(steps("Enter Tab ArrowDown ArrowLeft Escape a", true)).toEqual([
     "move 1 0",
     "edit 0 1",

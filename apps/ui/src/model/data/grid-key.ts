@@ -1,6 +1,6 @@
-/** What a key does in a table: somebody is in a cell, or types into it. */
+/** The action that a key press triggers in the table. */
 export interface GridStep {
-  /** `edit` opens the cell that the step leads to, `type` does so with the key as its first letter. */
+  /** `edit` opens the target cell. `type` opens it and enters the key as the first character. */
   readonly act: "move" | "edit" | "type" | "cancel";
   readonly rows: number;
   readonly columns: number;
@@ -25,11 +25,14 @@ const ARROWS: Readonly<Record<string, readonly [number, number]>> = {
   End: [0, Number.POSITIVE_INFINITY],
 };
 
-/** `hasLines`: up and down have a meaning of their own in what is typed. */
+/**
+ * Maps a key press to a table action. `hasLines` means that the open input has several lines, and needs the up and down
+ * arrows itself.
+ */
 export const gridStep = (event: GridKey, isEditing: boolean, hasLines = false): GridStep | undefined => {
   const { key, shiftKey, ctrlKey, metaKey, altKey } = event;
   const step = (act: GridStep["act"], rows = 0, columns = 0): GridStep => ({ act, rows, columns });
-  // Many keyboards write signs such as @ with Alt or AltGr, and accents with a key that shows nothing yet.
+  // Many keyboard layouts produce symbols such as @ with Alt or AltGr, and accents with a dead key.
   const isSign = altKey && !metaKey && /^[^\w\s]$/.test(key);
   if (!isEditing && (isSign || key === "Dead" || key === "Process")) return step("type");
   if (ctrlKey || metaKey || altKey) return undefined;

@@ -1,14 +1,12 @@
 import type { EntryJson, Json } from "@concordat/http-api/json";
 import { ownValue, shownValue } from "./value.js";
 
-/** Sorts entries that are all there; those without the attribute come last. */
+/** Sorts a fully loaded list in the browser. Entries without the attribute come last. */
 export const sortedBy = (entries: readonly EntryJson[], sort: string): readonly EntryJson[] => {
   const { name, isReverse } = parseSort(sort);
   const shownBy = ({ attributes }: EntryJson): Json | undefined => ownValue(attributes, name);
-  const [having, lacking] = [
-    entries.filter((one) => shownBy(one) !== undefined),
-    entries.filter((one) => shownBy(one) === undefined),
-  ];
+  const having = entries.filter((one) => shownBy(one) !== undefined);
+  const lacking = entries.filter((one) => shownBy(one) === undefined);
   const direction = isReverse ? -1 : 1;
   return [
     ...having.toSorted((one, other) => direction * compared(shownBy(one) as Json, shownBy(other) as Json)),
@@ -21,7 +19,7 @@ const compared = (one: Json, other: Json): number =>
     ? one - other
     : textOf(one).localeCompare(textOf(other), undefined, { numeric: true });
 
-/** Times sort as they are written, not as they are shown. */
+/** Returns the sort key of a value. Times are sorted by their stored ISO string, not by their display format. */
 const textOf = (value: Json): string => (typeof value === "string" ? value : shownValue(value).text);
 
 export const parseSort = (sort: string): { readonly name: string; readonly isReverse: boolean } => ({
@@ -29,7 +27,7 @@ export const parseSort = (sort: string): { readonly name: string; readonly isRev
   isReverse: sort.startsWith("-"),
 });
 
-/** The next order when somebody chooses a column: up, down, as before. */
+/** Returns the sort order after a click on a column header, cycling through ascending, descending and unsorted. */
 export const nextSort = (sort: string | undefined, name: string): string | undefined => {
   if (sort === name) return `-${name}`;
   return sort === `-${name}` ? undefined : name;

@@ -1,4 +1,4 @@
-/** What the page shows, by the part of its address after the #. */
+/** The current view, as encoded in the URL fragment. */
 export type Route =
   | { readonly view: "node" }
   | { readonly view: "conflicts" }
@@ -8,22 +8,22 @@ export type Route =
 
 export interface NewRoute {
   readonly kind?: string | undefined;
-  /** The entry to copy. */
+  /** The UUID of the entry to duplicate. */
   readonly from?: string | undefined;
-  /** Of a deleted entry, which comes back. */
+  /** The UUID of a deleted entry to recreate. */
   readonly uuid?: string | undefined;
 }
 
 export interface TableRoute {
   readonly kind?: string | undefined;
-  /** Words that the entries have. */
+  /** The search text. */
   readonly search?: string | undefined;
   readonly filter?: string | undefined;
-  /** With a minus for the greatest first. */
+  /** The attribute to sort by. A leading minus sign sorts in descending order. */
   readonly sort?: string | undefined;
-  /** Where the page of the list begins. */
+  /** The pagination cursor of the current page. */
   readonly cursor?: string | undefined;
-  /** From 1 on. */
+  /** The page number, starting at 1. */
   readonly page?: number | undefined;
 }
 
@@ -35,7 +35,9 @@ export const parseRoute = (hash: string): Route | undefined => {
   if (path === "/conflicts") return { view: "conflicts" };
   if (path === "/data") {
     const page = Number(get("page") ?? 1);
-    const [kind, search, filter] = [get("kind"), get("search"), get("filter")];
+    const kind = get("kind");
+    const search = get("search");
+    const filter = get("filter");
     return { view: "table", kind, search, filter, sort: get("sort"), cursor: get("cursor"), page };
   }
   if (path === "/new") return { view: "new", kind: get("kind"), from: get("from"), uuid: get("uuid") };

@@ -9,7 +9,7 @@ const entry = (uuid: string, attributes: EntryJson["attributes"]): EntryJson => 
   modifiedAt: "2026-01-01T00:00:00.000000Z",
 });
 
-it("marks changed attributes, and new entries, but not what only moved into the page", () => {
+it("highlights changed attributes and new entries, but not entries that only moved onto the page", () => {
   const before = [entry("a", { x: 1, y: [1], gone: 1 }), entry("b", { x: 1 })];
   const after = [entry("a", { x: 2, y: [1] }), entry("b", { x: 1 }), entry("c", { x: 1 }), entry("d", { x: 1 })];
   expect(marksBetween(before, after, new Set(["a", "b", "c"]))).toEqual(

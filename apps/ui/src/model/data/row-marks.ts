@@ -1,13 +1,13 @@
 import type { EntryJson } from "@concordat/http-api/json";
 import { isEqual } from "./value.js";
 
-/** What has just changed in a row: these attributes, or all of it if it is new here. */
+/** A recent change to a row: the changed attributes, or all attributes if the row is new in the list. */
 export interface RowMark {
   readonly attributes: readonly string[];
   readonly isNew: boolean;
 }
 
-/** The marks of entries that the change feed has named since `before` was read. */
+/** Returns the changes to highlight, for the entries that the change feed has reported since `before` was read. */
 export const marksBetween = (
   before: readonly EntryJson[],
   after: readonly EntryJson[],

@@ -3,7 +3,7 @@ import { formatTime } from "../quantity.js";
 
 export type ValueType = "text" | "number" | "boolean" | "time" | "reference" | "bytes" | "list" | "map" | "json";
 
-/** A value as text, and what it is. */
+/** A value formatted for display, with its type. */
 export interface ShownValue {
   readonly type: ValueType;
   readonly text: string;
@@ -30,7 +30,7 @@ export const shownValue = (json: Json, rules?: AttributeRulesJson): ShownValue =
 const isTime = (text: string, rules: AttributeRulesJson | undefined): boolean =>
   TIME.test(text) && (rules?.type ?? "date") === "date" && !Number.isNaN(Date.parse(text));
 
-/** Values that JSON lacks are objects with one member. */
+/** Formats an object. A value that JSON cannot represent is encoded as an object with a single tag member. */
 const shownObject = (json: JsonObject): ShownValue => {
   const { $bytes, $integer, $double } = json;
   if (isTagged(json)) {
@@ -53,14 +53,14 @@ export const isTagged = (json: JsonObject): boolean => {
   return names.length === 1 && /^\$(bytes|integer|double|object)$/.test(names[0] as string);
 };
 
-/** The member of that name; not what every object inherits. */
+/** Returns an object's own property, ignoring inherited properties such as `constructor`. */
 export const ownValue = (object: JsonObject, name: string): Json | undefined =>
   Object.hasOwn(object, name) ? object[name] : undefined;
 
 export const isObject = (json: Json | undefined): json is JsonObject =>
   typeof json === "object" && json !== null && !Array.isArray(json);
 
-/** Regardless of the order of members. */
+/** Compares two JSON values deeply, ignoring the order of object members. */
 export const isEqual = (one: Json | undefined, other: Json | undefined): boolean => {
   if (one === other) return true;
   if (Array.isArray(one) && Array.isArray(other))
