@@ -1,4 +1,4 @@
-// The command is built once, with the library, in packages/concordat.
+// Copies the command from packages/concordat, where it is bundled together with the library.
 import { cpSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";

@@ -1,3 +1,3 @@
 #!/usr/bin/env node
-// There before anything is built, so that an installation can link it.
+// This wrapper exists before the build, so that the package manager can link it during installation.
 require("../dist/cli.cjs");

@@ -1,21 +1,21 @@
 #!/usr/bin/env node
 
-// The build makes this a CommonJS module, which Node.js starts some 9 ms sooner than an ES module.
+// The build emits this file as CommonJS, which Node.js starts about 9 ms faster than an ES module.
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { Script } from "node:vm";
 
-/** Set by the build: the file beside this one that holds all commands. */
+/** The name of the bundle that contains all commands. The build defines this constant. */
 declare const ALL_COMMANDS: string;
-/** Set by the build: smaller files for commands that begin with these words. */
+/** The names of the smaller bundles, by the first word of the command. The build defines this constant. */
 declare const QUICK_COMMANDS: Readonly<Record<string, string>>;
 
 const [, , word = ""] = process.argv;
 const name = Object.hasOwn(QUICK_COMMANDS, word) ? QUICK_COMMANDS[word] : ALL_COMMANDS;
 const file = join(__dirname, `${name}.cjs`);
 
-/** The code that V8 compiled during the build. Another version of Node.js compiles it again. */
+/** Reads the V8 code cache from the build. Returns `undefined` if there is no cache for this Node.js version. */
 const readCompiled = (): Buffer | undefined => {
   try {
     return readFileSync(`${file}.${process.version}-${process.arch}`);
@@ -32,5 +32,5 @@ const script = new Script(readFileSync(file, "latin1"), {
 const command = { exports: {} as typeof import("./command.js") };
 script.runInThisContext()(command.exports, createRequire(file), command);
 
-// The build puts the page beside this file.
+// The build puts the web UI next to this file.
 void command.exports.runCommandLine({ uiDirectory: join(__dirname, "ui/") });

@@ -21,7 +21,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true }));
 
-/** Gives promtool a file, and expects that it accepts it. YAML has JSON in it. */
+/** Runs promtool on a file and expects it to succeed. Objects are written as JSON, which is valid YAML. */
 const accepts = async (words: readonly string[], content: unknown): Promise<void> => {
   const file = join(folder, "given.yml");
   await writeFile(file, typeof content === "string" ? content : JSON.stringify(content));
@@ -34,13 +34,13 @@ const labelled = (name: string, labels: Readonly<Record<string, string>>): strin
     .map(([label, value]) => `${label}=${JSON.stringify(value)}`)
     .join()}}`;
 
-/** A value for each minute, as promtool writes it. */
+/** A time series with one value per minute, in promtool's notation. */
 interface Series {
   readonly series: string;
   readonly values: string;
 }
 
-describe.runIf(promtool !== undefined)("the alerts", () => {
+describe.runIf(promtool !== undefined)("Prometheus alerts", () => {
   const target = { job: "concordat", instance: "node-a.example:8443" };
   let healthy: readonly MetricSample[] = [];
 
@@ -49,10 +49,10 @@ describe.runIf(promtool !== undefined)("the alerts", () => {
       series: labelled(name, { ...labels, ...target }),
       values: `${value}x60`,
     }));
-  /** Which alerts fire when a node has said this for an hour. */
+  /** Expects exactly these alerts to fire after a node has reported the samples for an hour. */
   const fires = (samples: readonly MetricSample[], ...alerts: string[]): Promise<void> =>
     firesOf(seriesOf(samples), ...alerts);
-  /** Which alerts fire after an hour of these. */
+  /** Expects exactly these alerts to fire after an hour of the given series. */
   const firesOf = async (series: readonly Series[], ...alerts: string[]): Promise<void> => {
     const firing = 'group by (alertname) (ALERTS{alertstate="firing"})';
     const expected = alerts.map((alertname) => ({ labels: labelled("", { alertname }), value: 1 }));
@@ -74,24 +74,24 @@ describe.runIf(promtool !== undefined)("the alerts", () => {
     expect(healthy.length).toBeGreaterThan(20);
   });
 
-  it("are silent for a healthy node, and for what is only a notice", async () => {
+  it("fires no alert for a healthy node or for an informational condition", async () => {
     const notice = { code: "clock-drift", severity: "note", partner: "repl://b:1" };
     await fires([up, ...healthy, sample("concordat_condition", 1, notice)]);
   });
 
-  it("fire for a node that is gone, and when there is none to ask", async () => {
+  it("fires ConcordatDown if a node is down or no node is being scraped", async () => {
     await fires([sample("up", 0)], "ConcordatDown");
     await fires([sample("node_load1", 1)], "ConcordatDown");
   });
 
-  it("fire for every condition that an operator has to act on", async () => {
+  it("fires an alert for a condition that needs an operator, and for a node that is not ready", async () => {
     const condition = sample("concordat_condition", 1, { code: "config-invalid", severity: "degraded", partner: "" });
     await fires([up, ...healthy, condition], "ConcordatNeedsAttention");
     const unready = healthy.map((one) => (one.name === "concordat_ready" ? { ...one, value: 0 } : one));
     await fires([up, ...unready], "ConcordatNotReady");
   });
 
-  it("fire when the node that made the backups is gone, and not while any node makes them", async () => {
+  it("fires ConcordatBackupMissing only if no node in the domain makes backups", async () => {
     const former = { values: "0 0 _x58", every: "600 600 _x58" };
     const backups = (instance: string, at: string, every: string, domain = "shop"): Series[] => [
       { series: labelled("concordat_last_backup_timestamp_seconds", { ...target, instance, domain }), values: at },
@@ -106,8 +106,8 @@ describe.runIf(promtool !== undefined)("the alerts", () => {
   });
 });
 
-describe.runIf(promtool !== undefined)("what Prometheus and Grafana are given", () => {
-  it("the dashboard asks for metrics that there are, in the language of Prometheus", async () => {
+describe.runIf(promtool !== undefined)("Prometheus and Grafana configuration", () => {
+  it("the dashboard uses valid PromQL and only metrics that exist", async () => {
     const { panels } = JSON.parse(await readFile(DASHBOARD, "utf8"));
     const expressions: string[] = panels.flatMap(({ targets }: { targets: { expr: string }[] }) =>
       targets.map(({ expr }) => expr.replaceAll("$__rate_interval", "5m").replaceAll("$node", ".*")),
@@ -120,7 +120,7 @@ describe.runIf(promtool !== undefined)("what Prometheus and Grafana are given", 
     for (const name of asked) expect(known, name).toContain(name.replace(/_(bucket|count|sum)$/, ""));
   });
 
-  it("the scrape job of the monitoring page", async () => {
+  it("the scrape job in the monitoring guide is valid", async () => {
     const [, job = ""] = /```yaml\n([\s\S]*?)\n```/.exec(await readFile(PAGE, "utf8")) ?? [];
     expect(job).toContain("concordat.rules.yml");
     await accepts(["check", "config", "--syntax-only"], job);

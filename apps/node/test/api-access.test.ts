@@ -26,7 +26,7 @@ beforeAll(async () => {
 
 afterAll(() => node.destroy());
 
-/** The header with a new token, created in the same way as by the command. */
+/** Creates a token in the same way as `concordat token create`, and returns its Authorization header. */
 const authorise = async (name: string, scope: TokenScope, expiresAt?: string): Promise<{ authorization: string }> => {
   const token = createToken(name);
   const record = { name, scope, sha256: tokenSha256(token), createdAt: new Date().toISOString() };
@@ -37,7 +37,7 @@ const authorise = async (name: string, scope: TokenScope, expiresAt?: string): P
 const typeOf = ({ body }: HttpAnswer): string => JSON.parse(body).type.replace("urn:concordat:error:", "");
 
 describe("the data API over TCP", () => {
-  it("refuses requests without a token, and says how to get one", async () => {
+  it("rejects requests without a token, and explains how to create one", async () => {
     for (const headers of [{}, { authorization: "Basic YTpi" }, { authorization: "Bearer no-token" }]) {
       const answer = await fetchOnce({ port, path: "/v1/entries", headers });
       expect([answer.status, typeOf(answer)]).toEqual([401, "unauthenticated"]);
@@ -48,7 +48,7 @@ describe("the data API over TCP", () => {
     expect(write.status).toBe(401);
   });
 
-  it("answers only health checks and the OpenAPI document without a token", async () => {
+  it("serves only the health checks and the OpenAPI document without a token", async () => {
     for (const path of ["/livez", "/readyz", "/openapi.json"]) {
       expect((await fetchOnce({ port, path })).status).toBe(200);
     }
@@ -58,7 +58,7 @@ describe("the data API over TCP", () => {
     expect((await fetchOnce({ port, method: "POST", path: "/livez" })).status).toBe(401);
   });
 
-  it("allows what the token's scope covers, and never the administration", async () => {
+  it("allows only the requests in a token's scope, and never the admin routes", async () => {
     const body = '{"attributes":{"title":"hello"}}';
     const attempt = async (headers: { readonly authorization: string }) => {
       const status = await fetchOnce({ port, path: "/v1/status", headers });
@@ -73,7 +73,7 @@ describe("the data API over TCP", () => {
     expect(await attempt(await authorise("writer", "write"))).toEqual([200, 200, 201, 404]);
   });
 
-  it("refuses a name that was rebound to this machine, and pages of other origins, even with a token", async () => {
+  it("rejects unknown host names and cross-origin requests, even with a valid token", async () => {
     const token = await authorise("program", "read");
     const send = (headers: Record<string, string>) =>
       fetchOnce({ port, path: "/v1/entries", headers: { ...token, ...headers } });
@@ -84,7 +84,7 @@ describe("the data API over TCP", () => {
   });
 
   it.each(["10.0.3.17:8443", "10.0.3.17", "[2001:db8::17]:8443"])(
-    "answers load balancers and Prometheus, which ask for the address %s",
+    "accepts the IP address %s as the Host header, as load balancers and Prometheus send it",
     async (host) => {
       expect((await fetchOnce({ port, path: "/readyz", headers: { host } })).status).toBe(200);
       const token = await authorise(`by-${host.replace(/\W/g, "-")}`, "monitor");
@@ -95,7 +95,7 @@ describe("the data API over TCP", () => {
 });
 
 describe("concordat token", () => {
-  it("stores only a hash, shows the token once, and refuses a name that is in use", async () => {
+  it("stores only a token's hash, prints the token once, and rejects a duplicate name", async () => {
     const made = await node.run("token", "create", "backup-job", "--scope", "read", "--expires", "90d");
     expect(made.stdout).toMatch(/^concordat_backup-job\.[\w-]{43}\n$/);
     const headers = { authorization: `Bearer ${made.stdout.trim()}` };
@@ -131,7 +131,7 @@ describe("concordat token", () => {
     expect(stdout).toMatch(/\nused +read +20\S+ +20\S+ +never\n/);
   });
 
-  it("revokes a token at run time: the node refuses requests and ends change feeds", async () => {
+  it("rejects requests and closes change feeds as soon as a token is revoked", async () => {
     const headers = await authorise("revoked", "read");
     const feed = httpGet({ port, host: "127.0.0.1", path: "/v1/changes", headers, agent: false });
     const [response] = (await once(feed, "response")) as [IncomingMessage];
@@ -150,7 +150,7 @@ describe("concordat token", () => {
     [["../../etc", "--scope", "read"]],
     [["two", "--scope", "root"]],
     [["two", "--scope", "read", "--expires", "soon"]],
-  ])("refuses the arguments %j", async (args) => {
+  ])("token create rejects the arguments %j", async (args) => {
     expect(await node.run("token", "create", ...args)).toMatchObject({ exitCode: 2, stdout: "" });
   });
 });
@@ -178,7 +178,7 @@ describe("the data API over TLS", () => {
       request.once("error", reject).end();
     });
 
-  it("answers to the names in its certificate, and shows a renewed one after a reload", async () => {
+  it("accepts the host names in its TLS certificate, and serves a renewed certificate after a reload", async () => {
     const node = await createNode();
     const port = await freePort();
     await node.editConfig(
@@ -207,7 +207,7 @@ describe("the data API over TLS", () => {
     expect((await fetchTls(port, second, "node-b.example", renamed)).status).toBe(200);
   });
 
-  it("serves a certificate that certbot renewed, by the hook of the deployment page", async () => {
+  it("serves a certificate renewed by certbot, using the hook from the deployment guide", async () => {
     const node = await createNode();
     const port = await freePort();
     const [certbot, lineage] = [join(node.directory, "letsencrypt"), "live/node-a.example"];
@@ -248,7 +248,7 @@ describe("the data API over TLS", () => {
     expect((await fetchTls(port, second, "node-a.example", headers)).status).toBe(401);
   });
 
-  it("refuses to start with a key that everybody can read, and names the remedy", async () => {
+  it("refuses to start with a world-readable TLS key, and explains how to fix it", async () => {
     const node = await createNode();
     await node.editConfig(
       (text) => `bindaddress = "0.0.0.0:1"\n${text}\n[api]\ntls_cert = "tls.crt"\ntls_key = "tls.key"\n`,
@@ -260,7 +260,7 @@ describe("the data API over TLS", () => {
     expect(stderr).toContain("chmod o= ");
   });
 
-  it("does not start without its certificate", async () => {
+  it("refuses to start if the TLS certificate is missing", async () => {
     const node = await createNode();
     await node.editConfig(
       (text) => `bindaddress = "0.0.0.0:1"\n${text}\n[api]\ntls_cert = "tls.crt"\ntls_key = "tls.key"\n`,

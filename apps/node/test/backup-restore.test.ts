@@ -35,23 +35,26 @@ const databases = async (node: TestNode): Promise<string[]> =>
 const ENTRIES = 1_000;
 
 describe("concordat restore", () => {
-  it.skipIf(process.getuid?.() !== 0)("by root leaves the files to the user of the node", async () => {
-    const node = await createNode();
-    await node.start();
-    await load(node, 1);
-    const backup = join(node.directory, "night.concordat");
-    expect(await node.run("backup", backup)).toMatchObject({ exitCode: 0 });
-    await node.stop();
-    const data = join(node.directory, "data");
-    const files = async () => (await readdir(data, { recursive: true })).map((name) => join(data, name));
-    for (const path of [data, ...(await files())]) await chown(path, 65_534, 65_534);
-    await chown(node.configFile, 65_534, 65_534);
-    expect(await node.run("restore", backup, "--discard-local-changes")).toMatchObject({ exitCode: 0 });
-    expect(await node.run("members", "rename", node.origin, "repl://localhost:1")).toMatchObject({ exitCode: 0 });
-    for (const path of [node.configFile, ...(await files())]) expect((await stat(path)).uid, path).toBe(65_534);
-  });
+  it.skipIf(process.getuid?.() !== 0)(
+    "keeps the node's user as the owner of the files when root runs a restore",
+    async () => {
+      const node = await createNode();
+      await node.start();
+      await load(node, 1);
+      const backup = join(node.directory, "night.concordat");
+      expect(await node.run("backup", backup)).toMatchObject({ exitCode: 0 });
+      await node.stop();
+      const data = join(node.directory, "data");
+      const files = async () => (await readdir(data, { recursive: true })).map((name) => join(data, name));
+      for (const path of [data, ...(await files())]) await chown(path, 65_534, 65_534);
+      await chown(node.configFile, 65_534, 65_534);
+      expect(await node.run("restore", backup, "--discard-local-changes")).toMatchObject({ exitCode: 0 });
+      expect(await node.run("members", "rename", node.origin, "repl://localhost:1")).toMatchObject({ exitCode: 0 });
+      for (const path of [node.configFile, ...(await files())]) expect((await stat(path)).uid, path).toBe(65_534);
+    },
+  );
 
-  it("under load: delays no write for a second, and refuses and loses none", async () => {
+  it("restores under load without rejecting, losing or noticeably delaying any write", async () => {
     const [a, b] = await startedPair(ENTRIES);
     const uninvolved = await createNode();
     await uninvolved.start();
@@ -93,7 +96,7 @@ describe("concordat restore", () => {
     for (const uuid of writes.acknowledged) expect(present.includes(uuid) || kept.includes(uuid), uuid).toBe(true);
   });
 
-  it("with a backup made under load: the node is sound and converges with its partner", async () => {
+  it("restores a backup that was made under load, and then converges with the partner", async () => {
     const [a, b] = await startedPair(300);
     const writes = new WriteLoad(a);
     await eventually(
@@ -112,7 +115,7 @@ describe("concordat restore", () => {
     expect(await a.export()).toContain("later, on B");
   });
 
-  it("does not ask without a terminal, and keeps what it replaces, whether the node is running or not", async () => {
+  it("does not prompt without a terminal, and saves the replaced data whether or not the node is running", async () => {
     const node = await createNode();
     await node.start();
     await load(node, 10);
@@ -141,7 +144,7 @@ describe("concordat restore", () => {
     expect(await node.digest()).toBe(before);
   });
 
-  it("refuses an incomplete or changed backup without changing anything", async () => {
+  it("rejects a truncated or modified backup without changing anything", async () => {
     const node = await createNode();
     await node.start();
     await load(node, ENTRIES);
@@ -169,7 +172,7 @@ describe("concordat restore", () => {
     expect((await node.run("restore", "not-there")).exitCode).toBe(2);
   });
 
-  it("restores into an empty directory", async () => {
+  it("restores a backup into an empty directory", async () => {
     const [a, b] = await createPair();
     await a.start();
     await load(a, 100);
@@ -184,7 +187,7 @@ describe("concordat restore", () => {
     expect({ exitCode, stdout }).toMatchObject({ exitCode: 0 });
   });
 
-  it("leaves the old or the new database if killed at any time", async () => {
+  it("leaves either the old or the new database intact if a restore is killed at any point", async () => {
     const node = await createNode();
     await node.start();
     await load(node, ENTRIES);
@@ -197,7 +200,7 @@ describe("concordat restore", () => {
     for (let delayMs = 0; !found.has(ENTRIES); delayMs = delayMs * 2 || 40) {
       const before = new Set(await databases(node));
       const command = startCommand(["restore", file, "--discard-local-changes"], node.directory);
-      // Start when the new database appears, and wait a little longer each time.
+      // Start the timer when the new database appears, and wait a little longer in each round.
       const appeared = eventually(
         () => databases(node),
         (names) => names.some((name) => !before.has(name)),
@@ -214,7 +217,7 @@ describe("concordat restore", () => {
 });
 
 describe("concordat backup", () => {
-  it("writes a file with mode 0600, and replaces another file only with --force", async () => {
+  it("writes the backup with mode 0600, and overwrites an existing file only with --force", async () => {
     const node = await createNode();
     await node.start();
     await load(node, 50);
@@ -234,7 +237,7 @@ describe("concordat backup", () => {
     expect((await readdir(node.directory)).filter((name) => name.startsWith(".a.backup"))).toEqual([]);
   });
 
-  it("writes to stdout, and works while the daemon is stopped", async () => {
+  it("writes a backup to stdout, and works while the daemon is stopped", async () => {
     const node = await createNode();
     await node.start();
     await load(node, 50);
@@ -245,7 +248,7 @@ describe("concordat backup", () => {
     expect(await node.json("backup", "stopped.backup")).toMatchObject({ totals: { liveEntries: 50 } });
   });
 
-  it("explains a missing database and an invalid target", async () => {
+  it("reports a missing database and an invalid backup path", async () => {
     const node = await createNode();
     const nothing = await node.run("backup", "x.backup");
     expect(nothing.exitCode).toBe(1);

@@ -19,7 +19,7 @@ beforeAll(checkStatusShape);
 const tokenOf = async (node: TestNode, ...options: string[]): Promise<string> =>
   (await node.json<{ token: string }>("invite", ...options)).token;
 
-/** A node without an open port, which has joined by the two commands. */
+/** Creates an outbound-only node and joins it with `invite` and `join`. */
 const addCaller = async (inviter: TestNode, name: string): Promise<TestNode> => {
   const node = await createCaller(name);
   const { exitCode, stderr } = await node.run("join", await tokenOf(inviter, "--name", name));
@@ -43,7 +43,7 @@ const expectLive = async (from: TestNode, ...to: readonly TestNode[]): Promise<v
   for (const node of to) await eventually(() => node.has(uuid), Boolean);
 };
 
-it("nodes without an open port join by two commands, and replicate in both directions", async () => {
+it("outbound-only nodes join with a token and replicate in both directions", async () => {
   const a = await createNode();
   await a.start();
   await a.put({ title: "before anybody joined" });
@@ -56,14 +56,14 @@ it("nodes without an open port join by two commands, and replicate in both direc
   for (const caller of callers)
     for (const node of [a, b]) await Promise.all([caller.linkIs(node, "in-sync"), node.linkIs(caller, "in-sync")]);
 
-  // Commands take the name, also while the link is in use.
+  // Commands accept the node's name, even while its link is in use.
   expect(await a.run("digest", "--with", "anna-laptop")).toMatchObject({ exitCode: 0 });
   expect(await a.run("pause", "anna-laptop")).toMatchObject({ exitCode: 0 });
   await laptop.linkIs(a, "unwilling");
   expect(await a.run("resume", "anna-laptop")).toMatchObject({ exitCode: 0 });
   await expectLive(laptop, a);
 
-  // It is switched off at night, which is no alarm.
+  // An outbound-only node that is switched off does not raise an alarm.
   await laptop.stop();
   await a.linkIs(laptop, "away");
   await b.linkIs(laptop, "away");
@@ -82,7 +82,7 @@ it("nodes without an open port join by two commands, and replicate in both direc
   await eventually(() => laptop.has(missed), Boolean);
   await expectLive(laptop, a, b, till);
 
-  // A node is gone: the others go on with the one that is left.
+  // When one node goes down, the outbound-only nodes continue with the remaining node.
   await a.stop();
   await expectLive(till, b, laptop);
   await expectLive(laptop, b, till);
@@ -94,7 +94,7 @@ it("nodes without an open port join by two commands, and replicate in both direc
   });
 });
 
-it("a caller keeps two nodes, and takes another one when one is gone", async () => {
+it("an outbound-only node connects to two nodes, and fails over to a third when one goes down", async () => {
   const a = await createNode();
   await a.start();
   const nodes = [a, await addNode(a), await addNode(a)];
@@ -112,14 +112,14 @@ it("a caller keeps two nodes, and takes another one when one is gone", async () 
   await expectLive(laptop, ...left);
   for (const node of left) await expectLive(node, laptop);
 
-  // Its name is its own, and stands in its file.
+  // The node chooses its own name, which is stored in its configuration file.
   await laptop.editConfig((text) => text.replace('name = "laptop"', 'name = "annas"'));
   await laptop.reload();
   for (const node of left) await node.linkIs({ origin: "annas" }, "in-sync");
   for (const node of left) await expectLive(node, laptop);
 });
 
-it("a caller and a node that it calls change their certificates, also while the caller is off", async () => {
+it("an outbound-only node and its partner renew their certificates, even while the former is offline", async () => {
   const a = await createNode();
   await a.start();
   const laptop = await addCaller(a, "laptop");
@@ -146,7 +146,7 @@ it("a caller and a node that it calls change their certificates, also while the 
   );
 });
 
-it("a program joins without an origin, keeps its name, and is found by it", async () => {
+it("an application joins without an origin, keeps its name, and can be addressed by that name", async () => {
   const a = await createNode();
   await a.start();
   await a.put({ title: "of the node" });
@@ -173,7 +173,7 @@ it("a program joins without an origin, keeps its name, and is found by it", asyn
 });
 
 it.each(RELEASES.filter((release) => release !== "06b3216"))(
-  "a node of %s stays in the topology, and a caller looks for a newer one",
+  "a node of release %s stays in the cluster, while an outbound-only node connects to a newer one",
   async (release) => {
     const directory = await unpackProgram(release);
     const program = commandLineOf(directory);
@@ -189,7 +189,7 @@ it.each(RELEASES.filter((release) => release !== "06b3216"))(
     await expectLive(released, a, laptop);
     const knows = () => released.ask<MembersAnswer>("GET", "/v1/admin/members");
     await eventually(knows, ({ members }) => members.some(({ origin }) => origin === "laptop"));
-    // It starts with what it has heard.
+    // The node starts with the membership information that it has already received.
     await released.restart();
     await released.linkIs(a, "in-sync");
     await eventually(

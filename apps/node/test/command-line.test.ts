@@ -38,9 +38,9 @@ afterAll(() => rm(cwd, { recursive: true, force: true }));
 describe("the command line", () => {
   it.each([
     [runCommand, new RegExp(`^${version}\n$`)],
-    // As it is installed, with the commit.
+    // The installed command also prints the commit hash.
     [runProcess, new RegExp(`^${version}\\+[0-9a-f]{8}\n$`)],
-  ])("prints its version", async (run, printed) => {
+  ])("prints the version", async (run, printed) => {
     expect(await run(["--version"], { cwd })).toEqual({
       exitCode: 0,
       stdout: expect.stringMatching(printed),
@@ -48,19 +48,19 @@ describe("the command line", () => {
     });
   });
 
-  it("ends quietly when nobody reads its output any more", async () => {
+  it("exits quietly when its stdout is closed", async () => {
     const child = spawn(process.execPath, [CLI, "--help"], { cwd, stdio: ["ignore", "pipe", "pipe"] });
     child.stdout.destroy();
     const [stderr, [exitCode]] = await Promise.all([text(child.stderr), once(child, "close")]);
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: "" });
   });
 
-  it("exits with the exit code of its command when run as a process", async () => {
+  it("passes the command's exit code to the shell when run as a process", async () => {
     expect((await runProcess(["stauts"], { cwd })).exitCode).toBe(2);
     expect((await runProcess(["status"], { cwd })).exitCode).toBe(78);
   });
 
-  it("lists every command and the exit codes in its help", async () => {
+  it("lists the commands and the exit codes in --help", async () => {
     const { exitCode, stdout } = await runCommand(["--help"], { cwd });
     expect(exitCode).toBe(0);
     for (const command of COMMANDS) expect(stdout).toContain(`\n  ${command} `);
@@ -73,7 +73,7 @@ describe("the command line", () => {
     expect(stdout).toContain(`Example:\n  concordat ${command}`);
   });
 
-  it("suggests the nearest command for an unknown one and exits 2", async () => {
+  it("suggests the closest match for an unknown command, and exits with 2", async () => {
     const { exitCode, stdout, stderr } = await runCommand(["stauts"], { cwd });
     expect(exitCode).toBe(2);
     expect(stdout).toBe("");
@@ -81,14 +81,14 @@ describe("the command line", () => {
   });
 
   it.each([[[]], [["entry"]], [["status", "--wach"]], [["import"]], [["init"]], [["entry", "get"]]])(
-    "exits 2 for %j",
+    "exits with 2 for the invalid arguments %j",
     async (args) => {
       const { exitCode, stdout } = await runCommand(args, { cwd });
       expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: "" });
     },
   );
 
-  it("exits 78 without a configuration, and says how to create one", async () => {
+  it("exits with 78 if there is no configuration file, and explains how to create one", async () => {
     const { exitCode, stderr } = await runCommand(["status"], { cwd });
     expect(exitCode).toBe(78);
     expect(stderr).toBe(
@@ -104,14 +104,14 @@ describe("the command line", () => {
     });
   });
 
-  it("reads the file in CONCORDAT_CONFIG", async () => {
+  it("reads the configuration file that CONCORDAT_CONFIG names", async () => {
     const node = await createNode();
     const environment = { CONCORDAT_CONFIG: node.configFile };
     const { exitCode, stdout } = await runCommand(["configtest"], { cwd, environment });
     expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: `${node.configFile} is valid\n` });
   });
 
-  it("exits 78 for any command with an invalid file, and lists all errors with their places", async () => {
+  it("exits with 78 for an invalid configuration file, and lists all errors with their positions", async () => {
     const file = join(cwd, "wrong.toml");
     await writeFile(file, 'db_pth = "./data"\nlog_level = "loud"\n');
     for (const command of ["configtest", "server", "status"]) {
@@ -124,7 +124,7 @@ describe("the command line", () => {
     }
   });
 
-  it("returns the errors of the file as JSON", async () => {
+  it("reports configuration errors as JSON with --json", async () => {
     await writeFile(join(cwd, "wrong.json.toml"), 'db_pth = "./data"\n');
     const { exitCode, stdout } = await runCommand(["configtest", "--json", "-c", "wrong.json.toml"], { cwd });
     expect(exitCode).toBe(78);
@@ -138,7 +138,7 @@ describe("the command line", () => {
     ["refresh-replication-consumer"],
     ["entry", "list"],
     ["entry", "put", "{}"],
-  ])("exits 3 and says how to start the daemon: %s %s", async (...args) => {
+  ])("%s %s exits with 3 and explains how to start the daemon", async (...args) => {
     const node = await createNode();
     const { exitCode, stdout, stderr } = await node.run(...args.filter(Boolean));
     expect({ exitCode, stdout }).toEqual({ exitCode: 3, stdout: "" });

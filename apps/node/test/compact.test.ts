@@ -7,7 +7,7 @@ import { createNode } from "./testing/nodes.js";
 
 const PEOPLE = 40;
 
-/** The files of the node that have text of deleted people. */
+/** Returns the node's files that contain the given text. */
 const filesWith = async (node: TestNode, text: string): Promise<string[]> => {
   const data = join(node.directory, "data");
   const found: string[] = [];
@@ -25,7 +25,7 @@ const createPeople = async (node: TestNode, name: string): Promise<string[]> => 
   return uuids;
 };
 
-/** Deletions are purged once they are a second old, by `compact` or before it. */
+/** Compacts until all tombstones are purged, which happens once they are a second old, and then compacts once more. */
 const compactAfterPurge = async (node: TestNode): Promise<void> => {
   const compact = async () => expect(await node.run("compact")).toMatchObject({ exitCode: 0 });
   await eventually(
@@ -39,7 +39,7 @@ const compactAfterPurge = async (node: TestNode): Promise<void> => {
 };
 
 describe("concordat compact", () => {
-  it("erases deleted people from all files, and keeps the others, running or stopped", async () => {
+  it("erases deleted personal data from all files and keeps other entries, whether the node is running or stopped", async () => {
     const node = await createNode();
     await node.addReplicationLines('changelog_max_age = "1s"');
     await node.start();
@@ -58,7 +58,7 @@ describe("concordat compact", () => {
     expect((await node.verify()).problems).toEqual([]);
   });
 
-  it("erases deleted people from what a restore has discarded, and keeps what nobody has deleted", async () => {
+  it("erases deleted entries from the changes that a restore discarded, and keeps the other discarded changes", async () => {
     const node = await createNode();
     await node.addReplicationLines('changelog_max_age = "1s"');
     await node.start();

@@ -28,7 +28,7 @@ beforeAll(async () => {
 afterAll(() => rm(cwd, { recursive: true, force: true }));
 
 describe.each(SHELLS)("completion for %s", (shell) => {
-  it("contains every command and option", async () => {
+  it("includes every command and option in the completion script", async () => {
     const { exitCode, stdout } = await runCommand(["completion", shell], { cwd });
     expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: completionScript(shell, tree) });
     for (const { path, options } of allCommands(withoutHidden(tree))) {
@@ -38,18 +38,18 @@ describe.each(SHELLS)("completion for %s", (shell) => {
   });
 });
 
-it("refuses an unknown shell", async () => {
+it("completion rejects an unknown shell", async () => {
   expect(await runCommand(["completion", "tcsh"], { cwd })).toMatchObject({ exitCode: 2, stdout: "" });
 });
 
-/** The words that bash offers for the last of these words. */
+/** Returns the completions that bash offers for the last word. */
 const inBash = async (...words: string[]): Promise<string[]> => {
   const script = `source concordat.bash; COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _concordat; printf '%s\\n' "\${COMPREPLY[@]}"`;
   const { stdout } = await run("bash", ["-c", script, "bash", "concordat", ...words], { cwd });
   return stdout.split("\n").filter(Boolean);
 };
 
-/** The words that fish offers at the end of a line. */
+/** Returns the completions that fish offers at the end of a line. */
 const inFish = async (line: string): Promise<string[]> => {
   const { stdout } = await run("fish", ["-N", "-c", `source concordat.fish; complete -C ${JSON.stringify(line)}`], {
     cwd,
@@ -74,16 +74,16 @@ it.each(CASES)("bash completes %j", async (words, offered, not) => {
 
 const has = (shell: string): boolean => existsSync(`/usr/bin/${shell}`) || existsSync(`/bin/${shell}`);
 
-describe.runIf(has("fish"))("where fish is installed", () => {
-  it.each(CASES)("completes %j", async (words, offered, not) => {
+describe.runIf(has("fish"))("fish completion", () => {
+  it.each(CASES)("fish completes %j", async (words, offered, not) => {
     const offers = await inFish(["concordat", ...words].join(" "));
     expect(offers).toEqual(expect.arrayContaining(offered));
     for (const other of not) expect(offers).not.toContain(other);
   });
 });
 
-describe.runIf(has("zsh"))("where zsh is installed", () => {
-  it("has a valid script that registers itself", async () => {
+describe.runIf(has("zsh"))("zsh completion", () => {
+  it("the zsh script is valid and registers its completion function", async () => {
     const script = "autoload -Uz compinit; compinit -u -D; source ./concordat.zsh; print $_comps[concordat]";
     expect((await run("zsh", ["-f", "-c", script], { cwd })).stdout).toBe("_concordat\n");
   });

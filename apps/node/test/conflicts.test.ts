@@ -7,7 +7,7 @@ import { eventually } from "./testing/eventually.js";
 import { converge, type TestNode } from "./testing/node.js";
 import { createNode, createSyncedPair } from "./testing/nodes.js";
 
-/** Two daemons in one domain. Each test settles the conflicts that it causes. */
+/** Two daemons in one domain. Each test resolves the conflicts that it causes. */
 let pair: readonly [TestNode, TestNode];
 let a: TestNode;
 let b: TestNode;
@@ -20,7 +20,7 @@ beforeAll(async () => {
   [a, b] = pair;
 });
 
-/** Runs both functions while the nodes are separated, and then reconnects them. */
+/** Runs both functions while the nodes are disconnected, and then reconnects the nodes. */
 const apart = async (first: () => Promise<unknown>, second: () => Promise<unknown>): Promise<void> => {
   await Promise.all([a.pause(b), b.pause(a)]);
   await first();
@@ -45,14 +45,14 @@ const listed = async (node: TestNode): Promise<ConflictJson[]> => {
 
 const pageOf = (node: TestNode): Promise<ConflictPageJson> => node.ask("GET", "/v1/conflicts");
 
-/** Checks that each is also available by its id. */
+/** Lists the conflicts over HTTP, and checks that each can also be fetched by its ID. */
 const listedOverHttp = async (node: TestNode): Promise<ConflictJson[]> => {
   const { conflicts } = await pageOf(node);
   for (const conflict of conflicts) expect(await node.ask("GET", `/v1/conflicts/${conflict.id}`)).toEqual(conflict);
   return [...conflicts];
 };
 
-/** Checks that both nodes list exactly this conflict, in the command and over HTTP. */
+/** Checks that both nodes list the same single conflict, on the command line and over HTTP, and returns it. */
 const listedOnBoth = async (): Promise<ConflictJson> => {
   const [conflict, ...others] = await listed(a);
   expect(others).toEqual([]);
@@ -69,14 +69,14 @@ const goneOnBoth = (): Promise<unknown> =>
     (pages) => pages.every(({ conflicts }) => conflicts.length === 0),
   );
 
-/** The attributes of all entries with this note. */
+/** Returns the attributes of all entries whose note is "of NAME". */
 const notedBy = async (node: TestNode, name: string): Promise<Record<string, unknown>[]> =>
   (parsedLines(await node.export()) as EntryJson[])
     .map(({ attributes }) => attributes as Record<string, unknown>)
     .filter(({ note }) => note === `of ${name}`);
 
 describe("concordat conflicts", () => {
-  it("settles many with one command: by their ids, of one kind, or all", async () => {
+  it("resolves several conflicts with one command, selected by ID, by kind or with --all", async () => {
     const uuids: string[] = [];
     for (let count = 0; count < 6; count += 1) uuids.push(await a.put({ title: "first" }));
     await converge(a, b);
@@ -96,7 +96,7 @@ describe("concordat conflicts", () => {
     await converge(a, b);
   });
 
-  it("lists a concurrent overwrite on both nodes until one of them settles it", async () => {
+  it("lists a concurrent overwrite on both nodes until one of them resolves it", async () => {
     const uuid = await a.put({ title: "first" });
     await converge(a, b);
     await apart(
@@ -117,7 +117,7 @@ describe("concordat conflicts", () => {
     expect(await succeeds(a, "conflicts", "list")).toContain("there are no conflicts");
   });
 
-  it("keeps an update that lost to a deletion, and brings the entry back", async () => {
+  it("keeps an update that lost to a deletion, and can restore the entry with it", async () => {
     const uuid = await a.put({ title: "first", note: "kept" });
     await converge(a, b);
     await apart(
@@ -132,7 +132,7 @@ describe("concordat conflicts", () => {
     expect((await b.entry(uuid)).attributes).toEqual({ title: "changed", note: "kept" });
   });
 
-  it("makes one entry of what two nodes put under one uuid, with all its values", async () => {
+  it("merges entries that two nodes created with the same UUID into one entry", async () => {
     const path = "/v1/entries/3f2b8c1e-9d4a-4e6f-8a7b-5c0d1e2f3a4b";
     await apart(
       () => a.ask("PUT", path, { attributes: { title: "earlier", note: "of a" } }),
@@ -147,7 +147,7 @@ describe("concordat conflicts", () => {
     for (const node of pair) expect(await notedBy(node, "a")).toEqual([{ title: "earlier", note: "of a" }]);
   });
 
-  it("has each record once that two nodes imported from one file", async () => {
+  it("does not duplicate rows when two nodes import the same file", async () => {
     const file = join(a.directory, "people.csv");
     await writeFile(file, "id,title,note\n1,Ada,of both\n2,Bob,of both\n");
     const load = (node: TestNode) => () => succeeds(node, "import", file, "--yes");
@@ -157,7 +157,7 @@ describe("concordat conflicts", () => {
     await goneOnBoth();
   });
 
-  it("shows a unique value in the entry that had it first, and gives it to the other on request", async () => {
+  it("gives a duplicate unique value to the entry that had it first, and moves it to the other on request", async () => {
     let [first, second] = ["", ""];
     await apart(
       async () => {
@@ -208,7 +208,7 @@ describe("concordat conflicts", () => {
     expect(await a.entry(group)).not.toHaveProperty("hidden");
   });
 
-  it("prints what a deleted entry held, and the command that brings it back", async () => {
+  it("prints the values of a deleted entry and the command that restores it", async () => {
     const target = await a.put({ title: "Assam" });
     const groups = [await a.put({ member: [target] }), await a.put({ member: [target] })];
     await a.remove(target);
@@ -222,7 +222,7 @@ describe("concordat conflicts", () => {
     for (const group of groups) expect((await a.entry(group)).attributes).toEqual({ member: [target] });
   });
 
-  it("prints conflicts of one cause together, with the command that settles them all", async () => {
+  it("groups conflicts with the same cause, and prints one command that resolves them all", async () => {
     const target = await a.put({ title: "gone" });
     const groups = [await a.put({ member: [target] }), await a.put({ member: [target] })];
     await a.remove(target);
@@ -253,7 +253,7 @@ describe("concordat conflicts", () => {
     await goneOnBoth();
   });
 
-  it("exits 2 without a side, 1 for an unknown conflict, and 3 without a daemon", async () => {
+  it("exits with 2 for a missing or invalid --keep, 1 for an unknown conflict, and 3 if no daemon is running", async () => {
     expect((await (await createNode()).run("conflicts", "list")).exitCode).toBe(3);
     expect((await a.run("conflicts", "resolve", "overwrite.x")).exitCode).toBe(2);
     expect((await a.run("conflicts", "resolve", "overwrite.x", "--keep", "both")).exitCode).toBe(2);

@@ -12,7 +12,7 @@ type Report = Pick<ConformanceReport, "cleanUp"> & {
 const idsOf = ({ requirements }: Report, wanted: RequirementResult["outcome"]): readonly string[] =>
   requirements.filter(({ outcome }) => outcome === wanted).map(({ id }) => id);
 
-/** A running node, and a stopped one without an open port that has joined it. */
+/** Creates a running node, and a stopped outbound-only node that has joined it. */
 const createCalled = async (): Promise<[TestNode, TestNode]> => {
   const [node, laptop] = [await createNode(), await createCaller("laptop")];
   await node.start();
@@ -21,11 +21,13 @@ const createCalled = async (): Promise<[TestNode, TestNode]> => {
   return [node, laptop];
 };
 
-/** Other requirements use the same connections. */
+/**
+ * The requirements to test over outbound-only connections. The remaining requirements would use the same connections.
+ */
 const OVER_CALLS = ["--only", "transport", "call", "hello.due", "frames", "consumer.applies", "merge.set", "--json"];
 
 describe("concordat conformance", () => {
-  it("finds no mistake in a real node, and leaves its content unchanged", async () => {
+  it("finds no protocol violations in a real node, and leaves its data unchanged", async () => {
     const [node, scratch] = await createPair();
     await node.addPartner(scratch);
     await scratch.addPartner(node);
@@ -36,7 +38,7 @@ describe("concordat conformance", () => {
     const { exitCode, stdout } = await scratch.run("conformance", node.origin, "--json");
     const report = JSON.parse(stdout) as Report;
     expect(report.requirements.filter(({ outcome }) => outcome === "failed")).toEqual([]);
-    // This version takes nothing before it is durable.
+    // This version does not accept changes before they are durable on the supplier.
     const untested = ["consumer.ahead", "incremental.refresh-required"];
     expect(idsOf(report, "not tested")).toEqual(["call.waits", "call.again", "call.pulls", ...untested]);
     expect(exitCode).toBe(0);
@@ -45,14 +47,14 @@ describe("concordat conformance", () => {
     expect((await node.run("verify")).exitCode).toBe(0);
   });
 
-  it("calls a node for both directions, in the place of a node without an open port", async () => {
+  it("tests both replication directions while acting as an outbound-only node", async () => {
     const [node, laptop] = await createCalled();
     const report = await laptop.json<Report>("conformance", node.origin, ...OVER_CALLS);
     expect(idsOf(report, "not tested")).toEqual(["call.waits", "call.again"]);
     expect(report).toMatchObject({ failed: 0, cleanUp: { left: 0 } });
   });
 
-  it("waits for the calls of a peer without an open port, for both directions", async () => {
+  it("tests both replication directions of an outbound-only peer by waiting for it to connect", async () => {
     const [node, laptop] = await createCalled();
     await node.stop();
     await laptop.start();
@@ -66,7 +68,7 @@ describe("concordat conformance", () => {
     expect([exitCode, stdout]).toEqual([7, expect.stringContaining("opened no connection with concordat-supply/1")]);
   });
 
-  it("plays a site that lies, of which nothing shows and which reads only its part", async () => {
+  it("acts as a malicious site, and confirms that it cannot write or read outside its areas", async () => {
     const hq = await createNode();
     await hq.start();
     for (const area of ["all", "shop-9"]) await hq.put({ title: "tea", area });
@@ -80,7 +82,7 @@ describe("concordat conformance", () => {
     expect((await hq.run("verify")).exitCode).toBe(0);
   });
 
-  it("tests a supply-only node as supplier, and says why it skips the rest", async () => {
+  it("tests a supply-only node as a supplier, and explains why the other requirements are skipped", async () => {
     const [node, scratch] = await createPair();
     await node.addPartner(scratch, { type: "allow-pull" });
     await scratch.addPartner(node, { type: "pull" });
@@ -92,7 +94,7 @@ describe("concordat conformance", () => {
     expect(stdout).toContain("4 ok, 0 failed, 1 not tested");
   });
 
-  it("exits 7 for an unreachable peer, 78 for an unknown one, and 2 for an unknown requirement", async () => {
+  it("exits with 7 for an unreachable peer, 78 for an unknown peer, and 2 for an unknown requirement", async () => {
     const [node, scratch] = await createPair();
     const unknown = await scratch.run("conformance", node.origin);
     expect(unknown.exitCode).toBe(78);

@@ -11,7 +11,7 @@ let data: string;
 let current: string;
 let backup: string;
 
-/** A stopped node with a write that is newer than its backup. */
+/** Sets up a stopped node that has one write more than its backup. */
 beforeEach(async () => {
   node = await createNode();
   [data, backup] = [join(node.directory, "data"), join(node.directory, "a.backup")];
@@ -31,20 +31,20 @@ const isOnDisk = async (text: string): Promise<boolean> => {
   return (await Promise.all(files.map((name) => readFile(join(data, name))))).some((bytes) => bytes.includes(text));
 };
 
-describe("a database of a newer version", () => {
+describe("a database written by a newer version", () => {
   beforeEach(async () => {
     const [name] = (await readFile(current, "utf8")).split("\n");
     await writeFile(current, `${name}\n${LATER}\n`);
   });
 
-  it("is reported as such by the node and by doctor", async () => {
+  it("the node and doctor report a database from a newer version instead of calling it damaged", async () => {
     await expect(node.start()).rejects.toThrow("a newer version has written");
     const found = await findings();
     expect(found.map(({ code }) => code)).toContain("database-newer");
     expect(found.map(({ code }) => code)).not.toContain("database-damaged");
   });
 
-  it("is kept by repeated restores, which say how to return to it", async () => {
+  it("repeated restores keep the newer database and explain how to switch back to it", async () => {
     const { exitCode, stderr } = await node.run("restore", backup);
     expect(exitCode, stderr).toBe(0);
     const aside = /move (\S+\.set-aside) to/.exec(stderr)?.[1] ?? "";
@@ -55,7 +55,7 @@ describe("a database of a newer version", () => {
     expect(await node.export()).not.toContain("since the backup");
     await node.stop();
     await rename(aside, current);
-    // What the newer version will read.
+    // Check the pointer file that the newer version will read.
     const returned = await readFile(current, "utf8");
     expect(returned).toContain(LATER);
     await writeFile(current, returned.replace(`${LATER}\n`, ""));
@@ -64,8 +64,8 @@ describe("a database of a newer version", () => {
   });
 });
 
-describe("a directory whose file CURRENT is damaged", () => {
-  it("is refused with the names of its databases, and kept by a restore", async () => {
+describe("a data directory with a corrupt CURRENT file", () => {
+  it("refuses to start with a corrupt CURRENT file, lists the databases, and keeps them during a restore", async () => {
     const [name = ""] = (await readFile(current, "utf8")).split("\n");
     await writeFile(current, name.slice(0, -2));
     await expect(node.start()).rejects.toThrow(`there is ${name}`);
@@ -77,14 +77,14 @@ describe("a directory whose file CURRENT is damaged", () => {
   });
 });
 
-describe("a directory without the file CURRENT", () => {
-  it("is served again if only one of its databases has content", async () => {
+describe("a data directory without a CURRENT file", () => {
+  it("starts without a CURRENT file if only one database has data", async () => {
     await rm(current);
     await node.start();
     expect(await node.export()).toContain("since the backup");
   });
 
-  it("is refused if several databases have content, and keeps all of them", async () => {
+  it("refuses to start without a CURRENT file if several databases have data, and keeps all of them", async () => {
     expect((await node.run("restore", backup)).exitCode).toBe(0);
     const [name] = (await readFile(current, "utf8")).split("\n");
     await rm(current);

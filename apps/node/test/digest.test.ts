@@ -20,7 +20,7 @@ const loseEntry = async (node: TestNode, uuid: string): Promise<void> => {
 };
 
 describe("concordat digest --with", () => {
-  it("lists differing entries, separates expected differences from unexplained ones, and exits accordingly", async () => {
+  it("lists differing entries, separates expected differences from unexplained ones, and sets the exit code accordingly", async () => {
     const [a, b] = await createPair();
     await a.addPartner(b);
     await b.addPartner(a);
@@ -72,7 +72,7 @@ describe("concordat digest --with", () => {
     expect(differences).toHaveLength(2);
   });
 
-  it("exits 2 for an unknown partner, and 7 for an unreachable one", async () => {
+  it("exits with 2 for an unknown partner, and with 7 for an unreachable partner", async () => {
     const [a, b] = await createPair();
     await a.addPartner(b);
     await a.start();

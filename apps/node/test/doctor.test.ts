@@ -29,7 +29,7 @@ const findingsOf = async (node: TestNode): Promise<{ exitCode: number | null; fi
   return { exitCode, findings };
 };
 
-/** Waits until the doctor finds exactly this. */
+/** Waits until `doctor` reports exactly these codes. */
 const finds = (node: TestNode, ...codes: string[]) =>
   eventually(
     () => examinationOf(node),
@@ -43,7 +43,7 @@ const textOf = async (node: TestNode): Promise<string> => (await node.run("docto
 const DAY_MS = 86_400_000;
 const VALID_DAYS = 4 * 365;
 
-/** An identity for `origin` whose certificate expires in this many days. */
+/** Creates an identity whose certificate expires in the given number of days. */
 const identityEndingIn = (days: number) =>
   createIdentity({
     origin: "repl://localhost:1",
@@ -58,7 +58,7 @@ const occupy = async (port: number): Promise<void> => {
 };
 
 describe("doctor", () => {
-  it("finds nothing on a healthy pair, and reports a stopped node there and at its partner", async () => {
+  it("reports no problems for a healthy pair, and reports a stopped node on both that node and its partner", async () => {
     const [a, b] = await createSyncedPair();
     for (const node of [a, b])
       expect(await finds(node)).toMatchObject({ exitCode: 0, daemon: "running", notChecked: [] });
@@ -76,7 +76,7 @@ describe("doctor", () => {
     expect(text).toContain("nothing comes from this partner");
   });
 
-  it("finds wrong settings, certificates, access rights and ports on a stopped node", async () => {
+  it("reports invalid settings, certificates, permissions and ports on a stopped node", async () => {
     const node = await createNode();
     const data = join(node.directory, "data");
     await occupy(node.port);
@@ -128,24 +128,27 @@ describe("doctor", () => {
     expect(text).toContain("$ chmod go-w ");
     for (const { page, message } of findings) {
       expect(text).toContain(page);
-      // The clock goes on between the two commands.
+      // Ignore the time in the message, because the clock advances between the two commands.
       expect(text).toContain(message.replace(/ended at .*$/, ""));
     }
   });
 
-  // Only root can be somebody else.
-  it.runIf(process.getuid?.() === 0)("finds no fault in files that only another user may read", async () => {
-    const [node] = await createSyncedPair();
-    await node.run("invite");
-    await chmod(node.directory, 0o755);
-    await chmod(node.configFile, 0o644);
-    const somebody = { uid: 65_534, gid: 65_534, cwd: "/" };
-    const command = [CLI, "doctor", "--json", "-c", node.configFile];
-    const { stdout } = await promisify(execFile)(process.execPath, command, somebody).catch((error) => error);
-    expect(codesOf((JSON.parse(stdout) as Examination).findings)).toEqual(["daemon-denied"]);
-  });
+  // Only root can run a process as another user.
+  it.runIf(process.getuid?.() === 0)(
+    "does not report files as damaged when the user merely lacks permission to read them",
+    async () => {
+      const [node] = await createSyncedPair();
+      await node.run("invite");
+      await chmod(node.directory, 0o755);
+      await chmod(node.configFile, 0o644);
+      const somebody = { uid: 65_534, gid: 65_534, cwd: "/" };
+      const command = [CLI, "doctor", "--json", "-c", node.configFile];
+      const { stdout } = await promisify(execFile)(process.execPath, command, somebody).catch((error) => error);
+      expect(codesOf((JSON.parse(stdout) as Examination).findings)).toEqual(["daemon-denied"]);
+    },
+  );
 
-  it("finds an unusable identity, database and file", async () => {
+  it("reports an unusable identity, database and configuration file", async () => {
     const node = await createNode();
     const identity = join(node.directory, "data/identity.pem");
     await chmod(identity, 0o644);
@@ -178,7 +181,7 @@ describe("doctor", () => {
     expect(codesOf(missing.findings)).toEqual(["config-unreadable"]);
   });
 
-  it("finds what needs a decision on a running node", async () => {
+  it("reports the problems on a running node that need an operator's decision", async () => {
     const [a, b] = await createSyncedPair("task_poll_interval = 1\n");
     await a.put({ title: "without a name" });
     await a.editConfig((text) => `read_only = true\n${text}\n[attributes.name]\nrequired = true\n`);
@@ -197,13 +200,13 @@ describe("doctor", () => {
     expect(await textOf(a)).toContain("none of which degrades the node");
 
     expect((await b.run("pause", a.origin)).exitCode).toBe(0);
-    // The rule of the other node is that of the domain.
+    // The schema rule from the other node applies to the whole domain.
     await finds(b, "conflicts-waiting", "paused");
   });
 });
 
 describe("concordat doctor --upgrade", () => {
-  it("says before a node of the first release is stopped whether it may be upgraded", async () => {
+  it("reports whether a running node of the first release is ready to be upgraded", async () => {
     const program = await unpackProgram("06b3216");
     onTestFinished(() => rm(program, { recursive: true }));
     const node = await createNode();

@@ -8,7 +8,8 @@ import { RELEASES } from "./released/releases.js";
 import { dialBetween } from "./testing/dial-between.js";
 import { libraryOf, type ReleasedLibrary, unpackProgram } from "./testing/released-program.js";
 
-// Versions of a program, daemons, people, and a node of each release between them: nobody fights over rules.
+// Mixes application versions, daemons, manual schema changes and a node of each release, and checks that the schema
+// converges.
 
 const CURRENT: ReleasedLibrary = { protocol, replica, storage };
 let folders: string[] = [];
@@ -77,7 +78,7 @@ interface Things {
 const things = ({ replica: one }: Node): Things =>
   (one as unknown as { readonly kinds: { readonly thing: Things } }).kinds.thing;
 
-test("a mere restart changes no rule, all nodes end with one list, and every version shows every entry", async () => {
+test("a restart never changes the schema, all nodes converge on one schema, and every version can read every entry", async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(version, { minLength: 3, maxLength: 3 }),
@@ -107,7 +108,7 @@ test("a mere restart changes no rule, all nodes end with one list, and every ver
           const before = program.rules;
           if (act === "restart") {
             await program.open();
-            // What nobody had stated is new.
+            // A restart may only add rules that nobody had declared before.
             for (const line of before.split("\n")) expect(program.rules).toContain(line);
           } else if (act === "upgrade" || act === "back") {
             await program.open(Math.max(0, Math.min(2, program.version + (act === "back" ? -1 : 1))));

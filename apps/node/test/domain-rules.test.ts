@@ -16,7 +16,7 @@ const refusesAnn = async (node: TestNode): Promise<void> => {
   expect(stderr).toContain("to be unique");
 };
 
-test("rules of one configuration reach the other node, also by a reload while both are connected", async () => {
+test("schema rules in one node's configuration reach the other node, including after a reload", async () => {
   const [a, b] = await createPair();
   await a.addPartner(b);
   await b.addPartner(a, { automaticRefresh: true });
@@ -30,39 +30,42 @@ test("rules of one configuration reach the other node, also by a reload while bo
   expect(await b.run("take-rules", a.origin)).toMatchObject({ exitCode: 0 });
 });
 
-test.each(RELEASES)("rules pass a node of %s once it is upgraded, and its data opens both ways", async (release) => {
-  const directory = await unpackProgram(release);
-  const [a, middle] = await createPair();
-  const c = await createNode();
-  middle.program = commandLineOf(directory);
-  await a.addPartner(middle);
-  await middle.addPartner(a, { automaticRefresh: true });
-  await middle.addPartner(c);
-  await c.addPartner(middle, { automaticRefresh: true });
-  await a.editConfig((text) => `${text}\n[attributes.name]\nunique = true\n`);
-  await Promise.all([a.start(), middle.start(), c.start()]);
-  await c.linkIs(middle, "in-sync");
-  await a.put({ name: "ann" });
-  await converge(a, middle, c);
-  expect((await middle.run("status")).stdout).not.toContain("rules differ");
-  await middle.stop();
-  middle.program = CLI;
-  await middle.start();
-  await refusesAnn(c);
+test.each(RELEASES)(
+  "schema rules replicate through a node of release %s once it is upgraded, and both versions can open its data",
+  async (release) => {
+    const directory = await unpackProgram(release);
+    const [a, middle] = await createPair();
+    const c = await createNode();
+    middle.program = commandLineOf(directory);
+    await a.addPartner(middle);
+    await middle.addPartner(a, { automaticRefresh: true });
+    await middle.addPartner(c);
+    await c.addPartner(middle, { automaticRefresh: true });
+    await a.editConfig((text) => `${text}\n[attributes.name]\nunique = true\n`);
+    await Promise.all([a.start(), middle.start(), c.start()]);
+    await c.linkIs(middle, "in-sync");
+    await a.put({ name: "ann" });
+    await converge(a, middle, c);
+    expect((await middle.run("status")).stdout).not.toContain("rules differ");
+    await middle.stop();
+    middle.program = CLI;
+    await middle.start();
+    await refusesAnn(c);
 
-  await c.stop();
-  c.program = commandLineOf(directory);
-  await c.start();
-  await c.put({ name: "bob" });
-  await c.stop();
-  c.program = CLI;
-  await c.start();
-  await refusesAnn(c);
-  await converge(a, middle, c);
-  await rm(directory, { recursive: true });
-});
+    await c.stop();
+    c.program = commandLineOf(directory);
+    await c.start();
+    await c.put({ name: "bob" });
+    await c.stop();
+    c.program = CLI;
+    await c.start();
+    await refusesAnn(c);
+    await converge(a, middle, c);
+    await rm(directory, { recursive: true });
+  },
+);
 
-test("a person states a rule by a command, hears what breaks it, and takes it back", async () => {
+test("an operator can set a schema rule, see which entries violate it, and remove it again", async () => {
   const [a, b] = await createPair();
   await a.addPartner(b);
   await b.addPartner(a, { automaticRefresh: true });
@@ -87,7 +90,7 @@ test("a person states a rule by a command, hears what breaks it, and takes it ba
   expect(await put()).toMatchObject({ exitCode: 0 });
 });
 
-test("an import takes types and merge kinds from the rules, also of a kind that has no entries yet", async () => {
+test("import uses the schema's types and merge types, even for a kind that has no entries yet", async () => {
   const node = await createNode();
   await node.start();
   for (const [attribute, rule] of [

@@ -4,9 +4,9 @@ import { beforeAll, describe, expect, it } from "vitest";
 import type { TestNode } from "./testing/node.js";
 import { createNode } from "./testing/nodes.js";
 
-/** What somebody has made of server.toml since the node was started. */
+/** Edits that break server.toml after the node has started. */
 const EDITS: readonly (readonly [string, (node: TestNode) => Promise<unknown>])[] = [
-  ["has a wrong number", (node) => node.addReplicationLines("task_poll_interval = 15x\n")],
+  ["has an invalid number", (node) => node.addReplicationLines("task_poll_interval = 15x\n")],
   ["has a misspelt key", (node) => node.editConfig((text) => `db_pth = "/var/lib/concordat"\n${text}`)],
   ["names another socket", (node) => node.editConfig((text) => `adminbindpath = "./elsewhere.sock"\n${text}`)],
   [
@@ -15,7 +15,7 @@ const EDITS: readonly (readonly [string, (node: TestNode) => Promise<unknown>])[
   ],
   ["lacks [replication]", (node) => node.editConfig((text) => text.slice(0, text.indexOf("[replication]")))],
   ["is empty", (node) => node.writeConfig("")],
-  ["is gone", (node) => rm(node.configFile)],
+  ["has been deleted", (node) => rm(node.configFile)],
 ];
 
 describe.each(EDITS)("while server.toml %s", (_, edit) => {
@@ -37,13 +37,13 @@ describe.each(EDITS)("while server.toml %s", (_, edit) => {
     ["token", "list"],
     ["renew-replication-certificate"],
     ["doctor"],
-  ])("the running node answers %s", async (...args) => {
+  ])("the %s command still reaches the running node", async (...args) => {
     const { exitCode, stderr } = await node.run(...args);
     expect([0, 6], stderr).toContain(exitCode);
   });
 });
 
-it("without a running node, the errors of the file count", async () => {
+it("commands report configuration errors once the node is no longer running", async () => {
   const node = await createNode();
   await node.start();
   await node.addReplicationLines("task_poll_interval = 15x\n");
@@ -53,8 +53,8 @@ it("without a running node, the errors of the file count", async () => {
   expect(await readdir(node.directory)).toEqual(["data", "server.toml"]);
 });
 
-it("commands find a node that may not write beside its configuration", async () => {
-  // Root may write everywhere, so a folder takes the place of the file.
+it("commands find a running node that cannot write to its configuration directory", async () => {
+  // Root can write anywhere, so block the file by creating a directory in its place.
   const node = await createNode();
   await mkdir(join(node.directory, ".server.toml.running"));
   await node.start();

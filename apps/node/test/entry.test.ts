@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import type { TestNode } from "./testing/node.js";
 import { createNode } from "./testing/nodes.js";
 
-/** For tests that work with any existing entries. */
+/** A node shared by the tests that do not depend on which entries exist. */
 let node: TestNode;
 
 beforeAll(async () => {
@@ -43,19 +43,19 @@ describe("concordat entry", () => {
     expect(gone.stderr).toContain("The entry was deleted");
   });
 
-  it("reads attributes from stdin, also from the output of entry get", async () => {
+  it("reads attributes from stdin, including the output of entry get", async () => {
     const { stdout } = await node.runWith('{"title": "piped"}', "entry", "put", "--json");
     const entry = JSON.parse(stdout) as EntryJson;
     const again = await node.runWith(stdout, "entry", "put", entry.uuid, "-", "--json");
     expect(JSON.parse(again.stdout).attributes).toEqual({ title: "piped" });
     const edited = await node.runWith(stdout.replace("piped", "edited"), "entry", "put", "--json");
     expect(JSON.parse(edited.stdout)).toMatchObject({ uuid: entry.uuid, attributes: { title: "edited" } });
-    // The two words the other way round.
+    // The UUID and the attributes are accepted in either order.
     const swapped = await node.run("entry", "put", '{"title": "new"}', entry.uuid, "--json");
     expect(JSON.parse(swapped.stdout)).toMatchObject({ uuid: entry.uuid, attributes: { title: "new" } });
   });
 
-  it("lists entries in pages and with a filter", async () => {
+  it("lists entries with pagination and with a filter", async () => {
     const node = await startedNode();
     for (const name of ["one", "two", "three"]) await node.put({ name });
     const { stdout, stderr } = await node.run("entry", "list", "--limit", "2", "--json");
@@ -66,7 +66,7 @@ describe("concordat entry", () => {
     expect(JSON.parse(filtered.stdout).attributes).toEqual({ name: "two" });
   });
 
-  it("sorts by an ordered attribute", async () => {
+  it("sorts entries by an ordered attribute", async () => {
     const node = await createNode();
     await node.editConfig((text) => `${text}\n[attributes.size]\nordered = true\n`);
     await node.start();
@@ -84,13 +84,13 @@ describe("concordat entry", () => {
     expect(refused).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("ordered") });
   });
 
-  it("exits 2 for attributes that are not a JSON object", async () => {
+  it("exits with 2 if the attributes are not a JSON object", async () => {
     for (const attributes of ["{", "[1]", '{"a": 1, "a": 2}']) {
       expect(await node.run("entry", "put", attributes)).toMatchObject({ exitCode: 2, stdout: "" });
     }
   });
 
-  it("exits 1 with the daemon's reason for a refusal", async () => {
+  it("exits with 1 and prints the daemon's error when a request is rejected", async () => {
     const { exitCode, stderr } = await node.run("entry", "get", "nonsense", "--json");
     expect(exitCode).toBe(1);
     expect(JSON.parse(stderr)).toMatchObject({ error: { code: "invalid_uuid" } });
@@ -101,7 +101,7 @@ describe("concordat import and export", () => {
   const lines = (count: number): string[] =>
     Array.from({ length: count }, (_, index) => JSON.stringify({ attributes: { index, name: `entry ${index}` } }));
 
-  it("copy a whole database to another node", async () => {
+  it("export and import copy a whole database to another node", async () => {
     const [node, other] = await Promise.all([startedNode(), startedNode()]);
     await writeFile(join(node.directory, "data.ndjson"), `${lines(2_345).join("\n")}\n`);
     const imported = await node.run("import", "data.ndjson");
@@ -122,14 +122,14 @@ describe("concordat import and export", () => {
     expect(copied).toMatchObject({ imported: 2_345, created: 2_345, changed: 0, same: 0, kept: 0, deleted: 0 });
     const withoutTimes = (text: string) => text.replaceAll(/,"(created|modified)At":"[^"]*"/g, "");
     expect(withoutTimes((await other.run("export")).stdout)).toBe(withoutTimes(exported));
-    // Entries with a uuid are found by it, so importing them twice makes no copies.
+    // Entries are matched by UUID, so importing them twice creates no duplicates.
     const again = await other.runWith(exported, "import", "-");
     expect(again.exitCode).toBe(0);
     expect(again.stderr).toContain("2,345 entries were there already, and nothing changed");
     expect((await other.run("digest")).stdout).toContain("2,345 entries, 0 tombstones");
   });
 
-  it("exports entries that match a filter, also from a stopped node", async () => {
+  it("exports the entries that match a filter, even from a stopped node", async () => {
     const node = await startedNode();
     await node.put({ kind: "note", title: "one" });
     await node.put({ kind: "task", title: "two" });
@@ -147,7 +147,7 @@ describe("concordat import and export", () => {
     expect(await titles("--filter", 'kind eq "task"')).toEqual(["two"]);
   });
 
-  it("stops at an invalid line, keeps the entries before it, and says how to continue", async () => {
+  it("stops at an invalid line, keeps the earlier entries, and explains how to continue", async () => {
     const node = await startedNode();
     const text = [...lines(700), "{oops", ...lines(50)].join("\n");
     await writeFile(join(node.directory, "data.ndjson"), text);
@@ -166,7 +166,7 @@ describe("concordat import and export", () => {
     expect(await readdir(node.directory)).not.toContain("data.ndjson.import");
   });
 
-  it("names the line that the daemon refuses, and all lines that are missing", async () => {
+  it("reports the line that the daemon rejected, and all lines that were not imported", async () => {
     const refused = JSON.stringify({ attributes: { "": "an attribute without a name" } });
     const node = await startedNode();
     const text = [...lines(600), refused, ...lines(10)].join("\n");
@@ -189,21 +189,21 @@ describe("concordat import and export", () => {
     ['{"uuid": 7, "attributes": {}}', 'has a "uuid" that is no string'],
     ["7", "is no object"],
     ['{"attributes": {"n": 99007199254740993000000}}', "line 1"],
-  ])("refuses the line %s", async (line, reason) => {
+  ])("import rejects the line %s", async (line, reason) => {
     const { exitCode, stderr } = await node.runWith(line, "import", "-");
     expect(exitCode).toBe(1);
     expect(stderr).toContain(`-: line 1 `);
     expect(stderr).toContain(reason);
   });
 
-  it("refuses invalid UTF-8 instead of replacing it", async () => {
+  it("rejects invalid UTF-8 instead of replacing it", async () => {
     const bytes = Buffer.concat([Buffer.from('{"attributes": {"a": "'), Buffer.from([0xff]), Buffer.from('"}}\n')]);
     const { exitCode, stderr } = await node.runWith(bytes, "import", "-");
     expect(exitCode).toBe(1);
     expect(stderr).toContain("-: line 1 is not valid UTF-8");
   });
 
-  it("exits 2 for a missing file", async () => {
+  it("exits with 2 if the file to import does not exist", async () => {
     expect(await node.run("import", "absent.ndjson")).toMatchObject({
       exitCode: 2,
       stderr: "concordat: cannot read absent.ndjson: there is no such file or directory (ENOENT)\n",
@@ -222,7 +222,7 @@ describe("concordat verify", () => {
     expect(await node.json("verify")).toEqual({ entriesChecked: 1, problems: [], sha256 });
   });
 
-  it("creates no database", async () => {
+  it("verify does not create a database if none exists", async () => {
     const fresh = await createNode();
     const { exitCode, stderr } = await fresh.run("verify");
     expect(exitCode).toBe(1);

@@ -11,7 +11,7 @@ import { createNode } from "./testing/nodes.js";
 
 const PERSON = "Erika Mustermann";
 
-/** All files below `directory` with the name of the person. */
+/** Returns all files under `directory` that contain the person's name. */
 const filesWith = async (directory: string): Promise<string[]> => {
   const found: string[] = [];
   for (const name of await readdir(directory, { recursive: true })) {
@@ -24,7 +24,7 @@ const filesWith = async (directory: string): Promise<string[]> => {
 const { pid: gone } = spawnSync("true");
 const MARK = `${createHash("sha256").update(hostname()).digest("hex").slice(0, 4)}${gone.toString(16).padStart(6, "0")}00`;
 
-/** Brings the person into each place that is in the list, and says where that is. */
+/** For each place that can hold old data, a function that puts the person's name there and returns the path prefix. */
 const PLANTS: Readonly<
   Record<keyof typeof PLACES_OF_FORMER_CONTENT, (node: TestNode, uuid: string, backup: string) => Promise<string>>
 > = {
@@ -55,12 +55,12 @@ const PLANTS: Readonly<
   },
 };
 
-it("nothing is left of a person after a deletion, the purge, `compact` and what that says", async () => {
+it("no personal data remains after a deletion, a purge and `compact`, except in the files that `compact` lists", async () => {
   const node = await createNode();
   await node.addReplicationLines('changelog_max_age = "1s"');
   await node.start();
   const uuid = await node.put({ name: PERSON, town: "Zug" });
-  // What an import replaced is noted beside the entry.
+  // An import stores the values that it replaced next to the entry.
   const changed = JSON.stringify({ uuid, attributes: { town: "Bern" } });
   expect(await node.runWith(changed, "import", "--yes", "-")).toMatchObject({ exitCode: 0 });
   expect(
@@ -96,7 +96,7 @@ it("nothing is left of a person after a deletion, the purge, `compact` and what 
   expect(stderr).toContain(`${join(node.directory, "backups")} has a backup from before`);
 });
 
-it("a start removes what a killed run has left in the folder of the database", async () => {
+it("startup removes temporary files that a killed process left in the data directory", async () => {
   const node = await createNode();
   const left = ["restore", "membership.json"].map((name) => join(node.directory, `data/.${name}.${MARK}`));
   for (const path of left) await writeFile(path, PERSON);

@@ -31,7 +31,7 @@ afterEach(async () => {
   for (const dispose of disposals.splice(0).reverse()) await dispose();
 });
 
-/** A pinned partner that the test plays and that may break any rule. */
+/** A trusted partner that the test impersonates, and that may violate the protocol. */
 interface PinnedPeer {
   readonly origin: string;
   readonly port: number;
@@ -63,7 +63,7 @@ const dial = async (node: TestNode, peer: PinnedPeer): Promise<Channel> => {
   return channel;
 };
 
-/** Connects as the partner, and lets the test write any bytes. */
+/** Connects as the partner, and returns a socket to which the test can write arbitrary bytes. */
 const dialRaw = async (node: TestNode, { identity }: PinnedPeer): Promise<TLSSocket> => {
   const socket = connectSecurely({
     host: "127.0.0.1",
@@ -102,7 +102,7 @@ const NO_DOMAIN = "99999999-9999-4999-8999-999999999999" as DomainUuid;
 
 const frameOf = (payload: Uint8Array): Uint8Array => Buffer.concat([frameHeader(payload.length), payload]);
 
-/** Exchanges `Hello` and a ping. Returns the time that this takes, in milliseconds. */
+/** Exchanges `Hello` and a ping, and returns the elapsed time in milliseconds. */
 const served = async (channel: Channel): Promise<number> => {
   const startedAtMs = performance.now();
   const conversation = openConversation(channel, { role: "consumer", limits: DEFAULT_LIMITS });
@@ -120,8 +120,8 @@ const trickle = (socket: Socket, byte: number): void => {
   disposals.push(() => clearInterval(timer));
 };
 
-describe("a partner is served despite hostile connections", () => {
-  it("while hundreds of connections never finish their handshake", async () => {
+describe("hostile connections", () => {
+  it("keeps serving a partner while hundreds of connections never finish their handshake", async () => {
     const node = await createNode();
     node.isProcess = true;
     const peer = await pinPeer(node, "allow-pull");
@@ -140,7 +140,7 @@ describe("a partner is served despite hostile connections", () => {
     );
   });
 
-  it("while frames never end, or announce too many bytes", async () => {
+  it("keeps serving a partner while other connections send incomplete or oversized frames", async () => {
     const node = await createNode();
     node.isProcess = true;
     const peer = await pinPeer(node, "allow-pull");
@@ -160,7 +160,7 @@ describe("a partner is served despite hostile connections", () => {
     expect(await node.daemon.logged("supply_ended")).toMatchObject({ level: "warn", partner: peer.origin });
   });
 
-  it("while another partner opens more connections than it may", async () => {
+  it("keeps serving a partner while another partner exceeds its connection limit", async () => {
     const node = await createNode();
     const [greedy, modest] = [await pinPeer(node, "allow-pull"), await pinPeer(node, "allow-pull")];
     await node.start();
@@ -176,8 +176,8 @@ describe("a partner is served despite hostile connections", () => {
   });
 });
 
-describe("a pinned partner that lies over TLS", () => {
-  /** Answers every request with an empty stream, whose `Begin` has the given changes. */
+describe("a trusted partner that sends invalid data", () => {
+  /** Starts a supplier that answers every request with an empty stream, whose `Begin` has the given overrides. */
   const startLiar = async (peer: PinnedPeer, node: TestNode, change: () => Partial<Begin>): Promise<void> => {
     const supply = async (channel: Channel): Promise<void> => {
       const conversation = openConversation(channel, { role: "supplier", limits: DEFAULT_LIMITS });
@@ -216,14 +216,14 @@ describe("a pinned partner that lies over TLS", () => {
 
   it.each([
     [
-      "that it has purged what it has not seen",
+      "to have purged changes that it has not seen",
       "protocol-error",
       "contradictory data",
       () => ({ rows: [rowOf({ purged: 6 })] }),
     ],
-    ["a stream of another kind", "protocol-error", "contradictory data", () => ({ kind: "refresh" as const })],
-    ["changes of next year", "clock-skew", "stamped", () => ({ rows: [rowOf({ seen: (Date.now() + 3e10) * 1_000 })] })],
-  ])("says %s: status names it, and nothing is applied", async (_what, state, word, change) => {
+    ["the wrong stream type", "protocol-error", "contradictory data", () => ({ kind: "refresh" as const })],
+    ["changes dated next year", "clock-skew", "stamped", () => ({ rows: [rowOf({ seen: (Date.now() + 3e10) * 1_000 })] })],
+  ])("applies nothing and reports the error in status when a partner claims %s", async (_what, state, word, change) => {
     const node = await createNode();
     const peer = await pinPeer(node, "pull");
     await node.start();

@@ -12,7 +12,7 @@ const entriesOf = async (node: TestNode): Promise<EntryJson[]> =>
 const contentOf = async (node: TestNode): Promise<object[]> =>
   (await entriesOf(node)).map(({ uuid, attributes, hidden }) => ({ uuid, attributes, hidden }));
 
-/** Types the command that another one has printed. */
+/** Runs the undo command that an import has printed. */
 const typeUndo = async (node: TestNode, { stderr }: CommandResult): Promise<CommandResult> => {
   const [, printed = ""] = /concordat (import --undo \S+)/.exec(stderr) ?? [];
   const result = await node.run(...printed.split(" "));
@@ -20,7 +20,7 @@ const typeUndo = async (node: TestNode, { stderr }: CommandResult): Promise<Comm
   return result;
 };
 
-it("what import advises keeps references, and what a partner has written", async () => {
+it("following the advice that import prints preserves references and a partner's writes", async () => {
   const [a, b] = await createSyncedPair("", "[attributes.leader]\nreference = true\n");
   const importing = async (name: string, rows: string, ...options: string[]): Promise<CommandResult> => {
     await writeFile(join(a.directory, name), `number,name,town,phone\n${rows}`);
@@ -49,13 +49,13 @@ it("what import advises keeps references, and what a partner has written", async
   await typeUndo(a, february);
   await converge(a, b);
   expect(await contentOf(b)).toEqual(before);
-  // Ann has been written to, and the team refers to Ben.
+  // Ann's entry has been modified, and the team refers to Ben, so both must survive the undo.
   await typeUndo(a, january);
   await converge(a, b);
   expect(await contentOf(b)).toEqual(before.filter((entry) => Object(entry).uuid !== cy));
 });
 
-it("the printed command takes back an earlier import from a pipe, and one of discarded changes", async () => {
+it("the printed undo command works for an import from a pipe and for an import of discarded changes", async () => {
   const node = await createNode();
   await node.start();
   const first = await node.runWith("name,town\nAnn,Basel\n", "import", "-");

@@ -3,7 +3,7 @@ import { ImportingNode } from "./testing/importing-node.js";
 
 const BY_NAME = ["--key", "name"];
 
-/** An export of Ann and Bob, after which a colleague gives Bob another phone. */
+/** Exports Ann and Bob, and then changes Bob's phone number as a colleague would. */
 const exported = async (format: "table" | "lines" = "table") => {
   const desk = await ImportingNode.start();
   const ann = await desk.node.put({ name: "Ann Łąka-Müller", town: "Bern" });
@@ -13,21 +13,24 @@ const exported = async (format: "table" | "lines" = "table") => {
   return { desk, ann, text, phone: async () => (await desk.node.entry(bob)).attributes.phone };
 };
 
-describe("an edited export puts nothing back", () => {
-  it.each(["table", "lines"] as const)("when it comes again, as %s", async (format) => {
-    const { desk, text, phone } = await exported(format);
-    for (const _ of ["first", "again"]) await desk.import(text.replace("Bern", "Zug"));
-    expect(await phone()).toBe("new");
-  });
+describe("importing an edited export", () => {
+  it.each(["table", "lines"] as const)(
+    "does not revert other people's changes when an edited export is imported twice (%s)",
+    async (format) => {
+      const { desk, text, phone } = await exported(format);
+      for (const _ of ["first", "again"]) await desk.import(text.replace("Bern", "Zug"));
+      expect(await phone()).toBe("new");
+    },
+  );
 
   it.each<[string, "table" | "lines", string, object | undefined]>([
-    ["empties what a colleague has changed", "table", "", { town: "Genf" }],
-    ["empties what a colleague has removed", "table", "", { town: null }],
-    ["changes what a colleague has removed", "table", "Zug", { town: null }],
-    ["is what a colleague has written, too", "table", "Zug", { town: "Zug" }],
-    ["is what a colleague has written, too", "lines", "Zug", { town: "Zug" }],
+    ["clears a value that a colleague has changed", "table", "", { town: "Genf" }],
+    ["clears a value that a colleague has removed", "table", "", { town: null }],
+    ["changes a value that a colleague has removed", "table", "Zug", { town: null }],
+    ["matches a colleague's change", "table", "Zug", { town: "Zug" }],
+    ["matches a colleague's change", "lines", "Zug", { town: "Zug" }],
     ["is in an entry that a colleague has deleted", "table", "Zug", undefined],
-  ])("if its only edit %s, as %s", async (_, format, town, change) => {
+  ])("changes nothing if the export's only edit %s (%s)", async (_, format, town, change) => {
     const { desk, ann, text } = await exported(format);
     await (change ? desk.node.patch(ann, change) : desk.node.remove(ann));
     const before = await desk.content();
@@ -35,7 +38,7 @@ describe("an edited export puts nothing back", () => {
     expect(await desk.content()).toEqual(before);
   });
 
-  it("if an encoding has made question marks of some letters, and says so", async () => {
+  it("keeps a value whose letters were replaced by question marks during re-encoding, and reports it", async () => {
     const { desk, text } = await exported();
     const before = await desk.content();
     const saved = Buffer.from(text.replace("\ufeff", "").replace("Łą", "??"), "latin1");
@@ -44,8 +47,8 @@ describe("an edited export puts nothing back", () => {
   });
 });
 
-describe("an edit that does not fit its column", () => {
-  it("changes no other row with the advised --text", async () => {
+describe("an edit that does not match its column's type", () => {
+  it("changes no other row when the suggested --text option is used", async () => {
     const desk = await ImportingNode.start();
     for (const room of [12, 14, 15]) await desk.node.put({ name: `in room ${room}`, room });
     const text = (await desk.table()).replace(",14,", ",14a,");
@@ -54,7 +57,7 @@ describe("an edit that does not fit its column", () => {
     expect((await desk.content()).map(({ room }) => room)).toEqual([12, "14a", 15]);
   });
 
-  it.each(["a, b, c", "[“a”]"])("is refused if it is %s for a set", async (cell) => {
+  it.each(["a, b, c", "[“a”]"])("rejects the cell %s for a set attribute", async (cell) => {
     const desk = await ImportingNode.start("tags merge=set");
     await desk.node.put({ tags: ["a"] });
     const text = (await desk.table()).replace('[""a""]', cell);
@@ -62,8 +65,8 @@ describe("an edit that does not fit its column", () => {
   });
 });
 
-describe("an unedited export", () => {
-  it("puts back once, in whichever order its rows are, and a dry run says what", async () => {
+describe("importing an unedited export", () => {
+  it("reverts entries only on the first import, regardless of row order, and previews that in a dry run", async () => {
     const { desk, text, phone } = await exported();
     expect(await desk.import(text, "--dry-run")).toMatch(/puts back.*phone new → old/s);
     await desk.import(text);
@@ -74,20 +77,23 @@ describe("an unedited export", () => {
     expect(await phone()).toBe("newer");
   });
 
-  it.each(["changed", "deleted"])("puts back the rest after a part of it, of entries that were %s", async (what) => {
-    const { desk, ann, text } = await exported("lines");
-    const bob = await desk.uuidOf("Bob");
-    for (const uuid of [ann, bob])
-      await (what === "changed" ? desk.node.patch(uuid, { x: 1, name: "?" }) : desk.node.remove(uuid));
-    await desk.import(text, "--uuid", ann);
-    await desk.import(text);
-    expect(await desk.content()).toEqual([
-      { name: "Ann Łąka-Müller", town: "Bern" },
-      { name: "Bob", phone: "old" },
-    ]);
-  });
+  it.each(["changed", "deleted"])(
+    "reverts the remaining %s entries after part of the export has already been imported",
+    async (what) => {
+      const { desk, ann, text } = await exported("lines");
+      const bob = await desk.uuidOf("Bob");
+      for (const uuid of [ann, bob])
+        await (what === "changed" ? desk.node.patch(uuid, { x: 1, name: "?" }) : desk.node.remove(uuid));
+      await desk.import(text, "--uuid", ann);
+      await desk.import(text);
+      expect(await desk.content()).toEqual([
+        { name: "Ann Łąka-Müller", town: "Bern" },
+        { name: "Bob", phone: "old" },
+      ]);
+    },
+  );
 
-  it("of another database counts, though an older one was imported after it was made", async () => {
+  it("applies an export from another database, even if an older export was imported after it was made", async () => {
     const source = await ImportingNode.start("stock merge=counter");
     const [tea, rum] = [await source.node.put({ name: "tea" }), await source.node.put({ name: "rum" })];
     const texts: string[] = [];
@@ -102,7 +108,7 @@ describe("an unedited export", () => {
     expect(await desk.content()).toEqual(await source.content());
   });
 
-  it("puts back all, also after an older one was put back", async () => {
+  it("reverts all entries to an export, even after an older export was imported", async () => {
     const { desk, ann, text } = await exported("lines");
     const [newer, content] = [await desk.node.export(), await desk.content()];
     await desk.importAs("older", text);
@@ -111,7 +117,7 @@ describe("an unedited export", () => {
     expect(await desk.content()).toEqual(content);
   });
 
-  it("that equals an older one counts, if its file had another between them", async () => {
+  it("applies an export that equals an earlier one, if a different export was imported in between", async () => {
     const { desk: source, ann } = await exported();
     const desk = await ImportingNode.start();
     for (const town of ["Bern", "Zug", "Bern"]) {
@@ -121,7 +127,7 @@ describe("an unedited export", () => {
     expect(await desk.content()).toEqual(await source.content());
   });
 
-  it("changes no type, whatever other entries have", async () => {
+  it("preserves the type of each value, regardless of the types in other entries", async () => {
     const desk = await ImportingNode.start("user.mail merge=set");
     for (const size of ["XL", "L", "7", 7]) await desk.node.put({ size, paid: size === 7 || "unknown" });
     await desk.node.put({ kind: "shop", mail: "s@x, t@x" });
@@ -133,7 +139,7 @@ describe("an unedited export", () => {
   });
 });
 
-it("a corrected line counts after the wrong one was taken back", async () => {
+it("applies a corrected line after the import of the wrong line was undone", async () => {
   const { desk, ann, text, phone } = await exported("lines");
   await desk.import(text.replace("Bern", "Zugg"));
   await desk.undo();
@@ -142,14 +148,14 @@ it("a corrected line counts after the wrong one was taken back", async () => {
   expect(await phone()).toBe("new");
 });
 
-describe.each(["table", "lines"] as const)("a cell that was edited in an export, as %s,", (format) => {
-  it("can be edited once more", async () => {
+describe.each(["table", "lines"] as const)("a cell that was edited in an export (%s)", (format) => {
+  it("applies a second edit to the same cell of an export", async () => {
     const { desk, text } = await exported(format);
     for (const town of ["Zgu", "Zug"]) await desk.import(text.replace("Bern", town));
     expect(await desk.content()).toMatchObject([{ town: "Zug" }, { phone: "new" }]);
   });
 
-  it("stays when another copy has other edits", async () => {
+  it("keeps an imported edit when another copy of the export with different edits is imported", async () => {
     const { desk, text } = await exported(format);
     await desk.import(text.replace("Bern", "Zug"));
     await desk.import(text.replace("Bob", "Bobby"));
@@ -158,8 +164,8 @@ describe.each(["table", "lines"] as const)("a cell that was edited in an export,
   });
 });
 
-describe("a list", () => {
-  it("leaves a correction in an entry that stayed when the list was taken back", async () => {
+describe("importing a file again", () => {
+  it("keeps a manual correction to an entry that survived an undo", async () => {
     const desk = await ImportingNode.start("name unique");
     await desk.import("name,town\nAnn,Bern\n");
     await desk.node.patch(await desk.uuidOf("Ann"), { town: "Zug" });
@@ -168,7 +174,7 @@ describe("a list", () => {
     expect(await desk.content()).toEqual([{ name: "Ann", town: "Zug" }]);
   });
 
-  it.each([7, 0])("says nothing of a counter at %i by an empty cell", async (stock) => {
+  it.each([7, 0])("leaves a counter at %i when its cell is empty", async (stock) => {
     const desk = await ImportingNode.start("name unique", "stock merge=counter");
     await desk.import("name,stock,price\ntea,10,1\n");
     await desk.node.patch(await desk.uuidOf("tea"), { stock });
@@ -176,7 +182,7 @@ describe("a list", () => {
     expect((await desk.content())[0]?.stock ?? 0).toBe(stock);
   });
 
-  it("that was all equal is remembered", async () => {
+  it("remembers an import that changed nothing, so that repeating it does not revert later changes", async () => {
     const desk = await ImportingNode.start("name unique");
     const ann = await desk.node.put({ name: "Ann", phone: "old" });
     await desk.import("name,phone\nAnn,old\n");
@@ -188,14 +194,18 @@ describe("a list", () => {
   it.each([
     ["", "Genf", 'town stays "Genf"'],
     ["Zug", null, "town stays empty"],
-  ])("with the cell %j, where a colleague has written %j, shows both each time", async (cell, town, words) => {
-    const desk = await ImportingNode.start("name unique");
-    await desk.import("name,town,phone\nAnn,Bern,a\n");
-    await desk.node.patch(await desk.uuidOf("Ann"), { town });
-    for (const _ of ["first", "again"]) expect(await desk.import(`name,town,phone\nAnn,${cell},a\n`)).toContain(words);
-  });
+  ])(
+    "reports the difference on every import when the cell is %j and a colleague has written %j",
+    async (cell, town, words) => {
+      const desk = await ImportingNode.start("name unique");
+      await desk.import("name,town,phone\nAnn,Bern,a\n");
+      await desk.node.patch(await desk.uuidOf("Ann"), { town });
+      for (const _ of ["first", "again"])
+        expect(await desk.import(`name,town,phone\nAnn,${cell},a\n`)).toContain(words);
+    },
+  );
 
-  it("is remembered again after another one", async () => {
+  it("remembers a file's values when it is imported again after a different version", async () => {
     const desk = await ImportingNode.start("name unique");
     for (const town of ["Bern", "Zug"]) await desk.import(`name,town\nAnn,${town}\n`);
     await desk.node.patch(await desk.uuidOf("Ann"), { town: "Bern" });
@@ -204,20 +214,20 @@ describe("a list", () => {
   });
 
   it.each([
-    ["a number that became a text", "name,phone\nAnn,1\nBob,2\nCy,3\n", ""],
+    ["a number that became a string", "name,phone\nAnn,1\nBob,2\nCy,3\n", ""],
     [
       "a value that became a list",
       "dn: cn=Ann\nname: Ann\nphone: a\n\ndn: cn=Bob\nname: Bob\nphone: b\n",
       "phone: c\n",
     ],
-  ])("has not changed %s", async (_, list, more) => {
+  ])("does not treat %s as a change in the file", async (_, list, more) => {
     const desk = await ImportingNode.start("name unique");
     await desk.import(list);
     await desk.node.patch(await desk.uuidOf("Ann"), { phone: "+41" });
     expect(await desk.import(list + more)).not.toContain("the file has");
   });
 
-  it("that is taken back leaves a counter at what a later one has said", async () => {
+  it("keeps the counter value of a later import when an earlier import is undone", async () => {
     const desk = await ImportingNode.start("name unique", "stock merge=counter");
     for (const stock of [10, 100, 12]) await desk.importAs(`list-${stock}`, `name,stock\ntea,${stock}\n`);
     for (const [name, stock] of [
@@ -229,7 +239,7 @@ describe("a list", () => {
     }
   });
 
-  it("changes a value that has become a counter", async () => {
+  it("updates an attribute that has since become a counter", async () => {
     const desk = await ImportingNode.start("name unique");
     await desk.import("name,stock\ntea,10\n");
     await desk.node.run("rules", "set", "stock", "merge=counter");
@@ -237,21 +247,21 @@ describe("a list", () => {
     expect(await desk.content()).toEqual([{ name: "tea", stock: 12 }]);
   });
 
-  it("keeps the type of a member", async () => {
+  it("keeps the existing type of a nested value", async () => {
     const desk = await ImportingNode.start();
     await desk.node.put({ name: "Ann", address: { zip: "3000" } });
     await desk.import("name,address.zip\nAnn,3001\nBob,8000\n", ...BY_NAME);
     expect((await desk.content()).map(({ address }) => address)).toEqual([{ zip: "3001" }, { zip: "8000" }]);
   });
 
-  it("makes texts of numbers with --text", async () => {
+  it("converts numbers to strings with --text", async () => {
     const desk = await ImportingNode.start();
     await desk.import("name,version\nAnn,1.10\n");
     await desk.import("name,version\nAnn,1.10\n", "--text", "version");
     expect(await desk.content()).toEqual([{ name: "Ann", version: "1.10" }]);
   });
 
-  it("changes a date, and finds it equal afterwards", async () => {
+  it("updates a date, and treats it as unchanged on the next import", async () => {
     const desk = await ImportingNode.start("due type=date");
     await desk.import("name,due\nAnn,2026-01-02\n", ...BY_NAME);
     await desk.import("name,due\nAnn,2026-02-03\n", ...BY_NAME);
@@ -262,15 +272,18 @@ describe("a list", () => {
   it.each([
     ["LDIF", "dn: cn=Ann\nname: Ann\nrole: admin\n", "dn: cn=Ann\nname: Ann\n", []],
     ["JSON", '{"name":"Ann","role":"admin"}\n', '{"name":"Ann","role":null}\n', ["--bare"]],
-  ])("in %s removes what it had, and nothing that others gave", async (_, first, next, options) => {
-    const desk = await ImportingNode.start("name unique");
-    await desk.import(first, ...options);
-    await desk.import("name,phone\nAnn,a\n");
-    await desk.import(next, ...options);
-    expect((await desk.content()).map(({ dn: _dn, ...rest }) => rest)).toEqual([{ name: "Ann", phone: "a" }]);
-  });
+  ])(
+    "removes an attribute that is gone from the %s file, but keeps attributes from other sources",
+    async (_, first, next, options) => {
+      const desk = await ImportingNode.start("name unique");
+      await desk.import(first, ...options);
+      await desk.import("name,phone\nAnn,a\n");
+      await desk.import(next, ...options);
+      expect((await desk.content()).map(({ dn: _dn, ...rest }) => rest)).toEqual([{ name: "Ann", phone: "a" }]);
+    },
+  );
 
-  it("adds to a counter what was edited in an export, and only once", async () => {
+  it("applies an edit to an exported counter as an increment, and only once", async () => {
     const desk = await ImportingNode.start("stock merge=counter");
     const tea = await desk.node.put({ name: "tea", stock: 10 });
     const table = await desk.table();
@@ -284,14 +297,14 @@ describe("a list", () => {
     expect(await stockAfter(17)).toBe(15);
   });
 
-  it("fills a counter that was exported at zero", async () => {
+  it("increments a counter that was zero when it was exported", async () => {
     const desk = await ImportingNode.start("stock merge=counter");
     await desk.node.patch(await desk.node.put({ name: "tea", stock: 1 }), { stock: 0 });
     await desk.import((await desk.table()).replace(",0,", ",6,"));
     expect(await desk.content()).toEqual([{ name: "tea", stock: 6 }]);
   });
 
-  it("has in its plan what a counter and a key of a map become", async () => {
+  it("shows the resulting values of counters and map keys in a dry run", async () => {
     const desk = await ImportingNode.start("name unique", "stock merge=counter", "prices merge=map");
     await desk.import("name,stock,prices.chf\ntea,10,1\n");
     await desk.node.patch(await desk.uuidOf("tea"), { stock: 5 });
@@ -302,15 +315,15 @@ describe("a list", () => {
   });
 });
 
-describe("by the rules of a kind", () => {
-  it("a list takes an element out of a set", async () => {
+describe("importing with the schema of a kind", () => {
+  it("removes a set element that is no longer in the file", async () => {
     const desk = await ImportingNode.start("user.roles merge=set");
     await desk.import('kind,name,roles\nuser,Ann,"[""write"",""read""]"\n', ...BY_NAME);
     await desk.import("kind,name,roles\nuser,Ann,read\n", ...BY_NAME);
     expect(await desk.content()).toMatchObject([{ roles: ["read"] }]);
   });
 
-  it("undo takes back an element and a count, and leaves what is referred to", async () => {
+  it("undo reverts set elements and increments, but keeps an entry that is still referenced", async () => {
     const desk = await ImportingNode.start(
       "product.tags merge=set",
       "product.stock merge=counter",
@@ -328,7 +341,7 @@ describe("by the rules of a kind", () => {
   });
 });
 
-it("undo names an entry whose unique value another has taken, and takes back the rest", async () => {
+it("undo reports an entry whose old unique value is now in use, and reverts the other entries", async () => {
   const desk = await ImportingNode.start("number unique");
   const [ann, bob] = [await desk.node.put({ number: 1, name: "Ann" }), await desk.node.put({ number: 2, name: "Bob" })];
   await desk.import(`uuid,number,name\n${ann},5,Ann\n${bob},2,Bobby\n`);

@@ -23,35 +23,35 @@ const titles = async (): Promise<string[]> => {
   return lines.map((line) => (JSON.parse(line) as { attributes: { title: string } }).attributes.title).sort();
 };
 
-/** Runs a shell script, for its pipes. */
+/** Runs a shell script, so that a test can use pipes. */
 const shell = (script: string) =>
   promisify(execFile)("sh", ["-c", script, process.execPath, CLI], { cwd: node.directory });
 
 const ENTRIES = ["a", "ü"].map((title) => ({ attributes: { title } }));
 const LINES = ENTRIES.map((entry) => `${JSON.stringify(entry)}\n`).join("");
 
-describe("import reads a file in any common form", () => {
+describe("import file formats", () => {
   it.each<[string, string | Uint8Array]>([
-    ["an array on one line", JSON.stringify(ENTRIES)],
-    ["an array over several lines", JSON.stringify(ENTRIES, null, 2)],
-    ["objects over several lines", ENTRIES.map((entry) => JSON.stringify(entry, null, 2)).join("\n")],
-    ["packed by gzip", gzipSync(LINES)],
-    ["CSV of a spreadsheet", "sep=;\r\ntitle;city\r\na;Oslo\r\n\r\nü;\r\n"],
-    ["in UTF-16", Buffer.from(`\ufeff${LINES.replaceAll("\n", "\r\n")}`, "utf16le")],
-  ])("%s", async (_, content) => {
+    ["a JSON array on one line", JSON.stringify(ENTRIES)],
+    ["a JSON array that spans several lines", JSON.stringify(ENTRIES, null, 2)],
+    ["JSON objects that span several lines", ENTRIES.map((entry) => JSON.stringify(entry, null, 2)).join("\n")],
+    ["a gzip file", gzipSync(LINES)],
+    ["a CSV file from a spreadsheet", "sep=;\r\ntitle;city\r\na;Oslo\r\n\r\nü;\r\n"],
+    ["a UTF-16 file", Buffer.from(`\ufeff${LINES.replaceAll("\n", "\r\n")}`, "utf16le")],
+  ])("imports %s", async (_, content) => {
     await writeFile(path("file"), content);
     expect(await node.run("import", "file")).toMatchObject({ exitCode: 0 });
     expect(await titles()).toEqual(["a", "ü"]);
     expect(await readdir(node.directory)).not.toContain("file.import");
   });
 
-  it("through a named pipe", async () => {
+  it("imports from a named pipe", async () => {
     await writeFile(path("file"), LINES);
     await shell('mkfifo pipe && { cat file > pipe & } && "$0" "$1" import pipe');
     expect(await titles()).toEqual(["a", "ü"]);
   });
 
-  it("in CSV, and keeps the numbers of a column as text on request", async () => {
+  it("imports a CSV column of numbers as strings on request", async () => {
     await writeFile(path("file"), "title,zip\na,01234\nb,12345\n");
     await node.run("import", "file");
     await writeFile(path("file"), "title,zip\nc,12345\nd,01234\n");
@@ -62,14 +62,14 @@ describe("import reads a file in any common form", () => {
     );
   });
 
-  it("with a separator that has a name, and refuses a letter for one", async () => {
+  it("accepts a separator by name, and rejects a letter as a separator", async () => {
     await writeFile(path("file"), "title\tcity\na\tOslo\n");
     expect(await node.run("import", "--separator", "x", "file")).toMatchObject({ exitCode: 2 });
     expect(await node.run("import", "--separator", "tab", "file")).toMatchObject({ exitCode: 0 });
     expect((await node.run("export")).stdout).toContain('{"city":"Oslo","title":"a"}');
   });
 
-  it("in the encoding that it offers, with the letters that its own patterns have", async () => {
+  it("suggests an encoding for a file that is not UTF-8, and imports it with that encoding", async () => {
     await writeFile(path("file"), Buffer.from("title;size;price\r\na;12²;5 \x80\r\n", "latin1"));
     const { stderr } = await node.run("import", "file");
     const [option = "", word] = /--encoding (\S+) for "(12²)"/.exec(stderr)?.slice(1) ?? [];
@@ -78,13 +78,13 @@ describe("import reads a file in any common form", () => {
     expect((await node.run("export")).stdout).toContain('{"price":"5 €","size":"12²","title":"a"}');
   });
 
-  it("with the digits of other scripts, which the built command has in its patterns", async () => {
+  it("the bundled command parses full-width digits as numbers", async () => {
     await writeFile(path("file"), "title,count\na,１２\n");
     await shell('"$0" "$1" import file');
     expect((await node.run("export")).stdout).toContain('{"count":12,"title":"a"}');
   });
 
-  it("and refuses unsupported formats without leaving files behind", async () => {
+  it("rejects unsupported formats without leaving files behind", async () => {
     await writeFile(path("file"), "---\ntitle: a\n");
     const { exitCode, stderr } = await node.run("import", "file");
     expect(exitCode).toBe(2);
@@ -95,13 +95,13 @@ describe("import reads a file in any common form", () => {
   });
 });
 
-describe("an interrupted import continues without duplicates", () => {
+describe("resuming an interrupted import", () => {
   const numbered = Array.from({ length: 700 }, (_, index) => ({
     attributes: { title: String(index).padStart(3, "0") },
   }));
   const all = numbered.map(({ attributes }) => attributes.title);
 
-  it("in a file whose line ends have changed", async () => {
+  it("resumes without duplicates after the file's line endings have changed", async () => {
     const lines = numbered.map((entry) => JSON.stringify(entry));
     await writeFile(path("file"), lines.with(650, "{oops").join("\n"));
     expect((await node.run("import", "file")).stderr).toContain("file: line 651 ");
@@ -110,7 +110,7 @@ describe("an interrupted import continues without duplicates", () => {
     expect(await titles()).toEqual(all);
   });
 
-  it("in an array", async () => {
+  it("resumes the import of a JSON array without duplicates", async () => {
     const text = JSON.stringify(numbered, null, 1);
     await writeFile(path("file"), text.replace('"650"', "650a"));
     expect((await node.run("import", "file")).stderr).toContain("file: line 3,254 is not valid JSON");
@@ -119,7 +119,7 @@ describe("an interrupted import continues without duplicates", () => {
     expect(await titles()).toEqual(all);
   });
 
-  it("in an incomplete gzip file", async () => {
+  it("resumes the import of a truncated gzip file without duplicates", async () => {
     const lines = numbered.map((entry) => `${JSON.stringify(entry)}\n`).join("");
     const packed = gzipSync(lines, { level: 0 });
     await writeFile(path("file"), packed.subarray(0, -2000));
@@ -130,7 +130,7 @@ describe("an interrupted import continues without duplicates", () => {
   });
 });
 
-it("importing an export restores entries deleted since under their uuids", async () => {
+it("importing an export restores deleted entries with their original UUIDs", async () => {
   await node.runWith(LINES, "import", "-");
   const { stdout } = await node.run("export");
   await writeFile(
@@ -147,7 +147,7 @@ it("importing an export restores entries deleted since under their uuids", async
   }
 });
 
-it("an exported table brings back what has changed since, and only the edits once it is edited", async () => {
+it("importing an exported CSV file reverts later changes, but an edited file applies only its edits", async () => {
   const { uuid } = JSON.parse((await node.run("entry", "put", '{"title":"a","town":"Bern"}')).stdout) as {
     uuid: string;
   };
@@ -161,12 +161,12 @@ it("an exported table brings back what has changed since, and only the edits onc
   expect((await node.run("export")).stdout).toContain('{"title":"b","town":"Zug"}');
 });
 
-describe("restore reads a backup", () => {
+describe("restore input formats", () => {
   it.each([
-    ["packed by gzip", '"$0" "$1" restore backup.gz'],
-    ["through a pipe", 'cat backup | "$0" "$1" restore /dev/stdin'],
-    ["from stdin, packed", 'cat backup.gz | "$0" "$1" restore -'],
-  ])("%s", async (_, script) => {
+    ["from a gzip file", '"$0" "$1" restore backup.gz'],
+    ["from a pipe", 'cat backup | "$0" "$1" restore /dev/stdin'],
+    ["from gzip data on stdin", 'cat backup.gz | "$0" "$1" restore -'],
+  ])("restores a backup %s", async (_, script) => {
     await node.runWith(LINES, "import", "-");
     await node.run("backup", "backup");
     await writeFile(path("backup.gz"), gzipSync(await readFile(path("backup"))));

@@ -10,46 +10,52 @@ const BY_NUMBER = ["--key", "number"];
 
 const namesIn = async (desk: ImportingNode) => (await desk.content()).map(({ name }) => name);
 
-describe("a key finds its entry", () => {
+describe("matching rows to entries by key", () => {
   it.each([
-    ["in another case", "number", "Number"],
-    ["that is a member", "id.no", "id.no"],
-  ])("by a column %s", async (_, column, key) => {
+    ["with different capitalisation", "number", "Number"],
+    ["that is a nested value", "id.no", "id.no"],
+  ])("matches rows by a key column %s", async (_, column, key) => {
     const desk = await ImportingNode.start();
     await desk.import(JANUARY.replace("number", column));
     expect(await desk.import(FEBRUARY.replace("number", column), "--key", key)).toContain("1 changed, 2 equal");
   });
 
-  it.each([[[]], [["number index"]]])("whether that has it as a number or a text, with the rules %j", async (rules) => {
-    const desk = await ImportingNode.start(...rules);
-    for (const [number, name] of [
-      ["A7", "Zed"],
-      ["B8", "Yan"],
-      ["2", "Bob"],
-      [1, "Ann"],
-    ])
-      await desk.node.put({ number, name });
-    await desk.import("number,name,town\n1,Ann,Zug\n2,Bob,Chur\n", ...BY_NUMBER);
-    expect((await desk.content()).slice(0, 3)).toEqual([
-      { number: 1, name: "Ann", town: "Zug" },
-      { number: "2", name: "Bob", town: "Chur" },
-      { number: "B8", name: "Yan" },
-    ]);
-  });
+  it.each([[[]], [["number index"]]])(
+    "matches a key whether it is stored as a number or a string, with the schema %j",
+    async (rules) => {
+      const desk = await ImportingNode.start(...rules);
+      for (const [number, name] of [
+        ["A7", "Zed"],
+        ["B8", "Yan"],
+        ["2", "Bob"],
+        [1, "Ann"],
+      ])
+        await desk.node.put({ number, name });
+      await desk.import("number,name,town\n1,Ann,Zug\n2,Bob,Chur\n", ...BY_NUMBER);
+      expect((await desk.content()).slice(0, 3)).toEqual([
+        { number: 1, name: "Ann", town: "Zug" },
+        { number: "2", name: "Bob", town: "Chur" },
+        { number: "B8", name: "Yan" },
+      ]);
+    },
+  );
 
-  it.each([0, 5])("among those of its kind, by what is unique there, beside %i others", async (others) => {
-    const desk = await ImportingNode.start("product.number unique", "customer.number unique");
-    for (let count = 0; count < others; count += 1) await desk.node.put({ name: "z" });
-    await desk.import("kind,number,name,price\nproduct,1,chair,5\n");
-    await desk.import("kind,number,name,town\ncustomer,1,Ann,Bern\n", ...BY_NUMBER);
-    await desk.import("kind,number,name,price\nproduct,1,chair,7\n");
-    expect((await desk.content()).slice(0, 2)).toEqual([
-      { kind: "customer", number: 1, name: "Ann", town: "Bern" },
-      { kind: "product", number: 1, name: "chair", price: 7 },
-    ]);
-  });
+  it.each([0, 5])(
+    "matches by the unique attribute of the row's own kind, with %i unrelated entries",
+    async (others) => {
+      const desk = await ImportingNode.start("product.number unique", "customer.number unique");
+      for (let count = 0; count < others; count += 1) await desk.node.put({ name: "z" });
+      await desk.import("kind,number,name,price\nproduct,1,chair,5\n");
+      await desk.import("kind,number,name,town\ncustomer,1,Ann,Bern\n", ...BY_NUMBER);
+      await desk.import("kind,number,name,price\nproduct,1,chair,7\n");
+      expect((await desk.content()).slice(0, 2)).toEqual([
+        { kind: "customer", number: 1, name: "Ann", town: "Bern" },
+        { kind: "product", number: 1, name: "chair", price: 7 },
+      ]);
+    },
+  );
 
-  it("as it did for the last list with these columns, unless that was taken back", async () => {
+  it("reuses the key of the last import with the same columns, unless that import was undone", async () => {
     const desk = await ImportingNode.start();
     await desk.import(JANUARY);
     await desk.import(FEBRUARY, ...BY_NUMBER);
@@ -59,10 +65,10 @@ describe("a key finds its entry", () => {
   });
 
   it.each([
-    ["a later list was taken back", "sku,price\nA,3\n", true],
-    ["the list has one more column", "sku,price,stock\nA,3,1\n", false],
-    ["the list is JSON with one more member", '{"sku":"A","price":3,"offer":true}\n', false],
-  ])("as it did before, though %s", async (_, list, undoes) => {
+    ["a later import was undone", "sku,price\nA,3\n", true],
+    ["the file has an extra column", "sku,price,stock\nA,3,1\n", false],
+    ["the file is JSON with an extra field", '{"sku":"A","price":3,"offer":true}\n', false],
+  ])("reuses the previous key even though %s", async (_, list, undoes) => {
     const desk = await ImportingNode.start();
     for (const price of [1, 2]) await desk.import(`sku,price\nA,${price}\n`, "--key", "sku");
     if (undoes) await desk.undo();
@@ -70,7 +76,7 @@ describe("a key finds its entry", () => {
     expect(await desk.content()).toMatchObject([{ sku: "A", price: 3 }]);
   });
 
-  it("that has another one by now, if its row is as it was; else the new entry is named", async () => {
+  it("matches an unchanged row to an entry whose key has changed, and reports a new entry for a changed row", async () => {
     const desk = await ImportingNode.start("number unique");
     await desk.import(JANUARY);
     await desk.node.patch(await desk.uuidOf("Bob"), { number: 20 });
@@ -81,35 +87,35 @@ describe("a key finds its entry", () => {
 
   it.each([
     ["all numbers and dates are new", "price,stock,day\n1,10,5,2026-01-01", "price,stock,day\n1,11,4,2026-01-02"],
-    ["a word is new, and a column", "status\n1,open", "status,tracking\n1,shipped,X1"],
-  ])("in the next edition of a list in which %s", async (_, first, next) => {
+    ["a string has changed and a column is new", "status\n1,open", "status,tracking\n1,shipped,X1"],
+  ])("matches rows in a new version of a file in which %s", async (_, first, next) => {
     const desk = await ImportingNode.start("number unique");
     await desk.import(`number,${first}\n`);
     expect(await desk.import(`number,${next}\n`)).toContain("1 changed");
   });
 
-  it("by the unique attribute that has not changed", async () => {
+  it("matches a row by whichever unique attribute has not changed", async () => {
     const desk = await ImportingNode.start("email unique", "number unique");
     await desk.import("email,name,number\na@x,Ann,1\nb@x,Bob,2\n");
     expect(await desk.import("email,name,number\nnew@x,Ann,1\nb@x,Bob,2\n")).toContain("1 changed, 1 equal");
   });
 });
 
-describe("nothing is written", () => {
-  it("of two rows with one key, also into an empty database", async () => {
+describe("rejected imports", () => {
+  it("rejects two rows with the same key, even in an empty database", async () => {
     const desk = await ImportingNode.start();
     expect(await desk.refusal(`${JANUARY}1,Dora,Sion,d\n`, ...BY_NUMBER)).toContain(
       "line 5 has the number of an earlier",
     );
   });
 
-  it("by a key that the file lacks", async () => {
+  it("rejects a key that is not in the file", async () => {
     const desk = await ImportingNode.start();
     expect(await desk.refusal(JANUARY, "--key", "id")).toContain("its columns are number, name");
     expect(await desk.refusal('{"name":"Ann"}\n', "--bare", "--key", "id")).toContain('no row has a value for "id"');
   });
 
-  it("of another list with the same numbers, unless with what is advised", async () => {
+  it("rejects an unrelated file whose keys collide with existing entries, and accepts it with --replace", async () => {
     const desk = await ImportingNode.start("number unique");
     await desk.import(JANUARY);
     const things = "number,name,price\n1,chair,5\n2,table,7\n";
@@ -119,7 +125,7 @@ describe("nothing is written", () => {
     expect(await desk.import(things, "--replace")).toContain("2 changed");
   });
 
-  it("of a list in which each number has other words", async () => {
+  it("rejects a file in which every key belongs to a completely different row", async () => {
     const desk = await ImportingNode.start();
     await desk.import("number,name,place\n1,Ann,Bern\n", ...BY_NUMBER);
     expect(await desk.refusal("number,name,place\n1,chair,store\n", ...BY_NUMBER)).toContain("another list");
@@ -128,17 +134,20 @@ describe("nothing is written", () => {
   it.each([
     [["--no-key"], ["Ann", "Xia"]],
     [BY_NUMBER, ["Xia"]],
-  ])("by a remembered key that finds only others, but with %j", async (options, names) => {
-    const desk = await ImportingNode.start();
-    await desk.import("number,name,class\n1,Ann,4a\n", ...BY_NUMBER);
-    const other = "number,name,class\n1,Xia,4b\n";
-    expect(await desk.refusal(other)).toContain(`add ${options.join(" ")}`);
-    for (const again of [options, []]) await desk.import(other, ...again);
-    expect(await namesIn(desk)).toEqual(names);
-  });
+  ])(
+    "rejects a file if the remembered key matches only unrelated entries, and accepts it with %j",
+    async (options, names) => {
+      const desk = await ImportingNode.start();
+      await desk.import("number,name,class\n1,Ann,4a\n", ...BY_NUMBER);
+      const other = "number,name,class\n1,Xia,4b\n";
+      expect(await desk.refusal(other)).toContain(`add ${options.join(" ")}`);
+      for (const again of [options, []]) await desk.import(other, ...again);
+      expect(await namesIn(desk)).toEqual(names);
+    },
+  );
 
   it.each(["number,name\n1,Kitchen\n", "number,name,town,seats\n1,Kitchen,,4\n"])(
-    "of the rooms in %j by the key of people",
+    "does not match the rooms in %j by the key that was remembered for people",
     async (rooms) => {
       const desk = await ImportingNode.start();
       await desk.import("number,name,town\n1,Ann,\n", ...BY_NUMBER);
@@ -148,8 +157,8 @@ describe("nothing is written", () => {
 
   it.each([
     ["the same file", "file", "sku,price\nA,10\n"],
-    ["a file with the same words", "next", "sku,name,price,stock\nA,chair,10,10\n"],
-  ])("of %s in which all numbers are new", async (_, name, list) => {
+    ["another file with the same strings", "next", "sku,name,price,stock\nA,chair,10,10\n"],
+  ])("asks for a key when all numeric values have changed in %s", async (_, name, list) => {
     const desk = await ImportingNode.start();
     await desk.import(list);
     expect(await desk.importAs(name, list.replaceAll("10", "11"))).toMatchObject({
@@ -160,10 +169,10 @@ describe("nothing is written", () => {
 
   const many = Array.from({ length: 1_100 }, (_, at) => `${100 + at},N${at},Sion,p${at}\n`).join("");
   it.each([
-    ["beside rows without a number", `${FEBRUARY},Dora,Genf,\n,Dora,Sion,\n`],
-    ["after many new ones", `number,name,town,phone\n${many}2,Bob,Davos,b\n`],
+    ["next to rows without a number", `${FEBRUARY},Dora,Genf,\n,Dora,Sion,\n`],
+    ["after many new rows", `number,name,town,phone\n${many}2,Bob,Davos,b\n`],
     ["with more columns", "number,name,born,mail,since\n1,Ann,1970,a@x,2001\n"],
-  ])("of a row that may be a changed entry %s, and a dry run says so", async (_, list) => {
+  ])("rejects a row that may be a changed entry (%s), and reports it in a dry run", async (_, list) => {
     const desk = await ImportingNode.start();
     await desk.import(JANUARY);
     const advice = /has the number of an entry.*--key number/s;
@@ -172,24 +181,24 @@ describe("nothing is written", () => {
   });
 });
 
-describe("without a key", () => {
+describe("importing without a key", () => {
   const many = `name,town,phone\n${Array.from({ length: 600 }, (_, at) => `P${at},T${at % 7},p${at}\n`).join("")}`;
   it.each([
-    ["in a column that entries repeat", "name,team,land\nAnn,a,CH\nBob,b,CH\nCy,b,CH\n", "name,team,land\nDora,a,CH\n"],
+    ["in a column that has repeated values", "name,team,land\nAnn,a,CH\nBob,b,CH\nCy,b,CH\n", "name,team,land\nDora,a,CH\n"],
     [
-      "of an entry of another day",
+      "with an entry that has a different date",
       "day,to,for,sum\n2026-01-01,Ann,rent,9\n",
       "day,to,for,sum\n2026-02-01,Ann,rent,9\n",
     ],
-    ["of an entry that another row is", many, `${many}P3,Sion,none\n`],
-  ])("a new row may have a value %s", async (_, first, next) => {
+    ["with an entry that matches another row", many, `${many}P3,Sion,none\n`],
+  ])("inserts a new row that shares a value %s", async (_, first, next) => {
     const desk = await ImportingNode.start();
     await desk.import(first);
     await desk.import(next);
     expect(await desk.undo()).toContain("removed 1 entry");
   });
 
-  it("a member that the first object lacks may be the key", async () => {
+  it("suggests a key that is missing from the first JSON object", async () => {
     const desk = await ImportingNode.start();
     const list = (name: string) => `{"note":"x"}\n{"number":2,"name":"${name}","town":"Chur"}\n`;
     await desk.import(list("Bob"), "--bare");
@@ -200,7 +209,7 @@ describe("without a key", () => {
     ["--no-key", "february", "Ann,Bob,Bob,Cy"],
     ["--restart", "file", "Ann,Bob,Bob,Cy"],
     ["--restart", "february", "Ann,Ann,Bob,Bob,Cy,Cy"],
-  ])("%s adds a changed row of %s once: %s", async (option, name, names) => {
+  ])('%s inserts a changed row of "%s" only once: %s', async (option, name, names) => {
     const desk = await ImportingNode.start();
     await desk.import(JANUARY);
     expect(await desk.refusal(FEBRUARY)).toContain(option);
@@ -208,7 +217,7 @@ describe("without a key", () => {
     expect((await namesIn(desk)).join()).toBe(names);
   });
 
-  it("a row is an entry that equals it, whoever made that, and stays it", async () => {
+  it("matches a row to an identical entry from any source, and remembers the match", async () => {
     const desk = await ImportingNode.start();
     await desk.import("name,town\nAnn,Bern\nAnn,Zug\nBob,Zug\n");
     const bob = await desk.node.put({ name: "Bob", town: "Zug", note: "by hand" });
@@ -219,7 +228,7 @@ describe("without a key", () => {
     expect(await namesIn(desk)).toEqual(["Ann", "Ann", "Bob", "Bob", "Bob"]);
   });
 
-  it("--restart changes no entry", async () => {
+  it("--restart does not modify existing entries", async () => {
     const desk = await ImportingNode.start();
     await desk.import(JANUARY);
     await desk.import(FEBRUARY, ...BY_NUMBER);
@@ -228,20 +237,20 @@ describe("without a key", () => {
   });
 });
 
-describe("whom somebody has deleted stays away", () => {
+describe("entries that were deleted after an import", () => {
   const deleteBob = async (desk: ImportingNode) => desk.node.remove(await desk.uuidOf("Bob"));
   it.each<[string, (desk: ImportingNode) => Promise<unknown>]>([
-    ["a list without a key had made him", (desk) => desk.import(JANUARY)],
+    ["it was imported without a key", (desk) => desk.import(JANUARY)],
     [
-      "he was made by hand",
+      "it was created manually",
       async (desk) => {
         await desk.node.put({ number: 2, name: "Bob", town: "Chur", phone: "b" });
         await desk.import(JANUARY, ...BY_NUMBER);
       },
     ],
-    ["the list had fewer columns", (desk) => desk.import("number,name\n2,Bob\n", ...BY_NUMBER)],
+    ["the earlier file had fewer columns", (desk) => desk.import("number,name\n2,Bob\n", ...BY_NUMBER)],
     [
-      "an import that brought him back was taken back",
+      "an import that restored it was undone",
       async (desk) => {
         await desk.import(JANUARY, ...BY_NUMBER);
         await deleteBob(desk);
@@ -249,7 +258,7 @@ describe("whom somebody has deleted stays away", () => {
         return desk.undo();
       },
     ],
-  ])("though %s, and returns under his uuid with --replace", async (_, begin) => {
+  ])("does not recreate a deleted entry even though %s, but --replace restores it with its UUID", async (_, begin) => {
     const desk = await ImportingNode.start();
     await begin(desk);
     const bob = await desk.uuidOf("Bob");
@@ -261,9 +270,9 @@ describe("whom somebody has deleted stays away", () => {
   });
 });
 
-describe("after a deletion", () => {
+describe("importing after a deletion", () => {
   const entry = (name: string, more = "") => `dn: uid=${name}\nname: ${name}\nmail: ${name}@x\n${more}\n`;
-  it("an entry of LDIF stays away, though another one has changed what is a list", async () => {
+  it("does not recreate a deleted LDIF entry when another entry has become multi-valued", async () => {
     const desk = await ImportingNode.start();
     await desk.import(entry("Ann") + entry("Bob"));
     await desk.node.remove(await desk.uuidOf("Bob"));
@@ -271,9 +280,9 @@ describe("after a deletion", () => {
   });
 
   it.each([
-    ["one more column is the same list", "number,name,town,phone,born\n2,Bob,Chur,b,1970\n", ["Ann", "Cy"]],
-    ["other columns are another", "number,article,price\n2,chair,5\n", ["Ann", "Cy", undefined]],
-  ])("%s, also after the purge", async (_, list, names) => {
+    ["a file with an extra column as the same data set", "number,name,town,phone,born\n2,Bob,Chur,b,1970\n", ["Ann", "Cy"]],
+    ["a file with different columns as a new data set", "number,article,price\n2,chair,5\n", ["Ann", "Cy", undefined]],
+  ])("treats %s, even after the tombstones are purged", async (_, list, names) => {
     for (const isPurged of [false, true]) {
       const node = await createNode();
       if (isPurged) await node.addReplicationLines('changelog_max_age = "1s"');
@@ -291,11 +300,11 @@ describe("after a deletion", () => {
   });
 });
 
-describe("nodes that are apart", () => {
+describe("imports on disconnected nodes", () => {
   it.each([
-    ["one entry of one row", "number,name,town\n1,Ann,Bern\n", ["Ann"]],
-    ["two of rows of two lists", "number,name,price\n1,chair,5\n", ["Ann", "chair"]],
-  ])("make %s", async (_, list, names) => {
+    ["one entry for the same row", "number,name,town\n1,Ann,Bern\n", ["Ann"]],
+    ["two entries for rows from unrelated files", "number,name,price\n1,chair,5\n", ["Ann", "chair"]],
+  ])("disconnected nodes end up with %s", async (_, list, names) => {
     const [a, b] = await createSyncedPair();
     await Promise.all([a.pause(b), b.pause(a)]);
     await new ImportingNode(a).import("number,name,town\n1,Ann,Bern\n", ...BY_NUMBER);
@@ -306,7 +315,7 @@ describe("nodes that are apart", () => {
     expect(await namesIn(new ImportingNode(a))).toEqual([...names, "zz"]);
   });
 
-  it("each name what stays of a list that both take back", async () => {
+  it("each node reports what remains when both undo the same import", async () => {
     const [a, b] = await createSyncedPair();
     await Promise.all([a.pause(b), b.pause(a)]);
     for (const node of [a, b]) await new ImportingNode(node).import(JANUARY);
@@ -316,22 +325,25 @@ describe("nodes that are apart", () => {
     for (const node of [b, a]) expect(await new ImportingNode(node).undo()).toMatch(/removed 3|in 3 entries/);
   });
 
-  it.each([[[]], [BY_NUMBER]])("make an entry each if they are sites, with %j", async (options) => {
-    const hq = await ImportingNode.start();
-    for (const name of ["shop-1", "shop-2"]) {
-      const shop = await startShop(hq.node, name);
-      await new ImportingNode(shop).import("number,name\n1,tea\n", ...options);
-      const last = await shop.put({ name: "zz" });
-      await eventually(() => hq.node.has(last), Boolean);
-    }
-    expect((await hq.content()).filter(({ name }) => name === "tea")).toMatchObject([
-      { area: "shop-1" },
-      { area: "shop-2" },
-    ]);
-  });
+  it.each([[[]], [BY_NUMBER]])(
+    "two sites that import the same row create separate entries, with the options %j",
+    async (options) => {
+      const hq = await ImportingNode.start();
+      for (const name of ["shop-1", "shop-2"]) {
+        const shop = await startShop(hq.node, name);
+        await new ImportingNode(shop).import("number,name\n1,tea\n", ...options);
+        const last = await shop.put({ name: "zz" });
+        await eventually(() => hq.node.has(last), Boolean);
+      }
+      expect((await hq.content()).filter(({ name }) => name === "tea")).toMatchObject([
+        { area: "shop-1" },
+        { area: "shop-2" },
+      ]);
+    },
+  );
 });
 
-it("a stopped import and what continues it are taken back together", async () => {
+it("an interrupted import and its continuation are undone together", async () => {
   const desk = await ImportingNode.start("name required");
   const list = (name: string) =>
     `number,name\n${Array.from({ length: 600 }, (_, at) => `${at + 1},${at === 550 ? name : `N${at}`}\n`).join("")}`;

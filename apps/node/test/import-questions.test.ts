@@ -10,7 +10,7 @@ import { installedProgram } from "./testing/installed-program.js";
 
 const script = installedProgram("script", "bsdutils", "the questions of import on a terminal");
 
-/** Some containers have no terminals to give. */
+/** Some containers cannot allocate a pseudo-terminal. */
 const hasTerminal = script !== undefined && spawnSync(script, ["-qec", "true", "/dev/null"]).status === 0;
 
 /** Starts `concordat import` on a terminal. */
@@ -39,11 +39,11 @@ const importing = async ({ node }: ImportingNode, text: string, options = "") =>
   return { asks, answer, ended };
 };
 
-describe.skipIf(!hasTerminal)("on a terminal", () => {
+describe.skipIf(!hasTerminal)("import prompts on a terminal", () => {
   it.each([
     ["y", ["Zug"]],
     ["n", ["Bern", "Zug"]],
-  ])("%s says whether a row in doubt is its entry", async (keys, towns) => {
+  ])("the answer %s decides whether an ambiguous row updates an existing entry", async (keys, towns) => {
     const desk = await ImportingNode.start();
     await desk.import("name,phone,town\nAnn,a,Bern\n");
     const command = await importing(desk, "name,phone,town\nAnn,a,Zug\n");
@@ -53,7 +53,7 @@ describe.skipIf(!hasTerminal)("on a terminal", () => {
     expect((await desk.content()).map(({ town }) => town)).toEqual(towns);
   });
 
-  it("who puts nothing back is asked before new entries come", async () => {
+  it("asks before inserting new entries after the user has declined to revert changes", async () => {
     const desk = await ImportingNode.start();
     const ann = await desk.node.put({ name: "Ann" });
     const text = await desk.node.export();
@@ -65,7 +65,7 @@ describe.skipIf(!hasTerminal)("on a terminal", () => {
     expect(await desk.content()).toEqual([{ name: "Anna" }]);
   });
 
-  it("a key finds an entry that was made while the question waited", async () => {
+  it("matches an entry that was created while the prompt was waiting", async () => {
     const desk = await ImportingNode.start();
     await desk.node.put({ name: "Ann" });
     const command = await importing(desk, "name,town\nBob,Zug\n", "--key name");

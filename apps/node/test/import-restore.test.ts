@@ -6,7 +6,7 @@ import { ImportingNode } from "./testing/importing-node.js";
 const JANUARY = "name,town,stock\nAnn,Bern,10\n";
 const FEBRUARY = "name,town,stock\nAnn,Zug,300\nBob,Chur,1\n";
 
-/** A node that has imported both lists, and then went back to its backup of January. */
+/** Returns a node that imported both files and was then restored to its January backup. */
 const restored = async (): Promise<ImportingNode> => {
   const desk = await ImportingNode.start("name unique", "stock merge=counter");
   await desk.import(JANUARY);
@@ -16,7 +16,7 @@ const restored = async (): Promise<ImportingNode> => {
   return desk;
 };
 
-it("a list that a restore has removed comes again", async () => {
+it("a file can be imported again after a restore has removed its import", async () => {
   const desk = await restored();
   expect(await desk.import(FEBRUARY.replace("300", "30"))).toContain("1 new, 1 changed");
   expect(await desk.content()).toEqual([
@@ -25,7 +25,7 @@ it("a list that a restore has removed comes again", async () => {
   ]);
 });
 
-it("an import that a restore has removed has nothing to take back", async () => {
+it("undoing an import that a restore has removed changes nothing", async () => {
   const desk = await restored();
   await desk.undo();
   expect(await desk.content()).toEqual([{ name: "Ann", town: "Bern", stock: 10 }]);
@@ -39,13 +39,13 @@ const recovered = async (): Promise<ImportingNode> => {
   return desk;
 };
 
-it("what is recovered of it is the base of the next list", async () => {
+it("an import that is recovered from discarded changes is the baseline for the next import", async () => {
   const desk = await recovered();
   await desk.import(FEBRUARY.replace("300", "30"));
   expect(await desk.content()).toMatchObject([{ stock: 30 }, { stock: 1 }]);
 });
 
-it("what is recovered of it can be taken back", async () => {
+it("an import that is recovered from discarded changes can be undone", async () => {
   const desk = await recovered();
   await desk.undo();
   expect(await desk.content()).toEqual([{ name: "Ann", town: "Bern", stock: 10 }]);

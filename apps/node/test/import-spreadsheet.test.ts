@@ -17,7 +17,7 @@ merge = "map"
 merge = "counter"
 `;
 
-/** What a spreadsheet takes for something else, or shortens. */
+/** Values that a spreadsheet would reinterpret or truncate. */
 const AWKWARD = {
   zip: "01067",
   version: "1.10",
@@ -52,7 +52,7 @@ const uuidOf = (index: number): string => `00000000-0000-4000-8000-00000000000${
 const [ANNA, BO, CY, DORA] = [uuidOf(1), uuidOf(2), uuidOf(3), uuidOf(4)];
 
 it.skipIf(!soffice)(
-  "of an export that was edited in LibreOffice, only the edits count, and can be taken back",
+  "only the edits are imported from an export that was edited in LibreOffice, and they can be undone",
   async () => {
     const node = await createNode();
     await node.editConfig((text) => text + RULES);

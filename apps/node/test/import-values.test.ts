@@ -28,7 +28,7 @@ describe("import keeps values as written", () => {
     ["-9223372036854775808", { $integer: "-9223372036854775808" }],
     ["1.7e18", { $double: "1700000000000000000" }],
     ["1e20", { $double: "100000000000000000000" }],
-  ])("the number %s", async (literal, value) => {
+  ])("imports the number %s without losing precision", async (literal, value) => {
     expect(await importing(`{"attributes":{"name":"import ${literal}","value":${literal}}}\n`)).toMatchObject({
       exitCode: 0,
     });
@@ -39,13 +39,13 @@ describe("import keeps values as written", () => {
     expect(await attributesOf(`put ${literal}`)).toEqual({ name: `put ${literal}`, value });
   });
 
-  it("an empty column, which gives no attribute", async () => {
+  it("creates no attribute for a null value", async () => {
     const line = '{"uuid":null,"attributes":{"name":"empty","city":null,"home":{"street":null,"$bytes":"aGk="}}}\n';
     expect(await importing(line)).toMatchObject({ exitCode: 0 });
     expect(await attributesOf("empty")).toEqual({ name: "empty", home: { $object: { $bytes: "aGk=" } } });
   });
 
-  it("a uuid in capitals and braces, and reports the line that repeats it", async () => {
+  it("accepts a UUID in capitals and braces, and reports a line that repeats it", async () => {
     const uuid = "7b0e4f0e-55a6-4b8c-9d0a-0c5a9be0a001";
     const lines = [uuid, `{${uuid.toUpperCase()}}`].map(
       (typed) => `{"uuid":"${typed}","attributes":{"name":"same"}}\n`,
@@ -57,15 +57,15 @@ describe("import keeps values as written", () => {
   });
 });
 
-describe("an error names the line of the file", () => {
+describe("import errors", () => {
   it.each([
-    ["a line that is cut", '{"attributes":{"city":"Os', "column 23: the string does not end"],
+    ["a truncated line", '{"attributes":{"city":"Os', "column 23: the string does not end"],
     ["an integer beyond 64 bits", '{"attributes":{"size":12345678901234567890123}}', "more than 64 bits"],
-    ["a value that is none", '{"attributes":{"size":{"$integer":"seven"}}}', "size/$integer: $integer takes"],
+    ["an invalid tagged value", '{"attributes":{"size":{"$integer":"seven"}}}', "size/$integer: $integer takes"],
     ["a null in a list", '{"attributes":{"sizes":[1,null]}}', "sizes/1: null is not a value"],
-    ["a uuid that is none", '{"uuid":"7","attributes":{}}', 'has the "uuid" "7", which is none'],
+    ["an invalid UUID", '{"uuid":"7","attributes":{}}', 'has the "uuid" "7", which is none'],
     ["a line that is too long", `{"attributes":{"picture":"${"A".repeat(18 << 20)}"}}`, "more than an entry may have"],
-  ])("%s", async (_, line, reason) => {
+  ])("reports the line number for %s", async (_, line, reason) => {
     const { exitCode, stderr } = await importing(`{"attributes":{"name":"before"}}\n${line}\n`);
     expect(exitCode).toBe(1);
     expect(stderr).toContain("typed.ndjson: line 2 ");

@@ -9,8 +9,8 @@ import { createNode } from "./testing/nodes.js";
 
 const LINES = 10_000;
 
-/** The only test whose node is a separate process. */
-const DAEMON_KILLED = "after the daemon was killed";
+/** The name of the only test that runs its node as a separate process. */
+const DAEMON_KILLED = "resumes without duplicates after the daemon was killed";
 
 let node: TestNode;
 
@@ -31,7 +31,7 @@ const isUnderWay = async (from = 0): Promise<void> => {
 };
 
 /** Runs the import again and checks that each line exists exactly once. */
-const goesOn = async (): Promise<void> => {
+const expectResumes = async (): Promise<void> => {
   const { exitCode, stderr } = await node.run("import", "data.ndjson");
   expect({ exitCode, stderr }).toMatchObject({ exitCode: 0 });
   const { stdout } = await node.run("export");
@@ -43,8 +43,8 @@ const goesOn = async (): Promise<void> => {
   expect((await readdir(node.directory)).filter((name) => name.includes("data.ndjson"))).toEqual(["data.ndjson"]);
 };
 
-describe("an interrupted import continues where it stopped, without duplicates", () => {
-  it("after Ctrl-C, and after kill -9", async () => {
+describe("resuming an interrupted import", () => {
+  it("resumes without duplicates after Ctrl-C and after kill -9", async () => {
     const command = startCommand(["import", "data.ndjson"], node.directory);
     await isUnderWay();
     command.interrupt();
@@ -61,7 +61,7 @@ describe("an interrupted import continues where it stopped, without duplicates",
     second.kill();
     await second.exited;
     expect(await entries()).toBeLessThan(LINES);
-    await goesOn();
+    await expectResumes();
   });
 
   it(DAEMON_KILLED, async () => {
@@ -70,11 +70,11 @@ describe("an interrupted import continues where it stopped, without duplicates",
     await node.stop("SIGKILL");
     expect((await command.exited).exitCode).not.toBe(0);
     await node.start();
-    await goesOn();
+    await expectResumes();
   });
 });
 
-it("reports attributes of custom merge kinds, which it cannot import", async () => {
+it("import reports the attributes with custom merge types that it cannot import", async () => {
   const line = '{"attributes":{"title":"x"},"unread":{"scores":{"merge":"example.com/best","versions":[{"ada":9}]}}}\n';
   await writeFile(join(node.directory, "unread.ndjson"), line);
   const { exitCode, stderr } = await node.run("import", "unread.ndjson");
@@ -83,7 +83,7 @@ it("reports attributes of custom merge kinds, which it cannot import", async () 
   expect((await node.run("export")).stdout).toContain('"attributes":{"title":"x"}');
 });
 
-it("fails if the file lacks an entry that --uuid names", async () => {
+it("import fails if the file does not contain an entry named by --uuid", async () => {
   const [there, missing] = [randomUUID(), randomUUID()];
   await writeFile(join(node.directory, "one.ndjson"), `{"uuid":"${there}","attributes":{"title":"x"}}\n`);
   const { exitCode, stderr } = await node.run("import", "one.ndjson", "--uuid", there, "--uuid", missing);
@@ -91,9 +91,9 @@ it("fails if the file lacks an entry that --uuid names", async () => {
   expect(await entries()).toBe(1);
 });
 
-describe("import shows how it reads a file", () => {
+describe("import previews and safeguards", () => {
   const table = "name;size\nAnna;12,5\n";
-  it("and writes nothing with --dry-run, and nothing of a file that can be read in two ways", async () => {
+  it("writes nothing with --dry-run, or if the file's format is ambiguous", async () => {
     await writeFile(join(node.directory, "list.csv"), table);
     const shown = await node.run("import", "--dry-run", "list.csv");
     expect(shown).toMatchObject({ exitCode: 0, stdout: "" });
@@ -107,7 +107,7 @@ describe("import shows how it reads a file", () => {
     expect(await entries()).toBe(0);
   });
 
-  it("asks who a changed row is, and takes imports back one by one", async () => {
+  it("asks for a key when a row has changed, and undoes imports one at a time", async () => {
     const file = join(node.directory, "list.csv");
     await writeFile(file, `${table}Bo;3,5\n`);
     expect((await node.run("import", "list.csv")).exitCode).toBe(0);
@@ -130,7 +130,7 @@ describe("import shows how it reads a file", () => {
     expect(await entries()).toBe(2);
   });
 
-  it("and refuses a table in which two rows have one uuid", async () => {
+  it("rejects a CSV file in which two rows have the same UUID", async () => {
     const uuid = randomUUID();
     await writeFile(join(node.directory, "list.csv"), `uuid,name\n${uuid},chair\n${uuid},stool\n`);
     const refused = await node.run("import", "list.csv");
@@ -141,7 +141,7 @@ describe("import shows how it reads a file", () => {
     expect(await entries()).toBe(0);
   });
 
-  it("and says before it writes what it would do, and what contradicts itself", async () => {
+  it("previews the changes and reports contradictions before writing", async () => {
     const file = join(node.directory, "list.csv");
     const list = (...rows: readonly string[]) => writeFile(file, `number,name,town,phone\n${rows.join("\n")}\n`);
     await list("1,Zoë,Basel,555", "2,Bo,Chur,556");
@@ -165,7 +165,7 @@ describe("import shows how it reads a file", () => {
     expect(other).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("this is another list") });
   });
 
-  it("and writes nothing of a list whose key finds several entries, however late", async () => {
+  it("writes nothing if a key matches several entries, even late in the file", async () => {
     for (const name of ["Ann", "Ben"]) await node.put({ number: 600, name });
     const rows = Array.from({ length: 700 }, (_, number) => `${number},Cy\n`);
     const { exitCode, stderr } = await node.runWith(`number,name\n${rows.join("")}`, "import", "--key", "number", "-");
@@ -173,7 +173,7 @@ describe("import shows how it reads a file", () => {
     expect(await entries()).toBe(2);
   });
 
-  it("and takes of an edited export only the edits, and of an unedited one all, once", async () => {
+  it("applies only the edits of an edited export, and applies an unedited export in full only once", async () => {
     const file = join(node.directory, "entries.ndjson");
     const entry = (attributes: object) => `${JSON.stringify({ attributes })}\n`;
     await writeFile(file, entry({ name: "tea", price: 1 }) + entry({ name: "cup", price: 2 }));
@@ -193,7 +193,7 @@ describe("import shows how it reads a file", () => {
     expect(await shown()).toEqual(['"name":"cup","price":2', '"name":"tea","price":6']);
   });
 
-  it("and keeps the type that an attribute has", async () => {
+  it("keeps the type that an attribute already has", async () => {
     for (const rows of ["A-17,pot\n4711,tea\n", "4712,milk\n"]) {
       await writeFile(join(node.directory, "list.csv"), `sku,name\n${rows}`);
       expect(await node.run("import", "list.csv")).toMatchObject({ exitCode: 0 });

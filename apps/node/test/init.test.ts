@@ -30,7 +30,7 @@ describe("concordat init", () => {
     await rm(cwd, { recursive: true });
   });
 
-  it("prints the command that starts the node, for any folder", async () => {
+  it("prints a correctly quoted command to start the node, for any directory name", async () => {
     const cwd = await mkdtemp(join(tmpdir(), "concordat's test "));
     const file = join(cwd, "server.toml");
     const { stderr } = await runCommand(["init", "--origin", "repl://localhost:8444", "-c", file], { cwd: "/" });
@@ -40,7 +40,7 @@ describe("concordat init", () => {
     await rm(cwd, { recursive: true });
   });
 
-  it("never overwrites a file", async () => {
+  it("init never overwrites an existing configuration file", async () => {
     const node = await createNode();
     const before = await node.config();
     const { exitCode, stderr } = await node.run("init", "--origin", "repl://elsewhere:1");
@@ -49,7 +49,7 @@ describe("concordat init", () => {
     expect(await node.config()).toBe(before);
   });
 
-  it("exits 2 for an invalid origin, and writes nothing", async () => {
+  it("exits with 2 for an invalid origin, and writes nothing", async () => {
     const cwd = await mkdtemp(join(tmpdir(), "concordat-test-"));
     const { exitCode, stderr } = await runCommand(["init", "--origin", "http://localhost"], { cwd });
     expect(exitCode).toBe(2);
@@ -60,7 +60,7 @@ describe("concordat init", () => {
 });
 
 describe("concordat show-replication-certificate", () => {
-  it("prints exactly the line for a partner's file, whether the daemon is running or not", async () => {
+  it("prints only the certificate line for a partner's configuration, whether or not the daemon is running", async () => {
     const node = await createNode();
     const stopped = await node.run("show-replication-certificate", "-c", "server.toml");
     expect(stopped.stdout).toMatch(/^certificate: "MII[A-Za-z0-9+/]+=*"\n$/);
@@ -81,7 +81,7 @@ describe("concordat show-replication-certificate", () => {
     expect(second.stdout).toBe(`certificate: "${await node.certificate()}"\n`);
   });
 
-  it("exits 78 if the node does not replicate", async () => {
+  it("exits with 78 if replication is not configured", async () => {
     const node = await createNode();
     await node.writeConfig("");
     const { exitCode, stdout, stderr } = await node.run("show-replication-certificate");

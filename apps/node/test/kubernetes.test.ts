@@ -36,14 +36,14 @@ if (spec === undefined) throw new Error("the manifest runs nothing");
 
 describe("the Kubernetes manifest", () => {
   it.each(resources.map((resource) => [`${resource.kind} ${resource.metadata.name}`, resource]))(
-    "%s matches the schema of Kubernetes",
+    "%s is valid according to the Kubernetes schema",
     (_, resource) => {
       const { kind } = resource as Resource;
       new KINDS[kind](resource as never).validate();
     },
   );
 
-  it("has no unknown fields", () => {
+  it("the manifest has no unknown fields", () => {
     const folder = mkdtempSync(join(PACKAGE, "test/.manifest-"));
     try {
       const lines = resources.map(
@@ -77,7 +77,7 @@ describe("the Kubernetes manifest", () => {
     }
   });
 
-  it("refers only to names that exist", () => {
+  it("the manifest refers only to names that it defines", () => {
     const labels = set.spec?.template.metadata?.labels;
     const selectors = [
       set.spec?.selector.matchLabels,
@@ -98,7 +98,7 @@ describe("the Kubernetes manifest", () => {
   });
 });
 
-/** Writes an entry; returns the status of the answer. */
+/** Writes an entry and returns the HTTP status. */
 const write = (port: number, token: string, agent: Agent): Promise<number | undefined> =>
   new Promise((resolve, reject) => {
     const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
@@ -107,7 +107,7 @@ const write = (port: number, token: string, agent: Agent): Promise<number | unde
     sent.once("error", reject).end('{"attributes": {"kind": "load"}}');
   });
 
-describe("three nodes of the manifest", () => {
+describe("a three-node cluster from the manifest", () => {
   const files: ClusterFiles = new Map();
   const pods: Pod[] = [];
   let directory = "";
@@ -161,7 +161,7 @@ describe("three nodes of the manifest", () => {
     await rm(directory, { recursive: true });
   });
 
-  it("start together, join with their tokens, and have the same content", async () => {
+  it("the pods start together, join with their tokens, and converge", async () => {
     const [first, second, third] = pods as [Pod, Pod, Pod];
     files.set("concordat-tokens", { [nameOf(0)]: "first" });
     const started = Promise.all(pods.map((pod) => pod.start()));
@@ -177,8 +177,8 @@ describe("three nodes of the manifest", () => {
     expect(await first.exec("members", "promote", origin)).toMatchObject({ exitCode: 0 });
   });
 
-  it("are replaced one after the other under load, and refuse no request", async () => {
-    /** Whom the service sends clients to. All machines learn of a change a second later. */
+  it("a rolling restart under load rejects no request", async () => {
+    /** The pods to which the service routes clients. A change takes a second to propagate. */
     const endpoints = new Set(pods);
     const tokens = new Map<Pod, string>();
     for (const pod of pods)
@@ -215,8 +215,8 @@ describe("three nodes of the manifest", () => {
     expect(exitCode).toBe(0);
   });
 
-  // The mount gives a group access to the volumes with their keys.
-  it("continue after a restart without the first node's volume, and that node joins again instead of founding a topology", async () => {
+  // Mounting gives the pod's group access to the volumes that hold the keys.
+  it("the first node rejoins after losing its volume, instead of starting a new cluster", async () => {
     const [first, second, third] = pods as [Pod, Pod, Pod];
     const { [nameOf(1)]: used = "" } = files.get("concordat-tokens") ?? {};
     await setTokens({ [nameOf(0)]: used });
@@ -238,7 +238,7 @@ describe("three nodes of the manifest", () => {
     expect((await first.exec("status")).exitCode).toBe(0);
   });
 
-  it("finish a join that was cut twice", async () => {
+  it("a pod completes a join that was interrupted twice", async () => {
     const [, second, third] = pods as [Pod, Pod, Pod];
     const invitation = await token(second);
     await third.stop();

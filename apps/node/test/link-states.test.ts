@@ -23,7 +23,7 @@ const FIVE_YEARS_MS = 5 * 365 * 86_400_000;
 const identityOf = (origin: string, nowMs = Date.now()) =>
   createIdentity({ origin, nowMs, randomBytes: (length) => randomBytes(length) });
 
-/** A certificate that no node uses. */
+/** Returns a certificate that no node uses. */
 const oneOfItsOwn = (origin: string): string => identityOf(origin).certificate.base64;
 
 const shownBy = async (node: TestNode): Promise<string> =>
@@ -31,7 +31,7 @@ const shownBy = async (node: TestNode): Promise<string> =>
 
 const [NOBODY, SUPPLIED] = ["repl://localhost:1", "repl://localhost:2"];
 
-/** The origin of a server that accepts connections and never answers. */
+/** Returns the origin of a server that accepts connections and never responds. */
 const silentOrigin = async (): Promise<string> => {
   const server = createServer(() => undefined).listen(0, "127.0.0.1");
   await once(server, "listening");
@@ -47,7 +47,7 @@ const importEntries = async (node: TestNode): Promise<void> => {
   expect((await node.run("import", "entries.ndjson")).exitCode).toBe(0);
 };
 
-it("reports each link state in status --json, /readyz, /metrics, the page and the log", async () => {
+it("reports each link state in status --json, /readyz, /metrics, the web UI and the log", async () => {
   const [a, synced, pausing, other, closed, expired, skewed] = (await createNodes(7)) as [
     TestNode,
     TestNode,
@@ -105,7 +105,7 @@ it("reports each link state in status --json, /readyz, /metrics, the page and th
   throttle.allow(1_000_000);
   await a.resume(throttled);
   const beforeSilent = await a.config();
-  /** A partner is untried for some seconds only. */
+  /** A partner stays in the never-connected state for only a few seconds. */
   const addSilent = async (): Promise<void> => {
     await a.writeConfig(beforeSilent);
     await a.reload();
@@ -125,7 +125,7 @@ it("reports each link state in status --json, /readyz, /metrics, the page and th
     addSilent,
   );
 
-  // The expected number of entries, and the remaining time.
+  // The progress includes the expected number of entries and the remaining time.
   const { catchingUp, lag } = partners.find(({ origin }) => origin === throttled.origin) ?? {};
   expect(catchingUp?.entriesEstimate).toBe(ENTRIES);
   expect(catchingUp?.entries).toBeGreaterThan(0);
@@ -149,7 +149,7 @@ it("reports each link state in status --json, /readyz, /metrics, the page and th
   await converge(a, synced);
   await expired.linkIs(a, "certificate-expired");
 
-  // The partner reports the refusal as well, which does not degrade it.
+  // The partner also reports the refused connection, but that does not make it degraded.
   const got = await shownBy(a);
   const refused = await closed.daemon.logged("connection_refused");
   expect(refused).toMatchObject({ level: "warn", code: "certificate_not_pinned", msg: expect.stringContaining(got) });
@@ -157,7 +157,7 @@ it("reports each link state in status --json, /readyz, /metrics, the page and th
   expect((await closed.status()).refusedConnections[0]).toMatchObject({ code: "certificate_not_pinned" });
 });
 
-it("is not ready before its first pull, and gives the reason for each partner", async () => {
+it("a node is not ready before its first pull, and gives the reason for each partner", async () => {
   const a = await createNode();
   const silent = await silentOrigin();
   for (const origin of [silent, NOBODY]) await a.addPartner(a, { origin, certificate: oneOfItsOwn(origin) });
@@ -170,7 +170,7 @@ it("is not ready before its first pull, and gives the reason for each partner", 
   expect(reasons[2]).toContain(`${NOBODY} is unreachable: `);
 });
 
-it("sends nothing to a client without a certificate, and reports it to the operator", async () => {
+it("sends nothing to a client without a certificate, and reports the attempt to the operator", async () => {
   const a = await createNode();
   await a.start();
   const socket = connect({

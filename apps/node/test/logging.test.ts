@@ -6,10 +6,10 @@ import { expect, it } from "vitest";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 
-/** Any call that logs. It must name its event. */
+/** Matches any logging call. Every such call must name its event. */
 const LOG_CALL = /(?:\blog(?:ger)?(?:\.(?:trace|debug|info|warn|error|fatal)|\[[^\]]+\])|\bcomplain)\(/g;
 const NAMED = /^\s*(?:"([a-z_]+)"|\{\s*event: "([a-z_]+)")/;
-/** A call that relays an event named by its caller. */
+/** Matches a call that forwards an event named by its caller. */
 const RELAYED = /^(?:\{ )?event,|^event: string/;
 
 it("docs/reference/log-events.md lists exactly the events that the code logs", async () => {

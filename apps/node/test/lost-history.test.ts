@@ -16,8 +16,8 @@ const startedTogether = async (): Promise<[TestNode, TestNode]> => {
   return [a, b];
 };
 
-describe("a data directory that went back to an earlier state", () => {
-  it("heals automatically under a new server uuid, and keeps earlier and later changes", async () => {
+describe("a data directory that was rolled back", () => {
+  it("recovers from a rollback under a new server UUID, and keeps the changes from before and after it", async () => {
     const [a, b] = await startedTogether();
     const before = (await a.status()).serverUuid;
     const [data, copy] = [join(a.directory, "data"), join(a.directory, "data-copy")];

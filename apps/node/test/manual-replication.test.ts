@@ -3,8 +3,8 @@ import { eventually } from "./testing/eventually.js";
 import { converge } from "./testing/node.js";
 import { createPair } from "./testing/nodes.js";
 
-describe("the guide's manual setup", () => {
-  it("exchanges certificates, refuses another domain, refreshes, and then converges in both directions", async () => {
+describe("the manual setup from the deployment guide", () => {
+  it("exchanges certificates, rejects a different domain, refreshes, and then converges in both directions", async () => {
     const [a, b] = await createPair();
     await a.addPartner(b);
     await b.addPartner(a);
@@ -42,7 +42,7 @@ describe("the guide's manual setup", () => {
     );
   });
 
-  it("continues after a restart of either node without a refresh", async () => {
+  it("resumes replication after either node restarts, without a refresh", async () => {
     const [a, b] = await createPair();
     await a.addPartner(b);
     await b.addPartner(a);
@@ -68,7 +68,7 @@ describe("the guide's manual setup", () => {
 });
 
 describe("one-way partners", () => {
-  it("pulls from a node that allows it, and never the other way", async () => {
+  it("replicates only from the allow-pull node to the pull node", async () => {
     const [supplier, consumer] = await createPair();
     await supplier.addPartner(consumer, { type: "allow-pull" });
     await consumer.addPartner(supplier, { type: "pull" });

@@ -19,7 +19,7 @@ afterEach(async () => {
   await Promise.all(joined.splice(0).map((node) => node.destroy()));
 });
 
-/** A node in an empty directory. */
+/** Creates a node in an empty directory. */
 const machine = async (): Promise<TestNode> => {
   const node = TestNode.inDirectory(await mkdtemp(join(tmpdir(), "concordat-test-")), await freePort());
   joined.push(node);
@@ -71,11 +71,11 @@ it("four nodes join with tokens: one is removed, one moves, and the founder leav
   await haveEachOther([a, b, c, d]);
   await expectReplicating([a, b, c, d]);
 
-  // A node is lost forever.
+  // One node is lost permanently.
   await d.stop();
   await a.run("members", "remove", d.origin);
   await haveEachOther([a, b, c]);
-  // It returns, but no member accepts it.
+  // The removed node comes back, but no member accepts it.
   await d.start();
   const secret = await d.put({ class: ["note"], title: "of one that was removed" });
   await eventually(
@@ -91,7 +91,7 @@ it("four nodes join with tokens: one is removed, one moves, and the founder leav
   expect(await Promise.all([a, b, c].map((node) => node.has(secret)))).toEqual([false, false, false]);
   await d.stop();
 
-  // Another node gets a new port, first for the members and then in its own file.
+  // Another node moves to a new port, first in the membership and then in its own configuration.
   const moved = TestNode.inDirectory(c.directory, await freePort());
   joined.push(moved);
   expect(await b.run("members", "rename", c.origin, moved.origin)).toMatchObject({ exitCode: 0 });
@@ -113,7 +113,7 @@ it("four nodes join with tokens: one is removed, one moves, and the founder leav
   await expectReplicating([b, moved]);
 });
 
-it("a member that moves stays paused", async () => {
+it("a paused member stays paused after its origin changes", async () => {
   const a = await createNode();
   await a.start();
   const b = await addNode(a);
@@ -129,7 +129,7 @@ it("a member that moves stays paused", async () => {
   await a.linkIs(moved, "in-sync");
 });
 
-it("join waits until a change of each node has arrived at the other, and creates no entry", async () => {
+it("join confirms replication in both directions without creating an entry", async () => {
   const a = await createNode();
   await a.start();
   await a.put({ class: ["note"], title: "the only one" });
@@ -145,7 +145,7 @@ it("join waits until a change of each node has arrived at the other, and creates
   expect(await Promise.all([a.json("digest"), b.json("digest")])).toEqual([digest, digest]);
 });
 
-it("a join may be run again while one is under way, and a token may be pasted in pieces", async () => {
+it("join can be rerun while it is in progress, and accepts a token that was pasted in pieces", async () => {
   const a = await createNode();
   await a.start();
   for (const title of ["one", "two"]) await a.put({ class: ["note"], title });
@@ -156,14 +156,14 @@ it("a join may be run again while one is under way, and a token may be pasted in
   for (const { exitCode, stderr } of runs) expect(exitCode, stderr).toBe(0);
   await haveEachOther([a, node]);
   await converge(a, node);
-  // As a container does at each start, also while the others are away.
+  // A container reruns the join on every start, even while the other nodes are offline.
   await a.stop();
   await node.stop();
   const before = "✔ this node joined with that token before: nothing changed\n";
   expect(await node.run("join", token)).toMatchObject({ exitCode: 0, stderr: before });
 });
 
-it("without any administrator, an operator makes a new one, and approves it on every node", async () => {
+it("if no administrator is left, an operator can promote a new one and approve it on every node", async () => {
   const a = await createNode();
   await a.start();
   const b = await addNode(a);
@@ -180,7 +180,7 @@ it("without any administrator, an operator makes a new one, and approves it on e
     ({ recoveries }) => recoveries.includes(c.origin),
   );
   expect((await d.run("members")).stdout).toContain(`concordat members approve ${c.origin}`);
-  // Until then, the other nodes ignore its decisions.
+  // Until they approve it, the other nodes ignore the new administrator's decisions.
   await c.run("members", "remove", a.origin);
   expect((await members(d)).members).toHaveLength(4);
   expect(await d.run("members", "approve", c.origin)).toMatchObject({ exitCode: 0 });
@@ -190,7 +190,7 @@ it("without any administrator, an operator makes a new one, and approves it on e
   await haveEachOther([c, d]);
 });
 
-it("the copy of a machine says that it is one, and joins as it prints", async () => {
+it("a cloned machine reports that it is a copy, and can join with the command that it prints", async () => {
   const a = await createNode();
   await a.start();
   const b = await addNode(a);
@@ -221,8 +221,8 @@ it("the copy of a machine says that it is one, and joins as it prints", async ()
   expect(await a.has(ofCopy)).toBe(true);
 });
 
-describe("another name", () => {
-  it("is refused if it does not lead to the node, and changes nothing", async () => {
+describe("renaming a member", () => {
+  it("rejects a new origin that does not reach the node, and changes nothing", async () => {
     const a = await createNode();
     await a.start();
     const b = await addNode(a);
@@ -235,7 +235,7 @@ describe("another name", () => {
     await haveEachOther([a, b]);
   });
 
-  it("reaches all members after a reload of the node's file, or a rename of the stopped node", async () => {
+  it("propagates a new origin to all members after a reload, or after the stopped node is renamed", async () => {
     const a = await createNode();
     await a.start();
     const b = await addNode(a);
@@ -253,7 +253,7 @@ describe("another name", () => {
   });
 });
 
-it("invite refuses a validity and an origin that no token can have", async () => {
+it("invite rejects an invalid lifetime and an invalid origin", async () => {
   const a = await createNode();
   await a.start();
   const refusal = async (...options: string[]) => {
@@ -266,8 +266,8 @@ it("invite refuses a validity and an origin that no token can have", async () =>
   expect((await members(a)).members).toEqual([]);
 });
 
-// Only root can be somebody else.
-it.runIf(process.getuid?.() === 0)("a node joins whose user may not write server.toml", async () => {
+// Only root can run a process as another user.
+it.runIf(process.getuid?.() === 0)("a node can join even if its user cannot write to server.toml", async () => {
   const a = await createNode();
   await a.start();
   const b = await createNode();
@@ -286,14 +286,14 @@ it.runIf(process.getuid?.() === 0)("a node joins whose user may not write server
   expect(renaming.stderr).toContain("change the origin in [replication] by hand");
 });
 
-describe("a refused join", () => {
+describe("a rejected join", () => {
   const refused = async (node: TestNode, result: CommandResult, message: RegExp): Promise<void> => {
     expect(result.exitCode).not.toBe(0);
     expect(result.stderr).toMatch(message);
     expect(await readdir(node.directory)).toEqual([]);
   };
 
-  it("leaves no files, and names the remedy", async () => {
+  it("a rejected join leaves no files behind and explains what to do", async () => {
     const a = await createNode();
     await a.start();
     const node = await machine();
@@ -302,7 +302,7 @@ describe("a refused join", () => {
     await refused(node, await joinWith("hello"), /concordat invite/);
     await refused(node, await joinWith(token.slice(0, -2)), /copy the whole of it again/);
     await refused(node, await joinWith(token, a.origin), /names? .*--origin|listen/);
-    // Not even the folder that it was to be in.
+    // Not even the target directory is left behind.
     const elsewhere = await node.run("join", token, "--origin", "repl://name.invalid:1", "-c", "new/server.toml");
     await refused(node, elsewhere, /does not resolve/);
     const { id } = (await a.ask<{ invitations: { id: string }[] }>("GET", "/v1/admin/invitations")).invitations[0] ?? {
@@ -319,7 +319,7 @@ describe("a refused join", () => {
     await refused(node, await joinWith(late), new RegExp(`${a.port}`));
   });
 
-  it("requires [replication]", async () => {
+  it("the membership commands require a [replication] section", async () => {
     const a = await createNode();
     await a.editConfig((text) => text.slice(0, text.indexOf("[replication]")));
     for (const args of [["invite"], ["members"], ["join", "cj1_"]]) {
@@ -329,7 +329,7 @@ describe("a refused join", () => {
     }
   });
 
-  it("names the wrong clock", async () => {
+  it("join reports a wrong clock", async () => {
     const a = await createNode();
     await a.start();
     const token = await invite(a);
@@ -343,7 +343,7 @@ describe("a refused join", () => {
     }
   });
 
-  it("requires a decision about existing content", async () => {
+  it("join requires a decision about data that the node already has", async () => {
     const [a, b] = await createPair();
     for (const node of [a, b]) {
       await node.start();
@@ -361,7 +361,7 @@ describe("a refused join", () => {
   });
 });
 
-it("a node waits until an operator approves it", async () => {
+it("a joining node waits until an operator approves it", async () => {
   const a = await createNode();
   await a.start();
   const token = await invite(a, "--require-approval");
@@ -380,7 +380,7 @@ it("a node waits until an operator approves it", async () => {
   await haveEachOther([a, node]);
 });
 
-it("a read-only node refuses writes, because no partner would receive them", async () => {
+it("a read-only member rejects writes, because no partner would receive them", async () => {
   const a = await createNode();
   await a.start();
   const node = await machine();
@@ -399,7 +399,7 @@ it("a read-only node refuses writes, because no partner would receive them", asy
   await expectReplicating([a, node]);
 });
 
-it("partners in server.toml and members work side by side", async () => {
+it("partners from server.toml and members can be used together", async () => {
   const [a, byHand] = await createPair();
   await a.addPartner(byHand);
   await byHand.addPartner(a, { automaticRefresh: true });
@@ -416,14 +416,14 @@ it("partners in server.toml and members work side by side", async () => {
   expect(exported).toContain(await a.certificate());
   expect(await readFile(b.configFile, "utf8")).not.toContain(await a.certificate());
 
-  // A removal overrides the table in server.toml.
+  // Removing a member overrides its section in server.toml.
   await a.addPartner(b);
   await a.reload();
   await a.run("members", "remove", b.origin);
   expect((await a.status()).partners.map(({ origin }) => origin)).toEqual([byHand.origin]);
 });
 
-it("status names the new origin of a member whose table in server.toml has the old one", async () => {
+it("status shows the new origin of a member whose section in server.toml still has the old one", async () => {
   const a = await createNode();
   await a.start();
   const b = await addNode(a);
@@ -443,7 +443,7 @@ it("status names the new origin of a member whose table in server.toml has the o
   await moved.stop();
 });
 
-it("a renewed certificate leaves no earlier one in any file of the other members", async () => {
+it("after a certificate renewal, the other members keep no copy of the old certificate", async () => {
   const a = await createNode();
   await a.start();
   const b = await addNode(a);
@@ -459,7 +459,7 @@ it("a renewed certificate leaves no earlier one in any file of the other members
   await expectReplicating([a, b]);
 });
 
-/** Of other nodes, in whatever file the node keeps them. */
+/** Returns the other nodes' certificates that a node has stored, from all of its files. */
 const pinnedIn = async (node: TestNode): Promise<readonly string[]> => {
   const { members: known } = await members(node);
   const learned = await readFile(join(node.directory, "data/learned-partner-certificates.json"), "utf8").catch(

@@ -29,7 +29,7 @@ const numberOf = (metrics: Map<string, MetricFamily>, name: string, labels: obje
 };
 
 describe("GET /metrics", () => {
-  it("returns the status in Prometheus' format, and counts events", async () => {
+  it("returns the node's status and event counters in the Prometheus format", async () => {
     const [a, b] = await createSyncedPair();
     await a.put({ title: "one" });
     await a.put({ title: "two" });
@@ -37,7 +37,7 @@ describe("GET /metrics", () => {
     await fetchOnce({ socketPath: b.socketPath, path: "/v1/entries/11111111-1111-4111-8111-111111111111" });
     await fetchOnce({ socketPath: b.socketPath, path: "/v1/no/such/place" });
 
-    // Nothing happened between the two, so that both report the same.
+    // Nothing has happened in between, so the metrics and the status must agree.
     const { metrics, status } = await eventually(
       async () => ({ before: await b.status(), metrics: await metricsOf(b), status: await b.status() }),
       ({ before, status: { partners } }) =>
@@ -94,7 +94,8 @@ describe("GET /metrics", () => {
 });
 
 /**
- * https://prometheus.io/docs/practices/naming: prefix, base units, `_total` for counters only, help texts, few labels.
+ * Checks the naming conventions from https://prometheus.io/docs/practices/naming: a prefix, base units, `_total` only
+ * for counters, a help string and few labels.
  */
 const expectConventions = (metrics: Map<string, MetricFamily>): void => {
   for (const { name, type, help, samples } of metrics.values()) {

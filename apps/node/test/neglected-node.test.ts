@@ -7,14 +7,14 @@ import { CLI, cleanEnvironment } from "./testing/command.js";
 import { eventually } from "./testing/eventually.js";
 import { createNode } from "./testing/nodes.js";
 
-describe("a node whose output nobody reads starts, serves, and stops when it is told to", () => {
-  /** A pipe whose reader is gone, or a disk without room. */
+describe("a node that cannot write its output", () => {
+  /** A pipe without a reader, or a full disk. */
   type Output = "closed" | "full";
 
   it.each<[string, Output, Output]>([
-    ["whoever read stdout and the log is gone", "closed", "closed"],
-    ["their disk is full", "full", "full"],
-  ])("%s", async (_, stdout, stderr) => {
+    ["the readers of stdout and stderr have exited", "closed", "closed"],
+    ["stdout and stderr go to a full disk", "full", "full"],
+  ])("starts, serves and stops normally when %s", async (_, stdout, stderr) => {
     const node = await createNode();
     const full = openSync("/dev/full", "w");
     const stdio = [stdout, stderr].map((one) => (one === "full" ? full : "pipe"));
@@ -45,7 +45,7 @@ const READ_ONLY = [
 ];
 const canMount = spawnSync("unshare", [...READ_ONLY, "/mnt", "true"]).status === 0;
 
-it.runIf(canMount)("what a node had can be read from a read-only snapshot of its disk", async () => {
+it.runIf(canMount)("a node's data can be read from a read-only snapshot of its disk", async () => {
   const node = await createNode();
   await node.start();
   await node.put({ title: "worth saving" });

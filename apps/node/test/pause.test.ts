@@ -5,7 +5,7 @@ import { createPair } from "./testing/nodes.js";
 
 const readyz = ({ socketPath }: TestNode) => fetchOnce({ socketPath, path: "/readyz" });
 
-it("pauses replication with a partner, reports it everywhere, keeps it after a restart, and resumes", async () => {
+it("pauses replication with a partner, reports the pause everywhere, keeps it across a restart, and resumes", async () => {
   const [a, b] = await createPair();
   await a.addPartner(b);
   await b.addPartner(a, { automaticRefresh: true });
@@ -41,7 +41,7 @@ it("pauses replication with a partner, reports it everywhere, keeps it after a r
   await converge(a, b);
 });
 
-it("requires a configured partner", async () => {
+it("pause and resume require a configured partner", async () => {
   const [a, b] = await createPair();
   await a.start();
   expect(await a.run("pause")).toMatchObject({ exitCode: 2 });

@@ -55,7 +55,7 @@ describe.runIf(server !== undefined)("a node on PostgreSQL", () => {
     expect(await node.run("verify")).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^sound/) });
   });
 
-  it("refreshes from a node on LMDB, replicates both ways, and continues after a restart of the server", async () => {
+  it("refreshes from a node on LMDB, replicates both ways, and resumes after the PostgreSQL server restarts", async () => {
     const [left, right] = [await createNode(""), await createNode(onPostgres(running))] as const;
     await left.addPartner(right);
     await right.addPartner(left);
@@ -72,7 +72,7 @@ describe.runIf(server !== undefined)("a node on PostgreSQL", () => {
     expect((await right.run("entry", "list")).stdout).toContain("while the server was away");
   });
 
-  it.each(RELEASES)("opens data of version %s, also for SQL", async (release) => {
+  it.each(RELEASES)("opens PostgreSQL data from release %s, and exposes it to SQL", async (release) => {
     const schema = newSchema();
     const node = await createNode(`${onPostgres(running, schema)}sql_entries = true\n`);
     const program = await unpackProgram(release);
@@ -94,7 +94,7 @@ describe.runIf(server !== undefined)("a node on PostgreSQL", () => {
     await rm(program, { recursive: true });
   });
 
-  it("keeps a table of entries for SQL up to date, or removes it", async () => {
+  it("keeps the SQL table of entries up to date, and drops it when the option is turned off", async () => {
     const schema = newSchema();
     const node = await createNode(onPostgres(running, schema));
     const titles = async () =>
@@ -148,13 +148,13 @@ describe.runIf(server !== undefined)("a node on PostgreSQL", () => {
     await node.stop();
   });
 
-  it("exits if it cannot write any more, and continues after a restart", async () => {
+  it("exits if it can no longer write, and recovers after a restart", async () => {
     const schema = newSchema();
     const node = await createNode(onPostgres(running, schema));
     node.isProcess = true;
     await node.start();
     const kept = await node.put({ title: "acknowledged" });
-    // Simulate another node that opened the same place without the lock.
+    // Simulate another node that has opened the same schema without taking the lock.
     await running.query(`UPDATE ${schema}.place SET epoch = epoch + 1`);
     await expect(node.put({ title: "refused" })).rejects.toThrow("storage_failed");
     expect(await node.process.exited()).toBe(1);
@@ -168,7 +168,7 @@ describe.runIf(server !== undefined)("a node on PostgreSQL", () => {
     await node.put({ title: "goes on" });
   });
 
-  it("explains a failed connection without showing the password", async () => {
+  it("reports a failed connection without showing the password", async () => {
     const node = await createNode('[storage]\ntype = "postgres"\nurl = "postgres://me:hunter2@127.0.0.1:1/absent"\n');
     const { exitCode, stderr } = await node.run("server");
     expect(exitCode).toBe(1);
@@ -177,7 +177,7 @@ describe.runIf(server !== undefined)("a node on PostgreSQL", () => {
   });
 });
 
-/** Creates entries one after the other until the node ends, and records the acknowledged ones. */
+/** Creates entries sequentially until the node exits, and records the acknowledged ones. */
 const writeUntilKilled = async ({ socketPath }: TestNode, acknowledged: Set<string>): Promise<void> => {
   const headers = { "content-type": "application/json" };
   try {

@@ -11,7 +11,7 @@ import { fetchOnce, type HttpAnswer } from "./testing/http.js";
 import { installedProgram } from "./testing/installed-program.js";
 import { TestNode } from "./testing/node.js";
 
-/** As browsers and many libraries send it. */
+/** The header that browsers and many HTTP libraries send. */
 const COMPRESSED = { "accept-encoding": "gzip" };
 const PAGE = new URL("../../../docs/guides/deployment.md", import.meta.url);
 
@@ -19,13 +19,13 @@ interface Proxy {
   readonly name: string;
   readonly program: string | undefined;
   /**
-   * Writes the proxy's configuration, Debian's default with the lines of docs/guides/deployment.md, and with compression.
-   * Returns the arguments.
+   * Writes the proxy's configuration, which is Debian's default plus compression and the lines from the deployment
+   * guide. Returns the proxy's arguments.
    */
   readonly configure: (directory: string, port: number, nodePort: number) => Promise<readonly string[]>;
 }
 
-/** The block of the page with this beginning, for other ports. */
+/** Returns the code block of the guide that starts with `beginning`, with the node's port substituted. */
 const blockOf = async (beginning: string, nodePort: number): Promise<string> => {
   const page = await readFile(PAGE, "utf8");
   const at = page.indexOf(`\n${beginning}`);
@@ -120,14 +120,14 @@ for (const { name, program, configure } of [nginx, caddy])
       expect([gone.status, gone.headers["content-type"]]).toEqual([410, "application/problem+json"]);
     });
 
-    it("lets pages of its own host write, and no others", async () => {
+    it("allows writes from the proxy's own origin and rejects other origins", async () => {
       const write = (origin: string) => send("POST", "/v1/entries", { attributes: { title: "x" } }, { origin });
       expect((await write("https://api.example")).status).toBe(201);
       expect((await write("https://elsewhere.example")).status).toBe(403);
       expect((await write("null")).status).toBe(403);
     });
 
-    it("delivers changes immediately", async () => {
+    it("streams changes through the proxy without buffering", async () => {
       const asked = { port, host: "127.0.0.1", path: "/v1/changes", headers: { ...headers, ...COMPRESSED } };
       const feed = httpGet({ ...asked, agent: false });
       const [response] = (await once(feed, "response")) as [IncomingMessage];

@@ -9,7 +9,7 @@ import { eventually } from "./testing/eventually.js";
 import { converge, type TestNode } from "./testing/node.js";
 import { createNode, createPair } from "./testing/nodes.js";
 
-/** B pulls from A, and each has an entry of its own. */
+/** Starts two partners in different domains, each with one entry. */
 const startedApart = async (): Promise<{ a: TestNode; b: TestNode; onlyOnB: string }> => {
   const [a, b] = await createPair();
   await a.addPartner(b);
@@ -22,7 +22,7 @@ const startedApart = async (): Promise<{ a: TestNode; b: TestNode; onlyOnB: stri
 };
 
 describe("concordat refresh-replication-consumer", () => {
-  it("exits 5 without a terminal if entries would be lost, changes nothing, and says the same as JSON", async () => {
+  it("exits with 5 and changes nothing if entries would be lost and there is no terminal, also with --json", async () => {
     const { a, b, onlyOnB } = await startedApart();
     const before = await b.digest();
     const { exitCode, stdout, stderr } = await b.run("refresh-replication-consumer");
@@ -37,7 +37,7 @@ describe("concordat refresh-replication-consumer", () => {
     expect(JSON.parse(done.stdout)).toMatchObject({ kind: "refreshed", origin: a.origin, entries: 1, discarded: 1 });
   });
 
-  it("refreshes with the flag of Kanidm", async () => {
+  it("accepts Kanidm's confirmation flag for a refresh", async () => {
     const { a, b, onlyOnB } = await startedApart();
     const { exitCode, stderr } = await b.run(
       "refresh-replication-consumer",
@@ -49,7 +49,7 @@ describe("concordat refresh-replication-consumer", () => {
     expect((await b.run("entry", "get", onlyOnB)).exitCode).toBe(1);
   });
 
-  it("exits 7 for an unreachable partner", async () => {
+  it("exits with 7 if the partner is unreachable", async () => {
     const [a, b] = await createPair();
     await b.addPartner(a);
     await b.start();
@@ -58,7 +58,7 @@ describe("concordat refresh-replication-consumer", () => {
     expect(stderr).toContain(`${a.port}`);
   });
 
-  it("exits 2 for an unknown partner, or if it needs --from", async () => {
+  it("exits with 2 if the partner is unknown or --from is missing", async () => {
     const node = await createNode();
     await node.start();
     for (const args of [[], ["--from", "repl://nowhere:1"]]) {

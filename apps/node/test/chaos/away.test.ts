@@ -12,7 +12,7 @@ useProcesses();
 
 const seed = Number(process.env.CONCORDAT_CHAOS_SEED ?? 2);
 const cycles = Number(process.env.CONCORDAT_CHAOS_CYCLES ?? 3);
-/** How long deletions are kept. */
+/** How long tombstones are kept. */
 const WINDOW_MS = 1_000;
 
 const loads: WriteLoad[] = [];
@@ -22,7 +22,7 @@ afterEach(async () => {
   for (const proxy of proxies.splice(0)) await proxy.close();
 });
 
-/** Entries that all nodes have. Each meets something else while C is away. */
+/** Entries that exist on all nodes. Each is changed in a different way while node C is offline. */
 interface Subjects {
   readonly deleted: string;
   readonly changedThere: string;
@@ -30,7 +30,7 @@ interface Subjects {
   readonly late: string;
 }
 
-it("a node that was away for three times as long as deletions are kept pulls at a random moment, a third of them killed on the way: all are equal without a command", {
+it("a node that was offline for longer than the tombstone retention rejoins automatically, even if it is killed while rejoining", {
   timeout: 8 * 3_600_000,
 }, async () => {
   const random = new Random(seed);
@@ -59,7 +59,7 @@ it("a node that was away for three times as long as deletions are kept pulls at 
     for (const load of loads) load.start();
     await changeApart(subjects, a, c);
     await sleep(3 * WINDOW_MS + random.below(WINDOW_MS));
-    for (const proxy of proxies) proxy.change({ kind: "fair" });
+    for (const proxy of proxies) proxy.change({ kind: "none" });
     if (random.oneIn(3)) {
       await sleep(random.below(1_500));
       await c.stop("SIGKILL");
@@ -108,7 +108,7 @@ const expectSubjects = async (
   for (const uuid of [deleted, deletedThere, late])
     expect(await node.has(uuid), `${again}, ${node.origin}`).toBe(false);
   expect((await node.entry(changedThere)).attributes, again).toMatchObject({ title: "written while away" });
-  // What was written to the deleted entry is listed, and can be restored.
+  // The write to the deleted entry is listed as a conflict, so it can be restored.
   const { conflicts } = await node.ask<ConflictPageJson>("GET", "/v1/conflicts?limit=1000");
   expect(JSON.stringify(conflicts), again).toContain(late);
 };

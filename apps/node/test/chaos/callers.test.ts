@@ -12,9 +12,9 @@ import { WriteLoad } from "./write-load.js";
 useProcesses();
 
 const seed = Number(process.env.CONCORDAT_CHAOS_SEED ?? 3);
-/** Each takes some ten seconds. */
+/** The number of cycles. Each takes about ten seconds. */
 const cycles = Math.min(100, Number(process.env.CONCORDAT_CHAOS_CYCLES ?? 3));
-/** A long run may share its machine with other work, for which the nodes then wait. */
+/** The timeout is longer for long runs, because they may share the machine with other work. */
 const ARRIVED_WITHIN_MS = cycles > 10 ? 900_000 : 60_000;
 const NAMES = ["anna-laptop", "till-3", "clinic"];
 
@@ -30,7 +30,7 @@ const say = (line: string): void => void process.stdout.write(`${line}\n`);
 const tokenOf = async (node: TestNode, ...options: string[]): Promise<string> =>
   (await node.json<{ token: string }>("invite", ...options)).token;
 
-it("three nodes that nobody can connect to join by two commands, and replicate through reboots, cuts and a dead node", {
+it("three nodes behind NAT join and keep replicating through reboots, dropped connections and a dead partner", {
   timeout: 8 * 3_600_000,
 }, async ({ skip }) => {
   const random = new Random(seed);
@@ -73,7 +73,7 @@ it("three nodes that nobody can connect to join by two commands, and replicate t
     await sleep(random.below(300));
     for (const load of loads) await load.stop();
     const left = end ? all.filter((node) => node !== hub) : all;
-    // What a dead node has acknowledged, and nobody has fetched, is there when it is back.
+    // Writes that only the dead node had acknowledged must still exist when it restarts.
     if (!end) await everythingIsOn(left).catch((error) => expect.unreachable(`${again}: ${error}`));
     for (const from of left) {
       const uuid = await from.put({ title: again });

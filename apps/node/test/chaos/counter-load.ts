@@ -2,10 +2,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fetchOnce } from "../testing/http.js";
 import type { TestNode } from "../testing/node.js";
 
-/** A client that increments a counter at one node and knows the least value that it must have. */
+/** A client that increments a counter on one node, and tracks the minimum value that the counter must have. */
 export class CounterLoad {
   acknowledged = 0;
-  /** Increments without an answer, which the node may have made before it stopped. */
+  /** The number of increments that got no response. The node may have applied them before it stopped. */
   unanswered = 0;
   #stopped = false;
   #running: Promise<void> = Promise.resolve();

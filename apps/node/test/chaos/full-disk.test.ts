@@ -12,7 +12,7 @@ useProcesses();
 const DISK_MEBIBYTES = 6;
 
 const disks: SmallDisk[] = [];
-// Registered here, so that it runs before the nodes' directories are removed.
+// This hook is registered here so that it runs before the nodes' directories are removed.
 afterEach(async () => {
   for (const disk of disks.splice(0)) await disk.remove();
 });
@@ -48,7 +48,7 @@ const fill = async (node: TestNode) => {
 };
 
 describe("a node whose disk is full", () => {
-  it("reports it to writers, serves reads, and accepts writes again when there is space", async () => {
+  it("reports a full disk to writers, keeps serving reads, and accepts writes again once space is freed", async () => {
     const node = await createNode();
     const disk = await onSmallDisk(node);
     await node.start();
@@ -65,10 +65,10 @@ describe("a node whose disk is full", () => {
     expect(imported.exitCode).not.toBe(0);
     expect(imported.stderr).toContain("space");
     expect(await node.daemon.logged("http_request_failed")).toMatchObject({ level: "error" });
-    // A file size limit shows only when LMDB reaches it, with a message of its own.
+    // A file size limit is only detected when LMDB reaches it, and produces a different message.
     if (node.launcher.length === 0) expect(node.daemon.otherLines()).toEqual([]);
 
-    await disk.makeRoom(node.process.pid ?? 0);
+    await disk.freeSpace(node.process.pid ?? 0);
     const uuid = randomUUID();
     expect((await put(node, uuid)).status).toBe(201);
     await node.restart();
@@ -76,10 +76,10 @@ describe("a node whose disk is full", () => {
     expect((await node.run("verify")).exitCode).toBe(0);
   });
 
-  it("opens, serves, exports and backs up with not a byte free", async ({ skip }) => {
+  it("starts, serves reads, exports and backs up with no free disk space", async ({ skip }) => {
     const node = await createNode();
     const disk = await onSmallDisk(node);
-    if (disk.launcher.length > 0) return skip("this user may not mount a disk");
+    if (disk.launcher.length > 0) return skip("This user is not allowed to mount a file system.");
     await node.start();
     const { stored } = await fill(node);
     await node.stop();

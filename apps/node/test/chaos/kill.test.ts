@@ -9,11 +9,11 @@ import { WriteLoad } from "./write-load.js";
 
 useProcesses();
 
-/** The first three cycles of seed 6 kill one node, both, and both once more while they start. */
+/** With seed 6, the first three cycles kill one node, then both nodes, and then both again during startup. */
 const seed = Number(process.env.CONCORDAT_CHAOS_SEED ?? 6);
 const cycles = Number(process.env.CONCORDAT_CHAOS_CYCLES ?? 3);
 const CLIENTS = 4;
-/** Every few cycles, the load pauses and the nodes are compared and verified. */
+/** After this many cycles, the load pauses and the nodes are compared and verified. */
 const CYCLES_BETWEEN_CALMS = 6;
 
 const loads: WriteLoad[] = [];
@@ -23,7 +23,7 @@ afterEach(async () => {
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
-it("kill -9 at random moments under load loses no acknowledged write, damages no store, and lets the nodes converge", {
+it("kill -9 at random moments under load loses no acknowledged write, corrupts no database, and does not prevent convergence", {
   timeout: 8 * 3_600_000,
 }, async () => {
   const random = new Random(seed);
@@ -42,7 +42,7 @@ it("kill -9 at random moments under load loses no acknowledged write, damages no
     const again = `cycle ${cycle} of CONCORDAT_CHAOS_SEED=${seed}`;
     for (const load of loads) load.start();
     const victims = random.oneIn(6) ? pair : [random.pick(pair)];
-    // Mostly during writes, sometimes before the nodes have started again.
+    // Most kills happen during writes, but some happen before the nodes have finished restarting.
     const moments = random.oneIn(5) ? [random.below(400), random.below(900)] : [random.below(400)];
     for (const [index, afterMs] of moments.entries()) {
       await sleep(afterMs);
@@ -71,7 +71,7 @@ it("kill -9 at random moments under load loses no acknowledged write, damages no
     for (const load of loads) expect(await load.missingOn(node, "all"), `at the end, seed ${seed}`).toEqual([]);
 });
 
-/** Checks that both nodes have the same content with every acknowledged write, and verifies them. */
+/** Checks that both nodes have the same data, including every acknowledged write, and verifies their databases. */
 const calm = async (pair: readonly [TestNode, TestNode], again: string): Promise<void> => {
   await eventually(
     async () => {

@@ -6,26 +6,26 @@ import { shortDeadlines } from "../testing/clock-shift.js";
 import { eventually } from "../testing/eventually.js";
 import { converge, type TestNode, useProcesses } from "../testing/node.js";
 import { createPair } from "../testing/nodes.js";
-import { TcpProxy, type Weather } from "./tcp-proxy.js";
+import { TcpProxy, type NetworkFault } from "./tcp-proxy.js";
 import { WriteLoad } from "./write-load.js";
 
 useProcesses();
 
 const seed = Number(process.env.CONCORDAT_CHAOS_SEED ?? 1);
 const cuts = Number(process.env.CONCORDAT_CHAOS_CUTS ?? 6);
-/** On a busy machine. Most take a second. */
+/** The time allowed for each dropped connection on a busy machine. Most take about a second. */
 const CUT_WITHIN_MS = 20_000;
 
-/** An idle connection may be silent for 90 seconds, one that owes an answer for 30. */
+/** Matches the timeout errors: 90 seconds for an idle connection, and 30 seconds for a pending response. */
 const DEADLINE_PASSED = /sent nothing for 90000 ms|did not send a complete frame within 30000 ms/;
 
-/** Two nodes, which reach each other through proxies that a test controls. */
+/** Two nodes that connect to each other through proxies that the test controls. */
 interface ProxiedPair {
   readonly pair: readonly [TestNode, TestNode];
   readonly proxies: readonly [TcpProxy, TcpProxy];
 }
 
-/** So that the test waits 6 seconds for the silence instead of 90. */
+/** The factor by which timeouts are shortened, so that the test waits 6 seconds instead of 90. */
 const DEADLINES_FASTER = 15;
 
 const loads: WriteLoad[] = [];
@@ -47,16 +47,16 @@ afterAll(async () => {
   for (const proxy of setting.proxies) await proxy.close();
 });
 
-/** All tests use the same nodes, so each begins when they are in sync. */
+/** All tests share the same nodes, so each test waits until they are in sync. */
 beforeEach(async () => {
-  change({ kind: "fair" });
+  change({ kind: "none" });
   await inSync();
 });
 
-it("a node that slept begins its links anew", async () => {
+it("a node reconnects its links after the machine has been asleep", async () => {
   const [a, b] = setting.pair;
   b.process.signal("SIGSTOP");
-  // Longer than any pause of a node that is awake.
+  // Stay suspended for longer than any pause that a running node would have.
   await sleep(3_000);
   b.process.signal("SIGCONT");
   await b.daemon.logged("woken_up");
@@ -90,8 +90,8 @@ const expectEverythingOnBoth = async (): Promise<void> => {
   expect(loads.reduce((sum, load) => sum + load.acknowledged, 0)).toBeGreaterThan(0);
 };
 
-const change = (weather: Weather): void => {
-  for (const proxy of setting.proxies) proxy.change(weather);
+const change = (fault: NetworkFault): void => {
+  for (const proxy of setting.proxies) proxy.change(fault);
 };
 
 const cut = (): void => {
@@ -100,9 +100,9 @@ const cut = (): void => {
 
 const connections = (): number[] => setting.proxies.map((proxy) => proxy.connections);
 
-describe("a network between two nodes that", () => {
+describe("replication over a faulty network", () => {
   const timeout = 2 * cuts * CUT_WITHIN_MS;
-  it("loses nothing when connections break at random bytes, and reconnects once or twice for each", {
+  it("loses nothing when connections break at random byte offsets, and reconnects at most twice per break", {
     timeout,
   }, async () => {
     const random = new Random(seed);
@@ -115,7 +115,7 @@ describe("a network between two nodes that", () => {
     const before = total();
     await eventually(total, (count) => count - before >= cuts, cuts * CUT_WITHIN_MS);
     for (const load of loads) await load.stop();
-    change({ kind: "fair" });
+    change({ kind: "none" });
     cut();
     await expectEverythingOnBoth();
   });
@@ -126,16 +126,16 @@ describe("a network between two nodes that", () => {
     const before = connections();
     await write(500);
     await sleep(2_500);
-    // After 0, 250, 500 and 1,000 ms, then every second, each shortened by half at most.
+    // The node retries after 0, 250, 500 and 1,000 ms, and then every second. Jitter shortens each delay by up to half.
     connections().forEach((count, index) => {
       expect(count - (before[index] ?? 0)).toBeLessThanOrEqual(10);
     });
-    change({ kind: "fair" });
+    change({ kind: "none" });
     await expectEverythingOnBoth();
   });
 
   it.each(["black-hole", "half-open"] as const)(
-    "keeps connections open during a %s, with limited memory, and continues when the network recovers",
+    "keeps connections open with bounded memory during a %s fault, and resumes when the network recovers",
     async (kind) => {
       const resident = setting.pair.map(residentMiB);
       change({ kind });
@@ -144,16 +144,16 @@ describe("a network between two nodes that", () => {
       connections().forEach((count, index) => {
         expect(count - (before[index] ?? 0)).toBeLessThanOrEqual(1);
       });
-      // Changes wait on the disk, not in memory.
+      // Unsent changes wait on disk, not in memory.
       setting.pair.forEach((node, index) => {
         expect(residentMiB(node) - (resident[index] ?? 0)).toBeLessThan(120);
       });
-      change({ kind: "fair" });
+      change({ kind: "none" });
       await expectEverythingOnBoth();
     },
   );
 
-  it("keeps its connections on a slow network", async () => {
+  it("keeps its connections open on a slow network", async () => {
     change({ kind: "slow", delayMs: 40, bytesPerSecond: 64 * 1024 });
     const before = connections();
     await write(300);
@@ -161,7 +161,7 @@ describe("a network between two nodes that", () => {
     expect(connections()).toEqual(before);
   });
 
-  it("reports a silent partner after its deadline, retries, and continues when the network recovers", async () => {
+  it("reports a silent partner after the timeout, retries, and resumes when the network recovers", async () => {
     const [a, b] = setting.pair;
     const [toA, toB] = setting.proxies;
     for (const node of setting.pair) {
@@ -172,7 +172,7 @@ describe("a network between two nodes that", () => {
     toA.change({ kind: "black-hole" });
     toB.change({ kind: "half-open" });
     await write(300);
-    // The log reports a problem only once, and its text may change. The status has the current one.
+    // Check the status instead of the log, because a problem is logged only once and its message may change.
     const lostTo = async (node: TestNode, { port }: TcpProxy): Promise<void> => {
       const link = async () =>
         (await node.status()).partners.find(({ origin }) => origin === `repl://localhost:${port}`);
@@ -180,7 +180,7 @@ describe("a network between two nodes that", () => {
       expect(lost).toMatchObject({ state: "unreachable" });
     };
     await Promise.all([lostTo(a, toB), lostTo(b, toA)]);
-    change({ kind: "fair" });
+    change({ kind: "none" });
     await expectEverythingOnBoth();
   });
 });

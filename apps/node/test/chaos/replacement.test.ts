@@ -11,11 +11,11 @@ import { WriteLoad } from "./write-load.js";
 
 useProcesses();
 
-/** The first three cycles of seed 5 kill the node during a restore, and while it refreshes itself. */
+/** With seed 5, the first three cycles kill the node during a restore and during an automatic refresh. */
 const seed = Number(process.env.CONCORDAT_CHAOS_SEED ?? 5);
 const cycles = Number(process.env.CONCORDAT_CHAOS_CYCLES ?? 3);
 
-/** What an operator does to a node under load, or what happens to its disk, in turn. */
+/** The operator actions and disk failures that the test cycles through while the node is under load. */
 const ACTS = ["refresh", "restore", "lose-disk"] as const;
 type Act = (typeof ACTS)[number];
 
@@ -31,7 +31,7 @@ afterEach(async () => {
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
-it("refreshes, restores and lost disks at random moments under load, a third of them killed: nothing is lost, nothing counted twice", {
+it("refreshes, restores and disk losses under load lose no write and count no increment twice, even if the node is killed", {
   timeout: 8 * 3_600_000,
 }, async () => {
   const random = new Random(seed);
@@ -70,7 +70,7 @@ it("refreshes, restores and lost disks at random moments under load, a third of 
     for (const load of running) await load.stop();
     // An automatic refresh may still be running, and write discarded entries later.
     await b.linkIs(a, "in-sync");
-    await takeBack(b, again);
+    await reimportDiscarded(b, again);
     await expectAll([a, b], writes, counts, counter, again);
   }
   for (const node of [a, b])
@@ -82,7 +82,7 @@ it("refreshes, restores and lost disks at random moments under load, a third of 
 const perform = async (act: Act, node: TestNode, backup: string): Promise<number | null> => {
   if (act === "refresh") return (await node.run("refresh-replication-consumer")).exitCode;
   if (act === "restore") return (await node.run("restore", backup, "--discard-local-changes")).exitCode;
-  // The node refreshes itself from its partner, even under load.
+  // The node refreshes automatically from its partner, even under load.
   await node.start();
   return 0;
 };
@@ -92,7 +92,7 @@ const loseDisk = async (node: TestNode): Promise<void> => {
   await node.loseDatabase();
 };
 
-const takeBack = async (node: TestNode, again: string): Promise<void> => {
+const reimportDiscarded = async (node: TestNode, again: string): Promise<void> => {
   const directory = join(node.directory, "data");
   for (const name of await readdir(directory)) {
     if (!/^discarded-.*\.ndjson$/.test(name)) continue;

@@ -5,7 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TcpProxy } from "./tcp-proxy.js";
 
-/** Runs on the machine: connects what asks for a port there with the router's socket for that port. */
+/**
+ * A script that runs inside the network namespace and forwards each local port to the router's Unix socket for that
+ * port.
+ */
 const ROUTES = `
 const { connect, createServer } = require("node:net");
 const serving = process.argv.slice(1).map((route) => {
@@ -22,24 +25,30 @@ const serving = process.argv.slice(1).map((route) => {
 Promise.all(serving).then(() => console.log("ready"));
 `;
 
-/** The options with which this user may make a network namespace; `undefined` if it may not. */
+/**
+ * Returns the `unshare` options that let this user create a network namespace, or `undefined` if the user is not
+ * allowed to.
+ */
 const spaceOptions = (): readonly string[] | undefined =>
   [["--net"], ["--user", "--map-root-user", "--net"]].find(
     (options) => spawnSync("unshare", [...options, "ip", "link", "set", "lo", "up"]).status === 0,
   );
 
-/** A machine whose router lets it connect to some ports outside. There is no way to it from anywhere. */
+/** Simulates a machine behind NAT. It can connect to selected outside ports, but accepts no inbound connections. */
 export class RoutedMachine {
   private constructor(
-    /** A command that runs others there. */
+    /** The command prefix that runs a program on the machine. */
     readonly launcher: readonly string[],
-    /** One for each port. */
+    /** One proxy for each reachable port. */
     readonly routers: readonly TcpProxy[],
     private readonly routes: ChildProcess,
     private readonly directory: string,
   ) {}
 
-  /** `undefined` if this user may not make network namespaces. */
+  /**
+   * Creates a machine that can reach the given ports. Returns `undefined` if this user cannot create network
+   * namespaces.
+   */
   static async reaching(ports: readonly number[]): Promise<RoutedMachine | undefined> {
     const options = spaceOptions();
     if (options === undefined) return undefined;

@@ -3,7 +3,7 @@ import { shortDeadlines } from "../testing/clock-shift.js";
 import type { TestNode } from "../testing/node.js";
 import type { RoutedMachine } from "./routed-machine.js";
 
-/** A test waits 6 seconds for a silent partner instead of 90. */
+/** Shortened timeouts, so that a test waits 6 seconds for a silent partner instead of 90. */
 export const QUICK = shortDeadlines(15);
 
 export interface Caller {
@@ -11,7 +11,10 @@ export interface Caller {
   readonly machine: RoutedMachine;
 }
 
-/** What happens to a node behind a router, or to one of the two that it calls. Returns what ends it. */
+/**
+ * The faults that can hit a node behind NAT or one of its two partners. A lasting fault returns a function that ends
+ * it.
+ */
 export const EVENTS = {
   "a node is dead": async (_: Caller, node: TestNode) => {
     await node.stop("SIGKILL");
@@ -33,7 +36,7 @@ export const EVENTS = {
       router.cut();
     }
     await sleep(1_500);
-    for (const router of machine.routers) router.change({ kind: "fair" });
+    for (const router of machine.routers) router.change({ kind: "none" });
   },
   sleep: async ({ node }: Caller) => {
     node.process.signal("SIGSTOP");

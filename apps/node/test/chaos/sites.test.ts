@@ -15,7 +15,7 @@ useProcesses();
 
 const seed = Number(process.env.CONCORDAT_CHAOS_SEED ?? 3);
 const cycles = Math.min(100, Number(process.env.CONCORDAT_CHAOS_CYCLES ?? 3));
-/** A long run may share its machine with other work, for which the nodes then wait. */
+/** The timeout is longer for long runs, because they may share the machine with other work. */
 const WITHIN_MS = cycles > 10 ? 900_000 : 90_000;
 
 const machines: RoutedMachine[] = [];
@@ -27,7 +27,7 @@ afterEach(async () => {
 
 const arrives = (uuid: string, at: TestNode): Promise<unknown> => eventually(() => at.has(uuid), Boolean, WITHIN_MS);
 
-it("three sites behind routers hold their parts and lose no write, through reboots, cuts and a dead whole node", {
+it("three sites behind NAT keep their own data and lose no write through reboots, dropped connections and a dead full node", {
   timeout: 8 * 3_600_000,
 }, async ({ skip }) => {
   const random = new Random(seed);
@@ -53,7 +53,7 @@ it("three sites behind routers hold their parts and lose no write, through reboo
     new WriteLoad(a, 1, { area: "all" }),
     new WriteLoad(b, 1, { area: "shop-1" }),
   ];
-  // Each shop counts on it while it has it, and it moves on meanwhile.
+  // Each shop increments the entry's counter while it holds the entry, and the entry keeps moving between areas.
   const parcel = await a.put({ area: "shop-1" });
   const counters = shops.map((shop) => new CounterLoad(shop, parcel));
   running.push(...loads, ...counters);
@@ -86,7 +86,7 @@ it("three sites behind routers hold their parts and lose no write, through reboo
       for (const load of running) load.start();
       await other.put({ title: "for whole nodes alone" });
       await sleep(random.below(300));
-      // A move that only a dead node knows of would hold a site back until that one returns.
+      // If only a dead node knew about a move, a site would be blocked until that node returned.
       await other.patch(parcel, { area: random.pick(shops).origin });
       await sleep(random.below(300));
       const end = await happen(site, own);

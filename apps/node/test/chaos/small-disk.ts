@@ -5,16 +5,16 @@ import { promisify } from "node:util";
 const run = promisify(execFile);
 
 export interface SmallDisk {
-  /** The command that starts the daemon with the limit. */
+  /** The command prefix that starts the daemon with the size limit. */
   readonly launcher: readonly string[];
-  /** @param pid the daemon's process id */
-  makeRoom(pid: number): Promise<void>;
+  /** Lifts the size limit. `pid` is the daemon's process ID. */
+  freeSpace(pid: number): Promise<void>;
   remove(): Promise<void>;
 }
 
 /**
- * Moves `directory` to a small file system of its own if this user may mount one. Otherwise limits the size of the
- * daemon's files.
+ * Moves `directory` to a small file system if this user can mount one. Otherwise, limits the size of the daemon's
+ * files.
  */
 export const smallDisk = async (directory: string, mebibytes: number): Promise<SmallDisk> => {
   const before = `${directory}.before`;
@@ -25,7 +25,7 @@ export const smallDisk = async (directory: string, mebibytes: number): Promise<S
   if (!mounted) return limitedFiles(mebibytes);
   return {
     launcher: [],
-    makeRoom: async () => void (await run("mount", ["-o", "remount,size=256m", directory])),
+    freeSpace: async () => void (await run("mount", ["-o", "remount,size=256m", directory])),
     remove: async () => void (await run("umount", ["--lazy", directory])),
   };
 };
@@ -38,6 +38,6 @@ const mount = (directory: string, mebibytes: number): Promise<boolean> =>
 
 const limitedFiles = (mebibytes: number): SmallDisk => ({
   launcher: ["prlimit", `--fsize=${mebibytes * 2 ** 20}:unlimited`],
-  makeRoom: async (pid) => void (await run("prlimit", ["--pid", String(pid), "--fsize=unlimited"])),
+  freeSpace: async (pid) => void (await run("prlimit", ["--pid", String(pid), "--fsize=unlimited"])),
   remove: async () => undefined,
 });

@@ -1,22 +1,22 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** What the proxy does to open and new connections. */
-export type Weather =
-  | { readonly kind: "fair" }
+/** The network fault that the proxy applies to existing and new connections. */
+export type NetworkFault =
+  | { readonly kind: "none" }
   /** Resets each new connection immediately. */
   | { readonly kind: "refusing" }
-  /** Resets each connection after this many bytes in both directions together. */
+  /** Resets each connection after this many bytes, counting both directions. */
   | { readonly kind: "cutting"; readonly afterBytes: () => number }
   /** Keeps connections open, but forwards nothing. */
   | { readonly kind: "black-hole" }
-  /** Forwards only what clients send. */
+  /** Forwards data only from the client to the server. */
   | { readonly kind: "half-open" }
   | { readonly kind: "slow"; readonly delayMs: number; readonly bytesPerSecond: number };
 
-/** A proxy between a client and a server on this machine that simulates a faulty network. */
+/** A local TCP proxy that simulates a faulty network. */
 export class TcpProxy {
-  weather: Weather = { kind: "fair" };
+  fault: NetworkFault = { kind: "none" };
   connections = 0;
   bytes = 0;
   readonly #server: Server;
@@ -28,7 +28,10 @@ export class TcpProxy {
     this.#server = createServer({ pauseOnConnect: true }, (client) => this.#accept(client));
   }
 
-  /** @param path where to listen, in place of a port: a socket that other network namespaces reach, too */
+  /**
+   * Starts a proxy to `targetPort`. If `path` is given, the proxy listens on that Unix socket, which other network
+   * namespaces can reach.
+   */
   static async to(targetPort: number, path?: string): Promise<TcpProxy> {
     const proxy = new TcpProxy(targetPort);
     const place = path === undefined ? { port: 0, host: "127.0.0.1" } : { path };
@@ -40,9 +43,9 @@ export class TcpProxy {
     return (this.#server.address() as { readonly port: number }).port;
   }
 
-  /** Also forwards data that a black hole held back. */
-  change(weather: Weather): void {
-    this.weather = weather;
+  /** Changes the simulated fault, and releases any data that the previous fault was holding back. */
+  change(fault: NetworkFault): void {
+    this.fault = fault;
     for (const wake of this.#wakers) wake();
     this.#wakers.clear();
   }
@@ -51,27 +54,30 @@ export class TcpProxy {
     for (const socket of this.#open) reset(socket);
   }
 
-  /** Open connections carry nothing any more, and nobody is told; new ones work. */
+  /**
+   * Silently stops forwarding on all open connections, like a NAT router that has lost its state. New connections still
+   * work.
+   */
   forget(): void {
     for (const socket of this.#open) this.#forgotten.add(socket);
   }
 
   async close(): Promise<void> {
-    this.change({ kind: "fair" });
+    this.change({ kind: "none" });
     this.cut();
     await new Promise((resolve) => this.#server.close(resolve));
   }
 
   #accept(client: Socket): void {
     this.connections += 1;
-    const isRefused = this.weather.kind === "refusing";
+    const isRefused = this.fault.kind === "refusing";
     this.#own(client);
     if (isRefused) {
       reset(client);
       return;
     }
     const server = this.#own(connect({ host: "127.0.0.1", port: this.targetPort }));
-    const budget = { left: this.weather.kind === "cutting" ? this.weather.afterBytes() : Number.POSITIVE_INFINITY };
+    const budget = { left: this.fault.kind === "cutting" ? this.fault.afterBytes() : Number.POSITIVE_INFINITY };
     const end = (): void => {
       reset(client);
       reset(server);
@@ -101,24 +107,24 @@ export class TcpProxy {
     }
   }
 
-  /** Waits until the behaviour lets data pass. */
+  /** Waits until the current fault lets data through. */
   async #pass(side: "client" | "server", from: Socket): Promise<void> {
     const isHeld = (): boolean =>
       this.#forgotten.has(from) ||
-      this.weather.kind === "black-hole" ||
-      (this.weather.kind === "half-open" && side === "server");
+      this.fault.kind === "black-hole" ||
+      (this.fault.kind === "half-open" && side === "server");
     while (isHeld()) await new Promise<void>((resolve) => this.#wakers.add(resolve));
   }
 
   async #write(to: Socket, bytes: Buffer): Promise<void> {
-    const { weather } = this;
-    const step = weather.kind === "slow" ? Math.max(1, Math.round(weather.bytesPerSecond / 20)) : bytes.length;
-    if (weather.kind === "slow") await sleep(weather.delayMs);
+    const { fault } = this;
+    const step = fault.kind === "slow" ? Math.max(1, Math.round(fault.bytesPerSecond / 20)) : bytes.length;
+    if (fault.kind === "slow") await sleep(fault.delayMs);
     for (let at = 0; at < bytes.length; at += step) {
       const part = bytes.subarray(at, at + step);
       this.bytes += part.length;
       if (!to.write(part)) await new Promise((resolve) => to.once("drain", resolve).once("close", resolve));
-      if (weather.kind === "slow") await sleep(50);
+      if (fault.kind === "slow") await sleep(50);
     }
   }
 
@@ -130,7 +136,7 @@ export class TcpProxy {
   }
 }
 
-/** Only TCP has a reset. */
+/** Resets a TCP socket. A Unix socket has no reset, so it is destroyed instead. */
 const reset = (socket: Socket): void => {
   if (socket.remoteAddress === undefined) socket.destroy();
   else socket.resetAndDestroy();

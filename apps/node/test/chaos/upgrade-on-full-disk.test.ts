@@ -11,7 +11,7 @@ import { type SmallDisk, smallDisk } from "./small-disk.js";
 useProcesses();
 
 const disks: SmallDisk[] = [];
-// Registered here, so that it runs before the nodes' directories are removed.
+// This hook is registered here so that it runs before the nodes' directories are removed.
 afterEach(async () => {
   for (const disk of disks.splice(0)) await disk.remove();
 });
@@ -26,7 +26,7 @@ const rows = Array.from({ length: ENTRIES }, (_, index) =>
   }),
 ).join("\n");
 
-/** A node of the first release, on a disk of 40 MiB of which `freeMib` are free once it has stopped. */
+/** Creates a stopped node of the first release on a 40 MiB disk that has `freeMib` MiB free. */
 const releasedNode = async (freeMib: number): Promise<TestNode | undefined> => {
   const node = await createNode();
   const data = join(node.directory, "data");
@@ -51,10 +51,10 @@ const withIndexes = (text: string): string =>
   `${text}\n${NAMES.map((name) => `[attributes.${name}]\nindex = true\nordered = true\n`).join("")}`;
 
 it.for([8, 2])(
-  "an upgrade from 0.1.0 serves everything with %s of 40 MiB free, and says what is missing",
+  "after an upgrade from 0.1.0 with %s of 40 MiB free, the node serves all entries and reports what it lacks space for",
   async (free, { skip }) => {
     const node = await releasedNode(free);
-    if (node === undefined) return skip("this user may not mount a disk");
+    if (node === undefined) return skip("This user is not allowed to mount a file system.");
     const [former, before] = [node.program, await node.config()];
     node.program = CLI;
     await node.editConfig(withIndexes);

@@ -3,13 +3,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fetchOnce } from "../testing/http.js";
 import type { TestNode } from "../testing/node.js";
 
-/** Every sixth write creates an entry that is never written again. */
+/** Every sixth write creates a new entry that is never modified. */
 const CREATE_EVERY = 6;
 
-/** A client of one node. It expects each acknowledged write to be stored forever. */
+/** A client that writes to one node and expects every acknowledged write to be durable. */
 class Writer {
   readonly uuid = randomUUID();
-  /** The newest acknowledged number. The stored one may be newer, but never older. */
+  /** The latest acknowledged number. The stored number may be higher, but never lower. */
   acknowledged = 0;
   readonly created: string[] = [];
   #next = 1;
@@ -28,7 +28,7 @@ class Writer {
       const status = await this.#put(uuid, number);
       // The daemon has stopped, or has not started yet.
       if (status === undefined) await sleep(5);
-      else if (status >= 300) throw new Error(`writing ${uuid} to ${this.node.origin} was answered ${status}`);
+      else if (status >= 300) throw new Error(`Writing ${uuid} to ${this.node.origin} failed with status ${status}.`);
       else if (isCreation) this.created.push(uuid);
       else this.acknowledged = number;
     }
@@ -45,18 +45,18 @@ class Writer {
   }
 }
 
-/** Several clients that write to one node as fast as it answers, and record the acknowledged writes. */
+/** Several clients that write to one node as fast as it responds, and record the acknowledged writes. */
 export class WriteLoad {
   #stopped = false;
   readonly #writers: readonly Writer[];
   #running: Promise<unknown> = Promise.resolve();
-  /** The created entries that each node was seen to have. */
+  /** The created entries that have already been found on each node. */
   readonly #found = new Map<TestNode, Set<string>>();
 
   constructor(
     readonly node: TestNode,
     clients: number,
-    /** What each entry has besides. */
+    /** Additional attributes for every entry. */
     attributes: object = {},
   ) {
     this.#writers = Array.from({ length: clients }, () => new Writer(node, () => this.#stopped, attributes));
@@ -68,7 +68,7 @@ export class WriteLoad {
     this.#running.catch(() => undefined);
   }
 
-  /** Rejects if a write got an unexpected answer. */
+  /** Stops the clients. Rejects if any write got an unexpected response. */
   async stop(): Promise<void> {
     this.#stopped = true;
     await this.#running;
@@ -78,7 +78,10 @@ export class WriteLoad {
     return this.#writers.reduce((sum, { acknowledged, created }) => sum + acknowledged + created.length, 0);
   }
 
-  /** The acknowledged writes that `holder` lacks. Checks the created entries that it was not seen to have, or all. */
+  /**
+   * Returns the acknowledged writes that are missing on `holder`. By default, created entries that were already found
+   * there are not checked again.
+   */
   async missingOn(holder: TestNode, creations: "new" | "all" = "new"): Promise<string[]> {
     const missing: string[] = [];
     for (const { uuid, acknowledged } of this.#writers) {

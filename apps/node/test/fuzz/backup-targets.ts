@@ -8,7 +8,7 @@ import type { Random } from "./random.js";
 const MAGIC = Buffer.from("concordat-backup\n");
 const CHECKSUM_BYTES = 32;
 
-/** Damaged backups with correct checksums, as an attacker could write them. */
+/** Returns a fuzz target that reads corrupt backups with valid checksums, as an attacker could craft them. */
 export const openBackupTarget = async (): Promise<FuzzTarget> => {
   const { replica } = await openApi({ attributes: { tags: { merge: "set" } } });
   for (let index = 0; index < 5; index += 1) await replica.create({ title: `entry ${index}`, tags: ["a", "b"] });
@@ -30,7 +30,8 @@ export const openBackupTarget = async (): Promise<FuzzTarget> => {
 
 const readBackup = async (bytes: Uint8Array, random: Random): Promise<boolean> => {
   const { domainUuid, serverUuid, createdAtMicros } = await checkBackup(piecesOf(bytes, random));
-  if (!domainUuid || !serverUuid || !Number.isSafeInteger(createdAtMicros)) throw new Violation("a backup of nothing");
+  if (!domainUuid || !serverUuid || !Number.isSafeInteger(createdAtMicros))
+    throw new Violation("An accepted backup has no domain, server or creation time.");
   return true;
 };
 

@@ -7,7 +7,7 @@ const TELLING_BYTES = [
   0xd4, 0xd9, 0xdb, 0xdc, 0xdd, 0xde, 0xdf, 0xe0, 0xff,
 ];
 
-/** Changes, inserts, removes or repeats some bytes, or cuts off the end. */
+/** Changes, inserts, removes or repeats some bytes, or truncates the input. */
 export const damaged = (bytes: Uint8Array, random: Random, timesMax: number): Uint8Array => {
   let mutant = bytes;
   for (let times = random.below(timesMax + 1); times > 0; times -= 1) mutant = damagedOnce(mutant, random);

@@ -19,9 +19,11 @@ const isRefusal = (error: unknown): boolean => error instanceof IdentityError &&
 
 const readDer = (input: Uint8Array): boolean => {
   const { der, base64, pem } = readCertificate(input);
-  if (!Buffer.from(der).equals(input)) throw new Violation("a certificate was accepted as other bytes than it has");
+  if (!Buffer.from(der).equals(input))
+    throw new Violation("An accepted certificate has different bytes than the input.");
   for (const text of [base64, pem])
-    if (!Buffer.from(readCertificate(text).der).equals(input)) throw new Violation("a certificate's text is another's");
+    if (!Buffer.from(readCertificate(text).der).equals(input))
+      throw new Violation("A certificate's text form decodes to a different certificate.");
   return true;
 };
 
@@ -32,7 +34,8 @@ const readText = (input: string): boolean => {
 
 const readFile = (input: string): boolean => {
   const text = encodeIdentity(decodeIdentity(input));
-  if (encodeIdentity(decodeIdentity(text)) !== text) throw new Violation("an identity comes back as another one");
+  if (encodeIdentity(decodeIdentity(text)) !== text)
+    throw new Violation("An identity changed in an encoding round trip.");
   return true;
 };
 
@@ -57,7 +60,7 @@ const WORDS = [
 export const CERTIFICATE_TARGETS: readonly FuzzTarget[] = [
   { name: "certificates", share: 4, input: derInput, read: (input) => readDer(input as Uint8Array), isRefusal },
   {
-    name: "certificate texts",
+    name: "certificates as text",
     share: 1,
     input: (random) => damagedText(random.pick(texts), random, WORDS, texts),
     read: (input) => readText(String(input)),

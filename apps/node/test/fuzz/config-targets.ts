@@ -63,16 +63,16 @@ const WORDS = [
   ...['"pull"', '"allow-pull"', '"postgres"', '"7d"', '"repl://a:1"', "certificate: ", "MII", "true", "false"],
 ];
 
-/** Accepts a configuration, or errors with places in the file. */
+/** Parses a configuration, and checks that every error has a valid position in the file. */
 const read = (text: string): boolean => {
   const result = parseConfig(text, { file: "server.toml", directory: "/srv", environment: {} });
   if (result.ok) return true;
-  if (result.errors.length === 0) throw new Violation("refused without a reason");
+  if (result.errors.length === 0) throw new Violation("The configuration was rejected without an error.");
   const lines = text.split("\n").length;
   for (const issue of result.errors) {
     if (issue.line < 1 || issue.line > lines || issue.column < 1)
-      throw new Violation(`an error at ${issue.line}:${issue.column}`);
-    if (!formatIssue(issue).startsWith("server.toml:")) throw new Violation("an error that does not name the file");
+      throw new Violation(`An error has the invalid position ${issue.line}:${issue.column}.`);
+    if (!formatIssue(issue).startsWith("server.toml:")) throw new Violation("An error does not name the file.");
   }
   return false;
 };

@@ -2,7 +2,7 @@ import type { Tree, TreeFormat } from "./tree.js";
 
 const CONSTRUCTED = 0x20;
 
-/** Supports only definite lengths. */
+/** Parses DER into a tree. Only definite lengths are supported. */
 const parse = (bytes: Uint8Array): Tree => {
   const [tree] = valuesIn(bytes);
   return tree ?? { bytes };

@@ -1,25 +1,27 @@
 import type { Random } from "./random.js";
 
-/** A reader of untrusted input. */
+/** A parser of untrusted input that is to be fuzzed. */
 export interface FuzzTarget {
   readonly name: string;
-  /** Its share of a thousand cases. */
+  /** The target's relative share of the cases, out of about a thousand. */
   readonly share: number;
-  /** Creates an input from a sample, with or without damage. */
+  /** Generates an input from a sample, which may be mutated. */
   readonly input: (random: Random) => Uint8Array | string;
   /**
-   * Reads the input. Throws the package's own error if it is invalid, or a `Violation` if the accepted result is wrong.
-   * @returns whether the input was accepted
+   * Parses the input and returns whether it was accepted. Throws the package's own error if the input is invalid, or a
+   * `Violation` if the parsed result is wrong.
    */
   readonly read: (input: Uint8Array | string, random: Random) => boolean | Promise<boolean>;
-  /** Whether the reader may throw this error: the package's own class, with a code, blaming the input. */
+  /**
+   * Returns whether an error is a proper rejection: the package's own error class, with a code that blames the input.
+   */
   readonly isRefusal: (error: unknown) => boolean;
 }
 
-/** The reader accepted or did something wrong. */
+/** The error thrown when a parser accepts invalid input or misbehaves. */
 export class Violation extends Error {
   override readonly name = "Violation";
 }
 
-/** Longer inputs are cut, because the limits on time and memory assume this size. */
+/** Longer inputs are truncated, because the time and memory limits assume this size. */
 export const INPUT_BYTES_MAX = 128 * 1024;

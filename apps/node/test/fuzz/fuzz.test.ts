@@ -8,17 +8,17 @@ import { TEXT_TARGETS } from "./text-targets.js";
 import { WIRE_TARGETS } from "./wire-targets.js";
 
 const environment = process.env;
-/** Enough for every reader to accept some inputs and refuse others. */
+/** The default number of cases, which is enough for every parser to both accept and reject some inputs. */
 const CASES = 20_000;
 const cases = Number(environment.CONCORDAT_FUZZ_CASES ?? CASES);
-/** `npm test` always runs the same cases. */
+/** Without an explicit number of cases, the seed is fixed, so that `npm test` always runs the same cases. */
 const chosen = environment.CONCORDAT_FUZZ_CASES === undefined ? 1 : Math.floor(Math.random() * 2 ** 31);
 const seed = Number(environment.CONCORDAT_FUZZ_SEED ?? chosen);
 const first = Number(environment.CONCORDAT_FUZZ_FIRST ?? 0);
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
-/** A table with the cases of each reader, how many it accepted, and its slowest one. */
+/** Formats a table with each parser's number of cases, number of accepted inputs and slowest case. */
 const table = (figures: readonly FuzzFigures[]): string =>
   figures
     .map(({ name, cases: count, accepted, slowestMs, totalMs }) =>
@@ -32,7 +32,7 @@ const table = (figures: readonly FuzzFigures[]): string =>
     )
     .join("\n");
 
-it("every reader accepts or refuses any input without a crash, a hang or excessive memory", {
+it("every parser accepts or rejects any input without crashing, hanging or using excessive memory", {
   timeout: 6 * 3_600_000,
 }, async () => {
   const opened = [...(await openRequestTargets()), await openBackupTarget()];
@@ -44,7 +44,7 @@ it("every reader accepts or refuses any input without a crash, a hang or excessi
   say(`${"reader".padEnd(34)}     cases  accepted  slowest ms   mean µs\n${table(figures)}`);
   say(`fuzz: done in ${Math.round((performance.now() - startedAtMs) / 1_000)} s, seed ${seed}`);
   if (cases < CASES) return;
-  // Readers must accept some inputs, otherwise the generator is useless.
+  // Every parser must accept some inputs. Otherwise, its generator is not testing much.
   for (const { name, accepted, cases: count } of figures) {
     expect(accepted, `${name}: accepted`).toBeGreaterThan(0);
     expect(count - accepted, `${name}: refused`).toBeGreaterThan(0);

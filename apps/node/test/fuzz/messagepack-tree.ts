@@ -25,7 +25,7 @@ const partsOf = (bytes: Uint8Array, place: { at: number }, code: number) => {
   return code < 0xde ? { tag: ARRAY, count } : { tag: MAP, count: 2 * count };
 };
 
-/** The number of bytes after the code of an item that is neither an array nor a map. */
+/** Returns the number of bytes that follow the type code of an item that is neither an array nor a map. */
 const bodyBytes = (bytes: Uint8Array, start: number, code: number): number => {
   if (code >> 5 === 0x5) return code & 0x1f;
   if (code >= 0xc4 && code <= 0xc6) return lengthAndBody(bytes, start, 1 << (code - 0xc4));

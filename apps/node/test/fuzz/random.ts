@@ -1,4 +1,4 @@
-/** Pseudo-random choices that depend only on the seed (mulberry32). */
+/** A deterministic pseudorandom number generator (mulberry32). */
 export class Random {
   #state: number;
 
@@ -6,12 +6,12 @@ export class Random {
     this.#state = seed | 0;
   }
 
-  /** The choices of one case, which do not depend on earlier cases. */
+  /** Returns the generator for one case, which does not depend on earlier cases. */
   static ofCase(seed: number, index: number): Random {
     return new Random(Math.imul(seed, 0x9e3779b1) ^ Math.imul(index + 1, 0x85ebca6b));
   }
 
-  /** An integer from 0 up to, but not including, `bound`. */
+  /** Returns an integer from 0 up to, but not including, `bound`. */
   below(bound: number): number {
     this.#state = (this.#state + 0x6d2b79f5) | 0;
     let mixed = Math.imul(this.#state ^ (this.#state >>> 15), 1 | this.#state);

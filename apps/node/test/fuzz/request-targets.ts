@@ -6,17 +6,17 @@ import type { Random } from "./random.js";
 import { damagedText } from "./text-damage.js";
 import { BODIES, FILTER_WORDS, FILTERS, JSON_WORDS } from "./text-targets.js";
 
-/** The parts of a request around its body. */
+/** The parts of a request other than its body. */
 interface Around {
   readonly method: string;
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** Few enough for requests to meet each other's entries, both live and deleted. */
+/** A small pool of UUIDs, so that requests often hit the live and deleted entries of earlier requests. */
 const UUIDS = Array.from({ length: 16 }, (_, index) => `22222222-2222-4222-8222-2222222222${index + 10}` as Uuid);
 
-/** The data API on a replica in memory. No request may cause a server error. */
+/** Returns fuzz targets for the data API on an in-memory replica. No request may cause a server error. */
 export const openRequestTargets = async (): Promise<readonly FuzzTarget[]> => {
   const schema = { tags: { merge: "set" }, hits: { merge: "counter" }, settings: { merge: "map" } } as const;
   const { app, errors, replica } = await openApi({ attributes: schema });
@@ -32,13 +32,13 @@ export const openRequestTargets = async (): Promise<readonly FuzzTarget[]> => {
     }
     const problem = (await response.json()) as { type?: unknown; detail?: unknown };
     if (response.status >= 500 && response.status !== 504)
-      throw new Violation(`${method} ${path} was answered ${response.status}: ${errors.join("; ")}`);
+      throw new Violation(`${method} ${path} failed with status ${response.status}: ${errors.join("; ")}`);
     if (typeof problem.type !== "string" || typeof problem.detail !== "string")
-      throw new Violation("a problem without type or detail");
+      throw new Violation("An error response has no type or no detail.");
     return false;
   };
   const target: FuzzTarget = {
-    name: "requests of the data API",
+    name: "data API requests",
     share: 4,
     input: (random) => damagedText(random.pick(BODIES), random, JSON_WORDS, BODIES),
     read: (input, random) => read(String(input), random),
@@ -72,7 +72,7 @@ const aroundOf = (random: Random, replica: Replica): Around => {
   const headers = { "Content-Type": "application/json", ...conditions(random, replica) };
   if (method === "GET") return { method, path: random.oneIn(2) ? entry : listing(random), headers };
   if (method !== "POST") return { method, path: entry, headers };
-  // Created entries stay, so most requests use the few known uuids.
+  // Created entries accumulate, so most requests use the small pool of known UUIDs.
   const path = random.pick([
     `${entry}/modify`,
     `${entry}/modify`,
@@ -98,8 +98,8 @@ const listing = (random: Random): string => {
   return `/v1/entries?filter=${encodeURIComponent(wellFormed(filter))}${random.oneIn(3) ? `&limit=${limit}` : ""}`;
 };
 
-/** A URL cannot hold half of a surrogate pair. */
+/** Replaces lone surrogates, which a URL cannot contain. */
 const wellFormed = (text: string): string => text.replace(/\p{Surrogate}/gu, "\ufffd");
 
-/** Replaces characters that a header cannot hold. */
+/** Replaces characters that a header cannot contain. */
 const latin = (text: string): string => text.replace(/[^\x21-\x7e]/g, "?");

@@ -4,7 +4,7 @@ import { Random } from "./random.js";
 export interface FuzzOptions {
   readonly seed: number;
   readonly cases: number;
-  /** The first case. To repeat one case, give its number with `cases: 1`. */
+  /** The number of the first case. To replay one case, pass its number together with `cases: 1`. */
   readonly first?: number;
   readonly onProgress?: (done: number) => void;
 }
@@ -18,8 +18,8 @@ export interface FuzzFigures {
 }
 
 /**
- * The processor time that one case may take. A case that took longer by the clock runs again, because the machine may
- * have been busy.
+ * The CPU time limit for one case. A case that exceeds it in wall time is measured again, because the machine may have
+ * been busy.
  */
 const CASE_MS_MAX = 500;
 /** The memory limit of the process while it reads inputs of up to 128 KiB. */
@@ -33,7 +33,7 @@ const PROTOTYPES: readonly object[] = [
   Map.prototype,
 ];
 
-/** Runs `cases` cases with one target each. Throws at the first violation, with the command that repeats it. */
+/** Runs `cases` cases, each against one target. Throws on the first violation, with the command that replays it. */
 export const runFuzz = async (
   targets: readonly FuzzTarget[],
   { seed, cases, first = 0, onProgress }: FuzzOptions,
@@ -51,11 +51,11 @@ export const runFuzz = async (
       figure.accepted += accepted ? 1 : 0;
       figure.totalMs += tookMs;
       figure.slowestMs = Math.max(figure.slowestMs, tookMs);
-      if (prototypeNames() !== untouched) throw new Violation("a prototype that everybody has was changed");
+      if (prototypeNames() !== untouched) throw new Violation("A built-in prototype was modified.");
       if (index % MEMORY_EVERY_CASES === 0) checkMemory();
     } catch (error) {
       throw new Error(
-        `${target.name}, case ${index} of seed ${seed}: ${String(error)}; again with ${replay(seed, index)}`,
+        `${target.name}, case ${index} of seed ${seed}: ${String(error)} Replay it with: ${replay(seed, index)}`,
         {
           cause: error,
         },
@@ -75,23 +75,23 @@ const runCase = async (target: FuzzTarget, seed: number, index: number) => {
   await runOnce(target, seed, index);
   const { user, system } = process.cpuUsage(before);
   const usedMs = (user + system) / 1_000;
-  if (usedMs > CASE_MS_MAX) throw new Violation(`took ${Math.round(usedMs)} ms of a processor`);
+  if (usedMs > CASE_MS_MAX) throw new Violation(`The case took ${Math.round(usedMs)} ms of CPU time.`);
   return { accepted, tookMs: usedMs };
 };
 
 const runOnce = async (target: FuzzTarget, seed: number, index: number) => {
   const random = Random.ofCase(seed, index);
-  // Skip the number that chose the target.
+  // Skip the random number that selected the target.
   random.below(1);
   const input = plain(target.input(random).slice(0, INPUT_BYTES_MAX));
   const startedAtMs = performance.now();
   const reading = readInput(target, input, random);
-  // Most targets are synchronous. Awaiting each would cost more than the case.
+  // Most targets are synchronous, and awaiting each of them would cost more than the case itself.
   const accepted = typeof reading === "boolean" ? reading : await reading;
   return { accepted, tookMs: performance.now() - startedAtMs };
 };
 
-/** Converts a Buffer to a Uint8Array, because readers must not depend on Buffer. */
+/** Converts a Buffer to a Uint8Array, because parsers must not depend on Buffer. */
 const plain = (input: Uint8Array | string): Uint8Array | string =>
   typeof input === "string" ? input : new Uint8Array(input);
 
@@ -106,12 +106,14 @@ const readInput = (target: FuzzTarget, input: Uint8Array | string, random: Rando
 
 const refused = (target: FuzzTarget, error: unknown): false => {
   if (target.isRefusal(error)) return false;
-  throw error instanceof Error ? error : new Violation(`threw ${String(error)}`);
+  throw error instanceof Error
+    ? error
+    : new Violation(`The parser threw a value that is not an Error: ${String(error)}`);
 };
 
 const prototypeNames = (): number => PROTOTYPES.reduce((sum, prototype) => sum + Reflect.ownKeys(prototype).length, 0);
 
 const checkMemory = (): void => {
   const resident = process.memoryUsage.rss();
-  if (resident > RESIDENT_BYTES_MAX) throw new Violation(`the process takes ${resident >> 20} MiB`);
+  if (resident > RESIDENT_BYTES_MAX) throw new Violation(`The process uses ${resident >> 20} MiB of memory.`);
 };

@@ -1,6 +1,6 @@
 import type { Random } from "./random.js";
 
-/** Text with a special meaning for many parsers. */
+/** Strings that have a special meaning in many parsers. */
 const ANY = [
   ...[
     "",
@@ -43,7 +43,7 @@ const ANY = [
   ],
 ];
 
-/** Removes, repeats, moves or replaces parts of `text`, with `words` and parts of other texts. */
+/** Removes, repeats, moves or replaces parts of `text`, inserting `words` and parts of the `donors`. */
 export const damagedText = (
   text: string,
   random: Random,

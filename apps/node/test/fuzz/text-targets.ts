@@ -72,31 +72,33 @@ const damagedOf =
   (random: Random): string =>
     damagedText(random.pick(texts), random, words, texts);
 
-/** Accepted JSON must mean the same to `JSON.parse`. */
+/** Checks that accepted JSON has the same meaning as it has for `JSON.parse`. */
 const readJson = (text: string): boolean => {
   const json = parseJson(text);
-  if (JSON.stringify(json) !== JSON.stringify(JSON.parse(text))) throw new Violation("JSON was read otherwise");
+  if (JSON.stringify(json) !== JSON.stringify(JSON.parse(text)))
+    throw new Violation("The result differs from that of JSON.parse.");
   return true;
 };
 
-/** A value must survive a round trip, whatever the names of its members. */
+/** Checks that a value survives a round trip, whatever the names of its members. */
 const readValue = (text: string): boolean => {
   const value = valueFromJson(parseJson(text), "");
   const encoded = encodeValue(value);
   const again: Value = valueFromJson(valueToJson(decodeValue(encoded)), "");
-  if (!Buffer.from(encodeValue(again)).equals(encoded)) throw new Violation("a value comes back as another one");
+  if (!Buffer.from(encodeValue(again)).equals(encoded)) throw new Violation("A value changed in a round trip.");
   return true;
 };
 
 const readFilter = (text: string): boolean => {
   const accepts = filterPredicate(parseFilter(text));
   if (typeof accepts(SAMPLE) !== "boolean" || typeof accepts({}) !== "boolean")
-    throw new Violation("neither yes nor no");
+    throw new Violation("A filter did not return a boolean.");
   return true;
 };
 
 const readCursor = (text: string): boolean => {
-  if (encodeListCursor(decodeListCursor(text)) !== text) throw new Violation("a cursor was accepted in another form");
+  if (encodeListCursor(decodeListCursor(text)) !== text)
+    throw new Violation("A cursor was accepted in a non-canonical form.");
   return true;
 };
 
@@ -123,7 +125,8 @@ const readImport = async (bytes: Uint8Array): Promise<boolean> => {
     .split(/\r\n|\n|\r/).length;
   const { plan, text } = await planBytes(unpacked(inHalves()), {}, {});
   const expectLine = (line: number): void => {
-    if (bytes[0] !== 0x1f && (line < 1 || line > lines)) throw new Violation(`line ${line} of ${lines}`);
+    if (bytes[0] !== 0x1f && (line < 1 || line > lines))
+      throw new Violation(`Line ${line} was reported, but the file has ${lines} lines.`);
   };
   try {
     for await (const { line } of rowsOf(text, plan)) expectLine(line);
@@ -136,7 +139,10 @@ const readImport = async (bytes: Uint8Array): Promise<boolean> => {
 
 const isJsonRefusal = (error: unknown): boolean => error instanceof JsonError && error.line > 0 && error.column > 0;
 
-/** The encoder refuses values that the model does not support. */
+/**
+ * Returns whether an error is a proper rejection of a value. The encoder also rejects values that the data model does
+ * not support.
+ */
 const isValueRefusal = (error: unknown): boolean =>
   isJsonRefusal(error) || error instanceof InvalidValue || (error instanceof ProtocolError && error.blame === "caller");
 

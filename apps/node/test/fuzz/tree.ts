@@ -6,11 +6,11 @@ export type Tree = { readonly bytes: Uint8Array } | { readonly tag: number; read
 export interface TreeFormat {
   readonly parse: (bytes: Uint8Array) => Tree;
   readonly encode: (tree: Tree) => Uint8Array;
-  /** Parts that no valid writer produces. */
+  /** Fragments that a valid encoder never produces. */
   readonly hostile: readonly Uint8Array[];
 }
 
-/** Removes, repeats, moves or replaces one part of `tree`, with correct lengths and counts around it. */
+/** Removes, repeats, moves or replaces one part of `tree`, keeping the surrounding lengths and counts correct. */
 export const mutatedTree = (
   tree: Tree,
   random: Random,

@@ -31,7 +31,7 @@ interface Vectors {
 const readVectors = (file: string): Vectors =>
   JSON.parse(readFileSync(new URL(`../../../../packages/protocol/vectors/${file}.json`, import.meta.url), "utf8"));
 
-/** The protocol's vectors. Only valid ones are parsed into trees. */
+/** Loads the protocol's test vectors as a corpus. Only valid vectors are parsed into trees. */
 const corpusOf = (file: string) => {
   const samples = readVectors(file).vectors.flatMap(({ hex = "", valid }) =>
     hex === "" || hex.length > 8_192 ? [] : [{ bytes: new Uint8Array(Buffer.from(hex, "hex")), valid }],
@@ -63,7 +63,7 @@ const LIMITS = { ...DEFAULT_LIMITS, changeMicrosMax: 2 ** 52, ownIndex: 1 };
 
 const readValue = (input: Uint8Array): boolean => {
   const value = decodeValue(input);
-  expectSame(encodeValue(value), input, "a value was accepted in another encoding than its own");
+  expectSame(encodeValue(value), input, "A value was accepted in a non-canonical encoding.");
   return true;
 };
 
@@ -72,14 +72,15 @@ const readRecord = (input: Uint8Array): boolean => {
   const state = outcomeOf(() => decodeEntry(input, SERVERS, LIMITS));
   if (validated instanceof ProtocolError || state instanceof ProtocolError) {
     if (validated instanceof ProtocolError && state instanceof ProtocolError) throw state;
-    throw new Violation("a record was accepted by one reader and refused by the other");
+    throw new Violation("validateEntry and decodeEntry disagree on whether a record is valid.");
   }
   expectSame(
     encodeEntry(state, (server) => SERVERS.indexOf(server)),
     input,
-    "a record was accepted in another encoding",
+    "A record was accepted in a non-canonical encoding.",
   );
-  if (readEntryUuid(input) !== state.uuid) throw new Violation("a record is another entry's than it says");
+  if (readEntryUuid(input) !== state.uuid)
+    throw new Violation("readEntryUuid returned a different UUID than the decoded record has.");
   return true;
 };
 
@@ -96,22 +97,25 @@ const expectSame = (encoded: Uint8Array, input: Uint8Array, message: string): vo
   if (!sameBytes(encoded, input)) throw new Violation(message);
 };
 
-/** Unknown trailing elements are ignored, so only a message without them is encoded to the same bytes. */
+/**
+ * Checks a message's round trip. Unknown trailing elements are ignored, so only a message without them encodes to the
+ * same bytes.
+ */
 const readMessage = (input: Uint8Array, direction: Direction): boolean => {
   const message = decodeMessage(input, direction, DEFAULT_LIMITS);
   const encoded = joinedBytes(encodeMessage(message));
-  if (encoded.length > input.length) throw new Violation("a message was read that takes more bytes than there were");
+  if (encoded.length > input.length) throw new Violation("A message encodes to more bytes than its input had.");
   if (encoded.length === input.length) {
-    expectSame(encoded, input, "a message was accepted in another encoding than its own");
+    expectSame(encoded, input, "A message was accepted in a non-canonical encoding.");
   } else if (!isDeepStrictEqual(decodeMessage(encoded, direction, DEFAULT_LIMITS), message)) {
-    throw new Violation("a message says something else once it was encoded again");
+    throw new Violation("A message changed in an encoding round trip.");
   }
   return true;
 };
 
 /**
- * Feeds frames in pieces of any size. The reader returns the same frames or an error, and never buffers more than it
- * received.
+ * Feeds frames to the reader in random pieces. The reader must return the same frames or an error, and must never
+ * buffer more than it has received.
  */
 const readFrames = (input: Uint8Array, random: Random): boolean => {
   const reader = new FrameReader({ frameBytesMax: 4_096 });
@@ -122,11 +126,16 @@ const readFrames = (input: Uint8Array, random: Random): boolean => {
     at += piece.length;
     for (let payload = reader.next(); payload; payload = reader.next()) {
       const header = frameHeader(payload.length);
-      expectSame(input.slice(taken, taken + 4), header, "a frame of another length than its header says");
-      expectSame(payload, input.slice(taken + 4, taken + 4 + payload.length), "a frame of other bytes than came");
+      expectSame(input.slice(taken, taken + 4), header, "A frame's length does not match its header.");
+      expectSame(
+        payload,
+        input.slice(taken + 4, taken + 4 + payload.length),
+        "A frame's payload differs from the received bytes.",
+      );
       taken += 4 + payload.length;
     }
-    if (reader.pendingBytes !== at - taken) throw new Violation(`${reader.pendingBytes} bytes held of ${at - taken}`);
+    if (reader.pendingBytes !== at - taken)
+      throw new Violation(`The reader holds ${reader.pendingBytes} bytes, but ${at - taken} were expected.`);
   }
   return true;
 };
