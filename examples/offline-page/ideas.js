@@ -1,18 +1,22 @@
-// A collection of RxDB that replicates with a node by its data API, whenever there is one.
+// An RxDB collection that replicates through the data API whenever a node is reachable.
 import { createRxDatabase, defaultConflictHandler } from "rxdb/plugins/core";
 import { replicateRxCollection } from "rxdb/plugins/replication";
 import { getRxStorageDexie } from "rxdb/plugins/storage-dexie";
 import { Subject } from "rxjs";
 
 const database = await createRxDatabase({ name: "ideas", storage: getRxStorageDexie() });
-const by = await database.storageToken; // names this copy of the data, which counts its own votes
+const by = await database.storageToken; // identifies this browser's copy of the data, which counts its own votes
 
-/** `votes` are everybody's, and `counted` those from here. */
-const [text, number] = [{ type: "string", maxLength: 36 }, { type: "integer" }];
+/** `votes` is the total from everyone. `counted` is the number of votes cast in this browser. */
+const text = { type: "string", maxLength: 36 };
+const number = { type: "integer" };
 const properties = { id: text, title: { type: "string" }, votes: number, counted: number };
 const schema = { version: 0, primaryKey: "id", type: "object", properties };
 
-/** What was changed here since the node's state was read stays, and all else is as the node has it. */
+/**
+ * Resolves a conflict. Keeps the local changes made since the node's state was read, and takes everything else from the
+ * node.
+ */
 const resolve = ({ assumedMasterState: seen, newDocumentState: own, realMasterState: node }) => {
   const { title } = own.title === seen?.title ? node : own;
   return { ...node, title, votes: node.votes + own.counted - node.counted, counted: own.counted };
@@ -23,14 +27,14 @@ export const { ideas } = await database.addCollections({ ideas: { schema, confli
 const ask = async (path, method = "GET", body = undefined) => {
   const answer = await fetch(`/v1/${path}`, { method, body: JSON.stringify(body) });
   if (answer.ok || answer.status === 410 || answer.status === 412) return answer;
-  throw new Error(`${path}: ${answer.status}`); // RxDB asks again
+  throw new Error(`${path}: ${answer.status}`); // RxDB retries the request
 };
 const attributesOf = ({ title }) => ({ kind: "idea", title });
 const ideaOf = ({ uuid, attributes: { title, votes = 0 } }, counted = 0) => {
   return { id: uuid, title, votes, counted, _deleted: false };
 };
 
-/** Sends an idea, and what the node had of it. Returns what the node has now, if that is something else. */
+/** Sends an idea along with the values last read from the node. Returns the node's current version if it differs. */
 const send = async ({ newDocumentState: own, assumedMasterState: seen }) => {
   const path = `entries/${own.id}`;
   if (own._deleted) return void (await ask(`${path}?late=true`, "DELETE"));
@@ -56,7 +60,10 @@ const changes = new Subject();
 const again = () => setTimeout(() => changes.next("RESYNC"), 1000);
 let source;
 
-/** Follows the node that answers. One that does not know the position says `reset`, and is read as a whole. */
+/**
+ * Follows the change feed of whichever node responds. A node that does not recognise the checkpoint sends `reset`, and
+ * all ideas are then read again.
+ */
 const follow = async (checkpoint) => {
   source?.close();
   source = new EventSource(`/v1/changes?${new URLSearchParams(checkpoint)}`);

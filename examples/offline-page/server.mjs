@@ -1,5 +1,7 @@
-// node server.mjs PORT NODES.json, with [{ "url": "http://127.0.0.1:8080", "token": "…" }, …]
-// Serves the page. What it asks of the data API goes to the first node that answers, with the token for it.
+// Usage: node server.mjs PORT NODES.json
+//
+// Serves the page, and proxies its data API requests to the first node that responds, adding that node's token.
+// NODES.json contains [{ "url": "http://127.0.0.1:8080", "token": "…" }, …].
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { Readable } from "node:stream";
@@ -19,7 +21,7 @@ const files = {
 
 const passOn = async (request, response) => {
   const { method, headers, url } = request;
-  // Other pages must not write with these tokens, whatever name brings them here.
+  // Reject cross-origin requests and other host names, so that other websites cannot write with these tokens.
   if (headers.host !== `127.0.0.1:${port}` || headers["sec-fetch-site"] !== "same-origin")
     return response.writeHead(403).end();
   const gone = new AbortController();

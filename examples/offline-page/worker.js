@@ -1,4 +1,4 @@
-// Keeps the page itself, so that it opens without a network.
+// A service worker that caches the page, so that it opens without a network connection.
 const FILES = ["/", "/page.js"];
 
 addEventListener("install", (event) => event.waitUntil(caches.open("page").then((cache) => cache.addAll(FILES))));

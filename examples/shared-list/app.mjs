@@ -1,5 +1,5 @@
-// node app.mjs NAME PAGE-PORT REPLICATION-PORT
-// Several of these programs share one list. They find each other through the folder `nodes`.
+// Usage: node app.mjs NAME PAGE-PORT REPLICATION-PORT
+// Several instances of this application share one list. They discover each other through the `nodes` folder.
 // @ts-check
 import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
@@ -16,7 +16,7 @@ const replica = await openReplica({
 const origin = `repl://127.0.0.1:${replicationPort}`;
 const served = await serve(replica, { directory: `data/${name}`, origin });
 
-// Every node needs the certificates of the others. Here all share a folder for them.
+// Every node needs the other nodes' certificates. In this example, they are exchanged through a shared folder.
 await mkdir("nodes", { recursive: true });
 await writeFile(`nodes/${name}.json`, JSON.stringify({ origin, certificate: served.certificate }));
 
@@ -28,15 +28,15 @@ const meetOthers = async () => {
   const partners = await Promise.all(
     others.map(async (file) => ({
       ...JSON.parse(await readFile(`nodes/${file}`, "utf8")),
-      automaticRefresh: file === names[0], // a later node starts with the first node's list
+      automaticRefresh: file === names[0], // a new node starts with a copy of the first node's list
     })),
   );
   await served.setPartners(partners);
   known = names.join();
 };
-const looking = setInterval(() => meetOthers().catch(() => undefined), 500); // tries again: a file may be half written
+const looking = setInterval(() => meetOthers().catch(() => undefined), 500); // retry, because a file may be partly written
 
-/** The data that the page shows. */
+/** Returns the data that the page displays. */
 const state = async () => {
   const { entries } = await replica.query({ orderBy: "title" });
   const { conflicts } = await replica.conflicts();
@@ -48,7 +48,9 @@ const state = async () => {
   };
 };
 
-/** The actions of the page. @type {Record<string, (given: Record<string, string>) => Promise<unknown>>} */
+/**
+ * The actions that the page can request. @type {Record<string, (given: Record<string, string>) => Promise<unknown>>}
+ */
 const actions = {
   add: ({ title = "" }) => replica.create({ title }),
   rename: ({ uuid = "", title = "" }) => replica.modify(idOf(uuid), { title }),
@@ -61,7 +63,7 @@ const actions = {
 
 const idOf = (/** @type {string} */ text) => {
   const uuid = parseUuid(text);
-  if (uuid === undefined) throw new Error(`${text} is no uuid`);
+  if (uuid === undefined) throw new Error(`"${text}" is not a UUID.`);
   return uuid;
 };
 

@@ -1,6 +1,6 @@
-// node shops.mjs [PORT]
-// Headquarters and two shops. Each shop has the products and its own orders, and needs no open port.
-// They share a process here; give each its own machine, and send the token there.
+// Usage: node shops.mjs [PORT]
+// Runs a headquarters and two shops. Each shop holds the products and its own orders, and needs no open port.
+// All three share one process here. In production, each would run on its own machine and be sent its token.
 // @ts-check
 import { setTimeout as sleep } from "node:timers/promises";
 import { defineKinds, lmdbStorage, openReplica, serve } from "concordat";
@@ -10,7 +10,7 @@ const [port = "8444"] = process.argv.slice(2);
 const kinds = defineKinds({
   product: { area: { type: "string" }, title: { type: "string", required: true }, price: { type: "integer" } },
   order: { area: { type: "string" }, product: { reference: "product" }, quantity: { type: "integer" } },
-  salary: { name: { type: "string" }, amount: { type: "integer" } }, // without an area, it stays at headquarters
+  salary: { name: { type: "string" }, amount: { type: "integer" } }, // a salary has no area, so it stays at headquarters
 });
 
 const open = (/** @type {string} */ name) => openReplica({ storage: lmdbStorage(`data/${name}`), kinds });
@@ -27,27 +27,32 @@ await hq.kinds.salary.create({ name: "manager", amount: 420_000 });
 const openShop = async (/** @type {string} */ name) => {
   const token = await members.invite({ name, reads: ["all", name], writes: [name] });
   const replica = await open(name);
-  const link = await serve(replica, { directory: `data/${name}` }); // no origin: it calls headquarters
+  const link = await serve(replica, { directory: `data/${name}` }); // without an origin, the shop only connects outbound
   await link.members.join(token);
   return { replica, link, ...replica.kinds };
 };
-const [north, south] = [await openShop("north"), await openShop("south")];
-say(`north has ${await north.product.count()} product and ${await north.salary.count()} salaries`);
+const north = await openShop("north");
+const south = await openShop("south");
+say(`North has ${await north.product.count()} product and ${await north.salary.count()} salaries.`);
 
 await north.link.close();
-const sold = await north.order.create({ product: tea, quantity: 2 }); // in its own area
-say(`north sells offline, in the area ${(await north.order.get(sold))?.attributes.area}`);
+const sold = await north.order.create({ product: tea, quantity: 2 }); // the order is created in the shop's own area
+say(`North takes an order while offline, in the area ${(await north.order.get(sold))?.attributes.area}.`);
 await serve(north.replica, { directory: "data/north" });
 await until(() => hq.kinds.order.get(sold));
-say(`back online: headquarters has ${await hq.kinds.order.count()} order, south ${await south.order.count()}`);
+say(
+  `North is back online. Headquarters has ${await hq.kinds.order.count()} order, and south has ${await south.order.count()}.`,
+);
 
-await north.product.modify(tea, { price: 1 }).catch(({ code }) => say(`north may not set prices: ${code}`));
+await north.product.modify(tea, { price: 1 }).catch(({ code }) => say(`North cannot change prices: ${code}`));
 await hq.kinds.product.modify(tea, { price: 520 });
 await until(async () => (await south.product.get(tea))?.attributes.price === 520);
-say("headquarters may: tea costs 520 in the shops");
+say("Headquarters changes the price, and tea now costs 520 in the shops.");
 
 await north.order.modify(sold, { area: "south" });
 await until(() => south.order.get(sold));
-say(`north passes the order on: it has ${await north.order.count()} orders, south ${await south.order.count()}`);
+say(
+  `North transfers the order. North now has ${await north.order.count()} orders, and south has ${await south.order.count()}.`,
+);
 
 for (const replica of [north.replica, south.replica, hq]) await replica.close();

@@ -1,5 +1,5 @@
-// node version-1.mjs NAME PAGE-PORT REPLICATION-PORT [TOKEN]
-// A till. Each has the whole shop on its own disk, and sells on while it is cut off from the others.
+// Usage: node version-1.mjs NAME PAGE-PORT REPLICATION-PORT [TOKEN]
+// A point-of-sale till. Each till stores all of the shop's data, and keeps selling while it is offline.
 // @ts-check
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
@@ -64,6 +64,6 @@ server.listen(Number(pagePort), "127.0.0.1", () => process.stdout.write(`http://
 
 process.once("SIGTERM", async () => {
   server.close();
-  await shop.close(); // what is not on the disk yet is refused, and asked again
+  await shop.close(); // uncommitted writes are rejected, and the client retries them
   server.closeAllConnections();
 });

@@ -1,5 +1,5 @@
-// node version-2.mjs NAME PAGE-PORT REPLICATION-PORT [TOKEN]
-// The till with taxes, and ways to pay. It takes over the disk of version 1, and works beside others that still run it.
+// Usage: node version-2.mjs NAME PAGE-PORT REPLICATION-PORT [TOKEN]
+// Adds VAT and payment methods. It opens the data of version 1, and replicates with tills that still run version 1.
 // @ts-check
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
@@ -13,7 +13,7 @@ const kinds = defineKinds({
     name: { type: "string", required: true, ordered: true, stored: "title" }, // renamed
     price: { type: "integer", required: true }, // in cents
     stock: { merge: "counter" },
-    vat: { type: "number", required: true, default: 0.19 }, // also for products of version 1
+    vat: { type: "number", required: true, default: 0.19 }, // the default also applies to products from version 1
   },
   order: {
     number: { type: "string", required: true, unique: true },
@@ -69,6 +69,6 @@ server.listen(Number(pagePort), "127.0.0.1", () => process.stdout.write(`http://
 
 process.once("SIGTERM", async () => {
   server.close();
-  await shop.close(); // what is not on the disk yet is refused, and asked again
+  await shop.close(); // uncommitted writes are rejected, and the client retries them
   server.closeAllConnections();
 });

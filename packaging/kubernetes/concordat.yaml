@@ -1,11 +1,12 @@
-# Three nodes on Kubernetes, each with a volume of its own. docs/deployment.md#on-kubernetes has the commands.
+# A three-node cluster on Kubernetes, with one volume per node.
+# docs/deployment.md#on-kubernetes has the commands.
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: concordat
   labels: { app.kubernetes.io/name: concordat }
 data:
-  # The same for all nodes; @POD@ becomes the name of the pod. A change counts once the pods are started anew.
+  # All nodes share this file. @POD@ is replaced with the pod's name. Changes take effect when the pods restart.
   server.toml: |
     db_path = "/data/db"
     bindaddress = "0.0.0.0:8443"
@@ -18,23 +19,23 @@ data:
     [replication]
     origin = "repl://@POD@.concordat:8444"
     bindaddress = "0.0.0.0:8444"
-  # Makes a pod with an empty volume a node: the first of a topology, or one more of it. It never decides that alone, as
-  # a node whose volume was lost would begin a second topology.
+  # Initialises a pod that has an empty volume, either as the first node of a cluster or by joining with a token.
+  # The operator must choose. Otherwise, a node that had lost its volume could start a second cluster.
   join.sh: |
     set -eu
     sed "s/@POD@/$POD_NAME/" /config/server.toml > /data/server.toml
     if [ -e /data/joined ]; then exit; fi
     token="/tokens/$POD_NAME"
-    echo "$POD_NAME has no data: it waits for its token in the secret concordat-tokens"
+    echo "$POD_NAME has no data. Waiting for its token in the secret concordat-tokens."
     until [ -s "$token" ]; do sleep 2; done
     until [ "$(cat "$token")" = first ] || concordat join --token-file "$token"; do
-      echo "$POD_NAME did not join: it waits for another token, and tries this one again every minute"
+      echo "$POD_NAME could not join. Retrying every minute, or as soon as the token changes."
       tried=$(cat "$token") tries=30
       while [ "$(cat "$token")" = "$tried" ] && [ $((tries -= 1)) -gt 0 ]; do sleep 2; done
     done
     touch /data/joined
 ---
-# Gives each pod a name, also before it is ready: a node that joins is called back.
+# Gives each pod a DNS name even before it is ready, because the cluster connects back to a node while it joins.
 apiVersion: v1
 kind: Service
 metadata:
@@ -47,7 +48,7 @@ spec:
   ports:
     - { name: replication, port: 8444 }
 ---
-# For programs: the data API of whichever node is ready.
+# The service for applications. It routes data API requests to any node that is ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -75,7 +76,7 @@ metadata:
 spec:
   serviceName: concordat
   replicas: 3
-  # No node waits for another: one whose volume is lost does not keep the others from starting.
+  # Start the pods in parallel, so that a node that has lost its volume does not block the others.
   podManagementPolicy: Parallel
   selector:
     matchLabels: { app.kubernetes.io/name: concordat }
@@ -125,7 +126,7 @@ spec:
           ports:
             - { name: replication, containerPort: 8444 }
             - { name: api, containerPort: 8443 }
-          # Clients are still sent to a pod that stops, until all machines know that it does.
+          # Keep serving briefly, because traffic is routed to a terminating pod until its endpoint removal has propagated.
           lifecycle: { preStop: { exec: { command: [sleep, "5"] } } }
           startupProbe:
             httpGet: &live { path: /livez, port: api, scheme: HTTPS }
@@ -149,7 +150,7 @@ spec:
         - name: config
           configMap: { name: concordat }
         - name: tls
-          # 288 is 0440: a key that everybody may read is refused.
+          # 288 is 0440 in octal. Concordat rejects a world-readable key.
           secret: { secretName: concordat-tls, defaultMode: 288 }
         - name: tokens
           secret: { secretName: concordat-tokens, defaultMode: 288, optional: true }

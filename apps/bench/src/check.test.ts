@@ -16,7 +16,7 @@ const baseline = withWorst(withWorst({}, "W1", [rate, delay, { ...aimless, what:
   { ...delay, value: 85 },
 ]);
 
-it("the baseline has the worst ratios of several runs", () => {
+it("keeps the worst ratio from several runs in the baseline", () => {
   expect(baseline).toEqual({ "W1 refresh": 0.9, "W1 pull": 0.9 });
 });
 
@@ -27,6 +27,9 @@ it.each([
   [{ ...delay, value: 134 }, 0],
   [{ ...delay, value: 136 }, 1],
   [{ ...rate, what: "something new", value: 1 }, 0],
-] satisfies [Measurement, number][])("reports the loss of a third of the ratio: %j, %s", (measurement, count) => {
-  expect(regressedFrom(baseline, "W1", [measurement])).toHaveLength(count);
-});
+] satisfies [Measurement, number][])(
+  "reports a regression only if more than a third of the ratio is lost: %j, %s",
+  (measurement, count) => {
+    expect(regressedFrom(baseline, "W1", [measurement])).toHaveLength(count);
+  },
+);

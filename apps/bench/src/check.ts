@@ -3,18 +3,21 @@ import { isAsGood, type Measurement, ratioOf } from "./report/measurement.js";
 import { runWorkload } from "./workload/run-workload.js";
 import { WORKLOADS } from "./workload/workloads.js";
 
-/** Ratios to the limit, by workload and `what`. */
+/** The ratio of each measurement to its reference, keyed by workload ID and description. */
 export type Baseline = Readonly<Record<string, number>>;
 
-/** Refresh, pull, reads, short commands, import and export. */
+/** The workloads that are checked for regressions: refresh, pull, reads, short commands, import and export. */
 const CHECKED_WORKLOADS = WORKLOADS.filter(({ id }) => ["W1", "W2", "W8", "W11", "W12"].includes(id));
-/** Another program may slow the machine down for a while, so only figures that miss every time count. */
+/**
+ * The number of attempts. Other processes can slow the machine temporarily, so a regression must occur in every
+ * attempt.
+ */
 const TRIES = 3;
-/** The part of its ratio to the limit that a build may lose. */
+/** The fraction of its baseline ratio that a measurement may lose before it counts as a regression. */
 const LOSS_MAX = 1 / 3;
 const FILE = new URL("../baseline.json", import.meta.url);
 
-/** Compares this build with the baseline. @returns the figures that have regressed. */
+/** Compares this build with the baseline, and returns a description of each regression. */
 export const checkAgainstBaseline = async (): Promise<readonly string[]> => {
   const baseline = JSON.parse(await readFile(FILE, "utf8")) as Baseline;
   const regressed: string[] = [];
@@ -37,27 +40,31 @@ export const takeBaseline = async (): Promise<void> => {
   await writeFile(FILE, `${JSON.stringify(baseline, undefined, 2)}\n`);
 };
 
-/** Adds the figures that have a ratio and a goal, unless the baseline has a worse ratio. */
+/** Adds each measurement that has a ratio and a goal to the baseline, unless the baseline already has a worse ratio. */
 export const withWorst = (baseline: Baseline, id: string, measurements: readonly Measurement[]): Baseline => {
   const worst: Record<string, number> = { ...baseline };
   for (const one of measurements) {
-    const [key, ratio] = [`${id} ${one.what}`, ratioOf(one)];
+    const key = `${id} ${one.what}`;
+    const ratio = ratioOf(one);
     if (ratio === undefined || one.goal === undefined) continue;
     if (isAsGood(one, worst[key] ?? ratio, ratio)) worst[key] = Number(ratio.toFixed(3));
   }
   return worst;
 };
 
-/** The figures that have lost more than a third of their ratio. */
+/** Returns a description of each measurement that has lost more than a third of its baseline ratio. */
 export const regressedFrom = (
   baseline: Baseline,
   id: string,
   measurements: readonly Measurement[],
 ): readonly string[] =>
   measurements.flatMap((one) => {
-    const [key, ratio] = [`${id} ${one.what}`, ratioOf(one)];
+    const key = `${id} ${one.what}`;
+    const ratio = ratioOf(one);
     const before = baseline[key];
     if (before === undefined || ratio === undefined) return [];
     const least = one.unit === "/s" ? before * (1 - LOSS_MAX) : before / (1 - LOSS_MAX);
-    return isAsGood(one, ratio, least) ? [] : [`${key}: ${ratio.toFixed(2)} × instead of ${before}`];
+    return isAsGood(one, ratio, least)
+      ? []
+      : [`${key}: the ratio is ${ratio.toFixed(2)} ×, but the baseline is ${before} ×`];
   });

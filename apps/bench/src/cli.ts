@@ -11,7 +11,8 @@ import { runWorkload } from "./workload/run-workload.js";
 import type { Workload } from "./workload/workload.js";
 import { PEER_WORKLOADS, WORKLOADS } from "./workload/workloads.js";
 
-// Node.js parses these certificates at each start, which takes longer than the rest of it. Few users set them.
+// Node.js parses these certificates at startup, which would dominate the measured startup time. Few users set this
+// variable.
 delete process.env.NODE_EXTRA_CA_CERTS;
 
 interface Options {
@@ -31,55 +32,55 @@ const run = async ({ quick, peers, only, entries, json }: Options): Promise<void
   };
   process.stdout.write(`${tableHead()}\n`);
   for (const workload of WORKLOADS) {
-    if (only === undefined ? quick && !workload.isWaitedFor : !only.includes(workload.id)) continue;
+    if (only === undefined ? quick && !workload.isInQuickRun : !only.includes(workload.id)) continue;
     const ours = await measure(workload);
     if (!peers || (quick && only === undefined)) continue;
-    // Right after ours, so that a busy machine affects both.
+    // Run the other libraries immediately after Concordat, so that background load affects both equally.
     const same = PEER_WORKLOADS.find(({ id }) => id === workload.id);
     if (same && ours) await measure(same, { subject: "concordat", value: ours.value });
   }
   if (json !== undefined) await writeFile(json, `${JSON.stringify(figures, undefined, 2)}\n`);
 };
 
-const bench = new Command("bench").description("Measures replication here.");
+const bench = new Command("bench").description("Run Concordat's benchmarks.");
 
 bench
   .command("run", { isDefault: true })
-  .description("ours, the peers and the limits of the machine, in one run on the same data")
-  .option("--quick", "what people wait for alone", false)
-  .option("--no-peers", "without the peers: PouchDB, Yjs, Loro, Automerge")
-  .addOption(new Option("--only <id...>", "these workloads alone").choices(WORKLOADS.map(({ id }) => id)))
-  .option("--entries <number>", "another size than the usual one", Number)
-  .option("--json <file>", "writes the figures to a file as well")
+  .description("Compare Concordat with other libraries and with raw LMDB and TLS, on the same data.")
+  .option("--quick", "Run only the workloads that users wait for.", false)
+  .option("--no-peers", "Skip the other libraries (PouchDB, Yjs, Loro and Automerge).")
+  .addOption(new Option("--only <id...>", "Run only the given workloads.").choices(WORKLOADS.map(({ id }) => id)))
+  .option("--entries <number>", "Override the default number of entries.", Number)
+  .option("--json <file>", "Also write the results to a JSON file.")
   .action(run);
 
 bench
   .command("growth")
-  .description("each command, route and library call at a size and at ten times it")
-  .option("--entries <number>", "the smaller size", Number, 3_000)
-  .option("--only <text>", "the jobs with this in their names", "")
+  .description("Measure how each command, route and library call scales to ten times as many entries.")
+  .option("--entries <number>", "The number of entries in the smaller database.", Number, 3_000)
+  .option("--only <text>", "Run only the jobs whose names contain this text.", "")
   .action(async ({ entries, only }: { readonly entries: number; readonly only: string }) => {
     process.stdout.write(`${await measureGrowth(entries, only)}\n`);
   });
 
 bench
   .command("storages")
-  .description("LMDB and PostgreSQL below the same replica; starts a server of its own")
+  .description("Compare LMDB and PostgreSQL storage. Starts a temporary PostgreSQL server.")
   .action(async () => {
     process.stdout.write(`${await compareStorages()}\n`);
   });
 
 bench
   .command("sqlite")
-  .description("kinds of entries beside better-sqlite3, in processor time; installs it at the first run")
+  .description("Compare the CPU time of typed collections with better-sqlite3, which is installed on the first run.")
   .action(async () => {
     process.stdout.write(`${await compareSqlite()}\n`);
   });
 
 bench
   .command("sites")
-  .description("joining as a site, and writes beside twenty sites, in processor time")
-  .option("--entries <number>", "of all sites together", Number, 100_000)
+  .description("Measure the CPU time of joining as a site, and of writes with twenty connected sites.")
+  .option("--entries <number>", "The total number of entries across all sites.", Number, 100_000)
   .action(async ({ entries }: { readonly entries: number }) => {
     process.stdout.write(`${await compareSites(entries)}\n`);
   });
@@ -87,15 +88,14 @@ bench
 bench
   .command("check")
   .description(
-    "fails when a refresh, a pull, reads, commands or import have lost more than a third of its ratio to the limit since the baseline",
+    "Fail if refreshes, pulls, reads, commands or imports have regressed by more than a third since the baseline.",
   )
-  .option("--rebase", "takes the ratios of this build as the baseline", false)
+  .option("--rebase", "Save this build's results as the new baseline.", false)
   .action(async ({ rebase }: { readonly rebase: boolean }) => {
     process.stdout.write(`${tableHead()}\n`);
     if (rebase) return takeBaseline();
     const regressed = await checkAgainstBaseline();
-    for (const figure of regressed)
-      process.stderr.write(`lost more than a third of its ratio to the limit: ${figure}\n`);
+    for (const figure of regressed) process.stderr.write(`Performance regressed by more than a third in ${figure}\n`);
     if (regressed.length > 0) process.exitCode = 1;
   });
 

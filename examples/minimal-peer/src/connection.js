@@ -14,8 +14,8 @@ const tlsOptions = ({ key, cert }) => ({
 });
 
 /**
- * Whether the peer proved the pinned certificate and speaks this protocol. Check this before reading or sending
- * anything.
+ * Returns whether the peer has presented the pinned certificate and speaks this protocol. Call this before reading or
+ * sending anything.
  */
 const isTrusted = (socket, pin) => {
   const found = socket.getPeerX509Certificate();
@@ -37,11 +37,11 @@ export const connectTo = ({ host, port, ...identity }) =>
       socket.off("error", reject);
       if (isTrusted(socket, identity.pin)) return resolve(new Connection(socket, "consumer"));
       socket.destroy();
-      return reject(new Error("the supplier is not the one that is pinned"));
+      return reject(new Error("The supplier's certificate does not match the pinned certificate."));
     });
   });
 
-/** Passes each connection of a consumer to `onConnection`. */
+/** Listens for consumers, and passes each trusted connection to `onConnection`. */
 export const listenOn = ({ host, port, onConnection, ...identity }) =>
   new Promise((resolve, reject) => {
     const server = createServer({ ...tlsOptions(identity), requestCert: true, ALPNProtocols: [ALPN] }, (socket) => {
@@ -70,7 +70,7 @@ class Connection {
   async send(payload) {
     const header = Buffer.alloc(4);
     header.writeUInt32BE(payload.length);
-    if (this.#socket.destroyed) throw new Error("the connection has ended");
+    if (this.#socket.destroyed) throw new Error("The connection is closed.");
     if (!this.#socket.write(Buffer.concat([header, payload]))) {
       await new Promise((resolve) => {
         this.#socket.once("drain", resolve);
@@ -79,33 +79,38 @@ class Connection {
     }
   }
 
-  /** The next message, which must have one of the types `allowed`; undefined after the end. */
+  /**
+   * Returns the next message, which must have one of the `allowed` types. Returns `undefined` once the connection has
+   * closed.
+   */
   async receive(...allowed) {
     const header = await this.#take(4);
     if (header === undefined) return undefined;
     const length = header.readUInt32BE();
-    if (length === 0) throw new Refused("frame", "a frame of length 0");
+    if (length === 0) throw new Refused("frame", "The frame is empty.");
     const most = this.#role === "consumer" ? REPLY_BYTES_MAX : REQUEST_BYTES_MAX;
-    if (length > most) throw new Refused("frame_too_large", `a frame of ${length} bytes`);
+    if (length > most) throw new Refused("frame_too_large", `The frame is too large: ${length} bytes.`);
     const payload = await this.#take(length);
-    if (payload === undefined) throw new Refused("frame", "a frame that is cut off");
+    if (payload === undefined) throw new Refused("frame", "The frame is truncated.");
     const received = readMessage(payload, allowed);
-    if (received.type === TYPE.error) throw new Error(`the other side reports ${received.code}: ${received.words}`);
+    if (received.type === TYPE.error)
+      throw new Error(`The peer reported the error ${received.code}: ${received.words}`);
     return received;
   }
 
-  /** Both sides send `Hello` first, without waiting for the other's. */
+  /** Exchanges `Hello` messages. Each side sends its own first, without waiting for the other side. */
   async exchangeHello(replica) {
     const waits = isWrong("waits-for-hello") && this.#role === "supplier";
     if (!waits) await this.send(hello(replica));
     const theirs = await this.receive(TYPE.hello);
-    if (theirs === undefined) throw new Error("the other side does not accept this certificate");
+    if (theirs === undefined)
+      throw new Error("The peer closed the connection before Hello. It may not accept this certificate.");
     if (waits) await this.send(hello(replica));
-    if (theirs.server === replica.server) throw new Error("the other side is a copy of this replica");
+    if (theirs.server === replica.server) throw new Error("The peer has the same server UUID as this replica.");
     return theirs;
   }
 
-  /** Closes the connection. Sends `reason` if the other side broke a rule. */
+  /** Closes the connection. If `reason` is a protocol violation, reports it to the peer first. */
   end(reason) {
     if (reason instanceof Refused && !this.#socket.destroyed) this.#socket.write(frameOf(error(reason)));
     this.#socket.end();

@@ -9,7 +9,7 @@ import { isWrong } from "./wrong.js";
 
 const CLOCK_SKEW_MICROS_MAX = 300 * 1_000_000;
 
-/** Pulls over one connection until it ends. */
+/** Keeps pulling over one connection until the connection closes. */
 export const consume = async (connection, replica, { onPulled }) => {
   try {
     const supplier = await connection.exchangeHello(replica);
@@ -20,7 +20,7 @@ export const consume = async (connection, replica, { onPulled }) => {
       onPulled();
       await connection.send(message(TYPE.subscribe));
       const reply = await connection.receive(TYPE.changed, TYPE.pong);
-      if (reply === undefined) throw new Error("the supplier has ended the connection");
+      if (reply === undefined) throw new Error("The supplier closed the connection.");
     }
   } catch (reason) {
     connection.end(reason);
@@ -28,11 +28,12 @@ export const consume = async (connection, replica, { onPulled }) => {
   }
 };
 
-/** Takes all content of the supplier, because this replica has none yet. */
+/** Copies all data from the supplier into this empty replica. */
 const refresh = async ({ connection, replica, supplier }) => {
   await connection.send(message(TYPE.refresh, nil));
   const begin = await connection.receive(TYPE.begin, TYPE.unwilling);
-  if (begin?.type !== TYPE.begin) throw new Error(`the supplier does not supply: ${begin?.reason ?? "it is gone"}`);
+  if (begin?.type !== TYPE.begin)
+    throw new Error(`The supplier did not start the refresh: ${begin?.reason ?? "the connection was closed"}`);
   replica.clear(begin.domain);
   await applyStream({ connection, replica, supplier }, begin);
 };
@@ -50,16 +51,18 @@ const pull = async (session) => {
   const reply = await connection.receive(noChanges, domainMismatch, refreshRequired, unwilling, begin);
   if (reply?.type === TYPE.begin) return applyStream(session, reply);
   if (reply?.type === TYPE.noChanges) return undefined;
-  throw new Error(`the supplier does not supply: message ${reply?.type ?? "none"}`);
+  throw new Error(`The supplier did not send its changes. It replied with message type ${reply?.type ?? "none"}.`);
 };
 
 const applyStream = async ({ connection, replica, supplier }, begin) => {
   const latest = isWrong("skew-unchecked") ? Number.MAX_SAFE_INTEGER : clockMicros() + CLOCK_SKEW_MICROS_MAX;
   for (const { seen, at } of begin.rows.values()) {
-    if (Math.max(seen, at) > latest) throw new Refused("clock_skew", "a vector from the future");
+    if (Math.max(seen, at) > latest)
+      throw new Refused("clock_skew", "The version vector has a timestamp too far in the future.");
   }
   const own = begin.rows.get(replica.server);
-  if (own && own.seen > replica.row(replica.server).seen) throw new Error("this replica has gone back in time");
+  if (own && own.seen > replica.row(replica.server).seen)
+    throw new Error("This replica has been rolled back: the supplier has seen later changes from it.");
   replica.purgeAs(begin.rows);
   const hash = createHash("sha256");
   let count = 0;
@@ -70,20 +73,24 @@ const applyStream = async ({ connection, replica, supplier }, begin) => {
   };
   for (;;) {
     const step = await connection.receive(TYPE.chunk, TYPE.end);
-    if (step === undefined) throw new Error("the supplier ended the connection in the middle of a stream");
-    if (step.cursor.server !== supplier) refuse("a cursor of another server");
+    if (step === undefined) throw new Error("The supplier closed the connection in the middle of a stream.");
+    if (step.cursor.server !== supplier) refuse("The cursor belongs to another server.");
     if (step.type === TYPE.end) {
       const { sequence, scan } = step.cursor;
       const isDigest = step.digest === hash.digest("hex") || isWrong("digest-unchecked");
       const isWhole = step.count === count && isDigest && sequence === begin.head && !scan;
-      if (!isWhole) throw new Refused("stream_digest", "not the records that were sent");
+      if (!isWhole)
+        throw new Refused(
+          "stream_digest",
+          "The stream's count, digest or final cursor does not match the received records.",
+        );
       // Apply the last chunk, its cursor and the version vector in one step.
       return replica.apply(last ?? [], supplier, step.cursor, begin.rows);
     }
     const place = placeOf(step.cursor);
-    if (place[0] > begin.head) refuse("a cursor beyond the head");
+    if (place[0] > begin.head) refuse("The cursor is beyond the head of the feed.");
     if (place[0] < reached[0] || (place[0] === reached[0] && place[1] <= reached[1]))
-      refuse("a cursor that does not advance");
+      refuse("The cursor did not advance.");
     reached = place;
     const entries = step.records.map((record) => readRecord(record, begin.servers, latest));
     for (const record of step.records) hash.update(record);
@@ -94,5 +101,5 @@ const applyStream = async ({ connection, replica, supplier }, begin) => {
   }
 };
 
-/** Orders cursors by sequence, then by the uuid of a scan. A cursor without a scan comes last. */
+/** Returns the sort key of a cursor: its sequence, then the UUID of its scan. A cursor without a scan sorts last. */
 const placeOf = ({ sequence, scan }) => (scan ? [scan.sequence, scan.uuid] : [sequence, "g"]);

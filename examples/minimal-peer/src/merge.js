@@ -2,18 +2,21 @@ import { createHash } from "node:crypto";
 import { bytesOf, hexOf, Refused } from "./message-pack.js";
 import { isWrong } from "./wrong.js";
 
-/* Merging: docs/protocol.md, section 8. Servers in hex compare in the same order as their bytes. */
+/*
+ * Merging: docs/internals/protocol.md, section 8. Server UUIDs are hex strings, which sort in the same order as their
+ * bytes.
+ */
 
-/** Negative if `left` is earlier. */
+/** Compares two change IDs. The result is negative if `left` is earlier. */
 export const compareChanges = (left, right) =>
   left.ts - right.ts || (left.server === right.server ? 0 : left.server < right.server ? -1 : 1);
 
-/** Whether the writer of `version` had seen `change`. */
+/** Returns whether the writer of `version` had seen `change`. */
 export const knows = (version, change) =>
   change.ts <= (change.server === version.server ? version.ts : (version.context.get(change.server) ?? 0));
 
 const duplicate = ({ server, ts }) => {
-  throw new Refused("duplicate_server_uuid", `the change ${ts} of ${server} comes with two meanings`);
+  throw new Refused("duplicate_server_uuid", `Server ${server} has two different changes with the timestamp ${ts}.`);
 };
 
 const sameVersion = (left, right) =>
@@ -58,7 +61,7 @@ const MERGE = {
   counter: (left, right) => mergeMaps(left, right, mergeTotals),
 };
 
-/** States of custom merge kinds merge like registers. */
+/** Merges the states of an attribute per merge type. Custom merge types are merged like registers. */
 const mergeKinds = (left, right) =>
   mergeMaps(left, right, (ours, theirs, kind) => (MERGE[kind] ?? mergeRegisters)(ours, theirs));
 
@@ -70,7 +73,7 @@ const withoutUnknown = (attributes) =>
       .filter(([, kinds]) => kinds.size > 0),
   );
 
-/** Merges two states of one creation. */
+/** Merges two states that descend from the same creation of an entry. */
 const mergeStates = (left, right) => ({
   ...left,
   deletion:
@@ -78,7 +81,7 @@ const mergeStates = (left, right) => ({
   attributes: mergeMaps(left.attributes, right.attributes, mergeKinds),
 });
 
-/** Gives the later of two creations the uuid that every node derives for it. */
+/** Moves the later of two creations with the same UUID to a conflict UUID, which every node derives in the same way. */
 const asConflict = (entry) => {
   const ts = Buffer.alloc(8);
   ts.writeBigUInt64BE(BigInt(entry.created.ts));
@@ -88,11 +91,14 @@ const asConflict = (entry) => {
   return { ...entry, uuid: hexOf(hash.subarray(0, 16)), conflictOf: entry.uuid };
 };
 
-/** The same creation under the other of the two uuids that a replica may hold it under. */
+/**
+ * Returns the entry under its alternative UUID. A replica can hold a creation under either its original or its conflict
+ * UUID.
+ */
 const underOtherUuid = (entry) =>
   entry.conflictOf === undefined ? asConflict(entry) : { ...entry, uuid: entry.conflictOf, conflictOf: undefined };
 
-/** Merges `incoming` with the entry that `get` finds by uuid. `set` stores the result. */
+/** Merges `received` into the entry that `get` returns for its UUID, and stores the result with `set`. */
 export const mergeInto = (get, set, received) => {
   const incoming = isWrong("drops-unknown-kinds")
     ? { ...received, attributes: withoutUnknown(received.attributes) }
@@ -109,7 +115,7 @@ export const mergeInto = (get, set, received) => {
   return mergeInto(get, set, asConflict(order > 0 ? local : incoming));
 };
 
-/** The causal context of a write on `server` that has seen all of `versions`. */
+/** Returns the causal context for a write on `server` that has seen all of `versions`. */
 export const contextOver = (versions, server) => {
   const known = new Map();
   const note = (whose, ts) => {
@@ -122,7 +128,7 @@ export const contextOver = (versions, server) => {
   return known;
 };
 
-/** Every change in `entry`. Versions include their causal context. */
+/** Yields every change in an entry. Register versions include their causal context. */
 export function* changesIn({ created, deletion, attributes }) {
   yield created;
   yield* deletion ?? [];
@@ -136,7 +142,7 @@ export function* changesIn({ created, deletion, attributes }) {
   }
 }
 
-/** Removes the marks for which `isDue` is true; undefined if nothing of the entry remains. */
+/** Removes the tombstones for which `isDue` is true. Returns `undefined` if the whole entry is purged. */
 export const purged = (entry, isDue) => {
   const { deletion } = entry;
   const isLost = (change) => deletion !== undefined && !deletion.some((one) => knows(one, change));

@@ -1,6 +1,6 @@
 /* MessagePack as the protocol restricts it: docs/protocol.md, sections 3 and 4. */
 
-/** The bytes break a rule. `code` is the protocol's error code. */
+/** The error thrown when received bytes violate the protocol. `code` is the protocol's error code. */
 export class Refused extends Error {
   constructor(code, message) {
     super(message);
@@ -15,7 +15,7 @@ const shape = (message) => {
 const DEPTH_MAX = 16;
 const CONTAINERS_MAX = 262_144;
 
-/** Reads item by item, and refuses every item that is not in its only valid form. */
+/** Reads MessagePack items one at a time, and rejects any item that is not canonically encoded. */
 export class Reader {
   constructor(bytes) {
     this.bytes = bytes;
@@ -28,16 +28,16 @@ export class Reader {
   }
 
   peek() {
-    return this.at < this.bytes.length ? this.bytes[this.at] : shape("cut off");
+    return this.at < this.bytes.length ? this.bytes[this.at] : shape("The data is truncated.");
   }
 
   take(length) {
-    if (length > this.bytes.length - this.at) shape("a length beyond the end");
+    if (length > this.bytes.length - this.at) shape("A length exceeds the remaining data.");
     this.at += length;
     return this.bytes.subarray(this.at - length, this.at);
   }
 
-  /** A big-endian number of 1, 2, 4 or 8 bytes that must be at least `least`. */
+  /** Reads a big-endian number of 1, 2, 4 or 8 bytes, which must be at least `least`. */
   number(width, least = 0) {
     const at = this.at;
     this.take(width);
@@ -46,7 +46,7 @@ export class Reader {
     if (width === 2) value = this.view.getUint16(at);
     if (width === 4) value = this.view.getUint32(at);
     if (width === 8) value = this.view.getUint32(at) * 2 ** 32 + this.view.getUint32(at + 4);
-    if (value < least) shape("not in its shortest form");
+    if (value < least) shape("A number is not in its shortest encoding.");
     return value;
   }
 
@@ -58,7 +58,7 @@ export class Reader {
 
   boolean() {
     const [token] = this.take(1);
-    if (token !== 0xc2 && token !== 0xc3) shape("not a boolean");
+    if (token !== 0xc2 && token !== 0xc3) shape("Expected a boolean.");
     return token === 0xc3;
   }
 
@@ -66,9 +66,9 @@ export class Reader {
     const [token] = this.take(1);
     if (token < 0x80) return token;
     const [width, least] = { 204: [1, 0x80], 205: [2, 0x100], 206: [4, 0x10000], 207: [8, 2 ** 32] }[token] ?? [];
-    if (width === undefined) shape("not an integer from 0 on");
+    if (width === undefined) shape("Expected a non-negative integer.");
     const value = this.number(width, least);
-    return Number.isSafeInteger(value) ? value : shape("beyond 2^53 - 1");
+    return Number.isSafeInteger(value) ? value : shape("An integer exceeds 2^53 - 1.");
   }
 
   #count(fix, code16, bytesEach) {
@@ -77,8 +77,10 @@ export class Reader {
     if (token >> 4 === fix) count = token & 15;
     if (token === code16) count = this.number(2, 16);
     if (token === code16 + 1) count = this.number(4, 0x10000);
-    if (count < 0) shape("not an array or map of the kind that is due");
-    return count * bytesEach <= this.bytes.length - this.at ? count : shape("a count beyond the end");
+    if (count < 0) shape("Expected an array or a map, but found another type.");
+    return count * bytesEach <= this.bytes.length - this.at
+      ? count
+      : shape("An element count exceeds the remaining data.");
   }
 
   array() {
@@ -90,7 +92,7 @@ export class Reader {
   }
 
   arrayOf(length) {
-    if (this.array() !== length) shape(`not an array of ${length}`);
+    if (this.array() !== length) shape(`Expected an array of ${length} elements.`);
   }
 
   text() {
@@ -99,23 +101,23 @@ export class Reader {
     if (token === 0xd9) length = this.number(1, 32);
     if (token === 0xda) length = this.number(2, 0x100);
     if (token === 0xdb) length = this.number(4, 0x10000);
-    if (length < 0) shape("not a text");
+    if (length < 0) shape("Expected a string.");
     const bytes = this.take(length);
     try {
       return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
     } catch {
-      return shape("not UTF-8");
+      return shape("A string is not valid UTF-8.");
     }
   }
 
-  /** Binary of `length` bytes, or of any length. */
+  /** Reads a binary item. If `length` is given, the item must have exactly that many bytes. */
   binary(length) {
     const [token] = this.take(1);
     let found = -1;
     if (token === 0xc4) found = this.number(1);
     if (token === 0xc5) found = this.number(2, 0x100);
     if (token === 0xc6) found = this.number(4, 0x10000);
-    if (found < 0 || (length !== undefined && found !== length)) shape("not the binary that is due");
+    if (found < 0 || (length !== undefined && found !== length)) shape("Expected binary data of the required length.");
     return this.take(found);
   }
 
@@ -127,7 +129,7 @@ export class Reader {
     return Array.from({ length: this.array() }, read);
   }
 
-  /** Checks one value completely, and returns its bytes as hex. */
+  /** Validates one complete value, and returns its bytes as hex. */
   value() {
     const start = this.at;
     this.containers = 0;
@@ -144,9 +146,11 @@ export class Reader {
     if (token === 0xcb) return this.#float();
     if (token >= 0xcf && token <= 0xd3) return this.#wide(token);
     const isMap = token >> 4 === 8 || token === 0xde || token === 0xdf;
-    if (!isMap && token >> 4 !== 9 && token !== 0xdc && token !== 0xdd) shape("nil, an extension, or no value");
+    if (!isMap && token >> 4 !== 9 && token !== 0xdc && token !== 0xdd)
+      shape("A value must not be nil, an extension type or an unused code.");
     this.containers += 1;
-    if (depth > DEPTH_MAX || this.containers > CONTAINERS_MAX) shape("nested too deeply, or in too many");
+    if (depth > DEPTH_MAX || this.containers > CONTAINERS_MAX)
+      shape("The value is nested too deeply or has too many containers.");
     let count = isMap ? this.map() : this.array();
     let before;
     for (; count > 0; count -= 1) {
@@ -159,23 +163,24 @@ export class Reader {
   #float() {
     this.take(9);
     const value = this.view.getFloat64(this.at - 8);
-    if (!Number.isFinite(value) || Number.isSafeInteger(value)) shape("a number that has another form, or none");
+    if (!Number.isFinite(value) || Number.isSafeInteger(value))
+      shape("A float must be finite and must not be a safe integer.");
   }
 
   #wide(token) {
     this.take(1);
     const width = { 207: 8, 208: 1, 209: 2, 210: 4, 211: 8 }[token];
     const value = BigInt(`0x${hexOf(this.take(width))}`);
-    if (token === 0xcf) return value < 2n ** 32n && shape("not in its shortest form");
+    if (token === 0xcf) return value < 2n ** 32n && shape("An integer is not in its shortest encoding.");
     const signed = BigInt.asIntN(width * 8, value);
     const short = width === 1 ? -32n : -(2n ** BigInt(width * 4 - 1));
-    return (signed >= 0n || signed >= short) && shape("not in its shortest form");
+    return (signed >= 0n || signed >= short) && shape("An integer is not in its shortest encoding.");
   }
 
-  /** A map key, which must come after `before` in the order of UTF-8 bytes. */
+  /** Reads a map key, which must sort after `before` in UTF-8 byte order. */
   key(before) {
     const key = this.text();
-    if (before !== undefined && compareTexts(before, key) >= 0) shape("keys out of order, or one twice");
+    if (before !== undefined && compareStrings(before, key) >= 0) shape("Map keys are duplicated or out of order.");
     return key;
   }
 
@@ -190,12 +195,14 @@ export class Reader {
     if (fixed !== undefined) return void this.take(fixed);
     const isMap = token >> 4 === 8 || token === 0xde || token === 0xdf;
     const width = { 220: 2, 221: 4, 222: 2, 223: 4 }[token];
-    if (width === undefined && token >> 4 !== 8 && token >> 4 !== 9) shape("an extension, or the unused code");
-    if (depth > DEPTH_MAX) shape("nested too deeply");
+    if (width === undefined && token >> 4 !== 8 && token >> 4 !== 9)
+      shape("Extension types and the unused code are not allowed.");
+    if (depth > DEPTH_MAX) shape("The item is nested too deeply.");
     const count = width === undefined ? token & 15 : this.number(width);
-    if (count > this.bytes.length - this.at) shape("a count beyond the end");
+    if (count > this.bytes.length - this.at) shape("An element count exceeds the remaining data.");
     for (let index = 0; index < count; index += 1) {
-      if (isMap && this.peek() >> 5 !== 5 && (this.peek() < 0xd9 || this.peek() > 0xdb)) shape("a key that is no text");
+      if (isMap && this.peek() >> 5 !== 5 && (this.peek() < 0xd9 || this.peek() > 0xdb))
+        shape("A map key is not a string.");
       if (isMap) this.skip(depth + 1);
       this.skip(depth + 1);
     }
@@ -204,7 +211,7 @@ export class Reader {
 
 export const hexOf = (bytes) => Buffer.from(bytes).toString("hex");
 export const bytesOf = (hex) => Buffer.from(hex, "hex");
-export const compareTexts = (left, right) => Buffer.compare(Buffer.from(left), Buffer.from(right));
+export const compareStrings = (left, right) => Buffer.compare(Buffer.from(left), Buffer.from(right));
 
 const header = (count, fix, below, code8, code16) => {
   if (count < below) return Buffer.of(fix | count);
@@ -227,16 +234,16 @@ export const text = (value) => {
   return Buffer.concat([header(bytes.length, 0xa0, 32, 0xd9, 0xda), bytes]);
 };
 
-/** A map from pairs of a text and encoded bytes, in any order. */
+/** Encodes a map from pairs of a string key and an encoded value. The pairs may be in any order. */
 export const map = (pairs) => {
-  const sorted = [...pairs].sort(([left], [right]) => compareTexts(left, right));
+  const sorted = [...pairs].sort(([left], [right]) => compareStrings(left, right));
   return Buffer.concat([
     header(sorted.length, 0x80, 16, undefined, 0xde),
     ...sorted.flatMap(([key, value]) => [text(key), value]),
   ]);
 };
 
-/** An integer from 0 to 2^53 - 1. */
+/** Encodes an integer between 0 and 2^53 - 1. */
 export const integer = (value) => {
   if (value < 0x80) return Buffer.of(value);
   const width = value < 0x100 ? 1 : value < 0x10000 ? 2 : value < 2 ** 32 ? 4 : 8;

@@ -63,18 +63,18 @@ export const cursorOf = ({ server, sequence, commit, scan }) =>
 
 export const optional = (value, write) => (value === undefined ? nil : write(value));
 
-/** Decodes a message to its type and its fields by name. */
+/** Decodes a message into an object with its type and its named fields. */
 export const readMessage = (payload, allowed) => {
   const reader = new Reader(payload);
   const shape = (words) => {
     throw new Refused("shape", words);
   };
-  /** Reads an array of at least `least` elements, and skips the rest. */
+  /** Reads an array of at least `least` elements, and skips any further elements. */
   const fields = (least, read, found = reader.array()) => {
-    if (found < least) shape("a field is missing");
+    if (found < least) shape("A required field is missing.");
     const value = read();
     for (let index = least; index < found; index += 1) {
-      if (isWrong("strict-fields") && allowed.includes(TYPE.ping)) shape("more fields than this peer knows");
+      if (isWrong("strict-fields") && allowed.includes(TYPE.ping)) shape("The message has unknown fields.");
       if (isWrong("accepts-extensions") && reader.peek() === 0xd4) reader.take(3);
       else reader.skip();
     }
@@ -84,18 +84,19 @@ export const readMessage = (payload, allowed) => {
   const maybe = (read) => (reader.nil() ? undefined : read());
   const words = (most) => {
     const value = reader.text();
-    return Buffer.byteLength(value) <= most ? value : shape("a text that is too long");
+    return Buffer.byteLength(value) <= most ? value : shape("A string is too long.");
   };
   const oneOf = (known) => {
     const word = reader.text();
-    return known.includes(word) ? word : shape("a word that is not known here");
+    return known.includes(word) ? word : shape("An enumeration has an unknown value.");
   };
   const list = (most, read) => {
     const count = reader.array();
-    if (count > most) shape(`${count} where ${most} is the most`);
+    if (count > most) shape(`A list has ${count} elements, but at most ${most} are allowed.`);
     return Array.from({ length: count }, read);
   };
-  const distinct = (servers) => (new Set(servers).size === servers.length ? servers : shape("a server twice"));
+  const distinct = (servers) =>
+    new Set(servers).size === servers.length ? servers : shape("A server is listed twice.");
   const rows = () => {
     const all = list(SERVERS_MAX, () =>
       fields(4, () => {
@@ -116,7 +117,7 @@ export const readMessage = (payload, allowed) => {
     const read = () => {
       const at = { server: reader.uuid(), sequence: reader.integer(), commit: hex(8) };
       const place = found > 3 ? maybe(scan) : undefined;
-      if (place && at.sequence > 0) shape("a scan beside a feed number");
+      if (place && at.sequence > 0) shape("A cursor has both a scan and a feed sequence number.");
       return place ? { ...at, scan: place } : at;
     };
     return fields(Math.min(Math.max(found, 3), 4), read, found);
@@ -125,21 +126,22 @@ export const readMessage = (payload, allowed) => {
   const record = () => {
     const start = reader.at;
     const opening = reader.peek();
-    if (opening !== 0x94 && opening !== 0x95) shape("not a record");
+    if (opening !== 0x94 && opening !== 0x95) shape("Expected an entry record.");
     skipRecord(reader);
     const bytes = payload.subarray(start, reader.at);
     return bytes.length >= 24 && bytes.length <= ENTRY_BYTES_MAX
       ? bytes
-      : shape("a record that is too short, or too long");
+      : shape("An entry record is too short or too long.");
   };
   const successor = () =>
     fields(2, () => {
       const certificate = reader.binary();
-      return certificate.length <= SUCCESSOR_BYTES_MAX
-        ? [certificate, hex(64)]
-        : shape("a certificate that is too long");
+      return certificate.length <= SUCCESSOR_BYTES_MAX ? [certificate, hex(64)] : shape("A certificate is too long.");
     });
-  /** Certificates that a peer announces during a renewal. This peer only pins the configured one. */
+  /**
+   * Reads the certificates that a peer announces during a renewal. This peer ignores them and pins only the configured
+   * certificate.
+   */
   const certificates = () => fields(2, () => [maybe(successor), list(16, () => hex(32))]);
   const READ = {
     [TYPE.hello]: [
@@ -178,19 +180,19 @@ export const readMessage = (payload, allowed) => {
     [TYPE.end]: [3, () => ({ cursor: cursor(), count: reader.integer(), digest: hex(32) })],
     [TYPE.error]: [3, () => ({ code: words(64), words: words(1_000), retryable: reader.boolean() })],
   };
-  const count = reader.array() || shape("an array without a type");
+  const count = reader.array() || shape("The message has no type.");
   const type = reader.integer();
   if (type !== TYPE.error && !allowed.includes(type)) {
-    throw new Refused("unexpected_message", `a message of type ${type}, which is unknown or out of turn`);
+    throw new Refused("unexpected_message", `Message type ${type} is unknown or not expected at this point.`);
   }
   const found = count - 1;
   const [least, read, most = least] = READ[type] ?? [0, () => ({})];
   const value = fields(Math.min(Math.max(found, least), most), () => read(found), found);
-  if (!reader.isAtEnd) throw new Refused("frame", "bytes after the message");
+  if (!reader.isAtEnd) throw new Refused("frame", "The frame has extra bytes after the message.");
   return { ...value, type };
 };
 
-/** Moves to the end of a record of any depth. `readRecord` checks it later. */
+/** Skips to the end of a record of any depth. `readRecord` validates the record later. */
 const skipRecord = (reader) => {
   for (let due = 1; due > 0; due -= 1) {
     const token = reader.peek();

@@ -45,7 +45,7 @@ if (values.listen) {
   say({ event: "listening" });
 }
 
-const pullForEver = async () => {
+const keepPulling = async () => {
   for (;;) {
     try {
       const connection = await connectTo({ ...identity, ...addressOf(values.partner) });
@@ -56,9 +56,9 @@ const pullForEver = async () => {
     await sleep(Number(values.retry));
   }
 };
-if (values.partner) void pullForEver();
+if (values.partner) void keepPulling();
 
-/** The value of a register with text or a small number, for output. */
+/** Decodes a register's value for output if it is a string or a small integer. Other values stay in hex. */
 const shown = (value) => {
   const token = value === undefined ? 0xc0 : Number.parseInt(value.slice(0, 2), 16);
   if (token >> 5 === 5 || (token >= 0xd9 && token <= 0xdb)) return new Reader(bytesOf(value)).text();

@@ -2,14 +2,16 @@ import { compareChanges, knows } from "./merge.js";
 import { array, boolean, bytesOf, integer, map, nil, Reader, Refused, uuid } from "./message-pack.js";
 
 /*
- * Entry records: docs/protocol.md, section 5. A server is its uuid in hex. A value or an element is its encoding
- * in hex. A register is a list of versions, newest first:
+ * Entry records: docs/internals/protocol.md, section 5.
+ *
+ * Servers are represented by their UUID in hex, and values and set elements by their encoding in hex. A register is a
+ * list of versions, newest first.
  *
  *     entry   { uuid, created: { server, ts }, conflictOf, deletion: versions or undefined, attributes: Map }
- *     states  Map of kind to versions (register), Map of element (set), Map of key to versions (map),
- *             Map of server (counter)
+ *     states  a Map from merge type to state: versions (register), a Map by element (set),
+ *             a Map from key to versions (map), or a Map by server (counter)
  *
- * This peer treats an attribute kind that an application defines as a register.
+ * This peer treats a merge type that an application defines as a register.
  */
 
 const ENTRY_BYTES_MAX = 4 * 1024 * 1024;
@@ -20,15 +22,19 @@ const shape = (message) => {
   throw new Refused("shape", message);
 };
 
-/** @param latest the latest allowed time of a change, in microseconds */
+/** Decodes and validates an entry record. `latest` is the latest allowed change timestamp, in microseconds. */
 export const readRecord = (bytes, servers, latest) => {
-  if (bytes.length > ENTRY_BYTES_MAX) shape("a record of more than 4 MiB");
+  if (bytes.length > ENTRY_BYTES_MAX) shape("The record is larger than 4 MiB.");
   const reader = new Reader(bytes);
 
-  const server = () => servers[reader.integer()] ?? shape("a server that is not in the table");
+  const server = () => servers[reader.integer()] ?? shape("A server index is not in the server table.");
   const time = () => {
     const ts = reader.integer();
-    if (ts > latest) throw new Refused("clock_skew", `a change stamped ${ts}, when ${latest} is the latest`);
+    if (ts > latest)
+      throw new Refused(
+        "clock_skew",
+        `A change has the timestamp ${ts}, but the latest allowed timestamp is ${latest}.`,
+      );
     return ts;
   };
   const change = () => {
@@ -40,11 +46,11 @@ export const readRecord = (bytes, servers, latest) => {
     let before = "";
     for (const { server, ts } of reader.list(change)) {
       if (server <= before || server === own.server || ts >= own.ts)
-        shape("a context out of order, or not before its change");
+        shape("A causal context is out of order or does not precede its change.");
       known.set(server, ts);
       before = server;
     }
-    return known.size < least ? shape("an empty context") : known;
+    return known.size < least ? shape("A causal context is empty.") : known;
   };
   const version = (parts, contextLeast = 1) => {
     const own = change();
@@ -54,20 +60,21 @@ export const readRecord = (bytes, servers, latest) => {
   };
   const register = () => {
     const parts = reader.array();
-    if (parts < 1 || parts > 4) shape("not a register");
+    if (parts < 1 || parts > 4) shape("Expected a register.");
     if (parts < 4) return [version(parts)];
     const versions = [version(4, 0)];
-    for (let count = reader.array() || shape("no other versions"); count > 0; count -= 1) {
+    for (let count = reader.array() || shape("The list of concurrent versions is empty."); count > 0; count -= 1) {
       const others = reader.array();
-      if (others < 1 || others > 3) shape("not a version");
+      if (others < 1 || others > 3) shape("Expected a register version.");
       const other = version(others);
-      if (compareChanges(versions.at(-1), other) <= 0) shape("versions out of order");
-      if (versions.some((one) => knows(one, other))) shape("a version that another knows");
+      if (compareChanges(versions.at(-1), other) <= 0) shape("Register versions are out of order.");
+      if (versions.some((one) => knows(one, other)))
+        shape("A register contains a version that another version supersedes.");
       versions.push(other);
     }
     return versions;
   };
-  const some = (count) => count || shape("an empty state");
+  const some = (count) => count || shape("An attribute state is empty.");
   const READ = {
     register,
     set: () => {
@@ -77,7 +84,7 @@ export const readRecord = (bytes, servers, latest) => {
         reader.arrayOf(3);
         const state = { ...change(), present: reader.boolean() };
         const element = reader.value();
-        if (element <= before) shape("elements out of order");
+        if (element <= before) shape("Set elements are out of order.");
         elements.set(element, state);
         before = element;
       }
@@ -98,7 +105,7 @@ export const readRecord = (bytes, servers, latest) => {
       for (let count = some(reader.array()); count > 0; count -= 1) {
         reader.arrayOf(4);
         const whose = server();
-        if (whose <= before) shape("servers out of order");
+        if (whose <= before) shape("A counter's servers are out of order.");
         totals.set(whose, { ts: time(), increments: reader.integer(), decrements: reader.integer() });
         before = whose;
       }
@@ -107,16 +114,16 @@ export const readRecord = (bytes, servers, latest) => {
   };
   const stateOf = (kind) => {
     if (Object.hasOwn(READ, kind)) return READ[kind]();
-    return USERS_KIND.test(kind) ? register() : shape("an unknown kind, which is not a user's either");
+    return USERS_KIND.test(kind) ? register() : shape("A merge type is neither built in nor a valid custom name.");
   };
   const attributes = (least) => {
     const all = new Map();
     let name;
     let count = reader.map();
-    if (count < least) shape("no attributes");
+    if (count < least) shape("The attribute map must not be empty.");
     for (; count > 0; count -= 1) {
       name = reader.key(name);
-      if (name === "" || Buffer.byteLength(name) > 255) shape("a name of no bytes, or of too many");
+      if (name === "" || Buffer.byteLength(name) > 255) shape("An attribute name must have between 1 and 255 bytes.");
       const states = new Map();
       let kind;
       for (let kinds = some(reader.map()); kinds > 0; kinds -= 1) {
@@ -130,24 +137,24 @@ export const readRecord = (bytes, servers, latest) => {
   const deletion = () => {
     if (reader.peek() === 0x92) return [{ ...change(), value: undefined, context: new Map() }];
     const versions = register();
-    if (versions.some(({ value }) => value !== undefined)) shape("a deletion with a value");
-    if (versions.length === 1 && versions[0].context.size === 0) shape("a deletion in too many words");
+    if (versions.some(({ value }) => value !== undefined)) shape("A deletion must not have a value.");
+    if (versions.length === 1 && versions[0].context.size === 0) shape("A deletion is not in its shortest encoding.");
     return versions;
   };
 
   const parts = reader.array();
-  if (parts !== 4 && parts !== 5) shape("not a record");
+  if (parts !== 4 && parts !== 5) shape("Expected an entry record.");
   const entry = { uuid: reader.uuid(), created: change(), conflictOf: reader.nil() ? undefined : reader.uuid() };
   const token = reader.peek();
   const isLive = parts === 4 && (token >> 4 === 8 || token === 0xde || token === 0xdf);
   entry.deletion = isLive ? undefined : deletion();
   entry.attributes = isLive || parts === 5 ? attributes(isLive ? 0 : 1) : new Map();
-  return reader.isAtEnd ? entry : shape("bytes after the record");
+  return reader.isAtEnd ? entry : shape("The record is followed by extra bytes.");
 };
 
 const sorted = (entries) => [...entries].sort(([left], [right]) => (left < right ? -1 : 1));
 
-/** @param indexOf returns the index of a server in the record's server table */
+/** Encodes an entry record. `indexOf` returns the index of a server in the stream's server table. */
 export const writeRecord = ({ uuid: id, created, conflictOf, deletion, attributes }, indexOf) => {
   const change = ({ server, ts }) => array(integer(indexOf(server)), integer(ts));
   const context = (known) => array(...sorted(known).map(([server, ts]) => change({ server, ts })));
@@ -187,7 +194,7 @@ export const writeRecord = ({ uuid: id, created, conflictOf, deletion, attribute
   return attributes.size === 0 ? array(...identity, gone) : array(...identity, gone, states);
 };
 
-/** All servers that a record of `entry` refers to. */
+/** Returns all servers that an entry's record refers to. */
 export const serversIn = ({ created, deletion, attributes }) => {
   const found = new Set([created.server]);
   const versions = (some) => {

@@ -3,7 +3,7 @@ import { changesIn, compareChanges, contextOver, mergeInto, purged } from "./mer
 import { array, binary, bytesOf, hexOf, integer, jsonValue, uuid } from "./message-pack.js";
 import { isWrong } from "./wrong.js";
 
-/* A replica in memory. After a restart, it gets its content by a refresh, under a new server uuid. */
+/* An in-memory replica. After a restart, it gets a new server UUID and fetches its data with a refresh. */
 
 const MASK = 2n ** 64n - 1n;
 
@@ -25,7 +25,7 @@ export const clockMicros = () => Date.now() * 1_000;
 
 const NO_ROW = { seen: 0, purged: 0, at: 0, hash: "0000000000000000" };
 
-/** `[server, seen, purged, [lineageAt, lineageHash]]` */
+/** Encodes a version vector row as `[server, seen, purged, [lineageAt, lineageHash]]`. */
 export const rowBytes = ([server, { seen, purged: gone, at, hash }]) =>
   array(uuid(server), integer(seen), integer(gone), array(integer(at), binary(bytesOf(hash))));
 
@@ -41,15 +41,15 @@ export const vectorDigest = (rows) => {
 export class Replica {
   domain = randomUuid();
   server = randomUuid();
-  /** The version vector: row by server. */
+  /** The version vector, with one row per server. */
   rows = new Map();
-  /** Entries by uuid, and the feed number of the last change to each. */
+  /** The entries by UUID. `feed` holds the sequence number of each entry's last change. */
   entries = new Map();
   feed = new Map();
   head = 0;
-  /** The commit id by the feed number that the commit reached. */
+  /** The ID of each commit, by the feed sequence number at which the commit ended. */
   commits = new Map([[0, hexOf(randomBytes(8))]]);
-  /** The last cursor by supplier, unchanged. */
+  /** The last cursor from each supplier, exactly as it was received. */
   cursors = new Map();
   #newest = 0;
   #waiting = new Set();
@@ -58,7 +58,7 @@ export class Replica {
     return this.rows.get(server) ?? NO_ROW;
   }
 
-  /** Starts again as an empty copy of `domain`. */
+  /** Resets this replica to an empty member of `domain`. */
   clear(domain) {
     Object.assign(this, {
       domain,
@@ -70,7 +70,7 @@ export class Replica {
     });
   }
 
-  /** Commits entries, with whatever `also` changes, in one step. */
+  /** Commits entries atomically with any changes that the `also` callback makes. */
   commit(changed, also = () => {}) {
     const name = hexOf(randomBytes(8));
     for (const entry of changed) {
@@ -85,7 +85,7 @@ export class Replica {
     this.#waiting.clear();
   }
 
-  /** Resolves with the next commit. */
+  /** Resolves after the next commit, or when `signal` is aborted. */
   nextCommit(signal) {
     return new Promise((resolve) => {
       this.#waiting.add(resolve);
@@ -93,7 +93,7 @@ export class Replica {
     });
   }
 
-  /** Runs a local transaction. `change` receives its change id and returns the changed entries. */
+  /** Runs a local transaction. `change` receives the new change ID and returns the changed entries. */
   write(change) {
     const own = { server: this.server, ts: Math.max(clockMicros(), this.#newest + 1) };
     this.commit(change(own), (name) => {
@@ -103,11 +103,11 @@ export class Replica {
     });
   }
 
-  /** Creates an entry with registers, or changes an existing one. */
+  /** Creates or updates an entry, writing every attribute as a register. */
   put(attributes, id = randomUuid()) {
     this.write((own) => {
       const before = this.entries.get(id) ?? { uuid: id, created: own, attributes: new Map() };
-      if (before.deletion) throw new Error(`${id} is deleted`);
+      if (before.deletion) throw new Error(`Entry ${id} has been deleted.`);
       const all = new Map(before.attributes);
       for (const [name, value] of Object.entries(attributes)) {
         const kinds = new Map(all.get(name));
@@ -122,15 +122,15 @@ export class Replica {
 
   delete(id) {
     const entry = this.entries.get(id);
-    if (entry === undefined) throw new Error(`there is no ${id}`);
+    if (entry === undefined) throw new Error(`Entry ${id} does not exist.`);
     this.write((own) => [
       { ...entry, deletion: [{ ...own, value: undefined, context: contextOver(changesIn(entry), own.server) }] },
     ]);
   }
 
   /**
-   * Merges received entries and stores the cursor. `claimed` holds the rows of the version vector once the stream is
-   * complete.
+   * Merges received entries and stores the cursor. Once the stream is complete, `claimed` holds the supplier's version
+   * vector.
    */
   apply(incoming, supplier, cursor, claimed = new Map()) {
     const changed = new Map();
@@ -146,7 +146,7 @@ export class Replica {
     });
   }
 
-  /** Purges marks that a supplier has purged, as far as this replica has seen them. */
+  /** Purges the tombstones that a supplier has purged, up to the changes that this replica has seen. */
   purgeAs(rows) {
     const through = new Map();
     for (const [server, theirs] of rows) {
@@ -164,7 +164,7 @@ export class Replica {
     for (const [server, ts] of through) this.rows.set(server, { ...this.row(server), purged: ts });
   }
 
-  /** The entries after `after` in the feed with changes that the version vector `seen` does not cover. */
+  /** Returns the entries after feed position `after` that have changes not covered by the version vector `seen`. */
   unseen(after, seen) {
     const isUnseen = ({ server, ts }) => ts > (seen.get(server)?.seen ?? 0);
     const lacks = (entry) => {
@@ -176,7 +176,7 @@ export class Replica {
   }
 }
 
-/** Whether merging changed nothing. */
+/** Returns whether two entry states are equal, which means that a merge changed nothing. */
 const isSame = (left, right) => right !== undefined && JSON.stringify(plain(left)) === JSON.stringify(plain(right));
 
 const plain = (value) => {

@@ -37,7 +37,7 @@ const answerIncremental = async (session, { domain, digest, rows, cursor }) => {
   const { connection, replica } = session;
   const vector = new Map([...(digest === undefined ? [] : (session.remembered ?? [])), ...rows]);
   if (digest !== undefined && digest !== vectorDigest(vector)) {
-    throw new Refused("shape", "the digest of the vector is not that of the rows");
+    throw new Refused("shape", "The version vector's digest does not match its rows.");
   }
   session.remembered = vector;
   const ours = replica.rows;
@@ -70,7 +70,7 @@ const answerIncremental = async (session, { domain, digest, rows, cursor }) => {
 
 const hasNews = ({ replica, given }) => [...replica.rows].some(([server, row]) => row.seen > seen(given, server));
 
-/** The feed number from which to supply a consumer with that cursor; 0 if the cursor is not valid here. */
+/** Returns the feed position from which to resume for a cursor, or 0 if the cursor is not valid for this replica. */
 const placeOf = (replica, cursor) => {
   if (cursor === undefined || cursor.server !== replica.server || cursor.scan) return 0;
   const isOurs = replica.commits.get(cursor.sequence) === cursor.commit;
@@ -79,7 +79,7 @@ const placeOf = (replica, cursor) => {
 
 const stream = async (session, kind, cursor, vector) => {
   const { connection, replica, replyBytesMax } = session;
-  // Read everything now: later writes are neither in this stream nor in its version vector.
+  // Take a snapshot now, so that later writes appear neither in this stream nor in its version vector.
   const { domain, server, head } = replica;
   const rows = new Map(replica.rows);
   const entries = replica.unseen(placeOf(replica, cursor), kind === "refresh" ? new Map() : vector);

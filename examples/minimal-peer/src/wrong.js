@@ -1,28 +1,31 @@
-/* Mistakes that this peer makes on request, one at a time. They show the author of another peer what the conformance
-   tests report. */
+/*
+ * Protocol bugs that this peer can simulate, one at a time. They show implementers of other peers how the conformance
+ * tests report each bug.
+ */
 
 export const WRONGS = {
-  "any-certificate": "accepts whoever holds any certificate",
-  "waits-for-hello": "says Hello only once it has the other's",
-  "strict-fields": "refuses what a later version has added to a message",
-  "accepts-extensions": "passes over extension types",
-  "wrong-stream-digest": "says a digest in End that is not that of the records",
-  "cursor-unchecked": "honours a cursor whatever commit it names",
-  "newest-only": "sends an entry only when its newest change is unseen",
-  "domain-unchecked": "supplies a consumer of another domain",
-  "claims-early": "raises its vector with a chunk, before End",
-  "digest-unchecked": "applies a stream whatever digest its End says",
-  "skew-unchecked": "applies changes of any time",
-  "forgets-losers": "forgets the writes that nobody knew of, and that lost",
-  "drops-unknown-kinds": "drops the states of kinds that users have made, which it does not know",
-  "one-uuid-only": "looks for a creation under one of its two uuids only",
-  "removal-wins": "lets a removal in a set win over a later addition",
+  "any-certificate": "accepts any certificate",
+  "waits-for-hello": "waits for the peer's Hello before sending its own",
+  "strict-fields": "rejects message fields that a later protocol version has added",
+  "accepts-extensions": "skips extension types instead of rejecting them",
+  "wrong-stream-digest": "sends a digest in End that does not match the records",
+  "cursor-unchecked": "accepts a cursor without checking its commit ID",
+  "newest-only": "sends an entry only if the consumer has not seen its newest change",
+  "domain-unchecked": "supplies a consumer from another domain",
+  "claims-early": "advances its version vector after each chunk instead of after End",
+  "digest-unchecked": "applies a stream without checking the digest in End",
+  "skew-unchecked": "applies changes without checking their timestamps",
+  "forgets-losers": "discards the losing values of concurrent writes",
+  "drops-unknown-kinds": "drops the states of custom merge types that it does not know",
+  "one-uuid-only": "looks for an entry under only one of its two possible UUIDs",
+  "removal-wins": "lets the removal of a set element win over a later addition",
 };
 
 let chosen;
 
 export const beWrong = (name) => {
-  if (!Object.hasOwn(WRONGS, name)) throw new Error(`there is no --wrong ${name}: ${Object.keys(WRONGS).join(", ")}`);
+  if (!Object.hasOwn(WRONGS, name))
+    throw new Error(`Unknown value "${name}" for --wrong. Choose one of: ${Object.keys(WRONGS).join(", ")}`);
   chosen = name;
 };
 

@@ -19,7 +19,7 @@ const startPeer = async (options) => {
 
 const idsOf = (results, outcome) => results.filter((one) => one.outcome === outcome).map(({ id }) => id);
 
-it("passes all requirements that apply to it, and keeps none of the test entries", async () => {
+it("the minimal peer passes all applicable conformance requirements, and the test entries are cleaned up", async () => {
   const scratch = await createNode();
   const pin = await scratch.certificate();
   const before = (peer) => scratch.addPartner(peer, { certificate: peer.certificate });
@@ -52,8 +52,8 @@ it("passes all requirements that apply to it, and keeps none of the test entries
   expect(cleanUp.deleted).toBeGreaterThan(0);
 });
 
-it("fails the requirement that a mistake breaks", async () => {
+it("each simulated bug fails the conformance requirement that it violates", async () => {
   expect(Object.keys(BREAKS)).toEqual(Object.keys(WRONGS));
-  // Some mistakes show only in entries, which the first of these gives the peer.
+  // Some bugs only appear once the peer has entries, which the "relay.entries" requirement sends to it.
   expect(await failuresOfAll((wrong) => ["relay.entries", BREAKS[wrong]])).toEqual(EXPECTED);
 });

@@ -6,7 +6,7 @@ import { PeerProcess } from "./peer-process.js";
 let peer;
 afterEach(() => peer?.destroy());
 
-it("refreshes from a node, follows its changes, and supplies its own", async () => {
+it("the minimal peer refreshes from a node, follows its changes, and supplies its own", async () => {
   const node = await createNode();
   peer = await PeerProcess.create();
   await node.addPartner(peer, { certificate: peer.certificate });
@@ -25,7 +25,7 @@ it("refreshes from a node, follows its changes, and supplies its own", async () 
   await isThere(uuid, "from the peer");
 
   await node.patch(fromNode, { title: "changed on the node" });
-  /** Lists the peer's entries until one is as expected. */
+  /** Lists the peer's entries repeatedly until one matches. */
   const shows = (expected) =>
     eventually(
       () => {

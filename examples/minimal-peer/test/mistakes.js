@@ -9,8 +9,9 @@ const newIdentity = () => createIdentity({ origin: "repl://localhost:1", nowMs: 
 const pemOf = ({ certificate, privateKeyPem }) => ({ certificatePem: certificate.pem, privateKeyPem });
 
 /**
- * The ids of the requirements that fail for a peer with one mistake.
- * @param only tests these requirements; all, if undefined
+ * Returns the IDs of the conformance requirements that fail for a peer with the given bug.
+ *
+ * @param only The requirements to test. All requirements are tested if it is undefined.
  */
 export const failuresOf = async (wrong, only) => {
   const identity = newIdentity();
@@ -34,7 +35,7 @@ export const failuresOf = async (wrong, only) => {
   return results.filter(({ outcome }) => outcome === "failed").map(({ id }) => id);
 };
 
-/** The requirement that each mistake breaks. */
+/** The conformance requirement that each bug violates. */
 export const BREAKS = {
   "any-certificate": "transport.certificate-pinned",
   "waits-for-hello": "hello.first",
@@ -55,7 +56,7 @@ export const BREAKS = {
 
 const LANES = 3;
 
-/** What fails for each mistake, from a few peers at a time. */
+/** Returns the failed requirements for each bug, running a few peers in parallel. */
 export const failuresOfAll = async (onlyOf) => {
   const due = Object.keys(BREAKS);
   const failures = {};
@@ -67,5 +68,5 @@ export const failuresOfAll = async (onlyOf) => {
   return failures;
 };
 
-/** What should fail for each mistake. */
+/** The requirements that are expected to fail for each bug. */
 export const EXPECTED = Object.fromEntries(Object.entries(BREAKS).map(([wrong, id]) => [wrong, [id]]));

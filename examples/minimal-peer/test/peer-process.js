@@ -8,7 +8,10 @@ import { freePort } from "../../../apps/node/test/testing/free-port.js";
 
 const PEER = fileURLToPath(new URL("../src/minimal-peer.js", import.meta.url));
 
-/** The minimal peer as a process. Creates its certificate with openssl, as docs/protocol.md describes. */
+/**
+ * Runs the minimal peer as a child process. Its certificate is created with openssl, as the protocol specification
+ * describes.
+ */
 export class PeerProcess {
   static async create() {
     return new PeerProcess(await freePort());
@@ -54,7 +57,7 @@ export class PeerProcess {
     this.child.stdin.write(`${line}\n`);
   }
 
-  /** The first event after index `from` that `accepts` matches. */
+  /** Waits for the first event from index `from` onwards that matches `accepts`. */
   said(accepts, from = 0) {
     return eventually(
       () => this.events.slice(from).find(accepts),

@@ -7,7 +7,7 @@ import { readMessage, TYPE } from "../src/messages.js";
 import { readRecord, writeRecord } from "../src/record.js";
 import { vectorDigest } from "../src/replica.js";
 
-/* The protocol's vectors, read by a peer that shares no code with the project. */
+/* Checks the protocol's test vectors with a peer that shares no code with the rest of the project. */
 
 const file = (name) =>
   JSON.parse(readFileSync(new URL(`../../../packages/protocol/vectors/${name}.json`, import.meta.url), "utf8"));
@@ -48,7 +48,10 @@ const expectOutcome = ({ hex, error, decodeOnly }, read, writesAgain) => {
 test.each(file("values").vectors)("value $name: $meaning", (vector) => expectOutcome(vector, READ.value, true));
 test.each(entries.vectors)("entry $name: $meaning", (vector) => expectOutcome(vector, READ.entry, true));
 
-/** Features that this peer does not announce, and whose messages it refuses as unknown. */
+/**
+ * Returns whether a test vector uses a feature that this peer does not announce, and whose messages it therefore
+ * rejects.
+ */
 const isUnknown = ({ message, name }) =>
   message?.type?.startsWith("digest") || /^digest|crc32|^vector-(parts|rows)|^moved-rows|^follow/.test(name);
 test.each(file("messages").vectors.filter((vector) => !isUnknown(vector)))("message $name: $meaning", (vector) =>

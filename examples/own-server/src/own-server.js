@@ -11,7 +11,7 @@ const dataApi = getRequestListener(createApi({ replica, version: "1.0.0" }).fetc
 const server = createServer(async (request, response) => {
   if (request.url !== "/") return dataApi(request, response);
   const { totals } = replica.status();
-  return response.end(`this program holds ${totals.liveEntries} entries\n`);
+  return response.end(`This server holds ${totals.liveEntries} entries.\n`);
 });
 
 server.listen(Number(process.env.PORT ?? 8080), "127.0.0.1");
@@ -19,7 +19,7 @@ await once(server, "listening");
 process.stdout.write(`http://127.0.0.1:${server.address().port}\n`);
 
 process.once("SIGTERM", async () => {
-  // This also ends change feeds, which would keep the server open.
+  // Closing the replica also ends the change feeds, which would otherwise keep the server open.
   await replica.close();
   server.close();
 });

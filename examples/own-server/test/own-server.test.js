@@ -19,8 +19,8 @@ beforeAll(async () => {
 
 afterAll(() => program.kill("SIGKILL"));
 
-test("serves its own page and the data API, whose change feed reports writes", async () => {
-  expect(await (await fetch(address)).text()).toBe("this program holds 0 entries\n");
+test("the example server serves its own page and the data API, including the change feed", async () => {
+  expect(await (await fetch(address)).text()).toBe("This server holds 0 entries.\n");
 
   const feed = (await fetch(`${address}/v1/changes`)).body.pipeThrough(new TextDecoderStream()).getReader();
   const created = await fetch(`${address}/v1/entries`, {
@@ -34,7 +34,7 @@ test("serves its own page and the data API, whose change feed reports writes", a
   let told = "";
   while (!told.includes("event: put")) told += (await feed.read()).value;
   expect(told).toContain(uuid);
-  expect(await (await fetch(address)).text()).toBe("this program holds 1 entries\n");
+  expect(await (await fetch(address)).text()).toBe("This server holds 1 entries.\n");
 
   program.kill("SIGTERM");
   expect(await once(program, "exit")).toEqual([0, null]);

@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
 
-test("each shop holds its part, sells offline, and passes an order on", async () => {
+test("each shop holds only its own data, takes orders offline, and can transfer an order", async () => {
   const cwd = await mkdtemp(join(tmpdir(), "concordat-shops-"));
   onTestFinished(() => rm(cwd, { recursive: true }));
   const server = createServer().listen(0, "127.0.0.1");
@@ -18,11 +18,11 @@ test("each shop holds its part, sells offline, and passes an order on", async ()
   const program = fileURLToPath(new URL("../shops.mjs", import.meta.url));
   const { stdout } = await promisify(execFile)(process.execPath, [program, `${port}`], { cwd, timeout: 200_000 });
   expect(stdout.trimEnd().split("\n")).toEqual([
-    "north has 1 product and 0 salaries",
-    "north sells offline, in the area north",
-    "back online: headquarters has 1 order, south 0",
-    "north may not set prices: area_not_writable",
-    "headquarters may: tea costs 520 in the shops",
-    "north passes the order on: it has 0 orders, south 1",
+    "North has 1 product and 0 salaries.",
+    "North takes an order while offline, in the area north.",
+    "North is back online. Headquarters has 1 order, and south has 0.",
+    "North cannot change prices: area_not_writable",
+    "Headquarters changes the price, and tea now costs 520 in the shops.",
+    "North transfers the order. North now has 0 orders, and south has 1.",
   ]);
 });

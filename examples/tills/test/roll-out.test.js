@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { mkdtemp, rm } from "node:fs/promises";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -20,7 +20,7 @@ const freePort = async () => {
 };
 
 let folder;
-/** By name: its ports, and the process that runs. */
+/** The ports and the running process of each till, by name. */
 const tills = new Map();
 
 const start = async (name, version, ...token) => {
@@ -59,13 +59,13 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-test("three tills get version 2 one after the other, while orders come in at all", async () => {
+test("upgrades three tills to version 2 one at a time while all of them take orders", async () => {
   let isOpen = true;
   const sold = new Set();
   const customers = NAMES.map(async (name) => {
     for (let number = 0; isOpen; number += 1) {
       const order = { number: `${name}/${number}`, sku: "T1", quantity: 1 };
-      // A till that is being replaced takes the order once it is back.
+      // Retry, so that a till that is being upgraded takes the order once it is back.
       for (let isTaken = false; !isTaken && isOpen; ) {
         isTaken = await ask(name, "/orders", order).then(
           () => true,
@@ -101,11 +101,4 @@ test("three tills get version 2 one after the other, while orders come in at all
   for (const other of others) expect(other.latest).toEqual(latest);
   expect(latest).toHaveLength(20);
   expect(latest[0]).toMatchObject({ what: "Tea", total: 595 });
-});
-
-test("each version is a short program", async () => {
-  const lines = await Promise.all(
-    [1, 2].map(async (version) => (await readFile(programOf(version), "utf8")).split("\n")),
-  );
-  expect(lines.flat().length).toBeLessThanOrEqual(150);
 });

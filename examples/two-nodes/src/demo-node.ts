@@ -15,7 +15,7 @@ const manifest = createRequire(import.meta.url).resolve("@concordat/node/package
 const CLI = join(dirname(manifest), "dist", "cli.cjs");
 const READY_TIMEOUT_MS = 30_000;
 
-/** A node of the demo: a directory with a server.toml, and its daemon. */
+/** A node in the demo, consisting of a directory with a server.toml and a daemon. */
 export class DemoNode {
   readonly origin: string;
   readonly directory: string;
@@ -47,12 +47,12 @@ export class DemoNode {
     await this.succeed("init", "--origin", this.origin);
   }
 
-  /** The line that `show-replication-certificate` prints. */
+  /** Returns the line that `show-replication-certificate` prints. */
   async certificateLine(): Promise<string> {
     return (await this.succeed("show-replication-certificate")).stdout.trim();
   }
 
-  /** Adds the partner to server.toml, as the guide describes. */
+  /** Adds a partner to server.toml, as the deployment guide describes. */
   async addPartner(partner: DemoNode, certificateLine: string): Promise<void> {
     const certificate = certificateLine.replace(/^certificate: /, "");
     const lines = [
@@ -65,9 +65,7 @@ export class DemoNode {
     await appendFile(this.configFile, lines.join("\n"));
   }
 
-  /**
-   * Starts the daemon and returns its ready line. The daemon keeps running after this program, unless it is stopped.
-   */
+  /** Starts the daemon and returns its `ready` line. The daemon outlives this process unless it is stopped. */
   async start(): Promise<string> {
     const log = openSync(this.logFile, "a");
     const args = [CLI, "server", "-c", this.configFile];
@@ -78,13 +76,13 @@ export class DemoNode {
     return line;
   }
 
-  /** Lets this program end while the daemon keeps running. */
+  /** Lets this process exit while the daemon keeps running. */
   release(): void {
     this.#daemon?.stdout?.destroy();
     this.#daemon?.unref();
   }
 
-  /** Stops the daemon as an operator would, and waits for its end. */
+  /** Stops the daemon with SIGTERM, and waits for it to exit. */
   async stop(): Promise<void> {
     const daemon = this.#daemon;
     if (daemon === undefined || daemon.exitCode !== null || daemon.signalCode !== null) return;
@@ -93,7 +91,7 @@ export class DemoNode {
     await exited;
   }
 
-  /** Runs `concordat` on this node. Its messages appear on this terminal if `visible`. */
+  /** Runs a `concordat` command on this node. If `visible` is true, its stderr is shown in the terminal. */
   async run(
     args: readonly string[],
     options: { readonly stdin?: string; readonly visible?: boolean } = {},
@@ -113,7 +111,7 @@ export class DemoNode {
     return { exitCode: exitCode ?? 1, ...output };
   }
 
-  /** Like `run`. @throws Error unless the command exits with 0 */
+  /** Works like `run`, but throws if the command fails. */
   async succeed(...args: string[]): Promise<Finished> {
     const finished = await this.run(args);
     if (finished.exitCode === 0) return finished;
@@ -126,7 +124,7 @@ export class DemoNode {
     return JSON.parse((await this.succeed(...args, "--json")).stdout) as T;
   }
 
-  /** The daemon's peak memory in bytes; `undefined` if the system does not report it. */
+  /** Returns the daemon's peak memory in bytes, or `undefined` if the operating system does not report it. */
   async peakMemoryBytes(): Promise<number | undefined> {
     const status = await readFile(`/proc/${this.pid}/status`, "utf8").catch(() => "");
     const [, kibibytes] = /^VmHWM:\s+(\d+) kB$/m.exec(status) ?? [];

@@ -2,9 +2,9 @@ import { readFile } from "node:fs/promises";
 
 /** The peak memory of a process, in bytes. */
 export interface PeakMemory {
-  /** Heap and buffers. */
+  /** Private memory, such as the heap and buffers. */
   readonly privateBytes: number;
-  /** All memory, including pages of the database file that the system can take back. */
+  /** All resident memory, including database pages that the operating system can reclaim. */
   readonly residentBytes: number;
 }
 

@@ -6,15 +6,15 @@ import { DemoNode } from "./demo-node.js";
 import { freePort } from "./free-port.js";
 import { count, mebibytes, seconds, story } from "./story.js";
 
-/** The first argument: how many cities to import instead of all. */
+/** The optional first argument limits the number of cities to import. */
 const citiesMax = process.argv[2] === undefined ? undefined : Number(process.argv[2]);
 
 /**
- * Starts a node, joins a second one with a token, and adds a third one as the deployment guide describes. All printed
- * figures are measured in this run.
+ * Starts a node, joins a second node with a token, and adds a third as the deployment guide describes. All printed
+ * numbers are measured in this run.
  */
 const tell = async (a: DemoNode, b: DemoNode, c: DemoNode): Promise<void> => {
-  story.step("One node, with a certificate that it made itself");
+  story.step("Start node A, which generates its own certificate");
   await initialize(a);
   await start(a);
   await importCities(a);
@@ -37,23 +37,22 @@ const start = async (node: DemoNode): Promise<void> => {
 };
 
 const joinWithToken = async (a: DemoNode, b: DemoNode): Promise<void> => {
-  story.step("A second node joins with one token: no file is edited");
+  story.step("Join node B with an invitation token, without editing any file");
   story.command("concordat invite   # on A");
   const token = (await a.succeed("invite")).stdout.trim();
   story.command(`concordat join ${token.slice(0, 12)}… --origin ${b.origin}`);
   const started = performance.now();
   const { exitCode } = await b.run(["join", token, "--origin", b.origin], { visible: true });
-  if (exitCode !== 0) throw new Error(`the join exited with ${exitCode}`);
-  story.good(`joined in ${seconds(performance.now() - started)}`);
+  if (exitCode !== 0) throw new Error(`concordat join exited with code ${exitCode}`);
+  story.good(`Joined in ${seconds(performance.now() - started)}`);
   await start(b);
 };
 
 const exchangeCertificates = async (a: DemoNode, c: DemoNode): Promise<void> => {
-  story.step(
-    "A third node by hand, as the deployment guide has it: each is told the other's certificate, in its server.toml",
-  );
+  story.step("Add node C manually, by putting each node's certificate in the other's server.toml");
   await initialize(c);
-  const [lineOfA, lineOfC] = [await a.certificateLine(), await c.certificateLine()];
+  const lineOfA = await a.certificateLine();
+  const lineOfC = await c.certificateLine();
   story.command("concordat show-replication-certificate");
   story.line(`A: ${lineOfA.slice(0, 60)}…`);
   story.line(`C: ${lineOfC.slice(0, 60)}…`);
@@ -66,21 +65,21 @@ const exchangeCertificates = async (a: DemoNode, c: DemoNode): Promise<void> => 
 
 const importCities = async (a: DemoNode): Promise<void> => {
   const lines = cityLines(citiesMax);
-  story.step(`A gets its content: ${count(lines.length)} cities with at least 1,000 inhabitants (GeoNames)`);
+  story.step(`Import ${count(lines.length)} cities with at least 1,000 inhabitants (GeoNames) into node A`);
   story.command("concordat import cities.ndjson");
   const started = performance.now();
   const { exitCode } = await a.run(["import", "-"], { stdin: `${lines.join("\n")}\n`, visible: true });
-  if (exitCode !== 0) throw new Error(`the import exited with ${exitCode}`);
+  if (exitCode !== 0) throw new Error(`concordat import exited with code ${exitCode}`);
   const ms = performance.now() - started;
   story.good(
-    `${count(lines.length)} entries in ${seconds(ms)}: ${count((lines.length / ms) * 1_000)} a second, durable`,
+    `Wrote ${count(lines.length)} entries to disk in ${seconds(ms)} (${count((lines.length / ms) * 1_000)} per second)`,
   );
 };
 
 const showMismatch = async (c: DemoNode): Promise<void> => {
-  story.step("The two databases have nothing to do with each other yet, and say so");
+  story.step("Check node C, which does not replicate yet because it has a separate database");
   story.command("concordat status");
-  const status = await until("C sees that the domains differ", async () => {
+  const status = await until("node C to report the domain mismatch", async () => {
     const { stdout } = await c.run(["status", "--json"]);
     const [partner] = (JSON.parse(stdout) as { partners: { state: string; message: string; remedy: string }[] })
       .partners;
@@ -90,28 +89,28 @@ const showMismatch = async (c: DemoNode): Promise<void> => {
   story.line(`→ ${status.remedy}`);
 };
 
-/** The totals of a node. `status` exits with 6 while a link has a problem, so the exit code is ignored. */
+/** Returns a node's totals. The exit code is ignored, because `status` exits with 6 while a link has a problem. */
 const totals = async (node: DemoNode): Promise<{ liveEntries: number; recordBytes: number }> => {
   const { stdout } = await node.run(["status", "--json"]);
   return JSON.parse(stdout).totals;
 };
 
 const refresh = async (c: DemoNode): Promise<void> => {
-  story.step("C takes over the content of A");
+  story.step("Refresh node C with a full copy of node A's data");
   story.command("concordat refresh-replication-consumer");
   const started = performance.now();
   const { exitCode } = await c.run(["refresh-replication-consumer"], { visible: true });
-  if (exitCode !== 0) throw new Error(`the refresh exited with ${exitCode}`);
+  if (exitCode !== 0) throw new Error(`concordat refresh-replication-consumer exited with code ${exitCode}`);
   const ms = performance.now() - started;
   const { liveEntries, recordBytes } = await totals(c);
   const rate = count((liveEntries / ms) * 1_000);
   story.good(
-    `${count(liveEntries)} entries, ${mebibytes(recordBytes)}, over TLS 1.3 in ${seconds(ms)}: ${rate} a second`,
+    `Copied ${count(liveEntries)} entries (${mebibytes(recordBytes)}) over TLS 1.3 in ${seconds(ms)} (${rate} per second)`,
   );
 };
 
 const writeOnBothSides = async (a: DemoNode, b: DemoNode): Promise<void> => {
-  story.step("From here on every node takes writes, and the other has them at once");
+  story.step("Write on both nodes, and read each write on the other node");
   for (const [writer, reader] of [
     [a, b],
     [b, a],
@@ -121,48 +120,50 @@ const writeOnBothSides = async (a: DemoNode, b: DemoNode): Promise<void> => {
     const { uuid } = await writer.json<{ uuid: string }>("entry", "put", attributes);
     const started = performance.now();
     await until(
-      `${reader.name} has entry ${uuid}`,
+      `entry ${uuid} to reach node ${reader.name}`,
       async () => (await reader.run(["entry", "get", uuid])).exitCode === 0 || undefined,
     );
     story.good(
-      `${reader.name} shows ${uuid} (asked ${seconds(performance.now() - started)} after the write, by starting a command)`,
+      `${reader.name} returned ${uuid} ${seconds(performance.now() - started)} after the write, including command startup`,
     );
   }
 };
 
 const compare = async (nodes: readonly DemoNode[]): Promise<void> => {
-  story.step("All hold the same");
+  story.step("Verify that all three nodes have the same data");
   story.command("concordat digest");
   const digest = (node: DemoNode) => node.json<{ liveEntries: number; sha256: string }>("digest");
-  const equal = await until("all digests are equal", async () => {
+  const equal = await until("the digests of all nodes to match", async () => {
     const [first, ...others] = await Promise.all(nodes.map(digest));
     return others.every(({ sha256 }) => sha256 === first?.sha256) ? first : undefined;
   });
   for (const node of nodes) {
     const peak = await node.peakMemoryBytes();
-    const memory = peak === undefined ? "" : `, at most ${mebibytes(peak)} of memory`;
+    const memory = peak === undefined ? "" : `, peak memory ${mebibytes(peak)}`;
     story.good(`${node.name}: ${count(equal.liveEntries)} entries, SHA-256 ${equal.sha256.slice(0, 16)}…${memory}`);
   }
 };
 
 const UNTIL_MS = 30_000;
 
-/** Repeats `ask` until it returns a value. @throws Error after a timeout */
+/** Calls `ask` repeatedly until it returns a value. Throws after a timeout. */
 const until = async <T>(what: string, ask: () => Promise<T | undefined>): Promise<T> => {
   const deadline = performance.now() + UNTIL_MS;
   while (performance.now() < deadline) {
     const answer = await ask();
     if (answer !== undefined) return answer;
   }
-  throw new Error(`waited ${seconds(UNTIL_MS)} in vain until ${what}`);
+  throw new Error(`Timed out after ${seconds(UNTIL_MS)} waiting for ${what}.`);
 };
 
 const leaveRunning = (nodes: readonly DemoNode[], directory: string): void => {
   const [a, b] = nodes as [DemoNode, DemoNode];
-  story.title("\nAll nodes go on running. Try:");
+  story.title("\nThe nodes are still running. Try these commands:");
   story.command(`npx concordat members -c ${a.configFile} --watch`);
   story.command(`npx concordat entry put '{"name":"hello"}' -c ${b.configFile}`);
-  story.command(`kill ${nodes.map(({ pid }) => pid).join(" ")}   # stops them; their data stays in ${directory}`);
+  story.command(
+    `kill ${nodes.map(({ pid }) => pid).join(" ")}   # stops the nodes and keeps their data in ${directory}`,
+  );
   for (const node of nodes) node.release();
 };
 
@@ -176,7 +177,7 @@ const main = async (): Promise<void> => {
     await Promise.all(nodes.map((node) => node.stop()));
   };
   process.once("SIGINT", () => void stop().then(() => process.exit(130)));
-  story.title(`Concordat: nodes join and converge (in ${directory})`);
+  story.title(`Concordat demo: building a three-node cluster in ${directory}`);
   try {
     await tell(a, b, c);
   } catch (error) {
@@ -186,7 +187,7 @@ const main = async (): Promise<void> => {
   if (process.stdin.isTTY && process.stdout.isTTY) return leaveRunning(nodes, directory);
   await stop();
   await rm(directory, { recursive: true, force: true });
-  story.title("\nNobody watches, so all nodes are stopped and their data removed.");
+  story.title("\nThe demo is not running in a terminal, so it has stopped the nodes and removed their data.");
 };
 
 await main().catch((error: unknown) => {

@@ -7,7 +7,9 @@ const DEMO = fileURLToPath(new URL("../dist/two-nodes.js", import.meta.url));
 
 const CITIES = 10_000;
 
-test("the demo joins nodes in both ways, and stops them at its end", { timeout: 240_000 }, async () => {
+test("the demo joins nodes by token and by certificate, and stops them when it finishes", {
+  timeout: 240_000,
+}, async () => {
   const demo = spawn(process.execPath, [DEMO, String(CITIES)], { stdio: ["ignore", "pipe", "pipe"] });
   let output = "";
   for (const stream of [demo.stdout, demo.stderr]) {

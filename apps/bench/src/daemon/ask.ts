@@ -4,17 +4,17 @@ import { text } from "node:stream/consumers";
 export interface Question {
   readonly path: string;
   readonly method?: "GET" | "POST";
-  /** Sent as JSON. */
+  /** The request body, which is sent as JSON. */
   readonly body?: unknown;
 }
 
 export interface Answer {
-  /** Until the last byte has arrived. */
+  /** The time until the last byte of the response arrived. */
   readonly ms: number;
   readonly text: string;
 }
 
-/** Sends a request to a daemon's unix socket. @throws Error for a status from 400 on. */
+/** Sends a request to a daemon's Unix socket. Throws if the response status is 400 or higher. */
 export const ask = async (agent: Agent, socketPath: string, question: Question): Promise<Answer> => {
   const { path, method = "GET", body } = question;
   const started = performance.now();
@@ -29,6 +29,6 @@ export const ask = async (agent: Agent, socketPath: string, question: Question):
       .on("error", reject)
       .end(body === undefined ? undefined : JSON.stringify(body));
   });
-  if (answer.status >= 400) throw new Error(`${method} ${path} answered ${answer.status}: ${answer.text}`);
+  if (answer.status >= 400) throw new Error(`${method} ${path} failed with status ${answer.status}: ${answer.text}`);
   return answer;
 };

@@ -49,7 +49,7 @@ export class Daemon {
     return line.replace(/^certificate: /, "").trim();
   }
 
-  /** Appends lines to `server.toml`, which the next start reads. */
+  /** Appends lines to `server.toml`. They take effect on the next start. */
   configure(lines: string): void {
     appendFileSync(this.#configFile, `\n${lines}\n`);
   }
@@ -58,7 +58,7 @@ export class Daemon {
     this.configure(`[replication."${origin}"]\ntype = "mutual-pull"\npartner_cert = ${certificate}`);
   }
 
-  /** Resolves once the daemon serves. */
+  /** Starts the daemon, and resolves once it is ready. */
   async start(): Promise<void> {
     this.#process = spawn(process.execPath, [CLI, "server", "-c", this.#configFile], {
       stdio: ["ignore", "pipe", "ignore"],
@@ -74,14 +74,14 @@ export class Daemon {
     await exited;
   }
 
-  /** Milliseconds to run a command, with the start of its process. */
+  /** Returns the time in milliseconds to run a command, including process startup. */
   async timeOf(args: readonly string[]): Promise<number> {
     const started = performance.now();
     await this.run(args);
     return performance.now() - started;
   }
 
-  /** Runs a command and returns its output. @throws Error if it fails. */
+  /** Runs a command and returns its output. Throws if the command fails. */
   async run(args: readonly string[], input = ""): Promise<string> {
     const child = spawn(process.execPath, [CLI, ...args, "-c", this.#configFile], { stdio: ["pipe", "pipe", "pipe"] });
     const output = { stdout: "", stderr: "" };

@@ -1,10 +1,10 @@
 import { closeSync, openSync, writeSync } from "node:fs";
 import { sampleAttributes, sampleUuid } from "../sample/sample-entries.js";
 
-/** A million entries are more than one text can hold. */
+/** The number of lines per write. A million entries would exceed the maximum string length. */
 const LINES_TOGETHER = 10_000;
 
-/** Writes the sample entries before `entries` as lines of JSON, for `concordat import`. */
+/** Writes the sample entries with indexes from `first` to `entries - 1` as NDJSON for `concordat import`. */
 export const writeSampleFile = (file: string, entries: number, first = 0): string => {
   const descriptor = openSync(file, "w");
   for (let from = first; from < entries; from += LINES_TOGETHER) {

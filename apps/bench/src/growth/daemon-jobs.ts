@@ -3,14 +3,14 @@ import { ask } from "../daemon/ask.js";
 import type { Daemon } from "../daemon/daemon.js";
 import { sampleUuid } from "../sample/sample-entries.js";
 
-/** A request to a daemon, or a command. */
+/** A benchmark job that sends a request to a daemon or runs a command. */
 export interface DaemonJob {
   readonly what: string;
   readonly readsAll: boolean;
   run(daemon: Daemon, agent: Agent): Promise<unknown>;
 }
 
-/** A kind of which there are few entries, however large the database is. */
+/** Indexes the `kind` attribute, so that listing a kind with few entries should not depend on the database size. */
 export const KIND_RULES = "[attributes.kind]\nindex = true\nordered = true";
 export const FEW_OF_A_KIND = {
   operations: Array.from({ length: 100 }, (_, at) => ({ op: "create", attributes: { kind: "till", number: at } })),
@@ -39,7 +39,7 @@ export const DAEMON_JOBS: readonly DaemonJob[] = [
   route("/readyz"),
   route("/metrics"),
   {
-    what: "POST /v1/transactions of 100",
+    what: "POST /v1/transactions with 100 operations",
     readsAll: false,
     run: (daemon, agent) =>
       ask(agent, daemon.socketPath, {

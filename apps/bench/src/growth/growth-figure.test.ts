@@ -6,7 +6,7 @@ const figure = (readsAll: boolean, smallMs: number, largeMs: number): GrowthFigu
   return { what: "a job", readsAll, small: { ms: smallMs, ...rest }, large: { ms: largeMs, ...rest } };
 };
 
-it("allows ten times as long only for jobs that read all entries", () => {
+it("allows a job to take ten times as long only if it reads all entries", () => {
   expect(growthOf(figure(true, 10, 100))).toBeCloseTo(1);
   expect(growthOf(figure(false, 10, 100))).toBeCloseTo(10);
   expect(growsTooFast(figure(true, 10, 120))).toBe(false);

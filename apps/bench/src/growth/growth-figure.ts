@@ -1,9 +1,9 @@
 import { median } from "../report/measurement.js";
 
-/** One job with a number of entries, and with ten times as many. */
+/** The measurements of one job on a small database and on a database ten times as large. */
 export interface GrowthFigure {
   readonly what: string;
-  /** Whether the job reads every entry, and so may take ten times as long. */
+  /** Whether the job reads every entry, and may therefore take ten times as long. */
   readonly readsAll: boolean;
   readonly small: JobFigures;
   readonly large: JobFigures;
@@ -11,20 +11,20 @@ export interface GrowthFigure {
 
 export interface JobFigures {
   readonly ms: number;
-  /** Growth of the resident memory at its peak. */
+  /** The peak increase in resident memory. */
   readonly memoryMiB: number;
-  /** The longest time in which no other request was served. */
+  /** The longest time for which the job blocked other requests. */
   readonly holdMs: number;
-  /** The median time of a small request; in a daemon, during the job. */
+  /** The median latency of a small request. For a daemon, it is measured while the job runs. */
   readonly requestMs: number;
 }
 
 const ROUNDS = 5;
-/** Repeat shorter jobs more often, so that one slow turn of the event loop does not count. */
+/** Jobs shorter than this are repeated more often, so that one slow event loop iteration does not skew the result. */
 const SHORT_MS = 30;
 const SHORT_ROUNDS = 25;
 
-/** Medians of several rounds, and the greatest use of memory. */
+/** Runs several rounds, and returns the median times and the highest memory use. */
 export const figuresOf = async (measureOnce: () => Promise<JobFigures>): Promise<JobFigures> => {
   const rounds: JobFigures[] = [];
   const medianOf = (figure: keyof JobFigures): number => median(rounds.map((round) => round[figure]));
@@ -39,21 +39,24 @@ export const figuresOf = async (measureOnce: () => Promise<JobFigures>): Promise
 };
 
 export const GROWTH = 10;
-/** The greatest accepted `growthOf`. */
+/** The highest acceptable result of `growthOf`. */
 const GROWTH_MAX = 1.3;
-/** Shorter times are mostly noise of the clock and the garbage collector. */
+/** Shorter times are dominated by noise from the clock and the garbage collector. */
 const NOISE_MS = 2;
 
-/** The ratio of both times, per entry if the job reads them all. Ideally 1. */
+/**
+ * Returns the time on the large database divided by the time on the small one, per entry if the job reads all entries.
+ * The ideal result is 1.
+ */
 export const growthOf = ({ readsAll, small, large }: GrowthFigure): number =>
   Math.max(large.ms, NOISE_MS) / Math.max(small.ms, NOISE_MS) / (readsAll ? GROWTH : 1);
 
 export const growsTooFast = (figure: GrowthFigure): boolean => growthOf(figure) > GROWTH_MAX;
 
-/** A Markdown table; `entries` are the two sizes. */
+/** Formats the results as a Markdown table. `entries` holds the two database sizes. */
 export const growthTable = (figures: readonly GrowthFigure[], entries: readonly number[]): string => {
   const sizes = entries.map((count) => `${count.toLocaleString("en-US")} entries`);
-  const head = ["job", ...sizes, "of what it reads", "memory", "longest hold", "median request"];
+  const head = ["job", ...sizes, "growth per entry read", "memory", "longest stall", "median request"];
   return [head, head.map(() => "---"), ...figures.map(rowOf)].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
 };
 
@@ -63,7 +66,7 @@ const rowOf = (figure: GrowthFigure): readonly string[] => {
     what,
     milliseconds(small.ms),
     milliseconds(large.ms),
-    `${growthOf(figure).toFixed(2)} ×${growsTooFast(figure) ? ": too much" : ""}`,
+    `${growthOf(figure).toFixed(2)} ×${growsTooFast(figure) ? " (too high)" : ""}`,
     `${small.memoryMiB.toFixed(0)} → ${large.memoryMiB.toFixed(0)} MiB`,
     milliseconds(large.holdMs),
     milliseconds(large.requestMs),

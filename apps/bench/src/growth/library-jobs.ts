@@ -1,7 +1,7 @@
 import type { Replica } from "@concordat/replica";
 import { sampleAttributes, sampleUuid } from "../sample/sample-entries.js";
 
-/** A call of a replica. */
+/** A benchmark job that calls a replica through the library. */
 export interface LibraryJob {
   readonly what: string;
   readonly readsAll: boolean;
@@ -12,7 +12,7 @@ const drain = async (items: AsyncIterable<unknown>): Promise<void> => {
   for await (const _ of items);
 };
 
-/** Opens equal live queries, and waits until each has told of a new entry. */
+/** Opens identical live queries, creates an entry, and waits until every query has reported it. */
 const followByMany = async (replica: Replica, count: number): Promise<void> => {
   const live = Array.from({ length: count }, () =>
     replica.live({ orderBy: "name", limit: 50 })[Symbol.asyncIterator](),
@@ -34,14 +34,18 @@ export const LIBRARY_JOBS: readonly LibraryJob[] = [
     readsAll: false,
     run: (replica) => replica.find({ attribute: "name", value: sampleAttributes(1).name as string }),
   },
-  { what: "list, a page", readsAll: false, run: (replica) => replica.list({ limit: 100 }) },
+  { what: "list one page", readsAll: false, run: (replica) => replica.list({ limit: 100 }) },
   {
-    what: "query, a page in order",
+    what: "query one sorted page",
     readsAll: false,
     run: (replica) => replica.query({ orderBy: "name", limit: 50 }),
   },
-  { what: "count by an index", readsAll: false, run: (replica) => replica.count({ city: sampleAttributes(1).city }) },
-  { what: "100 equal live queries", readsAll: false, run: (replica) => followByMany(replica, 100) },
+  {
+    what: "count using an index",
+    readsAll: false,
+    run: (replica) => replica.count({ city: sampleAttributes(1).city }),
+  },
+  { what: "100 identical live queries", readsAll: false, run: (replica) => followByMany(replica, 100) },
   { what: "list with a filter", readsAll: true, run: (replica) => replica.list({ filter: () => false }) },
   { what: "conflicts", readsAll: false, run: (replica) => replica.conflicts() },
   { what: "status", readsAll: false, run: async (replica) => replica.status() },

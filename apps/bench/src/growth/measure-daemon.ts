@@ -11,7 +11,7 @@ import { figuresOf, type JobFigures } from "./growth-figure.js";
 
 const PING_PAUSE_MS = 2;
 
-/** Figures of the import that fills a new node, then of the jobs on it that have `only` in their names. */
+/** Measures the import that fills a new node, and then each job whose name contains `only`. */
 export const measureDaemon = async (
   directory: string,
   entries: number,
@@ -20,7 +20,7 @@ export const measureDaemon = async (
   const daemon = await Daemon.create(join(directory, `${entries}`));
   daemon.configure(KIND_RULES);
   await daemon.start();
-  // Do not keep connections: the daemon may close one just as the next request begins.
+  // Do not reuse connections, because the daemon may close one just as the next request starts.
   const agent = new Agent();
   try {
     const file = writeSampleFile(join(directory, `${entries}.ndjson`), entries);
@@ -35,7 +35,7 @@ export const measureDaemon = async (
   }
 };
 
-/** Sends small requests one after another while the job runs. */
+/** Measures one run of a job, while sending small requests to see how long the job blocks them. */
 const measureOnce = async (daemon: Daemon, agent: Agent, run: () => Promise<unknown>): Promise<JobFigures> => {
   const memoryMiB = watchGrowth(daemon.pid);
   const times: number[] = [];

@@ -9,10 +9,10 @@ import { measureDaemon } from "./measure-daemon.js";
 const IMPORT = { what: "concordat import", readsAll: true };
 
 /**
- * Measures commands, routes and library calls with so many entries and with ten times as many.
+ * Measures commands, routes and library calls with `entries` entries and with ten times as many.
  *
- * @param only measures the jobs that have this in their names
- * @returns a Markdown table
+ * @param only Restricts the run to the jobs whose names contain this text.
+ * @returns A Markdown table.
  */
 export const measureGrowth = async (entries: number, only: string): Promise<string> => {
   const sizes = [entries, entries * GROWTH];

@@ -9,7 +9,7 @@ import { LIBRARY_JOBS, type LibraryJob } from "./library-jobs.js";
 
 const NANOSECONDS = 1e6;
 
-/** Runs the jobs that have `only` in their names on this process's node, in the order of `LIBRARY_JOBS`. */
+/** Measures the jobs whose names contain `only` on this process's node, in the order of `LIBRARY_JOBS`. */
 export const measureLibrary = async (only: string): Promise<readonly JobFigures[]> => {
   const figures: JobFigures[] = [];
   for (const job of LIBRARY_JOBS.filter(({ what }) => what.includes(only)))

@@ -9,10 +9,13 @@ interface Content {
   readonly entries: Record<string, Record<string, Attribute>>;
 }
 
-/** With one change per attribute, each would take 13 ms at 10,000 entries. */
+/** The number of updates per Automerge change. With one update per change, each would take 13 ms at 10,000 entries. */
 const CHANGE_ENTRIES = 100;
 
-/** Automerge: one document with a map of objects, in memory. The application transports documents and changes. */
+/**
+ * The Automerge adapter: one in-memory document with a map of objects. The benchmark transfers documents and changes
+ * itself.
+ */
 export class AutomergePeer implements Peer<A.Heads, Uint8Array> {
   #document: A.Doc<Content> = A.from<Content & Record<string, unknown>>({ entries: {} });
 
@@ -53,7 +56,9 @@ export class AutomergePeer implements Peer<A.Heads, Uint8Array> {
   }
 }
 
-/** An immutable string is one value, like ours; a plain one would merge each character. */
+/**
+ * Wraps strings so that they merge as one value, as in Concordat. A plain string would merge character by character.
+ */
 const attributeOf = (value: unknown): Attribute =>
   typeof value === "number" ? value : new A.ImmutableString(String(value));
 

@@ -7,18 +7,20 @@ import type { PeerName } from "./peer-replica.js";
 
 interface PeerProfile {
   readonly name: PeerName;
-  /** How it transports replication, and what ours does and it does not. */
+  /** How the library replicates, and which of Concordat's guarantees it lacks. */
   readonly terms: string;
-  /** Entries of a refresh. All sizes are such that the peers together take half a minute. */
+  /**
+   * The number of entries in a refresh. The sizes are chosen so that all libraries together take about half a minute.
+   */
   readonly refreshed: number;
-  /** Entries of the other workloads. */
+  /** The number of entries in the other workloads. */
   readonly entries: number;
   readonly changes: number;
-  /** `undefined` if it cannot merge without its store. */
+  /** The number of changes in the merge workload, or `undefined` if the library cannot merge without its store. */
   readonly mergedChanges?: number;
 }
 
-const IN_MEMORY = "no wire, not durable, not encrypted";
+const IN_MEMORY = "no network, not durable, not encrypted";
 
 const PEERS: readonly PeerProfile[] = [
   { name: "PouchDB", terms: "over HTTP, not durable, not encrypted", refreshed: 1_000, entries: 500, changes: 250 },
@@ -27,7 +29,9 @@ const PEERS: readonly PeerProfile[] = [
   { name: "Automerge", terms: IN_MEMORY, refreshed: 500, entries: 500, changes: 250, mergedChanges: 500 },
 ];
 
-/** Two replicas of a peer in separate processes. Their transport is not measured, if the peer leaves it to others. */
+/**
+ * Two replicas of another library, in separate processes. The transport is measured only if the library includes one.
+ */
 class Pair {
   readonly left: Remote<Subjects["peer"]> = startSubject("peer");
   readonly right: Remote<Subjects["peer"]> = startSubject("peer");
@@ -42,7 +46,7 @@ class Pair {
     await this.left.fill(count);
   }
 
-  /** Copies everything from the left to a new right replica. Resolves to milliseconds. */
+  /** Copies all entries from the left replica to a new right replica, and returns the time in milliseconds. */
   async refresh(): Promise<number> {
     await this.right.open(this.#name);
     const { ms, offer } = await this.left.offer();
@@ -50,7 +54,7 @@ class Pair {
   }
 
   async expectEqual(): Promise<void> {
-    if ((await this.left.digest()) !== (await this.right.digest())) throw new Error("the replicas are not equal");
+    if ((await this.left.digest()) !== (await this.right.digest())) throw new Error("The replicas did not converge.");
   }
 }
 
@@ -98,20 +102,21 @@ export const peerBothWays = ofEachPeer(async (pair, { name, entries, changes }) 
     ms: async (round) => {
       await left.change({ from: 0, count: changes, attribute: "city", value: `left ${round}` });
       await right.change({ from: 0, count: changes, attribute: "phone", value: `right ${round}` });
-      const [toRight, toLeft] = [await left.offer(await right.seen()), await right.offer(await left.seen())];
+      const toRight = await left.offer(await right.seen());
+      const toLeft = await right.offer(await left.seen());
       const [leftMs, rightMs] = await Promise.all([left.take(toLeft.offer), right.take(toRight.offer)]);
       return Math.max(toLeft.ms + leftMs, toRight.ms + rightMs);
     },
   });
   await pair.expectEqual();
-  const what = `${text(changes)} changes on each side of the same entries, of ${text(entries)}`;
-  const winners = name === "PouchDB" ? ", one document of two wins" : "";
+  const what = `${text(changes)} concurrent changes per side, in ${text(entries)} entries`;
+  const winners = name === "PouchDB" ? ", whole-document winner" : "";
   return { what: `${what}${winners}`, perSecond: perSecond(2 * changes, ms) };
 });
 
 const ATTRIBUTES = Object.keys(sampleAttributes(0));
 
-/** One update for all changes is the best case: separate updates take longer. */
+/** Measures merging all changes as one update. This is the best case, because separate updates take longer. */
 export const peerMerge = ofEachPeer(
   async (pair, { entries, mergedChanges = 0 }) => {
     const { left, right } = pair;
@@ -128,7 +133,7 @@ export const peerMerge = ofEachPeer(
       },
     });
     await pair.expectEqual();
-    const what = `${text(mergedChanges)} changes of one attribute onto ${text(entries)} entries, in one update`;
+    const what = `merge of ${text(mergedChanges)} single-attribute changes into ${text(entries)} entries, in one update`;
     return { what, perSecond: perSecond(mergedChanges, ms) };
   },
   PEERS.filter(({ mergedChanges }) => mergedChanges !== undefined),

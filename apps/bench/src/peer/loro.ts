@@ -3,7 +3,9 @@ import { sampleAttributes, sampleUuid } from "../sample/sample-entries.js";
 import type { AttributeChange } from "../subject/node-writes.js";
 import type { Peer, PeerEntry } from "./peer.js";
 
-/** Loro: one document with a map of maps, in memory. The application transports snapshots and updates. */
+/**
+ * The Loro adapter: one in-memory document with a map of maps. The benchmark transfers snapshots and updates itself.
+ */
 export class LoroPeer implements Peer<Uint8Array, Uint8Array> {
   readonly #document = new LoroDoc();
 

@@ -3,7 +3,7 @@ import { timeOf } from "../report/measurement.js";
 import type { AttributeChange } from "../subject/node-writes.js";
 import type { Peer } from "./peer.js";
 
-/** Loaded on demand, so that the process contains only the measured library. */
+/** The libraries are loaded on demand, so that a process contains only the library being measured. */
 const PEERS = {
   PouchDB: async (): Promise<Peer> => (await import("./pouchdb.js")).openPouchdb(),
   Yjs: async (): Promise<Peer> => new (await import("./yjs.js")).YjsPeer(),
@@ -16,11 +16,11 @@ export type PeerName = keyof typeof PEERS;
 let peer: Peer | undefined;
 
 const opened = (): Peer => {
-  if (peer === undefined) throw new Error("the replica is not open");
+  if (peer === undefined) throw new Error("The replica is not open. Call open() first.");
   return peer;
 };
 
-/** Begins anew, with an empty replica. */
+/** Replaces the current replica with a new, empty one. */
 export const open = async (name: PeerName): Promise<void> => {
   await peer?.end?.();
   peer = await PEERS[name]();
@@ -30,7 +30,7 @@ export const fill = (count: number): void | Promise<void> => opened().fill(count
 export const change = (changes: AttributeChange): void | Promise<void> => opened().change(changes);
 export const seen = (): unknown => opened().seen();
 
-/** What the same peer in another process lacks, with the milliseconds that it took to find out. */
+/** Returns the changes that a replica in another process is missing, and the time in milliseconds to compute them. */
 export const offer = async (seen?: unknown): Promise<{ readonly ms: number; readonly offer: unknown }> => {
   let made: unknown;
   const ms = await timeOf(async () => {
@@ -39,10 +39,10 @@ export const offer = async (seen?: unknown): Promise<{ readonly ms: number; read
   return { ms, offer: made };
 };
 
-/** Milliseconds to apply an offer. */
+/** Applies an offer and returns the time in milliseconds. */
 export const take = (offer: unknown, isAll = false): Promise<number> => timeOf(async () => opened().take(offer, isAll));
 
-/** Equal if the entries are equal, whatever the order of entries and attributes. */
+/** Returns a hash of all entries that does not depend on the order of entries or attributes. */
 export const digest = async (): Promise<string> => {
   const lines = Array.from(await opened().entries(), ([id, attributes]) =>
     JSON.stringify([id, Object.entries(attributes).sort(([left], [right]) => (left < right ? -1 : 1))]),

@@ -14,8 +14,9 @@ const PEERS: Readonly<Record<string, () => Promise<Peer>>> = {
 };
 const ENTRIES = 50;
 
-it.each(Object.entries(PEERS))("two replicas of %s are equal after each workload", async (name, open) => {
-  const [left, right] = [await open(), await open()];
+it.each(Object.entries(PEERS))("two %s replicas converge after each workload", async (name, open) => {
+  const left = await open();
+  const right = await open();
   await left.fill(ENTRIES);
   await right.take(left.offer(undefined), true);
   expect(await contentOf(right)).toEqual(await contentOf(left));
@@ -26,7 +27,8 @@ it.each(Object.entries(PEERS))("two replicas of %s are equal after each workload
 
   await left.change({ from: 10, count: 20, attribute: "city", value: "once more left" });
   await right.change({ from: 20, count: 20, attribute: "phone", value: "right" });
-  const [toLeft, toRight] = [right.offer(left.seen()), left.offer(right.seen())];
+  const toLeft = right.offer(left.seen());
+  const toRight = left.offer(right.seen());
   await left.take(toLeft, false);
   await right.take(toRight, false);
   const merged = await contentOf(left);

@@ -6,9 +6,11 @@ import type PouchDB from "pouchdb";
 import type { BulkGetOptions } from "pouchdb";
 
 /**
- * Serves a database over HTTP as the source of a replication, with only the required part of CouchDB's protocol, so
- * that the figures are PouchDB's own. Its Node.js servers are no alternative: pouchdb-server does not run on Node.js
- * 20, and express-pouchdb is from 2019, has 180 dependencies and is slower.
+ * Serves a database over HTTP as a replication source.
+ *
+ * Only the necessary part of the CouchDB protocol is implemented, so that the benchmark measures PouchDB itself. The
+ * existing servers are unsuitable: pouchdb-server does not run on Node.js 20, and express-pouchdb dates from 2019, has
+ * 180 dependencies and is slower.
  */
 export const servePouchdb = async (
   database: PouchDB,
@@ -59,7 +61,7 @@ const resultOf = async (
     const { docs } = (await json(request)) as { docs: BulkGetOptions["docs"] };
     return database.bulkGet({ docs, revs: query.get("revs") === "true", latest: query.get("latest") === "true" });
   }
-  // Checkpoints, in `_local/`.
+  // The remaining requests read and write checkpoints under `_local/`.
   if (request.method === "PUT") return database.put((await json(request)) as { _id: string });
   return database.get(place);
 };

@@ -1,4 +1,7 @@
-/** Only the part of PouchDB used here: its published types redeclare `Buffer` and conflict with those of Node.js. */
+/**
+ * Declares the part of PouchDB that the benchmark uses. The published types redeclare `Buffer`, which conflicts with
+ * the Node.js types.
+ */
 declare module "pouchdb" {
   export interface Stored {
     readonly _id: string;
@@ -39,6 +42,6 @@ declare module "pouchdb" {
     close(): Promise<void>;
   }
 
-  // biome-ignore lint/style/noDefaultExport: it is PouchDB that has one.
+  // biome-ignore lint/style/noDefaultExport: PouchDB has a default export.
   export default PouchDB;
 }

@@ -7,13 +7,17 @@ import { temporaryDirectory } from "../subject/temporary-directory.js";
 import type { Peer, PeerEntry } from "./peer.js";
 import { servePouchdb } from "./pouchdb-endpoint.js";
 
-/** Documents per replication step. Twice as fast as the default of 100; larger steps gain nothing. */
+/**
+ * The number of documents per replication batch. This is twice as fast as the default of 100, and larger batches are no
+ * faster.
+ */
 const BATCH_DOCUMENTS = 1_000;
 
 /**
- * PouchDB: a document per entry, in LevelDB on disk, replicated over HTTP without TLS.
+ * Opens the PouchDB adapter: one document per entry, stored in LevelDB and replicated over HTTP without TLS.
  *
- * Not durable: it uses LevelDB's default, which does not wait for the disk (leveldown's README, "db.put", `sync`).
+ * Writes are not durable, because LevelDB does not sync to disk by default (see the `sync` option of `db.put` in
+ * leveldown's README).
  */
 export const openPouchdb = async (): Promise<Peer<undefined, string>> => {
   const directory = temporaryDirectory("pouchdb");
@@ -21,7 +25,7 @@ export const openPouchdb = async (): Promise<Peer<undefined, string>> => {
   const endpoint = await servePouchdb(database);
   const write = async (documents: readonly { readonly _id: string }[]): Promise<void> => {
     const results = await database.bulkDocs(documents);
-    if (results.some(({ error }) => error)) throw new Error("a document was refused");
+    if (results.some(({ error }) => error)) throw new Error("PouchDB rejected a document.");
   };
   return {
     fill: (count) =>
@@ -37,7 +41,7 @@ export const openPouchdb = async (): Promise<Peer<undefined, string>> => {
     take: async (url) => {
       await database.replicate.from(url, { batch_size: BATCH_DOCUMENTS });
     },
-    // With conflicting revisions, so that replicas count as equal only if those are equal, too.
+    // Include conflicting revisions, so that two replicas compare as equal only if those match too.
     entries: async () => {
       const { rows } = await database.allDocs({ include_docs: true, conflicts: true });
       return rows.map(stored).map((document): PeerEntry => [document._id, document]);
@@ -51,6 +55,6 @@ export const openPouchdb = async (): Promise<Peer<undefined, string>> => {
 };
 
 const stored = ({ doc }: { readonly doc?: Stored }): Stored => {
-  if (!doc) throw new Error("there is no such document");
+  if (!doc) throw new Error("The PouchDB document does not exist.");
   return doc;
 };

@@ -3,7 +3,7 @@ import { sampleAttributes, sampleUuid } from "../sample/sample-entries.js";
 import type { AttributeChange } from "../subject/node-writes.js";
 import type { Peer, PeerEntry } from "./peer.js";
 
-/** Yjs: one document with a map of maps, in memory. The application transports updates. */
+/** The Yjs adapter: one in-memory document with a map of maps. The benchmark transfers updates itself. */
 export class YjsPeer implements Peer<Uint8Array, Uint8Array> {
   readonly #document = new Y.Doc();
 

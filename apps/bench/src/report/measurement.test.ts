@@ -1,19 +1,19 @@
 import { expect, it } from "vitest";
 import { isAsGood, median, mediansOf, percentile } from "./measurement.js";
 
-it("more is better of what is counted per second, and less of what takes time", () => {
+it("treats higher rates and lower times as better", () => {
   expect([isAsGood({ unit: "/s" }, 2, 1), isAsGood({ unit: "/s" }, 1, 2)]).toEqual([true, false]);
   expect([isAsGood({ unit: "ms" }, 2, 1), isAsGood({ unit: "ms" }, 1, 2)]).toEqual([false, true]);
 });
 
-it("percentiles are measured values", () => {
+it("computes percentiles without interpolation", () => {
   expect(median([5, 1, 3])).toBe(3);
   expect(median([4, 1, 3, 2])).toBe(2);
   expect(percentile([1, 2, 3, 4, 5, 6, 7, 8, 9, 10], 99)).toBe(10);
   expect(percentile([1], 50)).toBe(1);
 });
 
-it("jobs take turns, and the first half of the rounds does not count", async () => {
+it("interleaves jobs and discards the first half of the rounds as warm-up", async () => {
   const order: string[] = [];
   const job = (name: string, factor: number) => async (round: number) => {
     order.push(`${name}${round}`);

@@ -1,45 +1,45 @@
 export interface Measurement {
-  /** `concordat`, unless a peer was measured. */
+  /** The name of the measured library. The default is `concordat`. */
   readonly subject?: string;
-  /** What was measured, with its size. */
+  /** A description of the measurement, including its size. */
   readonly what: string;
   readonly value: number;
-  /** More is better of what is counted per second, and less of the others. */
+  /** The unit of `value`. Higher is better for `/s`, and lower is better for the other units. */
   readonly unit: "/s" | "ms" | "MiB";
-  /** A figure of the same run to compare with. */
+  /** The reference measurement from the same run, such as raw LMDB. */
   readonly limit?: { readonly subject: string; readonly value: number };
-  /** The ratio to the limit that we want. */
+  /** The target ratio of `value` to the reference. */
   readonly goal?: number;
 }
 
-/** `undefined` without a limit. */
+/** Returns the ratio of a measurement to its reference, or `undefined` if it has no reference. */
 export const ratioOf = ({ value, limit }: Measurement): number | undefined => limit && value / limit.value;
 
-/** Whether a ratio is as good as another one. */
+/** Returns whether `ratio` is at least as good as `as` for the given unit. */
 export const isAsGood = ({ unit }: Pick<Measurement, "unit">, ratio: number, as: number): boolean =>
   unit === "/s" ? ratio >= as : ratio <= as;
 
 export const perSecond = (count: number, ms: number): number => (count * 1_000) / ms;
 
-/** Milliseconds until the job is done. */
+/** Runs a job and returns its duration in milliseconds. */
 export const timeOf = async (job: () => Promise<unknown>): Promise<number> => {
   const started = performance.now();
   await job();
   return performance.now() - started;
 };
 
-/** For an even number of values, the lower of the two in the middle. */
+/** Returns the median. For an even number of values, returns the lower of the two middle values. */
 export const median = (values: readonly number[]): number => percentile(values, 50);
 
-/** The least value that at least `percent` percent of the values do not exceed. */
+/** Returns the smallest value that is greater than or equal to `percent` percent of the values. */
 export const percentile = (values: readonly number[], percent: number): number => {
   const sorted = [...values].sort((left, right) => left - right);
   return sorted[Math.max(0, Math.ceil((percent / 100) * sorted.length) - 1)] as number;
 };
 
 /**
- * Runs the jobs in turn, so that a busy machine affects all of them alike, and returns the median of what each has
- * returned. The first half of the rounds only warms the processes.
+ * Runs the jobs in alternation, so that background load affects them equally, and returns each job's median result. The
+ * first half of the rounds is warm-up and is discarded.
  */
 export const mediansOf = async <Job extends string>(
   rounds: number,

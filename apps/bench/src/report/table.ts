@@ -1,6 +1,6 @@
 import { isAsGood, type Measurement, ratioOf } from "./measurement.js";
 
-const COLUMNS = ["", "subject", "what", "figure", "of the limit", "goal"];
+const COLUMNS = ["", "subject", "measurement", "result", "ratio to reference", "goal"];
 
 export const tableHead = (): string => [COLUMNS, COLUMNS.map(() => "---")].map(lineOf).join("\n");
 

@@ -2,10 +2,10 @@ import { createHash } from "node:crypto";
 import { randomUuid, type Uuid } from "@concordat/crdt";
 import type { Attributes } from "@concordat/replica";
 
-/** The uuid of sample entry `index`: random order, but equal in every process. */
+/** Returns the UUID of sample entry `index`. The UUIDs are pseudorandom, but the same in every process. */
 export const sampleUuid = (index: number): Uuid => randomUuid<Uuid>(digestOf(`uuid ${index}`).subarray(0, 16));
 
-/** A person with eight attributes, about 450 bytes as JSON; equal in every process. */
+/** Returns a deterministic sample person with eight attributes, about 450 bytes as JSON. */
 export const sampleAttributes = (index: number): Attributes => {
   const words = digestOf(`words ${index}`);
   const word = (at: number): string => WORDS[(words[at] as number) % WORDS.length] as string;

@@ -10,7 +10,7 @@ export const SAMPLE_SERVERS: readonly ServerUuid[] = [HERE, THERE];
 
 const CREATED_MICROS = 1_000_000;
 
-/** As on the node that created it. */
+/** Returns the state of a sample entry on the node that created it. */
 export const sampleState = (index: number): EntryState => {
   const createdAt = { ts: CREATED_MICROS + index, server: HERE };
   const attributes = Object.entries(sampleAttributes(index)).map(([name, value]) => {
@@ -25,7 +25,10 @@ export const sampleState = (index: number): EntryState => {
   return { kind: "live", uuid: sampleUuid(index), createdAt, conflictOf: undefined, attributes: new Map(attributes) };
 };
 
-/** What a supplier sends after another server changed one attribute; each call changes the next. */
+/**
+ * Returns the delta that a supplier sends after another server has changed one attribute. `index` selects the entry and
+ * the attribute.
+ */
 export const sampleChange = (index: number, states: readonly EntryState[]): EntryState => {
   const entry = states[index % states.length] as EntryState;
   const name = [...entry.attributes.keys()][index % entry.attributes.size] as string;

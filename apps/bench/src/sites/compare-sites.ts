@@ -12,7 +12,7 @@ const SITES = 20;
 const ROUNDS = 8;
 const WRITES = 2_000;
 
-/** What sites cost: all nodes in this process, on LMDB and TLS, in processor time. Returns a Markdown table. */
+/** Measures the CPU cost of sites, with all nodes in this process on LMDB and TLS. Returns a Markdown table. */
 export const compareSites = async (entries: number): Promise<string> => {
   const hq = await openNode("hq");
   for (let done = 0; done < entries; done += 1_000)
@@ -28,21 +28,21 @@ export const compareSites = async (entries: number): Promise<string> => {
     return `| ${[what, `${whole.toFixed(2)} ${unit}`, `${site.toFixed(2)} ${unit}`, `${(site / whole).toFixed(2)} ×`, verdict].join(" | ")} |`;
   };
   return [
-    "| | without sites | with | ratio | goal |",
+    "| | without sites | with sites | ratio | goal |",
     "|---|---|---|---|---|",
-    row(`joining with a twentieth of ${entries} entries`, bytes, "MB", 0.2),
-    row("the same, on both nodes", joining, "ms", 0.2),
+    row(`data transferred to join with a twentieth of ${entries} entries`, bytes, "MB", 0.2),
+    row("CPU time of the join, on both nodes", joining, "ms", 0.2),
     row(
-      "the same for the first site, with the count of areas at its invitation",
+      "CPU time of the first site's join, including counting areas for its invitation",
       [joining[0], joining[1] + countingMs],
       "ms",
       0.2,
     ),
-    row(`a write in a foreign area, with ${SITES} live sites`, writing, "ms", 2),
+    row(`one write outside the sites' areas, with ${SITES} connected sites`, writing, "ms", 2),
   ].join("\n");
 };
 
-/** Without sites, and with them. */
+/** A result without sites, followed by the result with sites. */
 type Pair = readonly [number, number];
 
 const articleOf = (at: number) => ({
@@ -73,7 +73,9 @@ const compareJoins = async (hq: Node): Promise<readonly [bytes: Pair, ms: Pair]>
   ];
 };
 
-/** One transaction after the other, for long enough that the sites hear of them. */
+/**
+ * Measures sequential transactions with and without connected sites, including the time until the sites have caught up.
+ */
 const compareWrites = async (hq: Node): Promise<Pair> => {
   const alone = await openNode("alone");
   const sites = await Promise.all(Array.from({ length: SITES }, (_, at) => openNode(`shop-${at}`)));
@@ -108,9 +110,9 @@ interface Node {
   readonly replica: Replica;
   readonly port: number;
   readonly der: Uint8Array;
-  /** Those that it has opened. */
+  /** The channels that this node has opened. */
   readonly channels: readonly Channel[];
-  /** Lets `other` in, too. */
+  /** Returns the partner options for `other`, and allows `other` to connect to this node. */
   partner(other: Node): PartnerOptions;
   close(): Promise<void>;
 }
@@ -127,7 +129,8 @@ const openNode = async (name: string): Promise<Node> => {
     identity: { certificatePem: certificate.pem, privateKeyPem },
     limits: DEFAULT_LIMITS,
   };
-  const [partners, channels] = [new Map<string, readonly Uint8Array[]>(), [] as Channel[]];
+  const partners = new Map<string, readonly Uint8Array[]>();
+  const channels = [] as Channel[];
   const onChannel = (channel: Channel): void => void replica.accept(channel);
   const listener = await listenTls({ ...shared, port: 0, partners, onChannel, onRefusal: () => undefined });
   const partner = (other: Node): PartnerOptions => {

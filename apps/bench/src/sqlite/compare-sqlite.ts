@@ -6,19 +6,19 @@ import { median } from "../report/measurement.js";
 import { endSubjects, startSubject } from "../subject/start-subject.js";
 import type { OrderFigures } from "./measure-orders.js";
 
-/** At most so many times SQLite's processor time, once warm. */
+/** The target for each job after warm-up, as a maximum multiple of SQLite's CPU time. */
 const GOALS: Readonly<Record<string, number>> = {
-  "create, 1,000 in a transaction": 10,
-  "modify, 1,000 in a transaction": 14,
-  "the first by a unique value": 4,
+  "create, 1,000 per transaction": 10,
+  "modify, 1,000 per transaction": 14,
+  "look up by a unique value": 4,
   "get by uuid": 1.5,
-  "the newest 20 of a status": 7,
+  "newest 20 with a given status": 7,
   "read all": 3,
 };
 
 const PROCESSES = 3;
 
-/** Kinds on LMDB beside better-sqlite3, both durable. Returns a Markdown table. */
+/** Compares typed collections on LMDB with better-sqlite3, both with durable commits. Returns a Markdown table. */
 export const compareSqlite = async (): Promise<string> => {
   const folder = installed();
   const runs: (readonly OrderFigures[])[] = [];
@@ -32,15 +32,18 @@ export const compareSqlite = async (): Promise<string> => {
     const cells = [`${warm.toFixed(1)} ×`, `${of("early").toFixed(1)} ×`, `${of("microseconds").toFixed(1)} µs`];
     return `| ${[what, ...cells, `at most ${goal} ×: ${warm <= goal ? "reached" : "missed"}`].join(" | ")} |`;
   });
-  return ["| | warm | after 1,000 calls | ours, warm | goal |", "|---|---|---|---|---|", ...rows].join("\n");
+  return ["| | warm | after 1,000 calls | Concordat, warm | goal |", "|---|---|---|---|---|", ...rows].join("\n");
 };
 
-/** The folder with better-sqlite3. It is compiled at the first run, and not when somebody installs this repository. */
+/**
+ * Returns the folder that contains better-sqlite3. It is installed on the first run, so that installing this repository
+ * does not have to compile it.
+ */
 const installed = (): string => {
   const folder = fileURLToPath(new URL("../node_modules/.cache/sqlite", import.meta.url));
   if (existsSync(join(folder, "node_modules", "better-sqlite3"))) return folder;
   mkdirSync(folder, { recursive: true });
-  process.stderr.write("installing better-sqlite3, which may take some minutes\n");
+  process.stderr.write("Installing better-sqlite3. This may take a few minutes.\n");
   execFileSync("npm", ["install", "--prefix", folder, "better-sqlite3@12"], { stdio: ["ignore", "ignore", "inherit"] });
   return folder;
 };

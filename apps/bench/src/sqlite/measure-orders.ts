@@ -1,12 +1,15 @@
 import { median } from "../report/measurement.js";
 import { type Orders, ordersHere, ordersInSqlite } from "./orders.js";
 
-/** How many times SQLite's processor time a job takes: after 1,000 calls, and once V8 has compiled all of it. */
+/**
+ * A job's CPU time as a multiple of SQLite's, both after 1,000 calls (`early`) and after V8 has optimised the code
+ * (`warm`).
+ */
 export interface OrderFigures {
   readonly what: string;
   readonly early: number;
   readonly warm: number;
-  /** Of ours, warm, for each entry written or read, or for each search. */
+  /** Concordat's CPU time after warm-up, per entry written or read, or per query. */
   readonly microseconds: number;
 }
 
@@ -17,7 +20,7 @@ const ROUNDS = 5;
 interface Job {
   readonly what: string;
   readonly calls: number;
-  /** Until all of it is compiled. */
+  /** The number of calls after which V8 has optimised the code. */
   readonly warmUp: number;
   run(orders: Orders, from: number, to: number): unknown;
 }
@@ -30,25 +33,25 @@ const one =
 
 const JOBS: readonly Job[] = [
   {
-    what: "create, 1,000 in a transaction",
+    what: "create, 1,000 per transaction",
     calls: TOGETHER,
     warmUp: ENTRIES,
     run: (orders, from, to) => orders.create(from, to),
   },
   {
-    what: "modify, 1,000 in a transaction",
+    what: "modify, 1,000 per transaction",
     calls: TOGETHER,
     warmUp: 10_000,
     run: (orders, from, to) => orders.modify(from, to),
   },
   {
-    what: "the first by a unique value",
+    what: "look up by a unique value",
     calls: TOGETHER,
     warmUp: 20_000,
     run: one((orders, at) => orders.byNumber(at)),
   },
   { what: "get by uuid", calls: TOGETHER, warmUp: 20_000, run: one((orders, at) => orders.get(at)) },
-  { what: "the newest 20 of a status", calls: 200, warmUp: 3_000, run: one((orders) => orders.newestPaid()) },
+  { what: "newest 20 with a given status", calls: 200, warmUp: 3_000, run: one((orders) => orders.newestPaid()) },
   { what: "read all", calls: 1, warmUp: 5, run: one((orders) => orders.all()) },
 ];
 
@@ -59,14 +62,14 @@ const cpuMs = async (work: () => unknown): Promise<number> => {
   return (user + system) / 1_000;
 };
 
-/** In a process of its own, since what runs first is compiled for both. */
+/** Measures all jobs. Run this in a fresh process, because code that has already run is already optimised. */
 export const measureOrders = async (sqliteFolder: string): Promise<readonly OrderFigures[]> => {
   const stores = [await ordersHere(), ordersInSqlite(sqliteFolder)];
   const figures: OrderFigures[] = [];
   let entries = 0;
   for (const { what, calls, warmUp, run } of JOBS) {
     let done = 0;
-    /** Medians of rounds by turns. */
+    /** Runs the stores in alternation, and returns the median time of each. */
     const timesOf = async (rounds: number): Promise<readonly number[]> => {
       const times = stores.map((): number[] => []);
       for (let round = 0; round < rounds; round += 1, done += calls)
@@ -80,7 +83,7 @@ export const measureOrders = async (sqliteFolder: string): Promise<readonly Orde
     const [early = 0, earlySqlite = 1] = await timesOf(1);
     await skip(warmUp);
     const [warm = 0, warmSqlite = 1] = await timesOf(ROUNDS);
-    // The first job creates them.
+    // The first job creates the entries, so its number of calls is the number of entries.
     entries ||= done;
     const microseconds = (warm * 1_000) / (what === "read all" ? entries : calls);
     figures.push({ what, early: early / earlySqlite, warm: warm / warmSqlite, microseconds });

@@ -4,7 +4,7 @@ import { defineKinds, openReplica, type Uuid } from "@concordat/replica";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
 
-/** The same work on the same orders, as a program does it with either. `at` numbers the calls. */
+/** The operations on orders that are benchmarked with both Concordat and SQLite. `at` is the number of the call. */
 export interface Orders {
   create(from: number, to: number): void | Promise<void>;
   modify(from: number, to: number): void | Promise<void>;
@@ -77,12 +77,12 @@ interface Sqlite {
   close(): void;
 }
 
-/** @param folder in which better-sqlite3 is installed */
+/** Opens the SQLite implementation. `folder` is where better-sqlite3 is installed. */
 export const ordersInSqlite = (folder: string): Orders => {
   const SqliteDatabase: new (file: string) => Sqlite = createRequire(join(folder, "package.json"))("better-sqlite3");
   const database = new SqliteDatabase(join(temporaryDirectory("sqlite"), "orders.db"));
   database.pragma("journal_mode = WAL");
-  // Durable at each commit, as ours is.
+  // Sync on every commit, as Concordat does.
   database.pragma("synchronous = FULL");
   database.exec(
     `create table orders (id text primary key, number text unique not null, status text, quantity int, placedAt text not null, total real);

@@ -14,12 +14,12 @@ const WRITERS = 64;
 const ROUNDS = 3;
 
 /**
- * Runs one replica on each storage in turn, in this process and without a network. Returns a Markdown table with the
- * best of three rounds.
+ * Benchmarks a replica on each storage backend, in this process and without network replication. Returns a Markdown
+ * table with the best of three rounds.
  */
 export const compareStorages = async (): Promise<string> => {
   const server = await startPostgres();
-  if (server === undefined) throw new Error("PostgreSQL is not installed: apt-get install postgresql");
+  if (server === undefined) throw new Error("PostgreSQL is not installed. Install it with: apt-get install postgresql");
   const url = (): string => `${server.url}?schema=bench_${randomUUID().slice(0, 8)}`;
   const storages = [
     () => lmdbStorage(temporaryDirectory("lmdb")),
@@ -51,12 +51,13 @@ const projectEntries: EntryProjection = async (store) => {
   return (operations) =>
     read(operations).map(({ uuid, entry }) => {
       if (entry === undefined) return { uuid, isDeleted: true };
-      const [createdAt, modifiedAt] = [timeText(entry.createdAt.ts), timeText(entry.modifiedAt.ts)];
+      const createdAt = timeText(entry.createdAt.ts);
+      const modifiedAt = timeText(entry.modifiedAt.ts);
       return { uuid, attributes: JSON.stringify(entry.attributes), createdAt, modifiedAt };
     });
 };
 
-/** What each operation reaches in a second. */
+/** Returns the throughput per second of each operation. */
 const ratesOf = async (newStorage: () => Storage): Promise<Readonly<Record<string, number>>> => {
   const supplier = await openReplica({ storage: newStorage() });
   for (let start = 0; start < ENTRIES; start += 1_000) {

@@ -2,7 +2,7 @@ import { type EntryState, mergeEntry } from "@concordat/crdt";
 import { timeOf } from "../report/measurement.js";
 import { sampleChange, sampleState } from "../sample/sample-states.js";
 
-/** Milliseconds to merge changes in memory. Each sets one of eight attributes. */
+/** Returns the time in milliseconds to merge changes in memory. Each change sets one of eight attributes. */
 export const merge = (entries: number, changes: number): Promise<number> => {
   const states = Array.from({ length: entries }, (_, index) => sampleState(index));
   const incoming = Array.from({ length: changes }, (_, index) => sampleChange(index, states));

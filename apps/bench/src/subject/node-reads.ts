@@ -5,14 +5,15 @@ import { sampleAttributes, sampleUuid } from "../sample/sample-entries.js";
 import { opened } from "./node.js";
 import { temporaryDirectory } from "./temporary-directory.js";
 
-/** Prime, so that reads visit all entries in a scattered order. */
+/** A prime stride makes the reads visit all entries in a scattered order. */
 const STRIDE = 7_919;
 
-/** Milliseconds to read all of so many sample entries, each awaited before the next. `name` is indexed. */
+/** Returns the time in milliseconds to read all sample entries sequentially, by UUID or by the indexed `name`. */
 export const readOneByOne = async (by: "uuid" | "name", entries: number): Promise<number> => {
   const { replica } = opened();
   const scattered = Array.from({ length: entries }, (_, read) => (read * STRIDE) % entries);
-  const [uuids, names] = [scattered.map(sampleUuid), scattered.map((index) => `${sampleAttributes(index).name}`)];
+  const uuids = scattered.map(sampleUuid);
+  const names = scattered.map((index) => `${sampleAttributes(index).name}`);
   return timeOf(async () => {
     if (by === "uuid") for (const uuid of uuids) expectFound(await replica.get(uuid));
     else for (const name of names) expectFound((await replica.find({ attribute: "name", value: name })).entries[0]);
@@ -20,7 +21,7 @@ export const readOneByOne = async (by: "uuid" | "name", entries: number): Promis
 };
 
 const expectFound = (entry: unknown): void => {
-  if (entry === undefined) throw new Error("a sample entry is not there");
+  if (entry === undefined) throw new Error("A sample entry is missing from the database.");
 };
 
 const kinds = defineKinds({
@@ -29,11 +30,14 @@ const kinds = defineKinds({
 });
 
 const TRANSACTION = 1_000;
-/** Among so many entries, one is an order. */
+/** One entry in this many is an order. */
 const ORDER_EVERY = 10;
 const ROUNDS = 200;
 
-/** The median time, in milliseconds, to read the 20 newest orders, in a database with `entries` of two kinds. */
+/**
+ * Returns the median time in milliseconds to read the 20 newest orders from a database with `entries` entries of two
+ * kinds.
+ */
 export const readFirstOfKind = async (entries: number): Promise<number> => {
   const replica = await openReplica({ storage: lmdbStorage(temporaryDirectory("kinds")), kinds });
   for (let start = 0; start < entries; start += TRANSACTION) {

@@ -4,34 +4,34 @@ import { timeOf } from "../report/measurement.js";
 import { opened } from "./node.js";
 import { watchGrowth } from "./process-memory.js";
 
-/** Replaces the content by the partner's. Returns milliseconds. */
+/** Refreshes this node from its partner, and returns the time in milliseconds. */
 export const refresh = async (): Promise<number> => {
   const { replica } = opened();
   replica.setPartners([partner()]);
-  // The link finds out first that a refresh is needed, so that it does not connect meanwhile.
+  // Wait for the link's first connection attempt to finish, so that it does not overlap with the refresh.
   while (replica.status().partners[0]?.state === "never-connected") await setImmediate();
   const ms = await timeOf(async () => {
     const outcome = await replica.refresh({ discardLocalChanges: true });
-    if (outcome.kind !== "refreshed") throw new Error(`the refresh ended as ${JSON.stringify(outcome)}`);
+    if (outcome.kind !== "refreshed") throw new Error(`The refresh did not complete: ${JSON.stringify(outcome)}`);
   });
   replica.setPartners([]);
   return ms;
 };
 
-/** Like `refresh`, but also returns how much memory it took at its peak. Measuring that takes time itself. */
+/** Works like `refresh`, but also returns the peak memory use. Measuring memory adds some overhead. */
 export const refreshWatched = async (): Promise<{ readonly ms: number; readonly memoryMiB: number }> => {
   const stop = watchGrowth(process.pid);
   return { ms: await refresh(), memoryMiB: stop() };
 };
 
-/** Pulls once from the partner. Returns milliseconds. */
+/** Pulls once from the partner, and returns the time in milliseconds. */
 export const pull = (): Promise<number> =>
   timeOf(async () => {
     const { kind } = await opened().replica.pullFrom(await partner().connect(new AbortController().signal));
-    if (kind !== "applied" && kind !== "up-to-date") throw new Error(`the pull ended as ${kind}`);
+    if (kind !== "applied" && kind !== "up-to-date") throw new Error(`The pull did not complete: ${kind}`);
   });
 
-/** Deletes an entry, and purges the deletion although no partner has seen it. */
+/** Deletes an entry and purges its tombstone before any partner has seen the deletion. */
 export const purgeDeletion = async (): Promise<void> => {
   const { replica } = opened();
   await replica.delete(await replica.create({}));
@@ -43,6 +43,6 @@ export const purgeDeletion = async (): Promise<void> => {
 
 const partner = (): PartnerOptions => {
   const [first] = opened().partners;
-  if (first === undefined) throw new Error("the node has no partner");
+  if (first === undefined) throw new Error("The node has no partner. Call setPartners() first.");
   return first;
 };

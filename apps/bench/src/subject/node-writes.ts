@@ -32,13 +32,13 @@ export const change = async ({ from, count, attribute, value }: AttributeChange)
   await Promise.all(changes);
 };
 
-/** Milliseconds for `count` writes, each durable before the next. */
+/** Returns the time in milliseconds for `count` sequential durable writes. */
 export const writeOneByOne = (count: number): Promise<number> =>
   timeOf(async () => {
     for (let index = 0; index < count; index += 1) await opened().replica.create(sampleAttributes(index));
   });
 
-/** Milliseconds for all transactions, each of `size` entries, one after another. */
+/** Returns the time in milliseconds for sequential transactions that create `size` entries each. */
 export const writeInTransactions = (transactions: number, size: number): Promise<number> =>
   timeOf(async () => {
     for (let done = 0; done < transactions; done += 1) {
@@ -48,11 +48,11 @@ export const writeInTransactions = (transactions: number, size: number): Promise
     }
   });
 
-/** Milliseconds for `count` writes by so many writers at once. */
+/** Returns the time in milliseconds for `count` writes that are spread over concurrent writers. */
 export const writeTogether = (writers: number, count: number): Promise<number> =>
   timeOf(() => Promise.all(Array.from({ length: writers }, () => writeOneByOne(count / writers))));
 
-/** When an entry was written, by the monotonic clock, which all processes share. */
+/** Writes one entry, and returns its UUID and the start time on the monotonic clock that all processes share. */
 export const writeOne = async (): Promise<{ readonly uuid: string; readonly atMs: number }> => {
   const atMs = machineMs();
   return { uuid: await opened().replica.create({ at: Date.now() }), atMs };
@@ -61,7 +61,7 @@ export const writeOne = async (): Promise<{ readonly uuid: string; readonly atMs
 const arrivals = new Map<string, number>();
 const arrived = new EventEmitter();
 
-/** Notes from now on when each entry appears here. */
+/** Starts recording the time at which each entry becomes visible on this node. */
 export const followArrivals = (): void => {
   void (async () => {
     for await (const { kind, uuid } of opened().replica.changes()) {
@@ -72,7 +72,7 @@ export const followArrivals = (): void => {
   })();
 };
 
-/** Waits for the entry to appear, and returns when it did. */
+/** Waits for an entry to become visible, and returns the time at which it did. */
 export const arrivalOf = async (uuid: string): Promise<number> => {
   if (!arrivals.has(uuid)) await once(arrived, uuid);
   return arrivals.get(uuid) as number;

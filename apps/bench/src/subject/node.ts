@@ -9,7 +9,7 @@ import { temporaryDirectory } from "./temporary-directory.js";
 export interface NodeAddress {
   readonly origin: string;
   readonly port: number;
-  /** DER. */
+  /** The certificate in DER format. */
   readonly certificate: Uint8Array;
 }
 
@@ -24,9 +24,12 @@ interface Node {
 
 let node: Node | undefined;
 
-/** This process's node. It is like the daemon's: a replica on LMDB, and mutual TLS 1.3 with pinned certificates. */
+/**
+ * Returns this process's node. Like a daemon, it is a replica on LMDB that uses mutual TLS 1.3 with pinned
+ * certificates.
+ */
 export const opened = (): Node => {
-  if (node === undefined) throw new Error("the node is not open");
+  if (node === undefined) throw new Error("The node is not open. Call open() first.");
   return node;
 };
 
@@ -45,7 +48,7 @@ export const open = async (schema: Schema = {}): Promise<void> => {
     partners: new Map(),
     limits: DEFAULT_LIMITS,
     onChannel: (channel) => void opened().replica.accept(channel),
-    // Starting a refresh can end a link during its handshake.
+    // Ignore refusals, because starting a refresh can close a link during its handshake.
     onRefusal: () => undefined,
   });
   const { port } = listener.address;
@@ -53,16 +56,16 @@ export const open = async (schema: Schema = {}): Promise<void> => {
   node = { schema, identity, listener, address, replica: await emptyReplica(schema), partners: [] };
 };
 
-/** For the partners of this node. */
+/** Returns the address and certificate that partners need to connect to this node. */
 export const address = (): NodeAddress => opened().address;
 
-/** Replaces the database by an empty one, in the same, warm process. */
+/** Replaces the database with an empty one, without restarting the warmed-up process. */
 export const empty = async (): Promise<void> => {
   await opened().replica.close();
   opened().replica = await emptyReplica(opened().schema);
 };
 
-/** With `links`, the node pulls from its partners automatically, and not only on request. */
+/** Sets the node's partners. If `links` is true, the node pulls from them automatically instead of only on request. */
 export const setPartners = (partners: readonly NodeAddress[], links = false): void => {
   const { listener, identity, replica } = opened();
   listener.update({ partners: new Map(partners.map(({ origin, certificate }) => [origin, [certificate]])) });

@@ -4,8 +4,8 @@ const SAMPLE_INTERVAL_MS = 20;
 const KIB_PER_MIB = 1_024;
 
 /**
- * Watches a process until the result is called, which returns by how many MiB its resident memory grew at its peak,
- * with mapped files. Only on Linux; elsewhere 0.
+ * Starts watching a process, and returns a function that reports the peak growth of its resident memory in MiB,
+ * including mapped files. The result is 0 on systems other than Linux.
  */
 export const watchGrowth = (pid: number): (() => number) => {
   if (process.platform !== "linux") return () => 0;
@@ -14,7 +14,10 @@ export const watchGrowth = (pid: number): (() => number) => {
   return () => Math.max(0, memoryMiB(pid, "VmHWM") - before);
 };
 
-/** The same for the peak of what the process has for itself, without mapped files, in MiB. */
+/**
+ * Starts watching a process, and returns a function that reports its peak private memory in MiB, excluding mapped
+ * files.
+ */
 export const watchOwnMemory = (pid: number): (() => number) => {
   let peak = 0;
   const sample = (): void => {

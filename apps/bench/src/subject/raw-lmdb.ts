@@ -8,7 +8,7 @@ import { temporaryDirectory } from "./temporary-directory.js";
 
 type Database = RootDatabase<Uint8Array, Uint8Array>;
 
-/** LMDB with the options of `storage-lmdb`, but none of our code. */
+/** Opens LMDB directly, with the same options as `storage-lmdb`. */
 const openRaw = (): Database =>
   open<Uint8Array, Uint8Array>(join(temporaryDirectory("raw-lmdb"), "raw.mdb"), {
     encoding: "binary",
@@ -20,7 +20,7 @@ const openRaw = (): Database =>
     mapSize: 2 ** 36,
   });
 
-/** Milliseconds to write records with random keys in one durable transaction. */
+/** Returns the time in milliseconds to write records with random keys in one durable transaction. */
 export const writeAtOnce = async (count: number): Promise<number> => {
   const database = openRaw();
   const ms = await putAll(database, sampleRecords(count));
@@ -30,7 +30,10 @@ export const writeAtOnce = async (count: number): Promise<number> => {
 
 let filled: Database | undefined;
 
-/** Milliseconds to replace some of many records in one durable transaction. The database stays for the next call. */
+/**
+ * Returns the time in milliseconds to replace `changes` of `entries` records in one durable transaction. The database
+ * is reused by later calls.
+ */
 export const updateAtOnce = async (entries: number, changes: number, from: number): Promise<number> => {
   if (filled === undefined) {
     filled = openRaw();
@@ -39,7 +42,7 @@ export const updateAtOnce = async (entries: number, changes: number, from: numbe
   return putAll(filled, sampleRecords(changes, from));
 };
 
-/** Milliseconds to write each record in its own durable transaction, one after another. */
+/** Returns the time in milliseconds to write records sequentially, each in its own durable transaction. */
 export const writeOneByOne = async (count: number): Promise<number> => {
   const database = openRaw();
   const records = sampleRecords(count);
@@ -53,7 +56,7 @@ export const writeOneByOne = async (count: number): Promise<number> => {
   return ms;
 };
 
-/** Milliseconds to read all of so many records. */
+/** Returns the time in milliseconds to read `count` records by key. */
 export const readOneByOne = async (count: number): Promise<number> => {
   const database = openRaw();
   const records = sampleRecords(count);
@@ -80,7 +83,10 @@ const putAll = (database: Database, records: readonly RawRecord[]): Promise<numb
 
 const made: RawRecord[] = [];
 
-/** The same records as in a refresh. Keeps them, because making them takes longer than writing them. */
+/**
+ * Returns the same records that a refresh writes. They are cached, because encoding them takes longer than writing
+ * them.
+ */
 const sampleRecords = (count: number, from = 0): readonly RawRecord[] => {
   for (let index = made.length; index < from + count; index += 1)
     made.push({ key: uuidToBytes(sampleUuid(index)), value: sampleRecord(index) });

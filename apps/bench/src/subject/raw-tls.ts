@@ -7,7 +7,7 @@ import { median, timeOf } from "../report/measurement.js";
 
 const ROUND_TRIP_BYTES = 100;
 
-/** The median milliseconds of a round trip by Node.js's TLS 1.3 alone, within this process. */
+/** Returns the median time in milliseconds for a plain TLS 1.3 round trip within this process. */
 export const roundTrip = async (count: number): Promise<number> => {
   const { certificate, privateKeyPem } = await createIdentity({
     origin: "repl://127.0.0.1:1",

@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import type { Call, Reply, Subjects } from "./subject-process.js";
 
-/** The functions of a module, which run in another process. */
+/** A proxy for the functions of a module that runs in another process. */
 export type Remote<Functions> = {
   readonly [Name in keyof Functions]: Functions[Name] extends (...inputs: infer Inputs) => infer Result
     ? (...inputs: Inputs) => Promise<Awaited<Result>>
@@ -11,7 +11,7 @@ export type Remote<Functions> = {
 
 const running = new Set<ChildProcess>();
 
-/** Starts a subject in its own process, so that nothing else affects its figures. */
+/** Starts a benchmark subject in its own process, so that other code does not affect its results. */
 export const startSubject = <Kind extends keyof Subjects>(kind: Kind): Remote<Subjects[Kind]> => {
   const execArgv = process.env.CONCORDAT_BENCH_NODE_OPTIONS?.split(" ") ?? [];
   const child = fork(new URL("subject.js", import.meta.url), [kind], { serialization: "advanced", execArgv });
@@ -19,7 +19,7 @@ export const startSubject = <Kind extends keyof Subjects>(kind: Kind): Remote<Su
   const waiting = new Map<number, (reply: Reply) => void>();
   child.on("message", (reply: Reply) => waiting.get(reply.id)?.(reply));
   child.on("exit", (code) => {
-    for (const [id, settle] of waiting) settle({ id, error: `the ${kind} process ended with ${code}` });
+    for (const [id, settle] of waiting) settle({ id, error: `The ${kind} process exited with code ${code}.` });
   });
   let calls = 0;
   const call = async (name: string, inputs: readonly unknown[]): Promise<unknown> => {
@@ -33,12 +33,12 @@ export const startSubject = <Kind extends keyof Subjects>(kind: Kind): Remote<Su
     return result;
   };
   return new Proxy({} as Remote<Subjects[Kind]>, {
-    // A promise that resolves to a subject asks whether it has `then`.
+    // Resolving a promise with the proxy reads `then`, which must not look like a remote function.
     get: (_, name) => (name === "then" ? undefined : (...inputs: readonly unknown[]) => call(String(name), inputs)),
   });
 };
 
-/** Ends all processes that were started. */
+/** Stops all subject processes. */
 export const endSubjects = async (): Promise<void> => {
   const ending = [...running].filter(({ exitCode, signalCode }) => exitCode === null && signalCode === null);
   running.clear();

@@ -10,7 +10,10 @@ export interface Reply {
   readonly error?: string;
 }
 
-/** Modules whose functions others can call. Loaded on demand, so that a process contains only what is measured. */
+/**
+ * The modules that the parent process can call. They are loaded on demand, so that a process contains only the code
+ * being measured.
+ */
 const SUBJECTS = {
   concordat: () => import("./concordat.js"),
   "merge-alone": () => import("./merge-alone.js"),

@@ -16,7 +16,7 @@ import { text } from "./workload.js";
 
 const REFRESH = ["refresh-replication-consumer", "--discard-local-changes"];
 
-/** Runs the job with daemons that are partners of each other. */
+/** Runs a job with two daemons that are partners of each other. */
 const withPair = async <Result>(
   job: (daemons: readonly [Daemon, Daemon], directory: string) => Promise<Result>,
 ): Promise<Result> => {
@@ -31,12 +31,12 @@ const withPair = async <Result>(
 };
 
 const READS = 1_500;
-/** Between two reads, like clients that process each result. */
+/** The pause between reads, which simulates a client that processes each result. */
 const READ_PAUSE_MS = 1;
-/** Prime, so that reads visit all entries in a scattered order. */
+/** A prime stride makes the reads visit all entries in a scattered order. */
 const STRIDE = 7_919;
 
-/** HTTP reads from a daemon, alone and during its refresh. */
+/** Measures HTTP read latency while a daemon is idle and while it is being refreshed. */
 export const httpReads = (entries = 10_000): Promise<readonly Measurement[]> =>
   withPair(async ([supplier, reader], directory) => {
     await supplier.run(["import", writeSampleFile(join(directory, "sample.ndjson"), entries)]);
@@ -61,13 +61,13 @@ export const httpReads = (entries = 10_000): Promise<readonly Measurement[]> =>
         what: `HTTP reads by uuid during a refresh of ${text(entries)} entries, p99`,
         value: percentile(busy, 99),
         unit: "ms",
-        limit: { subject: "alone", value: percentile(alone.slice(READS / 3), 99) },
+        limit: { subject: "idle", value: percentile(alone.slice(READS / 3), 99) },
         goal: 2,
       },
     ];
   });
 
-/** Short commands of a running node, beside starting `node` alone. */
+/** Measures short commands against a running node, compared with starting Node.js on an empty script. */
 export const commands = async (): Promise<readonly Measurement[]> => {
   const directory = temporaryDirectory("commands");
   const empty = join(directory, "empty.mjs");
@@ -95,7 +95,7 @@ export const commands = async (): Promise<readonly Measurement[]> => {
   }
 };
 
-/** `concordat import` and `concordat export`, beside a refresh of the same entries. */
+/** Measures `concordat import` and `concordat export`, compared with a refresh of the same entries. */
 export const importExport = (entries = 20_000): Promise<readonly Measurement[]> =>
   withPair(async ([node, partner], directory) => {
     const imported = async (count: number): Promise<readonly [ms: number, ownMiB: number]> => {
@@ -105,7 +105,7 @@ export const importExport = (entries = 20_000): Promise<readonly Measurement[]> 
     };
     const [, fewMiB] = await imported(entries / 10);
     const [importMs, allMiB] = await imported(entries);
-    const limit = { subject: "its refresh", value: perSecond(entries, await partner.timeOf(REFRESH)) };
+    const limit = { subject: "refresh", value: perSecond(entries, await partner.timeOf(REFRESH)) };
     const exportMs = await node.timeOf(["export"]);
     const againMs = await node.timeOf(["import", join(directory, `${entries}.ndjson`)]);
     const what = `of ${text(entries)} entries`;
@@ -115,21 +115,21 @@ export const importExport = (entries = 20_000): Promise<readonly Measurement[]> 
         what: `import ${what} again`,
         value: againMs,
         unit: "ms",
-        limit: { subject: "the first", value: importMs },
+        limit: { subject: "the first import", value: importMs },
         goal: 0.33,
       },
       {
-        what: `import ${what}: the daemon's own memory at its peak`,
+        what: `import ${what}: peak private memory of the daemon`,
         value: allMiB,
         unit: "MiB",
-        limit: { subject: "of a tenth as many", value: fewMiB },
+        limit: { subject: "a tenth of the entries", value: fewMiB },
         goal: 1.3,
       },
       { what: `export ${what}`, value: perSecond(entries, exportMs), unit: "/s", limit, goal: 1 },
     ];
   });
 
-/** The daemon's start with many entries, beside one with none. */
+/** Measures the daemon's startup time with many entries, compared with an empty database. */
 export const daemonStart = async (entries = 50_000): Promise<readonly Measurement[]> => {
   const directory = temporaryDirectory("start");
   const [empty, full] = await Daemon.createPair(directory);
@@ -144,10 +144,10 @@ export const daemonStart = async (entries = 50_000): Promise<readonly Measuremen
   const { fullMs, emptyMs } = await mediansOf(8, { emptyMs: startOf(empty), fullMs: startOf(full) });
   return [
     {
-      what: `start of the daemon with ${text(entries)} entries`,
+      what: `daemon startup with ${text(entries)} entries`,
       value: fullMs,
       unit: "ms",
-      limit: { subject: "with none", value: emptyMs },
+      limit: { subject: "empty database", value: emptyMs },
       goal: 1.3,
     },
   ];
@@ -156,9 +156,10 @@ export const daemonStart = async (entries = 50_000): Promise<readonly Measuremen
 const TRANSACTIONS = 40;
 const PER_TRANSACTION = 100;
 
-/** Transactions over HTTP, beside those of the library. */
+/** Measures transactions over HTTP, compared with transactions through the library. */
 export const httpWrites = async (): Promise<readonly Measurement[]> => {
-  const [daemon, node] = [await Daemon.create(temporaryDirectory("writes")), await startNode()];
+  const daemon = await Daemon.create(temporaryDirectory("writes"));
+  const node = await startNode();
   await daemon.start();
   const agent = new Agent({ keepAlive: true });
   const writeOverHttp = async (): Promise<void> => {

@@ -5,11 +5,11 @@ import { text } from "./workload.js";
 
 const MERGED_CHANGES = 50_000;
 
-/** Merging in memory. */
+/** Measures merging in memory. */
 export const merge = async (entries = 10_000): Promise<readonly Measurement[]> => {
   const subject = startSubject("merge-alone");
   const { ms } = await mediansOf(8, { ms: () => subject.merge(entries, MERGED_CHANGES) });
-  const what = `${text(MERGED_CHANGES)} changes of one attribute onto ${text(entries)} entries`;
+  const what = `merge of ${text(MERGED_CHANGES)} single-attribute changes into ${text(entries)} entries`;
   return [{ what, value: perSecond(MERGED_CHANGES, ms), unit: "/s" }];
 };
 
@@ -17,9 +17,10 @@ const ALONE = 500;
 const TOGETHER = 3_200;
 const WRITERS = 64;
 
-/** Local durable writes. */
+/** Measures durable local writes. */
 export const writes = async (): Promise<readonly Measurement[]> => {
-  const [node, raw] = [await startNode(), startSubject("raw-lmdb")];
+  const node = await startNode();
+  const raw = startSubject("raw-lmdb");
   const { aloneMs, rawMs, togetherMs } = await mediansOf(6, {
     aloneMs: () => node.writeOneByOne(ALONE),
     rawMs: () => raw.writeOneByOne(ALONE),
@@ -35,7 +36,7 @@ export const writes = async (): Promise<readonly Measurement[]> => {
       goal: 1,
     },
     {
-      what: `${WRITERS} writers at once`,
+      what: `${WRITERS} concurrent writers`,
       value: perSecond(TOGETHER, togetherMs),
       unit: "/s",
       limit: { subject: "raw LMDB, one writer", value },
@@ -44,9 +45,10 @@ export const writes = async (): Promise<readonly Measurement[]> => {
   ];
 };
 
-/** Reads of a library's replica. */
+/** Measures reads through the library. */
 export const reads = async (entries = 10_000): Promise<readonly Measurement[]> => {
-  const [node, raw] = [await startNode({ name: { index: true } }), startSubject("raw-lmdb")];
+  const node = await startNode({ name: { index: true } });
+  const raw = startSubject("raw-lmdb");
   await node.fill(entries);
   const { uuidMs, nameMs, rawMs } = await mediansOf(16, {
     uuidMs: () => node.readOneByOne("uuid", entries),
@@ -63,13 +65,14 @@ export const reads = async (entries = 10_000): Promise<readonly Measurement[]> =
   return [figure("uuid", uuidMs), figure("an indexed attribute", nameMs)];
 };
 
-/** A page of one kind of entries in order, whatever else is in the database. */
+/** Measures reading one sorted page of a kind, which should not depend on the size of the database. */
 export const orderedKind = async (entries = 30_000): Promise<readonly Measurement[]> => {
   const node = startSubject("concordat");
-  const [few, many] = [await node.readFirstOfKind(entries / 10), await node.readFirstOfKind(entries)];
+  const few = await node.readFirstOfKind(entries / 10);
+  const many = await node.readFirstOfKind(entries);
   return [
     {
-      what: `first 20 of an ordered kind, among ${text(entries)} entries`,
+      what: `first 20 sorted entries of a kind, among ${text(entries)} entries`,
       value: many,
       unit: "ms",
       limit: { subject: `among ${text(entries / 10)}`, value: few },

@@ -11,15 +11,16 @@ export const startNode = async (schema?: Schema): Promise<Node> => {
   return node;
 };
 
-/** Makes two nodes partners; with `links`, they pull from each other automatically. */
+/** Makes two nodes partners. If `links` is true, they pull from each other automatically. */
 export const makePartners = async (left: Node, right: Node, links = false): Promise<void> => {
   await left.setPartners([await right.address()], links);
   await right.setPartners([await left.address()], links);
 };
 
-/** Starts two partners. The first has so many sample entries, the second has none. */
+/** Starts two partners. The first has `entries` sample entries, and the second is empty. */
 export const startPair = async (entries: number, schema?: Schema): Promise<readonly [Node, Node]> => {
-  const [supplier, consumer] = [await startNode(), await startNode(schema)];
+  const supplier = await startNode();
+  const consumer = await startNode(schema);
   await makePartners(supplier, consumer);
   await supplier.fill(entries);
   return [supplier, consumer];

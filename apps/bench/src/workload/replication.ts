@@ -4,7 +4,7 @@ import { startSubject } from "../subject/start-subject.js";
 import { makePartners, type Node, startNode, startPair } from "./nodes.js";
 import { text } from "./workload.js";
 
-/** A refresh of an empty node, beside LMDB writing as many records from memory. */
+/** Measures a refresh of an empty node, compared with writing the same records directly to LMDB. */
 export const refresh = async (entries = 20_000): Promise<readonly Measurement[]> => {
   const [, consumer] = await startPair(entries);
   const raw = startSubject("raw-lmdb");
@@ -21,20 +21,22 @@ export const refresh = async (entries = 20_000): Promise<readonly Measurement[]>
   return [
     { what, value: warm, unit: "/s", limit: { subject: "raw LMDB", value: perSecond(entries, rawMs) }, goal: 1 },
     {
-      what: `${what}, the first of two new processes`,
+      what: `${what}, in cold processes`,
       value: perSecond(entries, first.ms),
       unit: "/s",
       limit: { subject: "warm", value: warm },
       goal: 0.5,
     },
-    { what: `${what}: memory above idle, at the peak`, value: first.memoryMiB, unit: "MiB" },
+    { what: `${what}: peak memory above idle`, value: first.memoryMiB, unit: "MiB" },
   ];
 };
 
-/** Longer than LMDB needs to write earlier changes, so that neither side competes with that for the disk. */
+/**
+ * The pause before a pull. It lets LMDB finish writing the earlier changes, so that they do not compete for the disk.
+ */
 const OUTAGE_MS = 500;
 
-/** A pull of changed attributes after an outage, applied durably. */
+/** Measures pulling and durably applying changed attributes after an outage. */
 export const pull = async (entries = 10_000): Promise<readonly Measurement[]> => {
   const changes = entries / 2;
   const [supplier, consumer] = await startPair(entries);
@@ -54,13 +56,13 @@ export const pull = async (entries = 10_000): Promise<readonly Measurement[]> =>
       what: `pull of ${text(changes)} changed attributes, of ${text(entries)} entries`,
       value: perSecond(changes, pullMs),
       unit: "/s",
-      limit: { subject: "raw LMDB replacing as many", value: perSecond(changes, rawMs) },
+      limit: { subject: "raw LMDB updates", value: perSecond(changes, rawMs) },
       goal: 0.5,
     },
   ];
 };
 
-/** Both sides change different attributes of the same entries, then pull from each other until they are equal. */
+/** Measures convergence after two nodes have changed different attributes of the same entries. */
 export const bothWays = async (entries = 10_000): Promise<readonly Measurement[]> => {
   const count = entries / 2;
   const [left, right] = await startPair(entries);
@@ -71,29 +73,36 @@ export const bothWays = async (entries = 10_000): Promise<readonly Measurement[]
       await left.change({ from: 0, count, attribute: "city", value: `left ${round}` });
       await right.change({ from: 0, count, attribute: "phone", value: `right ${round}` });
       const times = await Promise.all([left.pull(), right.pull()]);
-      if ((await left.digest()) !== (await right.digest())) throw new Error("the two nodes are not equal");
+      if ((await left.digest()) !== (await right.digest())) throw new Error("The two nodes did not converge.");
       return Math.max(...times);
     },
   });
   return [
-    { what: `${text(count)} changes on each side of the same entries`, value: perSecond(2 * count, ms), unit: "/s" },
+    {
+      what: `${text(count)} concurrent changes per side to the same entries`,
+      value: perSecond(2 * count, ms),
+      unit: "/s",
+    },
   ];
 };
 
-/** Until V8 has compiled the code. */
+/** The number of writes after which V8 has optimised the code. */
 const WARMING_WRITES = 1_000;
 const WRITES = 60;
-/** Between two writes, so that the partner is idle again. */
+/** The pause between writes, so that the partner is idle again. */
 const PAUSE_MS = 2;
 
-/** From asking for a write to seeing it at an idle partner, beside a raw commit and a raw round trip. */
+/**
+ * Measures the time until a write is visible on an idle partner, compared with one raw commit plus one raw round trip.
+ */
 export const latency = async (): Promise<readonly Measurement[]> => {
   const [writer, reader] = await startPair(1_000);
   await reader.refresh();
   await makePartners(writer, reader, true);
   await reader.followArrivals();
   await delaysOf(writer, reader, WARMING_WRITES, 0);
-  const [raw, tls] = [startSubject("raw-lmdb"), startSubject("raw-tls")];
+  const raw = startSubject("raw-lmdb");
+  const tls = startSubject("raw-tls");
   const times: number[] = [];
   const { commitMs, tripMs } = await mediansOf(5, {
     ourMs: async () => {
@@ -105,14 +114,17 @@ export const latency = async (): Promise<readonly Measurement[]> => {
     tripMs: () => tls.roundTrip(WRITES),
   });
   const limit = { subject: "one raw durable commit and one TLS round trip", value: commitMs + tripMs };
-  const what = "a write to visible at a partner";
+  const what = "time until a write is visible on a partner";
   return [
     { what: `${what}, p50`, value: percentile(times, 50), unit: "ms", limit, goal: 3 },
     { what: `${what}, p99`, value: percentile(times, 99), unit: "ms", limit },
   ];
 };
 
-/** Milliseconds until each write is visible at `reader`. Each write waits for the previous one to appear. */
+/**
+ * Returns the time in milliseconds until each write is visible on `reader`. Each write waits for the previous one to
+ * arrive.
+ */
 const delaysOf = async (writer: Node, reader: Node, count: number, pauseMs: number): Promise<readonly number[]> => {
   const delays: number[] = [];
   for (let index = 0; index < count; index += 1) {
@@ -123,7 +135,9 @@ const delaysOf = async (writer: Node, reader: Node, count: number, pauseMs: numb
   return delays;
 };
 
-/** A refresh with an indexed and with a unique attribute, beside one without. */
+/**
+ * Measures a refresh with an indexed attribute and with a unique attribute, compared with a refresh without a schema.
+ */
 export const schemaRefresh = async (entries = 20_000): Promise<readonly Measurement[]> => {
   const supplier = await startNode();
   await supplier.fill(entries);
@@ -147,16 +161,18 @@ export const schemaRefresh = async (entries = 20_000): Promise<readonly Measurem
     what: `refresh of ${text(entries)} entries with ${attribute}`,
     value,
     unit: "ms",
-    limit: { subject: "without", value: plain },
+    limit: { subject: "no schema", value: plain },
     goal: 1.3,
   });
   return [figure("an indexed attribute", indexed), figure("a unique attribute", unique)];
 };
 
-/** Of a refresh. */
+/** The target duration of a rejoin, as a maximum multiple of the duration of a refresh. */
 const REJOIN_TIMES_MAX = 8;
 
-/** A node that missed purged deletions pulls everything, while both sides take writes. */
+/**
+ * Measures a rejoin, in which a node that has missed purged deletions pulls all entries while both nodes accept writes.
+ */
 export const rejoin = async (entries = 20_000): Promise<readonly Measurement[]> => {
   const [supplier, consumer] = await startPair(entries);
   const { refreshMs } = await mediansOf(3, { refreshMs: () => consumer.refresh() });
@@ -171,10 +187,10 @@ export const rejoin = async (entries = 20_000): Promise<readonly Measurement[]> 
   });
   return [
     {
-      what: `pull of ${text(entries)} entries after a long absence, under writes`,
+      what: `rejoin with ${text(entries)} entries, during writes`,
       value: perSecond(entries, pullMs),
       unit: "/s",
-      limit: { subject: "its refresh", value: perSecond(entries, refreshMs) },
+      limit: { subject: "refresh", value: perSecond(entries, refreshMs) },
       goal: 1 / REJOIN_TIMES_MAX,
     },
   ];

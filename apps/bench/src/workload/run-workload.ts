@@ -4,13 +4,13 @@ import { endSubjects } from "../subject/start-subject.js";
 import type { Workload } from "./workload.js";
 
 interface RunOptions {
-  /** Another size than the usual one. */
+  /** Overrides the default number of entries. */
   readonly entries?: number | undefined;
-  /** For figures that have no limit of their own. */
+  /** The reference for measurements that do not have their own. */
   readonly limit?: Measurement["limit"];
 }
 
-/** Runs a workload in new processes, and prints its figures as rows of a table. */
+/** Runs a workload in new processes, and prints its results as table rows. */
 export const runWorkload = async (
   { id, run }: Workload,
   { entries, limit }: RunOptions = {},

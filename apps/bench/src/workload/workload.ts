@@ -1,11 +1,11 @@
 import type { Measurement } from "../report/measurement.js";
 
 export interface Workload {
-  /** The number that `--only` takes. */
+  /** The ID that `--only` accepts. */
   readonly id: string;
-  /** Whether people wait for it: the rows of the first table of `docs/performance.md`. */
-  readonly isWaitedFor?: boolean;
-  /** @param entries another size than the usual one, where there is a choice. */
+  /** Whether users wait for this operation. `--quick` runs only these workloads. */
+  readonly isInQuickRun?: boolean;
+  /** Runs the workload. `entries` overrides the default size, if the workload has one. */
   run(entries?: number): Promise<readonly Measurement[]>;
 }
 

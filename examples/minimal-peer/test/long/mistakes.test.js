@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { EXPECTED, failuresOfAll } from "../mistakes.js";
 
-it("fails no other requirement than the one that a mistake breaks", async () => {
+it("each simulated bug fails only the conformance requirement that it violates", async () => {
   expect(await failuresOfAll(() => undefined)).toEqual(EXPECTED);
 }, 600_000);

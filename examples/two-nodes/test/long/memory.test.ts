@@ -10,8 +10,8 @@ import { mebibytes } from "../../src/story.js";
 
 const SMALL = 10_000;
 /**
- * Node.js frees buffers after about 64 MiB, which 10,000 entries never reach. A larger refresh may need that much more.
- * One that kept everything that it read would need 250 MiB more.
+ * The allowed extra memory for the larger refresh. Node.js frees buffers only after about 64 MiB, which a refresh of
+ * 10,000 entries never reaches. A refresh that kept everything in memory would need 250 MiB more.
  */
 const GROWTH_BYTES_MAX = 128 * 2 ** 20;
 
@@ -21,7 +21,9 @@ interface RefreshPeaks {
 }
 
 describe.runIf(process.platform === "linux")("a refresh of the real data set", () => {
-  test("needs little more memory than a refresh of 10,000 entries", { timeout: 300_000 }, async () => {
+  test("a refresh of all cities needs little more memory than a refresh of 10,000 entries", {
+    timeout: 300_000,
+  }, async () => {
     const lines = cityLines();
     const small = await refreshPeaks(lines.slice(0, SMALL));
     const whole = await refreshPeaks(lines);
@@ -34,14 +36,15 @@ describe.runIf(process.platform === "linux")("a refresh of the real data set", (
 });
 
 const report = (side: string, entries: number, { privateBytes, residentBytes }: PeakMemory): void => {
-  const text = `${side}, ${entries} entries: at most ${mebibytes(privateBytes)} of its own, ${mebibytes(residentBytes)} resident with mapped pages`;
+  const text = `${side}, ${entries} entries: peak private memory ${mebibytes(privateBytes)}, peak resident memory ${mebibytes(residentBytes)}`;
   process.stdout.write(`${text}\n`);
 };
 
 /** Fills one node, restarts it so that only the refresh counts, and refreshes another node from it. */
 const refreshPeaks = async (lines: readonly string[]): Promise<RefreshPeaks> => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-memory-"));
-  const [a, b] = [new DemoNode("A", directory, await freePort(0)), new DemoNode("B", directory, await freePort(0))];
+  const a = new DemoNode("A", directory, await freePort(0));
+  const b = new DemoNode("B", directory, await freePort(0));
   try {
     for (const node of [a, b]) await node.init();
     const certificates = [await a.certificateLine(), await b.certificateLine()] as const;
