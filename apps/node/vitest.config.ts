@@ -29,12 +29,14 @@ class LongFirst extends BaseSequencer {
   }
 }
 
-/** Detects a test that hangs. A busy machine takes several times as long as an idle one. */
+/**
+ * The timeout is only meant to detect a hanging test, because a busy machine is several times slower than an idle one.
+ */
 const HANGS_MS = 240_000;
 
 const common = { ...TEST_DEFAULTS, testTimeout: HANGS_MS, hookTimeout: HANGS_MS };
 
-/** They start no node and depend on no clock, so one failure is proof enough. */
+/** These tests start no node and do not depend on timing, so they are not retried. */
 const WITHOUT_NODES = [
   "test/{fuzz,surface}/*.test.ts",
   "test/{architecture,documentation,generated-files,glossary,logging,security-page,stated-limits,test-report}.test.ts",
@@ -43,7 +45,7 @@ const WITHOUT_NODES = [
 
 export default defineConfig({
   test: {
-    // Most tests wait for other processes.
+    // Most tests spend their time waiting for other processes.
     maxWorkers: 3,
     sequence: { sequencer: LongFirst },
     projects: [
@@ -55,7 +57,7 @@ export default defineConfig({
           include: ["test/**/*.test.ts"],
           exclude: WITHOUT_NODES,
           setupFiles: [...TEST_DEFAULTS.setupFiles, "test/testing/setup.ts"],
-          // The real time of a busy machine can fail a sound test. `npm test` names each that needed this.
+          // A busy machine can make a correct test time out. `npm test` lists every test that needed a retry.
           retry: 1,
           expect: { poll: { timeout: 15_000 } },
         },

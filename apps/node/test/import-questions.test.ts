@@ -8,7 +8,7 @@ import { eventually } from "./testing/eventually.js";
 import { ImportingNode } from "./testing/importing-node.js";
 import { installedProgram } from "./testing/installed-program.js";
 
-const script = installedProgram("script", "bsdutils", "the questions of import on a terminal");
+const script = installedProgram("script", "bsdutils", "import prompts on a terminal");
 
 /** Some containers cannot allocate a pseudo-terminal. */
 const hasTerminal = script !== undefined && spawnSync(script, ["-qec", "true", "/dev/null"]).status === 0;

@@ -6,7 +6,7 @@ import { installedProgram } from "./testing/installed-program.js";
 import { editInCalc, type SheetEdit } from "./testing/libreoffice.js";
 import { createNode } from "./testing/nodes.js";
 
-const soffice = installedProgram("soffice", "libreoffice-calc", "a table that was edited in a spreadsheet");
+const soffice = installedProgram("soffice", "libreoffice-calc", "a CSV file edited in a spreadsheet");
 
 const RULES = `
 [attributes.tags]

@@ -7,7 +7,7 @@ import { converge, type TestNode } from "./testing/node.js";
 import { createSyncedPair } from "./testing/nodes.js";
 import { type MetricFamily, parsePrometheusText } from "./testing/prometheus-text.js";
 
-const promtool = installedProgram("promtool", "prometheus", "what Prometheus thinks of the metrics");
+const promtool = installedProgram("promtool", "prometheus", "the metrics with promtool");
 
 const metricsOf = async (node: TestNode): Promise<Map<string, MetricFamily>> =>
   parsePrometheusText(await metricsText(node));

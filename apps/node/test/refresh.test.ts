@@ -66,9 +66,9 @@ describe("concordat refresh-replication-consumer", () => {
     }
   });
 
-  it("can be cancelled with Ctrl-C", async () => {
+  it("a refresh can be cancelled with Ctrl-C", async () => {
     const [a, b] = await createPair();
-    // A partner that accepts the connection and never answers.
+    // Simulate a partner that accepts the connection but never responds.
     const silent = createServer().listen(a.port, "127.0.0.1");
     await once(silent, "listening");
     onTestFinished(() => void silent.close());
@@ -104,7 +104,7 @@ const replicating = async (): Promise<[TestNode, TestNode]> => {
 const titles = async (node: TestNode): Promise<string> => (await node.run("entry", "list")).stdout;
 
 describe("changes that only this node has", () => {
-  it("are kept by a refresh within a domain", async () => {
+  it("a refresh within the same domain keeps the node's local changes", async () => {
     const [a, b] = await replicating();
     await b.run("pause", a.origin);
     await b.put({ title: "written during the pause" });
@@ -115,7 +115,7 @@ describe("changes that only this node has", () => {
     expect(await titles(a)).toContain("written during the pause");
   });
 
-  it("are exported to a file that status names, and import restores one or all of them", async () => {
+  it("discarded changes are saved to a file that status names, and import restores one or all of them", async () => {
     const [a, b] = await createPair();
     await a.addPartner(b);
     await b.addPartner(a);
@@ -138,7 +138,7 @@ describe("changes that only this node has", () => {
     expect((await a.run("entry", "list", "--json")).stdout.match(/first of B/g)).toHaveLength(1);
   });
 
-  it("refuses contradictory options", async () => {
+  it("refresh rejects contradictory options", async () => {
     const node = await createNode();
     await node.start();
     const { exitCode, stderr } = await node.run(
@@ -150,7 +150,7 @@ describe("changes that only this node has", () => {
   });
 });
 
-describe("the guide's partially automated setup", () => {
+describe("the partially automated setup from the deployment guide", () => {
   it("refreshes the secondary automatically, and never the primary", async () => {
     const [primary, secondary] = await createPair();
     await primary.addPartner(secondary);
@@ -169,7 +169,7 @@ describe("the guide's partially automated setup", () => {
     await secondary.daemon.logged("refresh_done");
   });
 
-  it("exports entries that the refresh discards, ready for import", async () => {
+  it("saves the entries that an automatic refresh discards, in a file that can be imported", async () => {
     const [primary, secondary] = await createPair();
     await secondary.start();
     await secondary.put({ title: "only here" });

@@ -19,14 +19,14 @@ import { converge, type TestNode } from "./testing/node.js";
 import { createNode } from "./testing/nodes.js";
 import { openReleasedNode, readShown, type Shown, unpackReleased } from "./testing/released-node.js";
 
-/** Replaces the origin in stored data, because the node uses another port. */
+/** Replaces the origin in the recorded data, because the test node uses a different port. */
 const withOrigin = <T>(shown: T, { origin }: TestNode): T =>
   JSON.parse(JSON.stringify(shown).replaceAll('"repl://localhost:8444"', `"${origin}"`));
 
 const entriesIn = (ndjson: string): EntryJson[] => parsedLines(ndjson) as EntryJson[];
 /**
- * Without the rules of the exporting node, a value that it hid is shown where there is no other. A second creation of a
- * uuid is no entry of its own, and has the newer values.
+ * Returns the entries as a node without the exporting node's schema would return them. A hidden value becomes visible
+ * if there is no other value, and two creations of the same UUID merge into one entry with the newer values.
  */
 const contentOf = (entries: readonly EntryJson[]) =>
   joinedEntries(entries).map(({ uuid, attributes, hiddenValues }) => ({
@@ -34,14 +34,16 @@ const contentOf = (entries: readonly EntryJson[]) =>
     attributes: { ...hiddenValues, ...attributes },
   }));
 
-/** A removal no longer counts as the last change of an entry, and one entry's last change was one. */
+/**
+ * Drops `modifiedAt` from the one entry whose last change was a removal, because removals no longer update that time.
+ */
 const withoutRemovalTimes = (entries: readonly object[]): object[] =>
   entries.map((entry) => {
     const { modifiedAt: _, ...rest } = entry as Partial<EntryJson>;
     return rest.attributes?.title === "every kind of value" ? rest : entry;
   });
 
-describe.each(RELEASES)("what version %s has stored", (release) => {
+describe.each(RELEASES)("data stored by release %s", (release) => {
   let shown: Shown;
   let node: TestNode;
 
@@ -63,7 +65,7 @@ describe.each(RELEASES)("what version %s has stored", (release) => {
     expect((await node.verify()).problems).toEqual([]);
   };
 
-  it("a killed node has all its content, takes writes, and replicates both ways", async () => {
+  it("a killed node opens with all its data, accepts writes, and replicates in both directions", async () => {
     ({ node } = await openReleasedNode(release, "killed-node"));
     await node.start();
     await expectWhole();
@@ -81,7 +83,7 @@ describe.each(RELEASES)("what version %s has stored", (release) => {
     expect(uuids).toEqual([...shown.node.entries.map(({ uuid }) => uuid), written, returned].sort());
   });
 
-  it("a stopped node has all its content, accepts its tokens, and continues its import", async () => {
+  it("a stopped node opens with all its data, accepts its tokens, and resumes its import", async () => {
     const opened = await openReleasedNode(release, "stopped-node");
     node = opened.node;
     expect(await shownFiles(async (...args) => (await node.run(...args)).stdout)).toMatchObject(shown.files);
@@ -94,7 +96,7 @@ describe.each(RELEASES)("what version %s has stored", (release) => {
 
     const file = join(node.directory, "entries.ndjson");
     if (release === "bba23fc") {
-      // This version writes nothing of a file with a wrong line. What it did import can be taken back.
+      // This version writes nothing from a file that has an invalid line. The earlier partial import can be undone.
       expect(await node.run("import", "--undo")).toMatchObject({
         exitCode: 0,
         stderr: expect.stringContaining("removed 5"),
@@ -108,19 +110,19 @@ describe.each(RELEASES)("what version %s has stored", (release) => {
     expect(entriesIn(await node.export())).toHaveLength(shown.node.entries.length + 1);
   });
 
-  it("commands print the same JSON members and return the same exit codes", async () => {
+  it("commands print the same JSON fields and return the same exit codes as the release", async () => {
     ({ node } = await openReleasedNode(release, "stopped-node"));
     await node.start();
     const released = JSON.parse(await readFile(new URL(`released/${release}/commands.json`, import.meta.url), "utf8"));
     const missing = missingIn(await shownCommands((...args) => runCommand(args, { cwd: node.directory })), released);
-    // That version refused to import an entry that was deleted since. Now the import restores it. And no entry is there
-    // twice any more.
+    // Two differences are intended. Import now restores a deleted entry that the release rejected, and two creations of
+    // the same UUID no longer produce a conflict.
     const explained = ["import --restart export.ndjson", "conflicts show creation.", "conflicts resolve creation."];
     const unexplained = missing.filter((one) => !explained.some((part) => one.includes(part)));
     expect(unexplained, unexplained.join("; ")).toEqual([]);
   });
 
-  it("a new node imports its exports and discarded entries, and restores its backup", async () => {
+  it("a new node can import the release's exports and discarded entries, and restore its backup", async () => {
     ({ node } = await openReleasedNode(release, "stopped-node"));
     const target = await createNode();
     await target.start();
@@ -144,7 +146,7 @@ describe.each(RELEASES)("what version %s has stored", (release) => {
   });
 
   it.each(["killed-node", "stopped-node"])(
-    "a program reads the database of a %s with custom merge kinds, and continues its change feed",
+    "an application reads the database of a %s with custom merge types, and resumes its change feed",
     async (name) => {
       const directory = await unpackReleased(release, name);
       const clock = { ...systemClock, wallMicros: () => Date.now() * 1_000 };
@@ -161,7 +163,7 @@ describe.each(RELEASES)("what version %s has stored", (release) => {
 
       const { position, unread, token } = shown.made;
       expect(await replica.waitFor(token, { timeoutMs: 0 })).toEqual({ kind: "seen" });
-      // If a newer version cannot exclude a gap, it tells the program to read everything again.
+      // If the newer version cannot rule out a gap in the feed, it tells the application to read everything again.
       const changes = replica.changes({ after: position })[Symbol.asyncIterator]();
       const { value: next } = await changes.next();
       expect(next?.uuid ?? next?.kind).toBeOneOf([unread, "reset"]);
@@ -170,7 +172,7 @@ describe.each(RELEASES)("what version %s has stored", (release) => {
     },
   );
 
-  it("an interrupted checkpoint keeps every acknowledged commit, and the log takes more", async () => {
+  it("an interrupted checkpoint loses no acknowledged commit, and the log accepts new commits", async () => {
     const directory = await unpackReleased(release, "rotated-log");
     const count = Number(await readFile(join(directory, "acknowledged"), "utf8"));
     const keys = Array.from({ length: count + 1 }, (_, row) => Buffer.from(`row ${row}`));

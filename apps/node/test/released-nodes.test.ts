@@ -8,7 +8,7 @@ import { converge, type TestNode } from "./testing/node.js";
 import { createNode, createPair } from "./testing/nodes.js";
 import { commandLineOf, unpackProgram } from "./testing/released-program.js";
 
-describe.each(RELEASES)("a node of %s beside one of this version", (release) => {
+describe.each(RELEASES)("a node of release %s with a node of this version", (release) => {
   let directory: string;
   let program: string;
 
@@ -24,7 +24,7 @@ describe.each(RELEASES)("a node of %s beside one of this version", (release) => 
     await b.linkIs(a, "in-sync");
   };
 
-  it("replicates both ways, refreshes, accepts a renewed certificate, and answers commands", async () => {
+  it("replicates with a released node, refreshes, accepts a renewed certificate, and responds to commands", async () => {
     const [released, current] = await createPair();
     released.program = program;
     await released.addPartner(current);
@@ -53,7 +53,7 @@ describe.each(RELEASES)("a node of %s beside one of this version", (release) => 
     await released.refresh();
     await converge(released, current);
 
-    // During an upgrade, commands of one version meet a daemon of the other.
+    // During an upgrade, the commands of one version talk to a daemon of the other version.
     for (const [node, commands] of [
       [current, program],
       [released, CLI],
@@ -66,7 +66,7 @@ describe.each(RELEASES)("a node of %s beside one of this version", (release) => 
     }
   });
 
-  it("keeps its configured partners while other nodes join with a token and one is removed", async () => {
+  it("a released node keeps its configured partners while other nodes join and are removed", async () => {
     const [released, current] = await createPair();
     released.program = program;
     await released.addPartner(current);
@@ -85,8 +85,8 @@ describe.each(RELEASES)("a node of %s beside one of this version", (release) => 
     await bothInSync(released, current);
   });
 
-  it("tells the members of itself, and hears of them", async ({ skip }) => {
-    if (release === "06b3216") return skip("it has no members");
+  it("a released node exchanges status reports with the other members", async ({ skip }) => {
+    if (release === "06b3216") return skip("This release has no membership.");
     const [released, current] = await createPair();
     released.program = program;
     await current.editConfig((text) => `${text}\n[backup]\n`);
@@ -101,13 +101,13 @@ describe.each(RELEASES)("a node of %s beside one of this version", (release) => 
     expect((await current.status()).conditions?.map(({ code }) => code)).not.toContain("no-backups");
   });
 
-  it("opens the data of this version, or refuses it without changing anything", async () => {
+  it("a released node either opens this version's data or refuses it without changing anything", async () => {
     const node = await createNode();
     node.isProcess = true;
     await node.start();
     await node.put({ title: "written by this version" });
     const digest = await node.digest();
-    // Its last commits are only in the write-ahead log.
+    // The node's last commits are only in the write-ahead log.
     await node.stop("SIGKILL");
 
     node.program = program;
@@ -126,7 +126,7 @@ describe.each(RELEASES)("a node of %s beside one of this version", (release) => 
     expect(await node.digest()).toBe(digest);
   });
 
-  it("passes the conformance tests of its own version", async () => {
+  it("this version passes the release's conformance tests", async () => {
     const [current, scratch] = await createPair();
     scratch.program = program;
     await current.addPartner(scratch);

@@ -14,7 +14,7 @@ import { libraryOf, type ReleasedLibrary, unpackProgram } from "./testing/releas
 type Library = ReleasedLibrary;
 const CURRENT: Library = { protocol, replica, storage };
 
-/** The time of all replicas, which tests change. */
+/** The current time for all replicas, which the tests control. */
 let nowMicros = 0;
 const clock = { ...replica.systemClock, wallMicros: () => nowMicros++ };
 const DAY_MICROS = 86_400_000_000;
@@ -47,7 +47,8 @@ const refresh = async (consumer: Node, supplier: Node): Promise<void> => {
 };
 
 /**
- * Pulls in all directions, and checks that all replicas are equal and show everything that the released version does.
+ * Pulls in all directions, and checks that all replicas are equal and return everything that the released version
+ * returns.
  */
 const expectEqual = async (...nodes: readonly Node[]): Promise<void> => {
   for (const _ of nodes)
@@ -56,7 +57,7 @@ const expectEqual = async (...nodes: readonly Node[]): Promise<void> => {
   const released = nodes.find(({ library }) => library !== CURRENT) as Node;
   const content = withOneEntryPerUuid((await shownContent(released.replica)) as ShownReplica);
   expect(content).toMatchObject({ problems: [] });
-  // The released version counts removals as the last change, until it purges them.
+  // The released version counts a removal as the last change until it purges the removal.
   const entries = content.entries.map(({ version: _, modifiedAt: __, ...entry }) => entry);
   for (const node of nodes) {
     const shown = withOneEntryPerUuid((await shownContent(node.replica)) as ShownReplica);
@@ -70,7 +71,7 @@ const expectEqual = async (...nodes: readonly Node[]): Promise<void> => {
   }
 };
 
-describe.each(RELEASES)("a replica of %s beside one of this version", (release) => {
+describe.each(RELEASES)("a replica of release %s with a replica of this version", (release) => {
   let program: string;
   let released: Library;
 
@@ -81,11 +82,11 @@ describe.each(RELEASES)("a replica of %s beside one of this version", (release) 
 
   afterAll(() => rm(program, { recursive: true }));
 
-  it.each(["the released one", "this one"])(
-    "founded by %s: both refresh, write, conflict, delete and purge in the same way",
+  it.each(["the release", "this version"])(
+    "both versions refresh, write, conflict, delete and purge in the same way in a domain created by %s",
     async (founder) => {
       nowMicros = Date.parse("2026-01-01") * 1_000;
-      const [ours, theirs] = founder === "this one" ? [CURRENT, released] : [released, CURRENT];
+      const [ours, theirs] = founder === "this version" ? [CURRENT, released] : [released, CURRENT];
       const [a, b] = [await open("a", ours), await open("b", theirs)];
       const note = { class: "note" };
       const shared = await a.replica.create({
@@ -126,7 +127,7 @@ describe.each(RELEASES)("a replica of %s beside one of this version", (release) 
         words: "from-a from-b",
       });
 
-      // The released one also lists the second creation of the uuid, which is no conflict here.
+      // The released replica also lists the second creation of the UUID, which is not a conflict in this version.
       for (const { replica: here } of [b, a]) {
         for (const { id, resolutions } of (await here.conflicts()).conflicts)
           if (resolutions.includes("keep-winner")) await here.resolveConflict(id, { action: "keep-winner" });
@@ -149,7 +150,7 @@ describe.each(RELEASES)("a replica of %s beside one of this version", (release) 
     },
   );
 
-  it("gets changes that this version wrote with a clock a year ahead, once", async () => {
+  it("a released replica receives changes that were written with a clock a year ahead exactly once", async () => {
     nowMicros = Date.parse("2026-01-01") * 1_000;
     let aheadMicros = 0;
     const a = await open("a", CURRENT, { ...clock, wallMicros: () => clock.wallMicros() + aheadMicros });
@@ -175,7 +176,7 @@ describe.each(RELEASES)("a replica of %s beside one of this version", (release) 
     for (const { replica: here } of [a, b]) await here.close();
   });
 
-  it("shows what clients count by totals, and adds to it", async () => {
+  it("a released replica reads counters that clients update by running totals, and can increment them", async () => {
     nowMicros = Date.parse("2026-01-01") * 1_000;
     const [a, b, c] = [await open("a", CURRENT), await open("b", released), await open("c", CURRENT)] as const;
     const shared = await a.replica.create({ class: "note", title: "shared", hits: 5 });
@@ -193,7 +194,7 @@ describe.each(RELEASES)("a replica of %s beside one of this version", (release) 
     for (const { replica: here } of [a, b, c]) await here.close();
   });
 
-  it("holds what returns under its uuid, and defaults, as this version does", async () => {
+  it("a released replica handles recreated entries and defaults as this version does", async () => {
     nowMicros = Date.parse("2026-01-01") * 1_000;
     const [a, b, c] = [await open("a", CURRENT), await open("b", released), await open("c", CURRENT)] as const;
     const [settings, deleted] = [1, 2].map((n) => `6a1d3f0e-0000-4000-8000-00000000000${n}` as Uuid) as [Uuid, Uuid];
@@ -227,7 +228,7 @@ describe.each(RELEASES)("a replica of %s beside one of this version", (release) 
     nowMicros += 8 * DAY_MICROS;
     await meet(a, b, c);
     for (const { replica: here } of [a, b, c]) await here.purge();
-    // The first two releases leave the entry under its other uuid.
+    // The first two releases keep the entry under its conflict UUID.
     await meet(...(release === "bba23fc" ? [a, b, c] : [a, c]));
     expect((await a.replica.get(deleted))?.attributes).toMatchObject({ title: "back", hits: 5 });
     for (const { replica: here } of [a, b, c]) await here.close();

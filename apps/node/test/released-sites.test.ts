@@ -11,7 +11,7 @@ import { holdsItsPart, shopToken, startShop } from "./testing/sites.js";
 
 const arrives = (uuid: string, at: TestNode): Promise<unknown> => eventually(() => at.has(uuid), Boolean);
 
-describe.each(RELEASES)("a node of %s in a topology with sites", (release) => {
+describe.each(RELEASES)("a node of release %s in a cluster with sites", (release) => {
   const hasMembers = release !== "06b3216";
   let directory: string;
   let program: string;
@@ -23,7 +23,7 @@ describe.each(RELEASES)("a node of %s in a topology with sites", (release) => {
 
   afterAll(() => rm(directory, { recursive: true }));
 
-  it("hears nothing of them, has all that they write, and gives them their part", async () => {
+  it("a released node does not see the sites as members, but exchanges data with them through a newer node", async () => {
     const [released, hq] = await createPair();
     released.program = program;
     if (!hasMembers) {
@@ -58,26 +58,29 @@ describe.each(RELEASES)("a node of %s in a topology with sites", (release) => {
     if (hasMembers) expect((await released.run("members", "--json")).stdout).not.toContain("shop-1");
   });
 
-  it.runIf(hasMembers)("starts with the files of a node that knows sites, and lets none in", async () => {
-    const hq = await createNode();
-    await hq.start();
-    const shop = await startShop(hq, "shop-1");
-    await hq.stop();
-    const before = await readFile(join(hq.directory, "data/membership.json"), "utf8");
-    // Whether it opens the database of this version is another matter.
-    await hq.editConfig((text) => `${text}\n[storage]\ntype = "memory"\n`);
-    hq.program = program;
-    await hq.start();
-    const { token } = await hq.json<{ token: string }>("invite");
-    expect(await (await createNode()).run("join", token)).toMatchObject({ exitCode: 0 });
-    expect(await readFile(join(hq.directory, "data/membership.json"), "utf8")).not.toBe(before);
-    await shop.linkIs(hq, "certificate-refused");
-    const meanwhile = await shop.put({ title: "while it waits" });
+  it.runIf(hasMembers)(
+    "a released node starts with membership files that list sites, and does not accept the sites",
+    async () => {
+      const hq = await createNode();
+      await hq.start();
+      const shop = await startShop(hq, "shop-1");
+      await hq.stop();
+      const before = await readFile(join(hq.directory, "data/membership.json"), "utf8");
+      // This test does not cover whether the release can open this version's database.
+      await hq.editConfig((text) => `${text}\n[storage]\ntype = "memory"\n`);
+      hq.program = program;
+      await hq.start();
+      const { token } = await hq.json<{ token: string }>("invite");
+      expect(await (await createNode()).run("join", token)).toMatchObject({ exitCode: 0 });
+      expect(await readFile(join(hq.directory, "data/membership.json"), "utf8")).not.toBe(before);
+      await shop.linkIs(hq, "certificate-refused");
+      const meanwhile = await shop.put({ title: "while it waits" });
 
-    await hq.stop();
-    await hq.editConfig((text) => text.replace('[storage]\ntype = "memory"\n', ""));
-    hq.program = CLI;
-    await hq.start();
-    await arrives(meanwhile, hq);
-  });
+      await hq.stop();
+      await hq.editConfig((text) => text.replace('[storage]\ntype = "memory"\n', ""));
+      hq.program = CLI;
+      await hq.start();
+      await arrives(meanwhile, hq);
+    },
+  );
 });

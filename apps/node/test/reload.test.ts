@@ -7,8 +7,8 @@ import { createLine, createNode, createPair } from "./testing/nodes.js";
 
 const fingerprintOf = (certificate: string): string => fingerprint(Buffer.from(certificate, "base64"));
 
-describe("reading the configuration again", () => {
-  it("applies partners and their certificates without a restart, by SIGHUP and by concordat reload", async () => {
+describe("reloading the configuration", () => {
+  it("applies changes to partners and certificates on SIGHUP and on concordat reload", async () => {
     const [a, b] = await createPair();
     a.isProcess = true;
     await Promise.all([a.start(), b.start()]);
@@ -29,7 +29,7 @@ describe("reading the configuration again", () => {
     await b.linkIs(a, "certificate-refused");
   });
 
-  it("keeps the links of unchanged partners", async () => {
+  it("a reload keeps the links to unchanged partners open", async () => {
     const [a, b] = await createPair();
     await a.addPartner(b);
     await b.addPartner(a, { automaticRefresh: true });
@@ -47,7 +47,7 @@ describe("reading the configuration again", () => {
     expect(after?.lastAttemptAt).toBe(before?.lastAttemptAt);
   });
 
-  it("applies the schema to the next write", async () => {
+  it("a reloaded schema applies to the next write", async () => {
     const node = await createNode();
     await node.start();
     await node.editConfig((text) => `${text}\n[attributes.tags]\nmerge = "set"\n`);
@@ -56,7 +56,7 @@ describe("reading the configuration again", () => {
     expect(await node.json("entry", "get", uuid)).toMatchObject({ attributes: { tags: ["a", "b"] } });
   });
 
-  it("applies the log level", async () => {
+  it("a reload applies a new log level", async () => {
     const node = await createNode();
     await node.start();
     await node.editConfig((text) => text.replace('log_level = "info"', 'log_level = "error"'));
@@ -65,7 +65,7 @@ describe("reading the configuration again", () => {
     expect(node.daemon.log().filter(({ event }) => event === "config_reloaded")).toHaveLength(0);
   });
 
-  it("turns read-only mode on and off: writes exit 4, while reads and replication continue", async () => {
+  it("a reload toggles read-only mode, in which writes exit with 4 while reads and replication continue", async () => {
     const [a, b] = await createPair();
     await a.addPartner(b);
     await b.addPartner(a, { automaticRefresh: true });
@@ -85,7 +85,7 @@ describe("reading the configuration again", () => {
     await converge(a, b);
   });
 
-  it("reports settings that need a restart, until the restart", async () => {
+  it("keeps reporting the settings that need a restart until the node is restarted", async () => {
     const node = await createNode();
     await node.start();
     await node.editConfig((text) => `bindaddress = "127.0.0.1:${node.port + 1}"\n${text}`);
@@ -112,7 +112,7 @@ describe("reading the configuration again", () => {
     expect((await node.run("doctor")).stdout).toContain("config-invalid");
   });
 
-  it("applies intervals, ages and skew, and shows changes before the reload", async () => {
+  it("applies new intervals, retention and clock skew limits, and previews them with --dry-run", async () => {
     const [a, b, c] = await createLine();
     await b.addPartner(a);
     await b.start();
@@ -151,7 +151,7 @@ describe("reading the configuration again", () => {
     expect((await b.run("reload", "--dry-run")).stdout).toBe("nothing would change\n");
   });
 
-  it("changes nothing for an invalid file, and exits 78", async () => {
+  it("reload changes nothing and exits with 78 if the file is invalid", async () => {
     const [a, b] = await createPair();
     await a.addPartner(b);
     a.isProcess = true;

@@ -24,11 +24,11 @@ const inSync = async (a: TestNode, b: TestNode): Promise<void> => {
 const fingerprintOf = async (node: TestNode): Promise<string | undefined> =>
   (await node.status()).certificate?.fingerprintSha256;
 
-/** The certificates that `node` accepts from its first partner. */
+/** Returns the fingerprints of the certificates that `node` accepts from its first partner. */
 const acceptedBy = async (node: TestNode): Promise<string[]> =>
   ((await node.status()).partners[0]?.certificates ?? []).map(({ fingerprintSha256 }) => fingerprintSha256);
 
-it("renews certificates during writes without delaying or losing any, and remembers them after a restart", async () => {
+it("renews certificates without delaying or losing any write, and remembers them after a restart", async () => {
   const [a, b] = await createPair();
   const uninvolved = await createNode();
   await a.addPartner(b);
@@ -43,7 +43,7 @@ it("renews certificates during writes without delaying or losing any, and rememb
   const second = (await a.json<Answer>("renew-replication-certificate")).fingerprintSha256;
   expect(second).not.toBe(first);
   expect(await fingerprintOf(a)).toBe(second);
-  // The old certificate is refused once the new one was in use.
+  // The old certificate is rejected once the new one has been used.
   await eventually(
     () => acceptedBy(b),
     (accepted) => accepted.join() === second,
@@ -73,7 +73,7 @@ it("renews certificates during writes without delaying or losing any, and rememb
   await converge(a, b);
   expect([await a.config(), await b.config()]).toEqual(configs);
 
-  // Status names the file with the learned certificates. Deleting the file forgets them.
+  // The status names the file with the learned certificates. Deleting that file makes the node forget them.
   const { learnedCertificatesFile = "", partners } = await b.status();
   expect(partners[0]?.learnedCertificates).toMatchObject([
     { fingerprintSha256: second, signedBy: first, inUseSince: expect.any(String) },
@@ -89,7 +89,7 @@ it("renews certificates during writes without delaying or losing any, and rememb
   await inSync(a, b);
 }, 120_000);
 
-it("renews automatically before the certificate expires, and waits for absent partners", async () => {
+it("renews a certificate automatically before it expires, and waits for offline partners", async () => {
   const [a, b] = await createPair();
   const fourYearsAgoMs = Date.now() - 1_450 * 86_400_000;
   await saveIdentity(
@@ -106,7 +106,7 @@ it("renews automatically before the certificate expires, and waits for absent pa
     (status) => status.renewal !== undefined,
   );
   expect(renewal).toMatchObject({ having: [], waitingFor: [b.origin] });
-  // The renewal continues after a restart. Until it ends, partners should pin the old certificate.
+  // The renewal continues after a restart. Until it finishes, partners should pin the old certificate.
   await a.restart();
   expect((await a.status()).renewal).toEqual(renewal);
   expect((await a.run("status")).stdout).toContain(`waiting for ${b.origin}`);
@@ -147,7 +147,7 @@ it("both sides report a partner that missed the announcement or does not accept 
   const unknown = await b.linkIs(a, "certificate-not-pinned");
   expect(unknown.partners[0]?.remedy).toContain("show-replication-certificate");
 
-  // Pin the certificate by hand, as the remedy says.
+  // Pin the certificate manually, as the remedy says.
   const certificate = await a.certificate();
   await b.editConfig((text) => text.replace(/^partner_cert = ".*"/m, `partner_cert = "${certificate}"`));
   expect((await b.run("reload")).exitCode).toBe(0);

@@ -11,7 +11,7 @@ import { eventually } from "./testing/eventually.js";
 import { TestNode } from "./testing/node.js";
 import { createNode, createPair } from "./testing/nodes.js";
 
-it("a node makes backups by itself, keeps the newest, and can be restored from them", async () => {
+it("a node makes scheduled backups, keeps the newest ones, and can be restored from them", async () => {
   const node = await createNode();
   await node.start();
   const uuid = await node.put({ title: "precious" });
@@ -37,7 +37,7 @@ it("a node makes backups by itself, keeps the newest, and can be restored from t
   await rm(directory, { recursive: true });
 });
 
-it("nodes of two databases share a folder, and each keeps its own backups", async () => {
+it("nodes with different databases can share a backup directory, and each keeps its own backups", async () => {
   const nodes = await createPair();
   const directory = await mkdtemp(join(tmpdir(), "concordat's backups "));
   onTestFinished(() => rm(directory, { recursive: true }));
@@ -53,7 +53,7 @@ it("nodes of two databases share a folder, and each keeps its own backups", asyn
   expect(new Set(domains.map(({ origin }) => origin))).toEqual(new Set(nodes.map(({ origin }) => origin)));
 });
 
-it("the next backup removes what a killed one has left, and nothing of another database", async () => {
+it("the next backup removes the partial file of a killed backup, but no files of another database", async () => {
   const [node, other] = await createPair();
   await Promise.all([node.start(), other.start()]);
   const directory = join(node.directory, "backups");
@@ -75,7 +75,7 @@ it("the next backup removes what a killed one has left, and nothing of another d
   expect(names).toContainEqual(expect.stringMatching(/^\.concordat-2026-01-01/));
 });
 
-it("who replaces the node that made the backups goes on with them", async () => {
+it("a node that replaces the node that made the backups inherits its backup schedule", async () => {
   const [a, b] = await createPair();
   await a.editConfig((text) => `${text}\n[backup]\nevery = "2h"\nkeep = 3\n`);
   await Promise.all([a.start(), b.start()]);

@@ -8,7 +8,7 @@ import { fetchOnce } from "./testing/http.js";
 import { converge, type TestNode } from "./testing/node.js";
 import { createNode, createPair } from "./testing/nodes.js";
 
-/** The forms in which a node's private key could appear in text. */
+/** Returns the forms in which a node's private key could appear in text. */
 const keyForms = async ({ directory }: TestNode): Promise<string[]> => {
   const pem = await readFile(join(directory, "data/identity.pem"), "utf8");
   const block = /-----BEGIN PRIVATE KEY-----[\s\S]*?-----END PRIVATE KEY-----/.exec(pem)?.[0] ?? "";
@@ -26,7 +26,7 @@ const keyForms = async ({ directory }: TestNode): Promise<string[]> => {
   ];
 };
 
-it("no key and no token is ever logged or shown, at any log level", async () => {
+it("no private key or token is ever logged or printed, at any log level", async () => {
   const [a, b] = await createPair();
   const stranger = await createNode();
   a.isProcess = true;
@@ -39,7 +39,7 @@ it("no key and no token is ever logged or shown, at any log level", async () => 
   await stranger.addPartner(a);
   await Promise.all([a.start(), b.start(), stranger.start()]);
 
-  // Certificates are public. Then come a refresh, writes, a refused node, and a client without a certificate.
+  // Certificates are public. Next, exercise a refresh, writes, a refused node, and a client without a certificate.
   const shown = [await a.run("show-replication-certificate"), await a.run("show-replication-certificate-metadata")];
   await b.run("refresh-replication-consumer");
   await b.linkIs(a, "in-sync");
@@ -54,7 +54,7 @@ it("no key and no token is ever logged or shown, at any log level", async () => 
   await a.put({ title: "hello" });
   await converge(a, b);
 
-  // A valid token, a wrong one, and one in the wrong place.
+  // Send a valid token, an invalid token, and a token in the wrong place.
   const { token } = await a.json<{ token: string }>("token", "create", "reader", "--scope", "read");
   const secret = token.split(".")[1] as string;
   const wrong = `${token.slice(0, -4)}AAAA`;

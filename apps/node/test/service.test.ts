@@ -24,15 +24,15 @@ beforeAll(async () => {
 });
 afterAll(() => rm(cwd, { recursive: true, force: true }));
 
-describe.runIf(has("systemd-notify") && has("python3"))("a service manager", () => {
-  /** Node.js cannot listen on a unix datagram socket. */
+describe.runIf(has("systemd-notify") && has("python3"))("systemd notifications", () => {
+  /** A listener written in Python, because Node.js cannot listen on a Unix datagram socket. */
   const LISTENER = `import socket, sys
 s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
 s.bind(sys.argv[1])
 print("listening", flush=True)
 while True: print(s.recv(4096).decode(), flush=True)`;
 
-  it("learns when the node is ready, and when it stops", async () => {
+  it("notifies the service manager when the node is ready and when it stops", async () => {
     const socket = join(cwd, "notify");
     const listener = spawn("python3", ["-c", LISTENER, socket], { stdio: ["ignore", "pipe", "inherit"] });
     onTestFinished(() => void listener.kill());
@@ -55,7 +55,7 @@ while True: print(s.recv(4096).decode(), flush=True)`;
   });
 });
 
-it("a node that cannot notify systemd continues and logs it", async () => {
+it("a node that cannot notify systemd logs the failure and keeps running", async () => {
   const node = await createNode();
   const daemon = new DaemonProcess(node.directory, [], { NOTIFY_SOCKET: "/nowhere", PATH: "/nonexistent" });
   await daemon.ready();
@@ -65,11 +65,11 @@ it("a node that cannot notify systemd continues and logs it", async () => {
 
 const unit = await readFile(join(PACKAGING, "systemd/concordat.service"), "utf8");
 
-/** The values of a setting of the unit, in order. */
+/** Returns the values of a setting in the unit file, in order. */
 const setting = (name: string): string[] =>
   [...unit.matchAll(new RegExp(`^${name}=(.*)$`, "gm"))].map(([, value = ""]) => value);
 
-/** Runs a command of the unit for a node of this test. */
+/** Runs a command from the unit file against a test node. */
 const runUnit = (name: "ExecStart" | "ExecReload", node: TestNode) => {
   const [program, ...args] = (setting(name)[0] ?? "").split(" ");
   expect(program).toBe("/usr/local/bin/concordat");
@@ -77,8 +77,8 @@ const runUnit = (name: "ExecStart" | "ExecReload", node: TestNode) => {
   return runCommand(here, { cwd: "/" });
 };
 
-describe("the unit, by the manuals of systemd", () => {
-  /** The version of systemd that brought each setting, where that was after 240. */
+describe("the systemd unit file", () => {
+  /** The systemd version that introduced each setting, for settings newer than version 240. */
   const SINCE: Readonly<Record<string, number>> = {
     ProtectHostname: 242,
     RestrictSUIDSGID: 242,
@@ -95,19 +95,19 @@ describe("the unit, by the manuals of systemd", () => {
     ProtectKernelModules ProtectKernelTunables RemoveIPC RestrictAddressFamilies RestrictNamespaces RestrictRealtime
     LockPersonality SystemCallArchitectures SystemCallFilter SystemCallErrorNumber WantedBy`.split(/\s+/);
 
-  it("has only settings and groups of calls that version 247 knows", () => {
+  it("uses only settings and system call groups that systemd 247 supports", () => {
     for (const [, name = ""] of unit.matchAll(/^#?([A-Z]\w+)=/gm))
       expect(EARLIER.includes(name) ? 0 : SINCE[name], name).toBeLessThanOrEqual(247);
     for (const word of setting("SystemCallFilter").join(" ").split(" "))
       if (word.includes("@")) expect(["@system-service", "~@privileged", "@resources"]).toContain(word);
   });
 
-  // Before version 252, other commands have no credentials. In none, RestartPreventExitStatus= applies to them.
-  it("runs no command before the node", () => {
+  // Before version 252, other commands get no credentials. RestartPreventExitStatus= never applies to them.
+  it("the unit runs no other command before the node starts", () => {
     expect(unit).not.toMatch(/^Exec(StartPre|Condition)=/m);
   });
 
-  it("refers to a manual that the documented installation puts where man looks", async () => {
+  it("the unit refers to a man page that the documented installation puts on the man path", async () => {
     expect(setting("Documentation")).toEqual(["man:concordat(1)"]);
     const page = await readFile(new URL("../../../docs/guides/deployment.md", import.meta.url), "utf8");
     const [, manual = ""] =
@@ -128,14 +128,14 @@ describe("the unit, by the manuals of systemd", () => {
         await node.editConfig((text) => `bindaddress = "0.0.0.0:1"\n${text}\n${api}`);
       },
     ],
-  ])("leaves the service stopped after %s", async (_, spoil) => {
+  ])("systemd does not restart the service after a failure caused by %s", async (_, spoil) => {
     const node = await createNode();
     await spoil(node);
     const { exitCode } = await runUnit("ExecStart", node);
     expect(setting("RestartPreventExitStatus")[0]?.split(" ")).toContain(String(exitCode));
   });
 
-  it("starts the service again while another program has its port", async () => {
+  it("systemd restarts the service if its port is in use", async () => {
     const [node, other] = [await createNode(), await createNode()];
     await other.start();
     await node.editConfig((text) => text.replaceAll(`:${node.port}`, `:${other.port}`));
@@ -143,7 +143,7 @@ describe("the unit, by the manuals of systemd", () => {
     expect([0, ...(setting("RestartPreventExitStatus")[0]?.split(" ").map(Number) ?? [])]).not.toContain(exitCode);
   });
 
-  it("reports a reload that the node refused", async () => {
+  it("the unit's reload command fails if the node rejects the configuration", async () => {
     const node = await createNode();
     await node.start();
     expect((await runUnit("ExecReload", node)).exitCode).toBe(0);
@@ -152,19 +152,19 @@ describe("the unit, by the manuals of systemd", () => {
   });
 });
 
-describe.runIf(has("systemd-analyze"))("the unit", () => {
-  it("is valid, and restricts the node", async () => {
+describe.runIf(has("systemd-analyze"))("the unit under systemd-analyze", () => {
+  it("the unit is valid and sandboxes the node", async () => {
     const program = join(cwd, "concordat");
     await writeFile(program, "#!/bin/sh\n", { mode: 0o755 });
     const file = join(cwd, "concordat.service");
     await writeFile(file, unit.replaceAll("/usr/local/bin/concordat", program));
     const { stdout, stderr } = await run("systemd-analyze", ["verify", "--man=no", file]);
     expect(stdout + stderr).not.toContain(file);
-    // On a scale from 0 (most restricted) to 100.
+    // The exposure score ranges from 0 (most restricted) to 100.
     await run("systemd-analyze", ["security", "--offline=yes", "--threshold=25", file]);
   });
 
-  it.runIf(has("python3"))("allows every system call and address family that the node needs", async () => {
+  it.runIf(has("python3"))("the unit allows every system call and address family that the node needs", async () => {
     const [node, partner, port] = [await createNode(), await createNode(), await freePort()];
     await node.addPartner(partner, { automaticRefresh: true });
     await partner.addPartner(node);
@@ -180,18 +180,18 @@ describe.runIf(has("systemd-analyze"))("the unit", () => {
   });
 });
 
-it("the container image installs the packed packages, and runs their command", async () => {
+it("the container image installs the packed packages and runs the concordat command", async () => {
   const containerfile = await readFile(join(PACKAGING, "Containerfile"), "utf8");
   const { bin } = JSON.parse(await readFile(new URL("../package.json", import.meta.url), "utf8"));
   expect(Object.keys(bin)).toEqual(["concordat"]);
   expect(containerfile).toContain("/node_modules/.bin/concordat");
   expect(containerfile).toMatch(/^USER node$/m);
-  // In its own format, podman builds an image without the health check, and only prints a warning.
+  // In its default format, Podman drops the health check and only prints a warning.
   expect(containerfile).toMatch(/^HEALTHCHECK /m);
   expect(containerfile.match(/podman build .*/g)).toEqual([expect.stringContaining("--format docker")]);
 });
 
-it("the container is healthy while its node answers, even if a partner is unreachable", async () => {
+it("the container is healthy while its node responds, even if a partner is unreachable", async () => {
   const containerfile = await readFile(join(PACKAGING, "Containerfile"), "utf8");
   const [, check = ""] = /^HEALTHCHECK .*? CMD (.*)$/m.exec(containerfile) ?? [];
   const [node, partner] = [await createNode(), await createNode()];

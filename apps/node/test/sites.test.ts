@@ -24,7 +24,7 @@ const startNode = async (): Promise<TestNode> => {
 
 const refusal = (text: string) => ({ exitCode: expect.toSatisfy(Boolean), stderr: expect.stringContaining(text) });
 
-it("a site joins by two commands, holds its part, and every command says so", async () => {
+it("a site joins with a token, holds only its areas, and commands report that it is a site", async () => {
   const hq = await startNode();
   const tea = await hq.put({ title: "tea", area: "all" });
   await hq.put({ title: "of another shop", area: "shop-9" });
@@ -84,7 +84,7 @@ it("a site joins by two commands, holds its part, and every command says so", as
   await expect(shop.start()).rejects.toThrow(/this node is a site/);
 });
 
-it("invite and join refuse what no site can be, and spend no token on it", async () => {
+it("invite and join reject invalid site options without using up a token", async () => {
   const hq = await startNode();
   for (const [options, text] of [
     ["--writes a", "--reads"],
@@ -115,7 +115,7 @@ it("invite and join refuse what no site can be, and spend no token on it", async
   expect(await screen.run("join", whole)).toMatchObject(refusal("this node is a site"));
 });
 
-it("a removed site gets nothing more, and joins again with other areas and its writes", async () => {
+it("a removed site receives no more changes, and can rejoin with other areas without losing its writes", async () => {
   const [a, b] = await startHeadquarters();
   const [shop, other] = [await startShop(a, "shop-1"), await startShop(a, "shop-2")];
   const { members } = await shop.json<MembersAnswer>("members");
@@ -138,13 +138,13 @@ it("a removed site gets nothing more, and joins again with other areas and its w
   await arrives(unsent, a);
   expect([await shop.has(offer), await shop.has(late)]).toEqual([true, false]);
 
-  // The node that admitted the other one leaves, and that site goes on.
+  // The node that admitted the other site leaves, and that site keeps replicating.
   await b.json("members", "remove", a.origin);
   await arrives(await other.put({ title: "goes to the node that is left" }), b);
   await holdsItsPart(other, b);
 });
 
-it("a whole node gives a site nothing more when its file of sites is lost, or a table has the site's certificate", async () => {
+it("a full node never sends a site other areas, even if its sites file is lost or server.toml pins the site's certificate", async () => {
   const hq = await startNode();
   const salaries = await hq.put({ title: "salaries" });
   const [shop, removed] = [await startShop(hq, "shop-1"), await startShop(hq, "shop-2")];
@@ -174,7 +174,7 @@ it("a whole node gives a site nothing more when its file of sites is lost, or a 
   expect(await readFile(join(hq.directory, "data/membership.json"), "utf8")).not.toContain("shop-1");
 });
 
-it("of two machines with the disk of one site, one joins again, and both keep their writes", async () => {
+it("if a site's disk is cloned, one copy can join again and both keep their writes", async () => {
   const hq = await startNode();
   const [shop, copy] = [await startShop(hq, "shop-1"), await createCaller("shop-1")];
   await shop.stop();
@@ -191,7 +191,7 @@ it("of two machines with the disk of one site, one joins again, and both keep th
   for (const node of [shop, copy]) await holdsItsPart(node, hq);
 });
 
-it("programs invite sites, and are sites, beside daemons", async () => {
+it("applications can invite sites and act as sites in a cluster with daemons", async () => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
   const hq = await startNode();
   const [shared, secret] = [await hq.put({ area: "all" }), await hq.put({ title: "salaries" })];
@@ -211,7 +211,7 @@ it("programs invite sites, and are sites, beside daemons", async () => {
     await shop.close();
   }
 
-  // A caller that holds everything has no site among its partners, and keeps the area all the same.
+  // An outbound-only full node has no site among its partners, but still keeps the entry's area.
   const laptop = await openReplica({ storage: memoryStorage() });
   const { members } = await serve(laptop, { directory: join(directory, "laptop") });
   await members.join((await hq.json<{ token: string }>("invite")).token);
@@ -222,7 +222,7 @@ it("programs invite sites, and are sites, beside daemons", async () => {
   await rm(directory, { recursive: true });
 });
 
-it("a replica that does not have a site among its partners gets none of its connections", async () => {
+it("a replica does not accept connections from a site that is not among its partners", async () => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
   const [hq, shop] = [await openReplica({ storage: memoryStorage() }), await openReplica({ storage: memoryStorage() })];
   await hq.create({ title: "salaries" });
@@ -240,7 +240,7 @@ it("a replica that does not have a site among its partners gets none of its conn
   await rm(directory, { recursive: true });
 });
 
-it("a site that has lost its rights says so, and joins again under its name", async () => {
+it("a site that has lost its access rights reports that, and can rejoin under the same name", async () => {
   const hq = await startNode();
   const shop = await startShop(hq, "shop-1");
   await shop.stop();

@@ -10,7 +10,7 @@ beforeAll(checkStatusShape);
 const DAY_MS = 86_400_000;
 
 describe("concordat status", () => {
-  it("reports how far apart two nodes are, and when certificates and changelogs expire", async () => {
+  it("reports the lag between two nodes, and when certificates and changelogs expire", async () => {
     const [a, b] = await createSyncedPair();
     const status = await eventually(
       () => b.status(),
@@ -46,7 +46,7 @@ describe("concordat status", () => {
     expect(await node.json<NodeStatus>("status")).toEqual(await node.status());
   });
 
-  it("reports the changes that an absent partner has not acknowledged", async () => {
+  it("reports the changes that an offline partner has not acknowledged", async () => {
     const [a, b] = await createSyncedPair();
     await b.stop();
     await a.linkIs(b, "unreachable");
@@ -69,7 +69,7 @@ describe("concordat status", () => {
 });
 
 describe("concordat status --watch", () => {
-  it("prints each change of state once without a terminal, also after a restart, and exits 0 on Ctrl-C", async () => {
+  it("prints each state change once without a terminal, even across a restart, and exits with 0 on Ctrl-C", async () => {
     const [a, b] = await createSyncedPair();
     const watch = startCommand(["status", "--watch"], a.directory);
     const json = startCommand(["status", "--watch", "--json"], a.directory);

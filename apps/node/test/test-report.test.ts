@@ -34,9 +34,9 @@ it.each(["a", "b", "c", "d"])("unlucky %s", (name) => {
 let folder = "";
 let report: Report;
 
-/** What vitest reports on these tests, each with one more attempt. */
+/** Runs the sample tests with one retry, and reads vitest's report. */
 beforeAll(async () => {
-  // Below the tests, so that the file finds vitest.
+  // Use a folder inside the test directory, so that the file can resolve vitest.
   folder = await mkdtemp(fileURLToPath(new URL(".report-", import.meta.url)));
   const json = join(folder, "report.json");
   await writeFile(join(folder, "some.test.js"), TESTS);
@@ -51,7 +51,7 @@ beforeAll(async () => {
 
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-/** As if the run had not had the test with this title. */
+/** Returns the report without the test that has this title. */
 const without = (title: string): Report => ({
   ...report,
   testResults: report.testResults.map((file) => ({
@@ -60,7 +60,7 @@ const without = (title: string): Report => ({
   })),
 });
 
-it("names each test that passed only at its second attempt, with its first error, and each failed one", () => {
+it("the summary lists each failed test, and each test that passed on retry with its first error", () => {
   const { text } = summaryOf([undefined, report]);
   for (const name of ["a", "b", "c", "d"])
     expect(text).toMatch(
@@ -71,7 +71,7 @@ it("names each test that passed only at its second attempt, with its first error
   expect(text).toMatch(/\n5 passed, 4 of them only at the second attempt, 1 failed\n$/);
 });
 
-it("refuses a run with more than three of them", () => {
+it("the summary fails a run in which more than three tests needed a retry", () => {
   const refusal = "FAILED: more than 3 tests needed a second attempt";
   expect(summaryOf([report])).toEqual({ isRefused: true, text: expect.stringContaining(refusal) });
   expect(summaryOf([without("unlucky a")])).toEqual({ isRefused: false, text: expect.not.stringContaining(refusal) });

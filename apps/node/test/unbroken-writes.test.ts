@@ -3,7 +3,7 @@ import { openReplica, type Replica, systemClock } from "@concordat/replica";
 import { memoryStorage, type Storage } from "@concordat/storage";
 import { expect, test } from "vitest";
 
-/** `changelog_max_age`. */
+/** The value of `changelog_max_age`. */
 const WINDOW_MS = 3_600_000;
 const COMMITS = 40;
 const WINDOWS = 30;
@@ -53,7 +53,7 @@ const writeForOneWindow = async (nodes: readonly [Node, Node], lasting: string):
   for (const { replica } of nodes) await replica.purge();
 };
 
-/** The size of all keys and values in a node's database. */
+/** Returns the total size of all keys and values in a node's database. */
 const databaseBytes = async (node: Node): Promise<number> => {
   await node.replica.close();
   const { storage } = node;
@@ -66,7 +66,7 @@ const databaseBytes = async (node: Node): Promise<number> => {
   return rows.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
 };
 
-test("a database with constant writes stops growing", async () => {
+test("a database under constant writes stops growing once tombstones are purged", async () => {
   const [a, b] = await Promise.all(
     [memoryStorage(), memoryStorage()].map(async (storage) => ({ storage, replica: await start(storage) })),
   );

@@ -2,14 +2,16 @@ import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "n
 import { dirname, join } from "node:path";
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
 
-/** An archive has one line of JSON that lists its files, then their bytes in order, all compressed. */
+/**
+ * One file in an archive. An archive is a JSON line that lists its files, followed by their contents, all compressed.
+ */
 interface ArchivedFile {
   readonly path: string;
   readonly mode: number;
   readonly bytes: number;
 }
 
-/** Packs the files below `directory` that `accepts` selects, with their access rights. */
+/** Packs the files under `directory` that `accepts` selects, together with their permissions. */
 export const packFolder = (directory: string, accepts: (path: string) => boolean = () => true): Buffer => {
   const paths = readdirSync(directory, { recursive: true, encoding: "utf8" })
     .filter((path) => statSync(join(directory, path)).isFile() && accepts(path))
@@ -23,7 +25,7 @@ export const packFolder = (directory: string, accepts: (path: string) => boolean
   return brotliCompressSync(whole, { params: { [constants.BROTLI_PARAM_LGWIN]: constants.BROTLI_MAX_WINDOW_BITS } });
 };
 
-/** Extracts an archive of `packFolder` below `directory`. New directories get mode 0700. */
+/** Extracts an archive from `packFolder` into `directory`. New directories get mode 0700. */
 export const unpackFolder = (archive: string | URL, directory: string): void => {
   const whole = brotliDecompressSync(readFileSync(archive));
   const head = whole.indexOf("\n");

@@ -1,4 +1,4 @@
-// A program as it was written for bba23fc. A test compiles it against that version and against this one.
+// An application written for release bba23fc. A test compiles it against that release and against this version.
 import {
   defineKinds,
   type KindEntry,

@@ -17,7 +17,7 @@ export const runConcordat = async (directory: string, args: readonly string[]): 
   return { exitCode, stdout, stderr };
 };
 
-/** Throws unless the command exits with one of `exitCodes`. */
+/** Runs a command and returns its stdout. Throws unless the command exits with one of `exitCodes`. */
 export const concordat = async (
   directory: string,
   args: readonly string[],
@@ -28,7 +28,7 @@ export const concordat = async (
   throw new Error(`concordat ${args.join(" ")} exited with ${exitCode}:\n${stdout}${stderr}`);
 };
 
-/** Resolves once the node is ready. */
+/** Starts the daemon, and resolves once it is ready. */
 export const startServer = async (directory: string): Promise<ChildProcess> => {
   const child = spawn(process.execPath, [CLI, "server"], { cwd: directory, stdio: ["ignore", "pipe", "pipe"] });
   let log = "";
@@ -37,7 +37,7 @@ export const startServer = async (directory: string): Promise<ChildProcess> => {
   });
   await Promise.race([
     once(child.stdout, "data"),
-    once(child, "exit").then(() => Promise.reject(new Error(`the server in ${directory} ended:\n${log}`))),
+    once(child, "exit").then(() => Promise.reject(new Error(`The server in ${directory} exited:\n${log}`))),
   ]);
   return child;
 };
@@ -54,5 +54,5 @@ export const until = async <T>(what: string, read: () => Promise<T | undefined>)
     if (value !== undefined) return value;
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
-  throw new Error(`waited in vain: ${what}`);
+  throw new Error(`Timed out waiting until ${what}.`);
 };

@@ -7,15 +7,15 @@ import { lmdbStorage } from "@concordat/storage-lmdb";
 import { SCHEMA } from "./released-schema.js";
 
 /**
- * Fills the database of a stopped node with everything that it can hold, and kills this process during a pull. Nothing
- * is closed, and the last commits are only in the write-ahead log.
+ * This script fills the database of a stopped node with every kind of data, and kills its own process during a pull.
+ * Nothing is closed, so the last commits are only in the write-ahead log. It prints this object first.
  */
 
 export interface MadeDatabase {
-  /** How far its clock was ahead of this process. */
+  /** How far the replica's clock was ahead of this process's clock. */
   readonly aheadMs: number;
   readonly deleted: readonly string[];
-  /** The feed position of a program that has seen the change of `read`, but not that of `unread`. */
+  /** The feed position of an application that has seen the change to `read`, but not the change to `unread`. */
   readonly position: string;
   readonly read: string;
   readonly unread: string;
@@ -73,7 +73,7 @@ const sync = async (...nodes: readonly Node[]): Promise<void> => {
       for (const supplier of nodes) if (consumer !== supplier) await pull(consumer, supplier);
 };
 
-/** Refuses the link's own first connection, so that only the refresh connects. */
+/** Returns a partner that refuses the link's first connection attempt, so that only the refresh connects. */
 const supplierFor = (connect: () => Channel): PartnerOptions => {
   let calls = 0;
   return {
@@ -92,7 +92,7 @@ const refresh = async (consumer: Node, channel: () => Channel): Promise<void> =>
   consumer.replica.setPartners([supplierFor(channel)]);
   try {
     const { kind } = await consumer.replica.refresh({ from: "repl://supplier", discardLocalChanges: true });
-    if (kind !== "refreshed") throw new Error(`the refresh was ${kind}`);
+    if (kind !== "refreshed") throw new Error(`The refresh did not complete: ${kind}`);
   } finally {
     consumer.replica.setPartners([]);
   }
@@ -107,11 +107,11 @@ const copyFrom = async (name: string, supplier: Node, options: Partial<ReplicaOp
 const directory = String(process.argv[2]);
 const a = await open("a", { storage: lmdbStorage(directory) });
 const b = await copyFrom("b", a);
-/** A replica without constraints, whose entries can break the rules of the others. */
+/** A replica without constraints, whose entries can violate the other replicas' schema. */
 const c = await copyFrom("c", a, { attributes: { ...SCHEMA, class: {}, name: {}, member: { merge: "set" } } });
 const note = { class: "note" };
 
-// Purged deletions and removal marks, and a counter that all replicas agree on.
+// Create purged entry and element tombstones, and a counter that all replicas agree on.
 const purged = await a.replica.create({ ...note, title: "purged" });
 const counted = await a.replica.create({
   ...note,
@@ -128,25 +128,26 @@ aheadMs += 8 * DAY_MS;
 await sync(a, b, c);
 for (const { replica } of [a, b, c]) await replica.purge();
 
-// A disk that went back in time. The fork was healed under a new server uuid.
+// Roll the disk back, so that the replica recovers from the fork under a new server UUID.
 await a.replica.close();
-const photograph = `${directory}.photograph`;
-await cp(directory, photograph, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+const snapshot = `${directory}.snapshot`;
+await cp(directory, snapshot, { recursive: true, filter: (path) => !path.endsWith(".sock") });
 await reopen(a);
 await a.replica.modify(counted, { title: "forgotten by A", hits: { increment: 10 } });
 await pull(b, a);
 await a.replica.close();
 await rm(directory, { recursive: true });
-await cp(photograph, directory, { recursive: true });
-await rm(photograph, { recursive: true });
+await cp(snapshot, directory, { recursive: true });
+await rm(snapshot, { recursive: true });
 await reopen(a);
 await a.replica.modify(counted, { title: "written again by A", hits: { increment: 100 } });
 const former: ServerUuid = a.replica.serverUuid;
 const { kind } = await pull(a, b);
-if (kind !== "forked" || a.replica.serverUuid === former) throw new Error(`the fork was not healed, but ${kind}`);
+if (kind !== "forked" || a.replica.serverUuid === former)
+  throw new Error(`The replica did not recover from the fork. The pull returned ${kind}.`);
 await sync(a, b, c);
 
-// The concurrent writes that cause each kind of conflict.
+// Make the concurrent writes that cause each kind of conflict.
 const person = { class: "person" };
 const everything = {
   ...note,
@@ -189,7 +190,7 @@ await sync(a, b, c);
 await a.replica.modify(whole, { tags: { remove: [1] }, settings: { remove: ["size"] }, text: undefined });
 await sync(a, b, c);
 
-// What a program keeps between two runs: its feed position, and the token of its last write.
+// Record the state that an application keeps between runs: its feed position and the token of its last write.
 const changes = a.replica.changes()[Symbol.asyncIterator]();
 const next = changes.next();
 const read = await a.replica.create({ ...note, title: "read by a program" });
@@ -198,7 +199,8 @@ const unread = await a.replica.create({ ...note, title: "not read yet" });
 const token = a.replica.token();
 await changes.return?.();
 
-// An interrupted refresh, whose entries are in a second database: enough of them that some are stored at the cut.
+// Interrupt a refresh, which writes to a second database. There are enough entries that some are stored before it
+// stops.
 await b.replica.transact(async (tx) => {
   for (let index = 0; index < 160; index += 1) await tx.create({ ...note, title: `only at B ${index}` });
 });
@@ -207,14 +209,14 @@ const lost = async (): Promise<never> => {
 };
 await refresh(a, () => endingAfter(dial(a, b), 70, lost)).then(
   () => {
-    throw new Error("the refresh was to be interrupted");
+    throw new Error("The refresh completed, but it should have been interrupted.");
   },
   (error: ProtocolError) => {
     if (error.code !== "connection_lost") throw error;
   },
 );
 
-// An interrupted pull, whose changes the version vector does not cover.
+// Interrupt a pull, so that the version vector does not cover its changes.
 for (let index = 0; index < 6; index += 1) await c.replica.create({ ...note, title: `delivered early ${index}` });
 const { liveEntries } = a.replica.status().totals;
 const killed = async (): Promise<never> => {
@@ -224,4 +226,4 @@ const killed = async (): Promise<never> => {
   return new Promise(() => {});
 };
 await a.replica.pullFrom(endingAfter(dial(a, c), 4, killed));
-throw new Error(`the pull ended, and this process with it: ${directory}`);
+throw new Error(`The pull into ${directory} completed before the process was killed.`);

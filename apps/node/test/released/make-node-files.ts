@@ -2,7 +2,7 @@ import { appendFile, readdir, readFile, unlink, writeFile } from "node:fs/promis
 import { join } from "node:path";
 import { concordat, startServer, stopServer, until } from "./make-commands.js";
 
-/** The files name these ports. Tests use others, so nothing listens here. */
+/** The origins in the stored files. Tests use other ports, so nothing else listens on these. */
 const [A, B] = ["repl://localhost:8444", "repl://localhost:8445"];
 
 export const ATTRIBUTES = `
@@ -35,8 +35,8 @@ const pin = async (from: string, origin: string, to: string, more = ""): Promise
 };
 
 /**
- * Creates a node in `a` and its partner in `b` as operators would leave them: replicated and restored, with renewed
- * certificates, tokens, a stopped import and a pause.
+ * Creates a node in `a` and its partner in `b` with a realistic history: replication, a restore, renewed certificates,
+ * tokens, an interrupted import and a pause.
  */
 export const makeNodeFiles = async (a: string, b: string): Promise<void> => {
   for (const [directory, origin] of [
@@ -70,9 +70,9 @@ export const makeNodeFiles = async (a: string, b: string): Promise<void> => {
   const token = (await concordat(a, ["token", "create", "shop", "--scope", "write"])).trim();
   await concordat(a, ["token", "create", "metrics", "--scope", "monitor", "--expires", "90d"]);
   const { status } = await fetch("http://127.0.0.1:8446/v1/entries", { headers: { authorization: `Bearer ${token}` } });
-  if (status !== 200) throw new Error(`the token was answered ${status}`);
+  if (status !== 200) throw new Error(`The request with the token failed with status ${status}.`);
   await writeFile(join(a, "shop.token"), token);
-  await until("the use of the token is noted", async () =>
+  await until("the token's use is recorded", async () =>
     (await readdir(join(a, "data/tokens"))).includes("shop.used") ? true : undefined,
   );
 
@@ -84,7 +84,7 @@ export const makeNodeFiles = async (a: string, b: string): Promise<void> => {
   );
   await writeFile(join(a, "entries.ndjson"), `${lines.join("\n")}\n`);
   await concordat(a, ["import", "entries.ndjson"], [1]);
-  await until("the import is remembered", async () =>
+  await until("the import is recorded", async () =>
     [...(await readdir(a)), ...(await readdir(join(a, "data"), { recursive: true }))].find((path) =>
       /^entries\.ndjson\.import$|^imports\/./.test(path),
     ),
@@ -92,7 +92,7 @@ export const makeNodeFiles = async (a: string, b: string): Promise<void> => {
 
   await concordat(a, ["pause", B]);
   await Promise.all([stopServer(serverA), stopServer(serverB)]);
-  // The partner does not learn of this certificate. It is stored beside the current one.
+  // The partner never receives this certificate. It is stored next to the current certificate.
   await concordat(a, ["renew-replication-certificate"]);
 };
 

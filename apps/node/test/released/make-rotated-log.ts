@@ -3,12 +3,12 @@ import { join } from "node:path";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 
 /**
- * Writes rows until the write-ahead log is rotated, and kills this process before the checkpoint of the full file. The
- * last commits are then only in the two files. Prints the number of acknowledged commits.
+ * Writes rows until the write-ahead log rotates, and kills this process before the full log file is checkpointed. The
+ * last commits are then only in the two log files. Prints the number of acknowledged commits.
  */
 const directory = String(process.argv[2]);
 
-/** The first bytes of a file, or zeros if it does not exist. */
+/** Returns the first bytes of a file, or zeros if the file does not exist. */
 const startOf = (name: string, bytes: number): Buffer => {
   const start = Buffer.alloc(bytes);
   const file = join(directory, name);
@@ -19,7 +19,7 @@ const startOf = (name: string, bytes: number): Buffer => {
   return start;
 };
 
-/** Whether the log is ahead of LMDB's last transaction, whose number is in the two meta pages of 4 KiB. */
+/** Returns whether the log is ahead of LMDB's last transaction, whose ID is in the two 4 KiB meta pages. */
 const isRotated = (): boolean => {
   const follows = ["main.journal", "main.2.journal"].map((name) => startOf(name, 16).readDoubleLE(8));
   const meta = startOf("main.mdb", 2 * 4_096);
@@ -34,7 +34,7 @@ await storage.makeCurrent("main");
 
 let acknowledged = 0;
 while (acknowledged === 0 || !isRotated()) {
-  // Large values of one repeated byte rotate the log soon and compress well.
+  // Large values of one repeated byte rotate the log quickly and compress well.
   const value = Buffer.alloc(60_000, acknowledged);
   await store.commit({ operations: [{ key: Buffer.from(`row ${acknowledged}`), value }] });
   acknowledged += 1;

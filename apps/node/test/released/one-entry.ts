@@ -1,4 +1,4 @@
-/** What released versions show of an entry, in any of their formats. */
+/** An entry as released versions return it, in any of their formats. */
 export interface ShownEntry {
   readonly uuid: string;
   readonly conflictOf?: string;
@@ -20,7 +20,7 @@ interface ShownSide {
   readonly unread?: object;
 }
 
-/** What a released version shows, as later versions show it. */
+/** Converts the output of a released version to the form that later versions return. */
 export const withOneEntryPerUuid = <S extends ShownReplica>(shown: S): S => ({
   ...shown,
   ...(shown.totals && { totals: joinedTotals(shown, shown.totals) }),
@@ -46,8 +46,8 @@ const joinedTotals = ({ entries }: ShownReplica, totals: ShownTotals): ShownTota
 });
 
 /**
- * The entries as later versions show them: released versions show two where two nodes created one uuid, and later ones
- * one entry with the newest values.
+ * Merges the entries that two nodes created with the same UUID. Released versions return two entries, and later
+ * versions return one entry with the newest values.
  */
 export const joinedEntries = <E extends ShownEntry>(entries: readonly E[]): E[] => {
   const later = new Map(entries.flatMap((entry) => (entry.conflictOf ? [[entry.conflictOf, entry] as const] : [])));
@@ -61,7 +61,7 @@ export const joinedEntries = <E extends ShownEntry>(entries: readonly E[]): E[] 
     });
 };
 
-/** The conflicts as later versions list them: for a second creation, the value of the title that it has replaced. */
+/** Converts conflicts to the form that later versions list. A creation conflict becomes an overwrite of the title. */
 const joinedConflicts = <C extends ShownConflict>(conflicts: readonly C[]): object[] => {
   const others = conflicts.filter(({ kind }) => kind !== "creation");
   const titles = conflicts.flatMap(({ kind, winner, losers, ...rest }) => {

@@ -3,17 +3,18 @@ import { defineMergeKind as defineNow, type Schema } from "@concordat/replica";
 
 const numberIn = (value: Value): number => {
   if (typeof value === "number") return value;
-  throw new TypeError(`a number, not ${String(value)}`);
+  throw new TypeError(`Expected a number, but got ${String(value)}.`);
 };
 
 const wordsIn = (value: Value): readonly string[] => {
   if (Array.isArray(value) && value.every((word) => typeof word === "string")) return value;
-  throw new TypeError("an array of words");
+  throw new TypeError("Expected an array of strings.");
 };
 
 /**
- * The schema of the released databases, with custom merge kinds.
- * @param defineMergeKind the function of the version that reads them
+ * Returns the schema of the released databases, including their custom merge types.
+ *
+ * @param defineMergeKind The `defineMergeKind` function of the version that reads the databases.
  */
 export const schemaWith = (defineMergeKind: typeof defineNow): Schema => ({
   tags: { merge: "set", index: true },

@@ -6,11 +6,11 @@ export interface EndedCommand {
   readonly stderr: string;
 }
 
-/** An existing entry without conflicts. */
+/** The UUID of an entry without conflicts. */
 const UUID = "6a1d3f0e-0000-4000-8000-000000000002";
 const CONFLICT = "creation.";
 
-/** Commands that scripts use, on a running node with the data of a release. Their order matters. */
+/** The commands that scripts use, to be run in this order on a node with a release's data. */
 const COMMANDS: readonly (readonly string[])[] = [
   ["configtest"],
   ["status"],
@@ -43,7 +43,7 @@ const COMMANDS: readonly (readonly string[])[] = [
   ["digest", "--with", "repl://nobody:1"],
 ];
 
-/** The exit code of each command, and the members and types of its JSON output. */
+/** Returns each command's exit code, and the fields and types of its JSON output. */
 export const shownCommands = async (
   run: (...args: string[]) => Promise<EndedCommand>,
 ): Promise<Readonly<Record<string, Surface>>> => {
@@ -68,7 +68,7 @@ export const shownCommands = async (
   return shown;
 };
 
-/** Parses one value over several lines, or one value a line. */
+/** Parses either one JSON value that spans several lines, or one value per line. */
 const parsedStream = (text: string): unknown[] => {
   try {
     return [JSON.parse(text)];
@@ -81,8 +81,8 @@ const parsedStream = (text: string): unknown[] => {
 };
 
 /**
- * The names and types in a value. Members named by users, such as attributes, servers and partners, share one type. For
- * a list, returns what all its objects have in common.
+ * Returns the field names and types of a value. Fields with user-defined names, such as attributes, servers and
+ * partners, share one type. For a list, returns the fields that all its objects have in common.
  */
 const shapeOf = (value: unknown): Surface => {
   if (Array.isArray(value)) return value.length === 0 ? [] : [value.map(shapeOf).reduce(sharedShape)];
@@ -94,7 +94,7 @@ const shapeOf = (value: unknown): Surface => {
   return Object.fromEntries(members);
 };
 
-/** At every depth. */
+/** Returns the parts that two shapes have in common, recursively. */
 const sharedShape = (left: Surface, right: Surface): Surface => {
   if (Array.isArray(left) && Array.isArray(right)) {
     const [[one], [other]] = [left, right];

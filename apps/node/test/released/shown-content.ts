@@ -1,10 +1,10 @@
 import type { Replica } from "@concordat/replica";
 import { withoutMessage } from "./shown-node.js";
 
-/** More than the stored data has. */
+/** A limit that exceeds the size of the stored data. */
 const ALL = 1_000;
 
-/** Everything that a program can read from a replica, as JSON that can be compared between versions. */
+/** Returns everything that an application can read from a replica, as JSON that can be compared between versions. */
 export const shownContent = async (replica: Replica): Promise<unknown> => {
   const { entries } = await replica.list({ limit: ALL });
   const { domainUuid, totals } = replica.status();
@@ -24,7 +24,7 @@ export const shownContent = async (replica: Replica): Promise<unknown> => {
   });
 };
 
-/** Converts values that JSON lacks to text with their type. */
+/** Converts values that JSON cannot represent to strings that include their type. */
 const comparable = (value: unknown): unknown =>
   JSON.parse(
     JSON.stringify(value, (_, member: unknown) => {

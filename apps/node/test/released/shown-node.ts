@@ -1,6 +1,7 @@
 /**
- * Everything that a running node shows over its socket, except what changes with time.
- * @param get returns the body of an answer with any status
+ * Returns everything that a running node reports over its admin socket, except values that change over time.
+ *
+ * @param get Returns the response body, whatever the status.
  */
 export const shownNode = async (
   get: (path: string) => Promise<string>,
@@ -36,8 +37,9 @@ export const shownNode = async (
 };
 
 /**
- * What commands show of a node's files.
- * @param run prints JSON, one value a line
+ * Returns the tokens and the certificate that commands read from a node's files.
+ *
+ * @param run Runs a command and returns its output, with one JSON value per line.
  */
 export const shownFiles = async (
   run: (...args: string[]) => Promise<string>,
@@ -46,7 +48,7 @@ export const shownFiles = async (
   certificate: parsedLines(await run("show-replication-certificate", "--json")),
 });
 
-/** Removes the message, which may be improved in later versions. */
+/** Removes the message, because later versions may reword it. */
 export const withoutMessage = ({ message: _, ...rest }: { readonly message: string }): object => rest;
 
 export const parsedLines = (text: string): readonly unknown[] =>

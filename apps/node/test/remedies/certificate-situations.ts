@@ -17,12 +17,15 @@ const turned = async (planting: Promise<Situation & { readonly others: [TestNode
   return { ...situation, node: others[0], others: [node] };
 };
 
-/** A certificate that is not valid yet, for a clock that is behind, or since it was made while a clock was ahead. */
+/**
+ * Sets up a certificate that is not valid yet, either because the clock is behind or because the certificate was
+ * created while the clock was ahead.
+ */
 const notYetValid = async (wrong: "clock" | "certificate"): Promise<Situation & { readonly others: [TestNode] }> => {
   const [a, b] = await createPair();
   const madeMs = Date.now() + (wrong === "clock" ? 0 : HOURS_SECONDS * 1_000);
   await saveIdentity(join(a.directory, "data"), identityOf(a.origin, madeMs));
-  // Valid by both clocks: if it were not, the node would know that its own clock is behind.
+  // This certificate is valid on both clocks. Otherwise, the node could tell that its own clock is behind.
   await saveIdentity(join(b.directory, "data"), identityOf(b.origin, Date.now() - 2 * HOURS_SECONDS * 1_000));
   for (const node of [a, b]) await node.addReplicationLines(QUICK);
   await a.addPartner(b);
@@ -49,19 +52,19 @@ const unpinnedPartner = async (): Promise<Situation> => {
   await b.addReplicationLines(QUICK);
   await b.addPartner(a, { type: "pull", automaticRefresh: true });
   const stranger = identityOf(b.origin).certificate.base64;
-  // If this node pulled from the partner, the state of that link would say it.
+  // Use allow-pull, because otherwise the state of this node's own link would report the problem.
   await a.addPartner(b, { type: "allow-pull", certificate: stranger });
   await Promise.all([a.start(), b.start()]);
   await a.daemon.logged("connection_refused");
   return { node: a, others: [b] };
 };
 
-/** A node whose data API has a certificate that was made `daysAgo`, and lasts for four years. */
+/** Sets up a node whose data API has a four-year certificate that was created `daysAgo` days ago. */
 const servingWithCertificate = async (daysAgo: number, wrong?: "clock"): Promise<Situation> => {
   const node = await createNode();
   const directory = join(node.directory, "tls");
   await mkdir(directory);
-  // The file has the certificate and its key.
+  // The file contains both the certificate and its key.
   const write = (madeMs: number) => saveIdentity(directory, identityOf(node.origin, madeMs));
   await write(Date.now() - daysAgo * DAY_MS);
   const port = await freePort();
@@ -72,7 +75,7 @@ const servingWithCertificate = async (daysAgo: number, wrong?: "clock"): Promise
   return { node, acts: { "replace-file": () => write(Date.now()), ...(wrong && { "set-clock": set }) } };
 };
 
-/** Of certificates and their pins, of partners and of the data API. */
+/** Problems with the certificates of nodes, partners and the data API. */
 export const CERTIFICATE_SITUATIONS = {
   "refused-connections": [unpinnedPartner],
   "own-certificate-expired": [

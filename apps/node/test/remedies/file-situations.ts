@@ -20,7 +20,7 @@ import type { Plants } from "./plant.js";
 
 const dataOf = (node: TestNode): string => join(node.directory, "data");
 
-/** Lets the system say that the folders named `data` are on NFS. */
+/** A preload script that makes directories named `data` appear to be on NFS. */
 const NFS = `
   import { promises } from "node:fs";
   import { syncBuiltinESMExports } from "node:module";
@@ -32,7 +32,7 @@ const NFS = `
   syncBuiltinESMExports();
 `;
 
-/** A stopped node with an entry, and what was done to its directory. */
+/** Sets up a stopped node with one entry, and applies `harm` to it. */
 const stopped = async (
   harm: (node: TestNode) => Promise<unknown>,
   more: Partial<Situation> = {},
@@ -45,7 +45,7 @@ const stopped = async (
   return { node, precious, ...more };
 };
 
-/** The file has `from` where `to` is right. */
+/** Sets up a node whose configuration has `wrong` in place of `right`. */
 const misconfigured = async (right: string | RegExp, wrong: string): Promise<Situation> => {
   const node = await createNode();
   const before = await node.config();
@@ -90,13 +90,13 @@ const inUse = async (): Promise<Situation> => {
   await node.start();
   const before = await node.config();
   await node.editConfig((text) => `adminbindpath = "./elsewhere.sock"\n${text}`);
-  // Otherwise commands would find the node all the same.
+  // Remove the marker file, because commands would otherwise use it to find the node.
   await rm(join(node.directory, ".server.toml.running"));
   const stop = () => node.stop();
   return { node, acts: { "edit-configuration": () => node.writeConfig(before), "replace-program": stop } };
 };
 
-/** Entries that only this node had are in a file. */
+/** Sets up a node whose local entries were discarded to a file by a refresh. */
 const discarded = async (): Promise<Situation> => {
   const situation = await strangers();
   const [partner] = situation.others;
@@ -166,7 +166,7 @@ export const FILE_SITUATIONS: Readonly<Record<FileCode, Plants>> = {
   "daemon-not-running": [() => stopped(async () => undefined)],
   "daemon-denied": [
     async () => {
-      // Only root can be somebody else.
+      // Only root can run a process as another user.
       if (process.getuid?.() !== 0) return undefined;
       const node = await createNode();
       await node.start();
@@ -234,7 +234,7 @@ export const FILE_SITUATIONS: Readonly<Record<FileCode, Plants>> = {
         written = await readFile(current(node));
         await appendFile(current(node), "what a later version knows\n");
       });
-      // The version that wrote it would read it; this one reads what it had written itself.
+      // Simulate installing the newer version by restoring the file that this version wrote.
       return { ...situation, acts: { "replace-program": () => writeFile(current(situation.node), written) } };
     },
   ],
@@ -242,7 +242,7 @@ export const FILE_SITUATIONS: Readonly<Record<FileCode, Plants>> = {
     async () => {
       const situation = await synced();
       const { node } = situation;
-      // A refresh leaves the database that it has replaced.
+      // A refresh keeps the database that it replaces, so there are now two.
       await node.run("refresh-replication-consumer", "--from", situation.others[0].origin);
       await node.stop();
       const current = join(dataOf(node), "CURRENT");
@@ -254,7 +254,7 @@ export const FILE_SITUATIONS: Readonly<Record<FileCode, Plants>> = {
   "database-damaged": [damaged, damaged],
   "database-denied": [
     async () => {
-      // Only root can leave files that another user may not open.
+      // Only root can create files that another user cannot open.
       if (process.getuid?.() !== 0) return undefined;
       return stopped(async (node) => {
         await chown(dataOf(node), 65_534, 65_534);
@@ -294,7 +294,7 @@ export const FILE_SITUATIONS: Readonly<Record<FileCode, Plants>> = {
       };
       const move = async () => {
         await cp(dataOf(node), moved, { recursive: true });
-        // The test asks the node where its socket was.
+        // Keep the socket path, because the test still connects to the old location.
         const socket = 'adminbindpath = "./data/concordat.sock"\n';
         await node.editConfig((text) => socket + text.replace('"./data"', '"./local"'));
         expect((await ask()).map(({ code }) => code)).not.toContain("disk-on-network");
@@ -320,7 +320,7 @@ export const FILE_SITUATIONS: Readonly<Record<FileCode, Plants>> = {
       node.isProcess = true;
       await node.start();
       const precious: string[] = [];
-      // More than half of the disk. The rest has room for the write-ahead log.
+      // Fill more than half of the disk, leaving enough space for the write-ahead log.
       for (let count = 0; count < 130; count += 1) precious.push(await node.put({ text: "x".repeat(100_000) }));
       return { node, precious, acts: { "make-room": () => disk.makeRoom(0) }, release: disk.remove };
     },

@@ -9,29 +9,29 @@ import { expect } from "vitest";
 import { type CommandResult, runCommand } from "../testing/command.js";
 import type { TestNode } from "../testing/node.js";
 
-/** A node that is not as it should be, and what somebody does there that no command does. */
+/** A node with a problem, together with the manual steps that its remedy may require. */
 export interface Situation {
-  /** Who is asked what to do. */
+  /** The node that is asked for the remedy. */
   readonly node: TestNode;
-  /** Those that a remedy may name, and that are to be well, and equal, in the end. */
+  /** The other nodes, which a remedy may name. They must be healthy and converged at the end. */
   readonly others?: readonly TestNode[];
-  /** Who is asked in place of the doctor. */
+  /** Returns the findings from a source other than `doctor`. */
   readonly ask?: () => Promise<readonly Pick<Finding, "code" | "remedy" | "remedies">[]>;
-  /** What has to be undone before the nodes are gone. */
+  /** Cleanup that must run before the nodes are destroyed. */
   readonly release?: () => Promise<unknown>;
-  /** They do not run. */
+  /** Set if the nodes are not running. */
   readonly areStopped?: true;
-  /** Entries that nobody may lose. */
+  /** The entries that must not be lost. */
   readonly precious?: readonly string[];
-  /** `printed` is what the last command has printed. */
+  /** Implementations of the manual steps. `printed` is the output of the previous command. */
   readonly acts?: Partial<Record<Act, (step: Step, printed: string) => Promise<unknown>>>;
-  /** In place of a word that stands for something else. */
+  /** Values for the placeholders in printed commands. */
   readonly words?: Readonly<Record<string, string>>;
 }
 
 const CERTIFICATE = /certificate: "([^"]+)"/;
 
-/** What the line that was printed takes the place of, in the table of `of`. */
+/** Replaces the pinned certificate in the section for partner `of` with the certificate in `printed`. */
 const pin = async (into: TestNode, of: string, printed: string): Promise<void> => {
   const [, certificate = ""] = CERTIFICATE.exec(printed) ?? [];
   expect(certificate, `a certificate in ${printed}`).not.toBe("");
@@ -40,7 +40,7 @@ const pin = async (into: TestNode, of: string, printed: string): Promise<void> =
   );
 };
 
-/** Does what a remedy says, word for word, from a directory that is none of the node's. */
+/** Follows a remedy exactly as it is printed, from a working directory that does not belong to the node. */
 export const followRemedy = async (remedy: Remedy, way: number, situation: Situation): Promise<void> => {
   const { node, others = [], acts = {} } = situation;
   const elsewhere = await mkdtemp(join(tmpdir(), "concordat-elsewhere-"));
@@ -51,7 +51,7 @@ export const followRemedy = async (remedy: Remedy, way: number, situation: Situa
       if (step.act === "run") {
         const text = commandText(step, step.on === undefined ? node.configFile : undefined);
         expect(remedyText(remedy, node.configFile)).toContain(text);
-        // What somebody finds out elsewhere is followed there.
+        // If the remedy says to run `doctor` on another node, follow the advice that it gives there.
         if (step.argv?.[1] === "doctor" && at) {
           await followFindings(situation, at);
           continue;
@@ -66,8 +66,12 @@ export const followRemedy = async (remedy: Remedy, way: number, situation: Situa
         const [, of = others[0]?.origin ?? ""] = /in the table of (\S+)$/.exec(step.words ?? "") ?? [];
         await pin(at ?? node, of, printed);
       } else if (step.act === "restart") await (at ?? node).restart();
-      // Where no situation says how, all nodes run: a partner that could not be reached is only starting.
-      else expect(["wait", "make-reachable"], `nobody knows how to: ${step.words}`).toContain(step.act);
+      // A step without an implementation must be a wait. All nodes are running, so an unreachable partner is just
+      // starting.
+      else
+        expect(["wait", "make-reachable"], `The test has no implementation for the step: ${step.words}`).toContain(
+          step.act,
+        );
     }
   } finally {
     await rm(elsewhere, { recursive: true });
@@ -79,13 +83,13 @@ export const findingsOf = async ({ configFile }: TestNode): Promise<readonly Fin
   return (JSON.parse(stdout) as Examination).findings;
 };
 
-/** Does what the doctor says first on `node`, one of the situation's. */
+/** Follows the first remedy that `doctor` reports on `node`, which is one of the situation's nodes. */
 export const followFindings = async (situation: Situation, node: TestNode): Promise<void> => {
   const all = [situation.node, ...(situation.others ?? [])];
   const [first] = (await findingsOf(node)).filter(({ degrades, remedies = [] }) => degrades && remedies.length > 0);
   if (first === undefined) return;
   const { remedies = [] } = first;
-  // Who is asked to look at a clock finds it right, unless the situation has a wrong one.
+  // Skip a remedy that sets the clock, unless the situation really has a wrong clock.
   const isChosen = ({ steps }: Way): boolean =>
     steps[0]?.act !== "set-clock" || situation.acts?.["set-clock"] !== undefined;
   await followRemedy(remedies, Math.max(0, remedies.findIndex(isChosen)), {
@@ -95,7 +99,9 @@ export const followFindings = async (situation: Situation, node: TestNode): Prom
   });
 };
 
-/** Runs a command as it is printed. Where it asks for consent, what it says to add is typed next. */
+/**
+ * Runs a command as it is printed. If the command asks for confirmation, reruns it with the option that it suggests.
+ */
 const typed = async (
   text: string,
   node: TestNode,
@@ -124,7 +130,7 @@ const typed = async (
   return result;
 };
 
-/** As a shell reads them. */
+/** Splits a command line into words, as a shell does. */
 const wordsOf = async (text: string): Promise<string[]> => {
   const { stdout } = await promisify(execFile)("sh", ["-c", `printf '%s\\0' ${text}`]);
   return stdout.split("\0").slice(0, -1);

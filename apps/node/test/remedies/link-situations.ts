@@ -17,7 +17,7 @@ import type { Situation } from "./follow-remedy.js";
 import type { Plants } from "./plant.js";
 
 export const QUICK = "task_poll_interval = 1\n";
-/** With that interval, changes that have not arrived after five seconds are late. */
+/** With the `QUICK` poll interval, a change is late if it has not arrived after five seconds. */
 export const LATE_MS = 6_000;
 
 export const YEAR_MS = 365 * 86_400_000;
@@ -25,7 +25,7 @@ export const YEAR_MS = 365 * 86_400_000;
 export const identityOf = (origin: string, nowMs = Date.now()) =>
   createIdentity({ origin, nowMs, randomBytes: (length) => randomBytes(length) });
 
-/** Two nodes in sync, and an entry that both have. */
+/** Sets up two nodes that are in sync and share one entry. */
 export const synced = async (
   replication = QUICK,
   settings = "",
@@ -36,7 +36,7 @@ export const synced = async (
   return { node: a, others: [b], precious };
 };
 
-/** Has `node` pin something else than what `partner` shows. */
+/** Makes `node` pin a different certificate than the one that `partner` presents. */
 const mispin = async (node: TestNode, partner: TestNode): Promise<void> => {
   const other = identityOf(partner.origin).certificate.base64;
   const own = await partner.certificate();
@@ -47,7 +47,7 @@ const mispin = async (node: TestNode, partner: TestNode): Promise<void> => {
 const dropPartner = (node: TestNode, { origin }: TestNode): Promise<void> =>
   node.editConfig((text) => text.replace(new RegExp(`\\[replication\\."${origin}"\\]\\n(.+\\n)+`), ""));
 
-/** Each was filled by itself. */
+/** Sets up two partners that were filled independently, and are therefore in different domains. */
 export const strangers = async (): Promise<Situation & { readonly others: [TestNode] }> => {
   const [a, b] = await createPair();
   for (const node of [a, b]) await node.addReplicationLines(QUICK);
@@ -58,7 +58,7 @@ export const strangers = async (): Promise<Situation & { readonly others: [TestN
   return { node: a, others: [b], precious };
 };
 
-/** The partner has lost its disk, and was written to since. */
+/** Sets up a partner that has lost its database and has accepted writes since. */
 const lostPrimary = async (): Promise<Situation> => {
   const [a, b] = await createSyncedPair(QUICK);
   const precious = [await a.put({ title: "precious" })];
@@ -69,7 +69,7 @@ const lostPrimary = async (): Promise<Situation> => {
   return { node: b, others: [a], precious: [...precious, await a.put({ title: "after the loss" })] };
 };
 
-/** Both databases say that they are of one domain, and neither comes from the other. */
+/** Sets up two unrelated databases that have the same domain UUID. */
 const namesakes = async (): Promise<Situation> => {
   const [a, b] = await createPair();
   const domains = await Promise.all([a, b].map(createNamesake));
@@ -80,7 +80,10 @@ const namesakes = async (): Promise<Situation> => {
   return { node: a, others: [b], precious: [await a.put({ title: "of A" }), await b.put({ title: "of B" })] };
 };
 
-/** What is drawn first is the domain's; the third is the server's. */
+/**
+ * Creates a database with a fixed domain UUID. The first random draws become the domain UUID, and the third becomes the
+ * server UUID.
+ */
 const createNamesake = async ({ directory }: TestNode): Promise<string> => {
   let drawn = 0;
   const bytes = (length: number): Uint8Array => {
@@ -105,14 +108,14 @@ const skewedBy = async (seconds: number): Promise<Situation> => {
   await b.linkIs(a, Math.abs(seconds) > 300 ? "clock-skew" : "in-sync");
   const set = async () => {
     clock.secondsAhead = 0;
-    // A new connection shows it, which comes by itself with the next heartbeat.
+    // Reconnect now, instead of waiting for the next heartbeat to reveal the corrected clock.
     await a.pause(b);
     await a.resume(b);
   };
   return { node: a, others: [b], acts: { "set-clock": set } };
 };
 
-/** Another program listens where the partner should. */
+/** Sets up a different program that listens on the partner's port. */
 const impostor = async (kind: "tls" | "plain"): Promise<Situation> => {
   const situation = await synced();
   const [partner] = situation.others;
@@ -134,7 +137,7 @@ const impostor = async (kind: "tls" | "plain"): Promise<Situation> => {
   return { ...situation, acts: { "replace-program": replace } };
 };
 
-/** The certificate of the partner, made `yearsAgo`, is pinned here. */
+/** Sets up a node that pins a partner certificate created `yearsAgo` years ago. */
 export const certificateMade = async (
   yearsAgo: number,
   type: "mutual-pull" | "allow-pull" = "mutual-pull",
@@ -148,7 +151,7 @@ export const certificateMade = async (
   return { node: a, others: [b], precious: [await a.put({ title: "precious" })] };
 };
 
-/** The disk of a node went back in time, and those that have seen the rest may only read. */
+/** Sets up a node whose disk was rolled back, while only a read-only partner has the lost changes. */
 const forkedBeforeReaders = async (): Promise<Situation> => {
   const [a, b] = await createPair();
   for (const node of [a, b]) await node.addReplicationLines(QUICK);
@@ -179,8 +182,8 @@ const forkedBeforeReaders = async (): Promise<Situation> => {
 };
 
 /**
- * The disk of a node went back in time, and another one pulled what it wrote then. A third node has shown the fork, so
- * that the first announced this anew under another server uuid.
+ * Sets up a node whose disk was rolled back, and a partner that has pulled its later writes. A third node then reveals
+ * the fork, so the first node announces those writes again under a new server UUID.
  */
 const withWithdrawnChanges = async (): Promise<Situation> => {
   const [a, b, c] = (await createNodes(3)) as [TestNode, TestNode, TestNode];
@@ -297,7 +300,7 @@ export const LINK_SITUATIONS: Readonly<Record<LinkCode, Plants>> = {
   "protocol-error": [() => impostor("tls")],
 };
 
-/** So that a code which is missing here is missing there. */
+/** The remaining codes, so that the compiler requires every code to have a situation in one of the files. */
 export type OtherCode = Exclude<Reported, LinkCode>;
 
 export { skewedBy };

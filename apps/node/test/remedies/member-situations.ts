@@ -13,7 +13,7 @@ import type { Plants } from "./plant.js";
 
 type Joined = Situation & { readonly others: [TestNode] };
 
-/** Two nodes of which the second joined with a token, and an entry that both have. */
+/** Sets up two nodes that share one entry. The second node has joined with a token. */
 export const joined = async (
   prepare: (pair: readonly [TestNode, TestNode]) => Promise<unknown> = async () => undefined,
   ...inviting: string[]
@@ -30,10 +30,10 @@ export const joined = async (
   return { node: a, others: [b], precious };
 };
 
-/** Long enough for a join on a busy machine. */
+/** The remaining certificate lifetime, which is long enough for a join on a busy machine. */
 const LASTS_MS = 120_000;
 
-/** The second node stops, and goes on without these files. */
+/** Restarts the second node without the given files. */
 const lost = async (...names: string[]): Promise<Joined> => {
   const situation = await joined();
   const [partner] = situation.others;
@@ -43,7 +43,7 @@ const lost = async (...names: string[]): Promise<Joined> => {
   return situation;
 };
 
-/** The certificate of the second node ends after it has joined. */
+/** Sets up a second node whose certificate expires after it has joined. */
 const expired = async (...inviting: string[]): Promise<Joined> => {
   const nowMs = Date.now();
   const endMs = nowMs + LASTS_MS;
@@ -57,7 +57,7 @@ const expired = async (...inviting: string[]): Promise<Joined> => {
   return situation;
 };
 
-/** A node says that it has another origin than it has. */
+/** Makes a node announce a wrong origin, and returns a function that corrects it. */
 const misnamed = async (node: TestNode, wrong: string): Promise<() => Promise<void>> => {
   const name = async (from: string, to: string) => {
     await node.editConfig((text) => text.replace(`origin = "${from}"`, `origin = "${to}"`));
@@ -67,7 +67,7 @@ const misnamed = async (node: TestNode, wrong: string): Promise<() => Promise<vo
   return () => name(wrong, node.origin);
 };
 
-/** The second node says that it is at an origin where it does not answer. */
+/** Sets up a second node that announces an origin at which it cannot be reached. */
 const misplaced = async (host: string): Promise<Joined> => {
   const situation = await joined();
   const [partner] = situation.others;
@@ -83,7 +83,7 @@ export const MEMBER_SITUATIONS: Readonly<Record<MemberCode, Plants>> = {
   "pin-not-yet-valid": [
     async () => {
       const behindSeconds = 3 * 3_600;
-      // Valid by both clocks: if it were not, the node would know that its own clock is behind.
+      // This certificate is valid on both clocks. Otherwise, the node could tell that its own clock is behind.
       const old = (origin: string) => identityOf(origin, Date.now() - 2_000 * behindSeconds);
       const situation = await joined(([a]) => saveIdentity(join(a.directory, "data"), old(a.origin)));
       const { node } = situation;

@@ -43,7 +43,10 @@ const removedMember = async (): Promise<Situation> => {
   return { node: b, others: [a], precious: [...precious, await b.put({ title: "since the removal" })] };
 };
 
-/** The built program holds its version; without the compiled form beside it, it is read as it is written. */
+/**
+ * Returns an environment that patches the version in the bundle. It also hides the code cache, which would override the
+ * patch.
+ */
 const ofOtherVersion = (): Readonly<Record<string, string>> => {
   const patch = `import fs from "node:fs"; import { syncBuiltinESMExports } from "node:module"; const read = fs.readFileSync;
     fs.readFileSync = (path, ...how) => {
@@ -55,7 +58,7 @@ const ofOtherVersion = (): Readonly<Record<string, string>> => {
   return { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(patch)}` };
 };
 
-/** A program uses a token that lasts for 30 days, and still does after `days`. */
+/** Sets up a client that is still using a 30-day token after `days` days. */
 const usedToken = async (days: number): Promise<Situation> => {
   const node = await createNode();
   const port = await freePort();
@@ -75,7 +78,7 @@ const usedToken = async (days: number): Promise<Situation> => {
   return { node, acts: { "give-token": give } };
 };
 
-/** What ends by itself, only the status tells. */
+/** Returns the conditions from the status, because `doctor` does not report transient conditions. */
 const conditionsOf = async (node: TestNode) => (await node.status()).conditions ?? [];
 
 export const NODE_SITUATIONS: Readonly<Record<OtherCode, Plants>> = {
@@ -293,12 +296,12 @@ export const NODE_SITUATIONS: Readonly<Record<OtherCode, Plants>> = {
     async () => {
       const node = await createNode();
       const directory = join(node.directory, "backups");
-      // A file is where the folder is to be.
+      // Block the backup directory with a file of the same name.
       await writeFile(directory, "");
       await node.editConfig((text) => `${text}\n[backup]\nevery = "1m"\n`);
       await node.start();
       const precious = [await node.put({ title: "precious" })];
-      // The first one has to work, so nobody waits for a second that fails.
+      // A failure of the very first backup is reported immediately, so the test does not wait for a second failure.
       return { node, precious, acts: { "make-room": () => rm(directory) } };
     },
   ],
@@ -314,7 +317,7 @@ export const NODE_SITUATIONS: Readonly<Record<OtherCode, Plants>> = {
       await a.start();
       const precious = [await a.put({ title: "of tomorrow" })];
       clock.secondsAhead = 0;
-      // Its own clock is right by now, and the partner, once it is there, confirms that.
+      // The node's clock is now correct, and the partner confirms that once it starts.
       return { node: a, others: [b], precious, acts: { "set-clock": () => b.start() } };
     },
   ],

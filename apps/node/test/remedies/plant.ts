@@ -1,7 +1,7 @@
 import type { Situation } from "./follow-remedy.js";
 
-/** Brings nodes into a state; `undefined` where this machine cannot. */
+/** Puts nodes into a problem state. Returns `undefined` if that is not possible on this machine. */
 export type Plant = () => Promise<Situation | undefined>;
 
-/** One for each way that the remedy names, in their order. */
+/** One setup for each alternative of the remedy, in the same order. */
 export type Plants = readonly [Plant, ...Plant[]];

@@ -4,7 +4,7 @@ import { checkStatusShape, converge, useOddFolders } from "../testing/node.js";
 import { findingsOf, followFindings, followRemedy, type Situation } from "./follow-remedy.js";
 import type { Plants } from "./plant.js";
 
-/** Follows what is printed from then on, on whichever node, until all are well and equal. */
+/** Follows any further remedies on any node, until all nodes are healthy and have converged. */
 const settle = async (situation: Situation): Promise<void> => {
   const nodes = [situation.node, ...(situation.others ?? [])];
   const isWell = async () =>
@@ -14,20 +14,20 @@ const settle = async (situation: Situation): Promise<void> => {
     if (settled) return converge(...nodes);
     for (const node of nodes) await followFindings(situation, node);
   }
-  expect(await Promise.all(nodes.map(findingsOf)), "what is left").toEqual(nodes.map(() => []));
+  expect(await Promise.all(nodes.map(findingsOf)), "the remaining findings").toEqual(nodes.map(() => []));
 };
 
-/** Tests each way to mend each of these states. */
+/** Tests every alternative remedy for each of the given problems. */
 export const testRemedies = (situations: Readonly<Record<string, Plants>>): void => {
   useOddFolders();
   beforeAll(checkStatusShape);
   const cases = Object.entries(situations).flatMap(([code, plants]) =>
-    plants.map((plant, way) => [`${code}, way ${way + 1}`, { code, plant, way, ways: plants.length }] as const),
+    plants.map((plant, way) => [`${code}, alternative ${way + 1}`, { code, plant, way, ways: plants.length }] as const),
   );
-  it.for(cases)("%s", async ([, planted], { skip }) => {
+  it.for(cases)("the printed remedy fixes the problem without losing data: %s", async ([, planted], { skip }) => {
     const { code, plant, way, ways } = planted;
     const situation = await plant();
-    if (situation === undefined) return skip("this machine cannot be brought into that state");
+    if (situation === undefined) return skip("This problem cannot be set up on this machine.");
     const { node, others = [], precious = [], areStopped } = situation;
     const ask = situation.ask ?? (() => findingsOf(node));
     const found = await eventually(
@@ -35,7 +35,7 @@ export const testRemedies = (situations: Readonly<Record<string, Plants>>): void
       (finding) => finding !== undefined,
     );
     const remedies = found?.remedies ?? [];
-    expect(remedies.length, `each way has to be tried: ${found?.remedy}`).toBe(ways);
+    expect(remedies.length, `Every alternative of this remedy needs a test: ${found?.remedy}`).toBe(ways);
     await followRemedy(remedies, way, situation);
     const left = await eventually(
       () => findingsOf(node),

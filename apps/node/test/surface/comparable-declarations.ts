@@ -1,6 +1,9 @@
 import { parseSync } from "@swc/core";
 
-/** A node of swc's syntax tree, with the members that matter here. Which of them it has depends on its type. */
+/**
+ * A node of swc's syntax tree, with the properties that are used here. Its type determines which properties are
+ * present.
+ */
 interface Node {
   readonly type: string;
   readonly span: Span;
@@ -30,12 +33,12 @@ interface Edit extends Span {
   readonly text: string;
 }
 
-/** The names of the members of unions and of constants, by their places. */
+/** The member names of unions and constants, keyed by their location in the declarations. */
 export type KnownMembers = ReadonlyMap<string, ReadonlySet<string>>;
 
 /**
- * Programs receive these types and pass them back, but never create them, so they may get new members. A type that
- * programs create themselves may only get optional ones.
+ * The types that applications receive and pass back but never construct, and that may therefore gain required members.
+ * A type that applications construct may only gain optional members.
  */
 export const MADE_BY_LIBRARIES = ["Replica", "Transaction", "Identity", "Certificate"];
 
@@ -47,7 +50,7 @@ export class ComparableDeclarations {
   readonly #start: number;
 
   constructor(text: string) {
-    // swc counts from the first word after any comment.
+    // swc counts positions from the first token after any comment.
     const marked = `export {};\n${text}`;
     this.#source = Buffer.from(marked);
     this.#tree = parseSync(marked, { syntax: "typescript" }) as unknown as Node;
@@ -65,10 +68,12 @@ export class ComparableDeclarations {
   }
 
   /**
-   * The declarations in a form that the compiler can compare with a release. Removes members that a union has gained,
-   * because unions may grow, and constants, whose keys may be a union. Turns methods into properties, whose parameters
-   * are checked in the right direction. Refers to types of `MADE_BY_LIBRARIES` by name. Removes private members, which
-   * make any two classes differ.
+   * Returns the declarations in a form that the compiler can compare with a release:
+   *
+   * - New members of unions and constants are removed, because unions may grow and a constant's keys may form a union.
+   * - Methods become properties, so that their parameters are checked contravariantly.
+   * - The types in `MADE_BY_LIBRARIES` are compared by name.
+   * - Private members are removed, because they would make any two classes incompatible.
    */
   text(released: KnownMembers): string {
     const edits: Edit[] = [];
@@ -95,7 +100,7 @@ export class ComparableDeclarations {
     return this.#edited(edits);
   }
 
-  /** The deprecated names of types, by their new names: `type Old = New`. */
+  /** Returns the deprecated type names by their new names, from aliases of the form `type Old = New`. */
   #formerNames(): ReadonlyMap<string, string> {
     const names = new Map<string, string>();
     this.#visit(({ type, id, typeAnnotation }) => {
@@ -115,7 +120,7 @@ export class ComparableDeclarations {
     edits.push({ ...span, text: kept.map((member) => this.#textOf(member)).join(" | ") });
   }
 
-  /** The name of a union's member: a type name, a literal, or the literals in an object type. */
+  /** Returns the name of a union member: a type name, a literal, or the literals in an object type. */
   #nameOf(member: Node): string | undefined {
     if (member.type === "TsLiteralType" || member.type === "TsTypeReference") return this.#textOf(member);
     if (member.type !== "TsTypeLiteral") return undefined;
@@ -128,7 +133,7 @@ export class ComparableDeclarations {
     return this.#source.toString("utf8", span.start - this.#start, span.end - this.#start);
   }
 
-  /** Calls `see` with each node and with the names of the declarations and members around it. */
+  /** Calls `see` for each node, with a path made of the names of the enclosing declarations and members. */
   #visit(see: (node: Node, place: string) => void, node: Node = this.#tree, outer = ""): void {
     const name = node.id?.value ?? node.key?.value;
     const place = name === undefined ? outer : `${outer}.${name}`;
@@ -151,13 +156,13 @@ export class ComparableDeclarations {
   }
 }
 
-/** A parameter may have only its pattern's place. */
+/** Returns whether a value is a syntax node. A parameter may have a span only on its pattern. */
 const isNode = (one: unknown): one is Node => {
   const { span, pat } = Object(one) as { readonly span?: Span; readonly pat?: { readonly span?: Span } };
   return (span ?? pat?.span) !== undefined;
 };
 
-/** Of a constant whose type is written out. */
+/** Returns the members of a constant that has an explicit object type. */
 const constantMembers = ({ type, id }: Node): readonly Node[] =>
   type === "VariableDeclarator" ? (id?.typeAnnotation?.typeAnnotation?.members ?? []) : [];
 

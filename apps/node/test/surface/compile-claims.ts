@@ -22,9 +22,9 @@ const OPTIONS = {
 };
 
 /**
- * Helper types that express what a program relies on: every member of an object, and every kind of a union. A type must
- * still be accepted where programs create it, and still be sufficient where they receive it. The released functions
- * show which of the two applies.
+ * Helper types that express what an application relies on: every member of an object and every variant of a union. A
+ * type must still be accepted where applications construct it, and must still be sufficient where they receive it. The
+ * released functions determine which case applies.
  */
 const PRELUDE = `
 type Either<O, N> = [O] extends [N] ? O : N;
@@ -32,7 +32,7 @@ type Keys<T> = T extends unknown ? keyof T : never;
 type Kinds<T> = T extends string ? T : T extends { readonly kind: infer K extends string } ? K : T extends { readonly type: infer K extends string } ? K : never;
 `;
 
-/** Returns the compiler's errors for released names that no longer work as before. */
+/** Returns the compiler errors for released exports that are no longer compatible. */
 export const compileClaims = (
   released: readonly PackageDeclarations[],
   current: readonly PackageDeclarations[],
@@ -50,7 +50,7 @@ export const compileClaims = (
   );
 };
 
-/** Returns the compiler's errors in a program that has these packages installed. */
+/** Returns the compiler errors for a program that has these packages installed. */
 export const compileProgram = (text: string, packages: readonly PackageDeclarations[]): string[] =>
   compiled((directory) => {
     writePackages(packages, join(directory, "node_modules/@concordat"), "1.0.0");
@@ -95,7 +95,7 @@ const writeComparable = (
   }
 };
 
-/** Writes one claim a line. Returns the name that each line is about. */
+/** Writes one type assertion per line, and returns the export that each line checks. */
 const writeClaims = (target: string, one: PackageDeclarations, specifier: string, file: string): string[] => {
   const path = (version: string): string =>
     JSON.stringify(`./${version}/node_modules/${one.name}/${file.replace(/\.d\.ts$/, ".js")}`);
@@ -113,8 +113,8 @@ interface ExportedName {
 }
 
 /**
- * Their types follow from the kinds of a program, which the compiler cannot compare between two versions. A program
- * that was written with them is compiled instead.
+ * Functions whose types are inferred from an application's kinds, so the compiler cannot compare them between versions.
+ * An application that uses them is compiled instead.
  */
 const GENERIC = ["defineKinds", "openReplica"];
 
@@ -127,7 +127,7 @@ const claimOf = ({ name, isType, parameters }: ExportedName): string => {
   return `{ ${types} const old = (now: ${now}): O => now; const keys = (of: Keys<O>): Keys<N> => of; const kinds = (of: Kinds<O>): Kinds<N> => of; }`;
 };
 
-/** Index files must mark types as types. */
+/** Returns the exports of a declaration file. Index files must mark type exports with `type`. */
 const exportsOf = (one: PackageDeclarations, file: string): ExportedName[] => {
   const text = [...one.files.values()].join("\n");
   return parseSync(one.files.get(file) ?? "", { syntax: "typescript" }).body.flatMap((item) => {
@@ -135,7 +135,7 @@ const exportsOf = (one: PackageDeclarations, file: string): ExportedName[] => {
       return exportsOf(one, join(dirname(file), item.source.value.replace(/\.js$/, ".d.ts")));
     if (item.type === "ExportDeclaration") return declaredNames(item.declaration, text);
     if (item.type !== "ExportNamedDeclaration") {
-      if (item.type.startsWith("Export")) throw new Error(`${file}: exports by name alone can be compared`);
+      if (item.type.startsWith("Export")) throw new Error(`${file}: only named exports can be compared.`);
       return [];
     }
     return item.specifiers.flatMap((specifier) => {
@@ -168,7 +168,7 @@ const parametersOf = (text: string, name: string): number => {
     if (depth === 0) return required;
     if (depth > 1) continue;
     if (sign === ",") required += 1;
-    // Those with defaults come last.
+    // Type parameters with defaults come last.
     if (sign === "=" && text[at + 1] !== ">") return required - 1;
   }
 };

@@ -20,7 +20,7 @@ const releasedPackages = (release: string): PackageDeclarations[] => {
   }
 };
 
-/** What only tests of this project import, and a private package that no tarball ever had. */
+/** Entry points that only this project's tests import, and a private package that was never published. */
 const OWN = /\/(?:cli|daemon)\/testing$|^@concordat\/durable-files$/;
 
 const withoutOwn = (packages: readonly PackageDeclarations[]): PackageDeclarations[] =>
@@ -29,22 +29,22 @@ const withoutOwn = (packages: readonly PackageDeclarations[]): PackageDeclaratio
     entryPoints: new Map([...one.entryPoints].filter(([specifier]) => !OWN.test(specifier))),
   }));
 
-it.each(RELEASES)("a program written for the packages of %s compiles against these", (release) => {
+it.each(RELEASES)("a program written for release %s compiles against the current packages", (release) => {
   expect(compileClaims(withoutOwn(releasedPackages(release)), current)).toEqual([]);
 });
 
-it("a program with kinds compiles against the version that it was written for, and against this one", () => {
+it("a program that uses kinds compiles against both its original release and this version", () => {
   const program = readFileSync(new URL("../released/kinds-program.ts", import.meta.url), "utf8");
   expect(compileProgram(program, releasedPackages("bba23fc"))).toEqual([]);
   expect(compileProgram(program, current)).toEqual([]);
 });
 
-describe("the comparison", () => {
+describe("the declaration comparison", () => {
   const [release] = RELEASES;
-  /** The replica and the packages that it uses. */
+  /** The replica package and its dependencies. */
   const released = releasedPackages(release).filter(({ name }) => /\/(crdt|protocol|storage|replica)$/.test(name));
 
-  /** The replica's declarations with some text replaced. */
+  /** Returns the replica's declarations with some text replaced. */
   const changed = (changes: readonly (readonly [from: string, to: string])[]): PackageDeclarations[] =>
     released.map((one) => {
       if (one.name !== "@concordat/replica") return one;
@@ -55,7 +55,7 @@ describe("the comparison", () => {
       return { ...one, files: new Map([...one.files].map(([path, text]) => [path, edit(text)])) };
     });
 
-  it("reports what a program could no longer do", () => {
+  it("the declaration comparison reports changes that would break a program", () => {
     const messages = compileClaims(
       released,
       changed([
@@ -71,7 +71,7 @@ describe("the comparison", () => {
       expect(messages).toMatch(new RegExp(`^@concordat/replica: ${name}: error`, "m"));
   });
 
-  it("allows new options, outcomes, union members, and members of types that libraries create", () => {
+  it("allows new options, outcomes, union members, and members of types that only the library constructs", () => {
     const grown = changed([
       ["readonly from?: string;", "readonly from?: string; readonly verbose?: boolean;"],
       ["readonly entriesChecked: number;", "readonly entriesChecked: number; readonly rowsChecked: number;"],

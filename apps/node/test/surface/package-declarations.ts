@@ -5,7 +5,7 @@ export interface PackageDeclarations {
   readonly name: string;
   /** The declaration file of each entry point, such as `@concordat/protocol/tls`. */
   readonly entryPoints: ReadonlyMap<string, string>;
-  /** The text of all files that the entry points use, by path. */
+  /** The contents of all files that the entry points use, by path. */
   readonly files: ReadonlyMap<string, string>;
 }
 
@@ -36,7 +36,7 @@ const readWithImports = (root: string, file: string, files: Map<string, string>)
     readWithImports(root, join(dirname(file), `${path}.d.ts`), files);
 };
 
-/** Writes packages below `directory` for `readPackages`. */
+/** Writes packages under `directory` in the layout that `readPackages` reads. */
 export const writePackages = (packages: readonly PackageDeclarations[], directory: string, version: string): void => {
   for (const { name, entryPoints, files } of packages) {
     const exports = Object.fromEntries(

@@ -4,7 +4,7 @@ import { RELEASES } from "../released/releases.js";
 import { missingIn, programSurface, type Surface } from "./program-surface.js";
 
 it.each(RELEASES)(
-  "every command, flag, exit code, key, metric, event, error code, route and JSON field of %s is still there",
+  "every command, flag, exit code, config key, metric, log event, error code, route and JSON field of release %s still exists",
   async (release) => {
     const file = new URL(`../released/${release}/surface.json`, import.meta.url);
     const released: Surface = JSON.parse(readFileSync(file, "utf8"));
@@ -12,7 +12,7 @@ it.each(RELEASES)(
   },
 );
 
-it("reports missing or changed parts, and allows new ones", () => {
+it("the surface comparison reports missing or changed parts, and allows new ones", () => {
   const released = { flags: ["--from VALUE", "--now"], codes: { ok: 0, failed: 1 }, operations: [{ op: "put" }] };
   const grown = {
     flags: ["--now", "--later", "--from VALUE"],

@@ -10,13 +10,13 @@ import { metricsOf } from "../testing/book/metrics-page.js";
 /** Names and types as JSON. Lists are unordered. Lists and objects may grow. */
 export type Surface = string | number | readonly Surface[] | { readonly [name: string]: Surface };
 
-/** Everything that scripts and peers rely on, except the types of the libraries. */
+/** Returns everything that scripts and peers rely on, except the libraries' types. */
 export const programSurface = async (): Promise<Surface> => ({
   commands: Object.fromEntries(
     allCommands(commandTree(await createProgram({ uiDirectory: "" }))).map(({ path, arguments: words, options }) => [
       ["concordat", ...path].join(" "),
       {
-        // Leave out the names of arguments, which only help readers.
+        // Omit the names of positional arguments, which scripts do not depend on.
         words: words.map((_, index) => `word ${index + 1}`),
         requiredWords: words.filter(({ term }) => term.startsWith("<")).length,
         options: options.flatMap(({ names, takesValue }) => names.map((name) => (takesValue ? `${name} VALUE` : name))),
@@ -39,7 +39,7 @@ const logEvents = async (): Promise<string[]> => {
   return namesIn(await readFile(new URL("../../../../docs/reference/log-events.md", import.meta.url), "utf8"));
 };
 
-/** The codes in the first column of a page's tables. */
+/** Returns the codes in the first column of a Markdown page's tables. */
 const namesIn = (page: string): string[] => [...page.matchAll(/^\| \[?`(\w+)`/gm)].map(([, name = ""]) => name);
 
 interface Schema {
@@ -89,7 +89,7 @@ const routeSurface = ({ parameters = [], requestBody, responses }: Operation): S
   ...(requestBody && { takes: bodySurface(requestBody) }),
   answers: Object.fromEntries(
     Object.entries(responses)
-      // Every route can answer with problems.
+      // Skip error responses, which every route can return.
       .filter(([status]) => status < "400")
       .map(([status, body]) => [status, { ...bodySurface(body), headers: Object.keys(body.headers ?? {}) }]),
   ),
@@ -98,7 +98,7 @@ const routeSurface = ({ parameters = [], requestBody, responses }: Operation): S
 const bodySurface = ({ content = {} }: Body): Readonly<Record<string, Surface>> =>
   Object.fromEntries(Object.entries(content).map(([type, { schema = {} }]) => [type, typeOf(schema)]));
 
-/** `string`, the name of another type, an object of members (`name?` if optional), or a list of alternatives. */
+/** Describes a schema as a type name, an object of members (`name?` if optional), or a list of alternatives. */
 const typeOf = (schema: Schema): Surface => {
   if (schema.$ref !== undefined) return schema.$ref.replace(/.*\//, "");
   if (schema.enum !== undefined) return schema.enum;
@@ -115,14 +115,14 @@ const typeOf = (schema: Schema): Surface => {
   return members.length > 0 ? Object.fromEntries(members) : [schema.type ?? "any"].flat().join(" or ");
 };
 
-/** Where `now` lacks a part of `released` or has another type. */
+/** Returns the paths at which `now` lacks a part of `released` or has a different type. */
 export const missingIn = (now: Surface | undefined, released: Surface, place = ""): string[] => {
   if (Array.isArray(released)) {
     const all = Array.isArray(now) ? now : [now];
     const isThere = (one: Surface): boolean => all.some((other) => missingIn(other, one).length === 0);
     return released.filter((one) => !isThere(one)).map((one) => `${place}: ${JSON.stringify(one)}`);
   }
-  // A command may do with fewer words than before.
+  // A command may require fewer arguments than before.
   if (place.endsWith("/ requiredWords") && Number(now) <= Number(released)) return [];
   if (typeof released !== "object")
     return now === released ? [] : [`${place}: ${released}, now ${JSON.stringify(now)}`];

@@ -11,13 +11,16 @@ const TOO_WIDE = `[...document.querySelectorAll("body *")]
   .filter((one) => !one.closest(".scroll *, .grid *") && one.getBoundingClientRect().left + one.scrollWidth > innerWidth)
   .at(-1)?.outerHTML`;
 
-/** What axe finds against WCAG 2.1 AA and good practice, as the page is now. */
+/** Returns the violations of WCAG 2.1 AA and best practices that axe finds on the page in its current state. */
 export const barriersOn = async (page: Page): Promise<readonly string[]> => {
   if (await page.evaluate('typeof axe === "undefined"')) await page.evaluate(AXE);
   return page.evaluate(FIND);
 };
 
-/** The same in light and dark, on a phone and a wide screen, neither of which the page may be wider than. */
+/**
+ * Runs the accessibility checks in light and dark mode on a narrow and a wide screen, and also reports horizontal
+ * overflow.
+ */
 export const barriersOnAnyScreen = async (page: Page): Promise<readonly string[]> => {
   const before = page.viewportSize();
   const found: string[] = [];

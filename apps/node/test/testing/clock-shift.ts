@@ -1,14 +1,17 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { onTestFinished } from "vitest";
 
-/** Divides the delays of a daemon's timers of 30 seconds and more, such as its deadlines for silent partners. */
+/**
+ * Returns an environment that shortens a daemon's timers of 30 seconds or more, such as its timeouts for silent
+ * partners.
+ */
 export const shortDeadlines = (divisor: number): Readonly<Record<string, string>> => {
   const shorten = `const later = setTimeout;
     globalThis.setTimeout = (call, ms, ...rest) => later(call, ms >= 30_000 ? ms / ${divisor} : ms, ...rest);`;
   return { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(shorten)}` };
 };
 
-/** Advances the clock of this process until the end of the test, with all nodes and commands that run here. */
+/** Advances the clock until the end of the test, for this process and all nodes and commands that run in it. */
 export const advanceClock = (ms: number): void => {
   const { now } = Date;
   Date.now = () => now() + ms;
@@ -17,11 +20,11 @@ export const advanceClock = (ms: number): void => {
   });
 };
 
-/** The clock of one node in this process, or of several. It can be set while they run. */
+/** An adjustable clock for one or more nodes in this process. It can be changed while they run. */
 export class MovableClock {
   constructor(public secondsAhead: number) {}
 
-  /** Everything that `start` starts reads this clock. */
+  /** Runs `start` so that it, and all asynchronous work that it begins, reads this clock. */
   run<T>(start: () => T): T {
     return clocks.run(this, start);
   }

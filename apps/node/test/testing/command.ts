@@ -18,15 +18,15 @@ export interface CommandOptions {
   readonly cwd: string;
   readonly stdin?: string | Uint8Array;
   readonly environment?: Readonly<Record<string, string>>;
-  /** The command line of another version. */
+  /** The path to the `concordat` script of another version. */
   readonly program?: string;
-  /** A command that runs this one on another machine. */
+  /** A command prefix that runs the command on a simulated machine. */
   readonly machine?: readonly string[];
 }
 
 /**
- * Runs `concordat …` without a terminal. Runs it in this process if possible, which is about thirty times faster than
- * starting one. Only one command at a time can run here; concurrent ones and other versions get their own process.
+ * Runs `concordat …` without a terminal. The command runs in this process if possible, which is about thirty times
+ * faster than spawning it. Concurrent commands and other versions get their own process.
  */
 export const runCommand = async (args: readonly string[], options: CommandOptions): Promise<CommandResult> => {
   const isElsewhere = (options.program ?? CLI) !== CLI || (options.machine ?? []).length > 0;
@@ -96,7 +96,7 @@ export const runProcess = (
     child.stdin.end(stdin);
   });
 
-/** Returns while the command runs. */
+/** Starts a command without waiting for it to finish. */
 export const startCommand = (args: readonly string[], cwd: string): RunningCommand => {
   const child = spawn(process.execPath, [CLI, ...args], {
     cwd,
@@ -126,7 +126,7 @@ export interface RunningCommand {
   kill(): void;
 }
 
-/** The environment without the developer's own settings. */
+/** Returns the environment without the developer's own settings. */
 export const cleanEnvironment = (more: Readonly<Record<string, string>> = {}): NodeJS.ProcessEnv => ({
   ...Object.fromEntries(
     Object.entries(process.env).filter(([name]) => !/^(CONCORDAT_|NO_COLOR$|NODE_OPTIONS$)/.test(name)),

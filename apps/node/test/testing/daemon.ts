@@ -13,13 +13,15 @@ export interface LogLine {
 }
 
 const LAST_LINES = 20;
-/** A process that cannot start exits. One that has not yet may lack a processor. */
+/**
+ * A generous startup timeout. A daemon that cannot start exits, so a slow one is probably just waiting for CPU time.
+ */
 const STARTS_WITHIN_MS = 200_000;
 
 abstract class LoggingDaemon {
   stderr = "";
 
-  /** Only complete lines. */
+  /** Returns the complete log lines so far. */
   log(): LogLine[] {
     return this.stderr
       .split("\n")
@@ -28,34 +30,35 @@ abstract class LoggingDaemon {
       .map((line) => JSON.parse(line) as LogLine);
   }
 
-  /** Lines that are not JSON, which a log collector would lose. */
+  /** Returns the lines that are not JSON, which a log collector would lose. */
   otherLines(): string[] {
     return this.stderr.split("\n").filter((line) => line !== "" && !line.startsWith("{"));
   }
 
-  /** Resolves with the first line of this event that `accepts` matches. */
+  /** Waits for the first log line of this event that matches `accepts`. */
   async logged(event: string, accepts: (line: LogLine) => boolean = () => true, withinMs?: number): Promise<LogLine> {
     const find = (): LogLine | undefined => this.log().find((line) => line.event === event && accepts(line));
     return (await eventually(find, (line) => line !== undefined, withinMs)) as LogLine;
   }
 
-  /** How the daemon ended and its last log lines, for a failed test. */
+  /** The daemon's exit status and last log lines, for the output of a failed test. */
   get lastWords(): string {
-    return [`ended by ${this.end ?? "nothing yet"}`, ...this.stderr.trimEnd().split("\n").slice(-LAST_LINES)].join(
-      "\n",
-    );
+    return [
+      `exit status: ${this.end ?? "still running"}`,
+      ...this.stderr.trimEnd().split("\n").slice(-LAST_LINES),
+    ].join("\n");
   }
 
   protected abstract readonly end: string | number | undefined;
 }
 
-/** A node in this process, which starts about twenty times faster than in its own. */
+/** A daemon in the test's own process, which starts about twenty times faster than a separate process. */
 export class DaemonHere extends LoggingDaemon {
   #daemon: Daemon | undefined;
   protected end: number | undefined;
 
   async start(file: string): Promise<void> {
-    // The command line does the same.
+    // Use the same umask as the command line does.
     process.umask(0o077);
     const config = await loadConfig(file);
     const write = (line: string): void => {
@@ -77,8 +80,8 @@ export class DaemonProcess extends LoggingDaemon {
   stdout = "";
 
   /**
-   * @param launcher a command that starts the daemon in its own process
-   * @param program the command line of another version
+   * @param launcher A command prefix that starts the daemon.
+   * @param program The path to the `concordat` script of another version.
    */
   constructor(
     cwd: string,
@@ -100,10 +103,10 @@ export class DaemonProcess extends LoggingDaemon {
     this.#exit = once(this.#child, "close").then(([code]) => code as number | null);
   }
 
-  /** The first line on stdout. Rejects with stderr if the daemon exits first. */
+  /** Resolves with the first line on stdout. Rejects with stderr if the daemon exits first. */
   async ready(): Promise<string> {
     const exited = this.#exit.then((code) => {
-      throw new Error(`the daemon exited with ${code} before it was ready:\n${this.stderr}`);
+      throw new Error(`The daemon exited with ${code} before it was ready:\n${this.stderr}`);
     });
     await Promise.race([
       eventually(
@@ -129,7 +132,7 @@ export class DaemonProcess extends LoggingDaemon {
     this.#child.kill(signal);
   }
 
-  /** The exit code; null if a signal ended the process. */
+  /** Resolves with the exit code, or with null if a signal ended the process. */
   exited(): Promise<number | null> {
     return this.#exit;
   }

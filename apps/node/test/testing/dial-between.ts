@@ -8,7 +8,7 @@ export interface ReplicaOfLibrary {
   readonly replica: Replica;
 }
 
-/** A connection between two versions of the library. Only bytes pass from one to the other. */
+/** Connects replicas from two versions of the library. Only bytes pass between them. */
 export const dialBetween = (consumer: ReplicaOfLibrary, supplier: ReplicaOfLibrary): Channel => {
   const partners = { partners: [`repl://${supplier.name}`, `repl://${consumer.name}`] as const };
   const [near, nearWire] = consumer.library.protocol.channelPair(partners);
@@ -23,7 +23,7 @@ const forward = async (from: Channel, to: Channel): Promise<void> => {
   try {
     for (let frame = await from.receive(); frame; frame = await from.receive()) await to.send([frame]);
   } catch {
-    // The partner receives the end of the stream below.
+    // Closing the channel below tells the partner that the stream has ended.
   }
   await to.close();
 };

@@ -1,12 +1,17 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** To look again soon finds what is quick, and to look less often later leaves the processor to the nodes. */
+/**
+ * The bounds of the polling interval. Polling starts fast to catch quick results, and slows down to leave CPU time for
+ * the nodes.
+ */
 const INTERVAL_MS = { least: 10, most: 250 } as const;
-/** The share of the time waited so far, and of what a look takes, until the next one. */
+/** The next delay is at least this fraction of the time waited so far, and `OF_LOOK` times the duration of one poll. */
 const OF_WAITED = 1 / 5;
 const OF_LOOK = 2;
 
-/** Resolves with the first value of `read` that `accepts` matches. Rejects with the last value after the deadline. */
+/**
+ * Polls `read` until a value matches `accepts`. After the deadline, rejects with an error that includes the last value.
+ */
 export const eventually = async <T>(
   read: () => Promise<T> | T,
   accepts: (value: T) => boolean,
@@ -19,7 +24,8 @@ export const eventually = async <T>(
     if (accepts(value)) return value;
     const nowMs = performance.now();
     const waitedMs = nowMs - sinceMs;
-    if (waitedMs > deadlineMs) throw new Error(`waited ${deadlineMs} ms; the last was ${JSON.stringify(value)}`);
+    if (waitedMs > deadlineMs)
+      throw new Error(`Timed out after ${deadlineMs} ms. The last value was ${JSON.stringify(value)}`);
     const pauseMs = Math.max(INTERVAL_MS.least, waitedMs * OF_WAITED, (nowMs - lookedAtMs) * OF_LOOK);
     await sleep(Math.min(INTERVAL_MS.most, pauseMs));
   }

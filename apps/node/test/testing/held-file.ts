@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { codeOf } from "@concordat/daemon/console";
 import { eventually } from "./eventually.js";
 
-/** A file whose reader waits until the test continues. */
+/** A named pipe that blocks its reader until the test continues. */
 export class HeldFile {
   private constructor(readonly path: string) {}
 
@@ -14,7 +14,7 @@ export class HeldFile {
     return new HeldFile(path);
   }
 
-  /** Resolves when a process reads the file. Closing the handle lets the reader continue. */
+  /** Resolves when a process opens the file for reading. Closing the handle lets the reader continue. */
   async isRead(): Promise<FileHandle> {
     const openUnlessUnread = () =>
       open(this.path, constants.O_WRONLY | constants.O_NONBLOCK).catch((error: unknown) => {

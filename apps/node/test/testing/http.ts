@@ -7,7 +7,7 @@ export interface HttpAnswer {
 }
 
 export interface HttpRequest {
-  /** A unix socket. Without it, `port` on the loopback address. */
+  /** The path of a Unix socket. If it is omitted, the request goes to `port` on the loopback address. */
   readonly socketPath?: string;
   readonly port?: number;
   readonly method?: string;
@@ -16,14 +16,14 @@ export interface HttpRequest {
   readonly body?: string;
 }
 
-/** Uses its own connection. */
+/** Sends one request over a new connection. */
 export const fetchOnce = (options: HttpRequest): Promise<HttpAnswer> => {
   const { request, answer } = openRequest(options);
   request.end(options.body);
   return answer;
 };
 
-/** The caller writes and ends the body. */
+/** Starts a request. The caller must write and end the body. */
 export const openRequest = ({
   socketPath,
   port,

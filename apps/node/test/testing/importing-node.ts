@@ -6,11 +6,11 @@ import type { CommandResult } from "./command.js";
 import type { TestNode } from "./node.js";
 import { createNode } from "./nodes.js";
 
-/** A running node, and what tests of imports do with it. */
+/** A running node with helper methods for import tests. */
 export class ImportingNode {
   constructor(readonly node: TestNode) {}
 
-  /** @param rules each as `concordat rules set` takes it */
+  /** Starts a node with the given schema rules, each in the syntax of `concordat rules set`. */
   static async start(...rules: readonly string[]): Promise<ImportingNode> {
     const node = await createNode();
     await node.start();
@@ -23,20 +23,20 @@ export class ImportingNode {
     return this.node.run("import", ...options, "file");
   }
 
-  /** @returns what it says */
+  /** Imports the content, expects success, and returns stderr. */
   async import(content: string | Uint8Array, ...options: readonly string[]): Promise<string> {
     const { exitCode, stderr } = await this.tryImport(content, ...options);
     expect(exitCode, stderr).toBe(0);
     return stderr;
   }
 
-  /** As `import`, from a file with a name of its own. */
+  /** Imports the content from a file with the given name, and returns the command's result. */
   async importAs(name: string, content: string, ...options: readonly string[]): Promise<CommandResult> {
     await writeFile(join(this.node.directory, name), content);
     return this.node.run("import", ...options, name);
   }
 
-  /** @returns why it is refused, with nothing written */
+  /** Expects the import to fail without writing anything, and returns stderr. */
   async refusal(content: string, ...options: readonly string[]): Promise<string> {
     const before = await this.node.export();
     const { exitCode, stderr } = await this.tryImport(content, ...options);
@@ -55,7 +55,7 @@ export class ImportingNode {
     return (await this.node.run("export", "--csv")).stdout;
   }
 
-  /** The attributes of all entries, in the order of their names. */
+  /** Returns the attributes of all entries, sorted by name. */
   async content(): Promise<readonly JsonObject[]> {
     const all = (await this.#entries()).map(({ attributes }) => attributes);
     const rank = (one: JsonObject): string => `${one.name} ${JSON.stringify(one)}`;

@@ -4,19 +4,25 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 
-/** A table that somebody opens in LibreOffice Calc, edits, sorts by its second column, and saves as it was. */
+/**
+ * Describes how a user opens a CSV file in LibreOffice Calc, edits it, sorts it by its second column, and saves it as
+ * CSV.
+ */
 export interface SheetEdit {
   readonly file: string;
-  /** German has semicolons between the columns, and a decimal comma. */
+  /** The locale. German uses semicolons between columns and a decimal comma. */
   readonly language: keyof typeof FILTERS;
-  /** What is typed into which cell. An empty text clears it. */
+  /** The text to type into each cell. An empty string clears the cell. */
   readonly typed: readonly (readonly [uuid: string, column: string, text: string])[];
 }
 
-/** Separator, quote, UTF-8, first line, formats, language; quotes make no text; dates and the like are detected. */
+/**
+ * The CSV filter options: separator, quote, UTF-8, first line, column formats and locale. Quoted fields are not forced
+ * to be text, and dates and other special numbers are detected.
+ */
 const FILTERS = { english: "44,34,76,1,,1033,false,true", german: "59,34,76,1,,1031,false,true" } as const;
 
-/** Edits all files in one run of `soffice`, by a macro in a new profile below `directory`. */
+/** Edits all files in one run of `soffice`, using a macro in a new profile under `directory`. */
 export const editInCalc = async (soffice: string, directory: string, edits: readonly SheetEdit[]): Promise<void> => {
   const calls = edits.flatMap(({ file, language, typed }) => [
     `OpenTable(${quoted(pathToFileURL(file).href)}, ${quoted(FILTERS[language])})`,
@@ -73,7 +79,7 @@ End Sub`;
 const LIBRARY = 'xmlns:library="http://openoffice.org/2000/library"';
 
 const profileWith = (macro: string): Readonly<Record<string, string>> => ({
-  // Otherwise the first start replaces the macros.
+  // Mark the setup as complete, because the first start would otherwise replace the macros.
   "registrymodifications.xcu": `<oor:items xmlns:oor="http://openoffice.org/2001/registry">
     <item oor:path="/org.openoffice.Setup/Office"><prop oor:name="ooSetupInstCompleted"><value>true</value></prop></item>
     </oor:items>`,

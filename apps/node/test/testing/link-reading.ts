@@ -13,12 +13,12 @@ export interface ExpectedLink {
   readonly state: LinkState;
   /** Whether the link makes the node unready. */
   readonly blocks?: true;
-  /** Parts of its message and its remedy. */
+  /** Fragments expected in the link's message. `mends` is a fragment expected in its remedy. */
   readonly says?: readonly (string | RegExp)[];
   readonly mends?: string | RegExp;
 }
 
-/** By origin. */
+/** The expected links, by origin. */
 export type ExpectedLinks = Readonly<Record<string, ExpectedLink>>;
 
 export const readMetrics = async ({ socketPath }: TestNode): Promise<Map<string, MetricFamily>> =>
@@ -31,7 +31,7 @@ export const readReadiness = async ({
   return { status, reasons: JSON.parse(body).reasons ?? [] };
 };
 
-/** The value of a metric for each partner, by origin. */
+/** Returns the value of a metric for each partner, by origin. */
 export const ofPartners = (metrics: Map<string, MetricFamily>, name: string): Record<string, number> =>
   Object.fromEntries((metrics.get(name)?.samples ?? []).map(({ labels, value }) => [labels.partner, value]));
 
@@ -44,9 +44,9 @@ const statesInMetrics = (metrics: Map<string, MetricFamily>): Record<string, str
   );
 
 /**
- * Waits until all links are in their expected states: in `status --json`, `/readyz`, `/metrics`, the page and the log.
+ * Waits until `status --json`, `/readyz`, `/metrics`, the web UI and the log all report the expected link states.
  *
- * @param prepare brings about a state that ends by itself, before each look
+ * @param prepare Runs before each check, to recreate a transient state.
  */
 export const expectLinks = (
   node: TestNode,
@@ -54,7 +54,7 @@ export const expectLinks = (
   expected: ExpectedLinks,
   prepare = async (): Promise<void> => undefined,
 ): Promise<NodeStatus> =>
-  // A link may be tried again between two reads.
+  // Retry the whole check, because a link may reconnect between two reads.
   vi.waitFor(() => prepare().then(() => checkLinks(node, page, expected)), { timeout: 100_000, interval: 100 });
 
 const checkLinks = async (node: TestNode, page: Page | undefined, expected: ExpectedLinks): Promise<NodeStatus> => {
@@ -81,8 +81,8 @@ const expectWords = async (node: TestNode, partner: NodePartnerJson | undefined,
   expect(remedy ?? "").toMatch(mends);
   if (isWell(state) || state === "paused") return;
   const told = node.daemon.log().filter((line) => line.origin === origin && line.state === state);
-  expect(told.length, `what the log says of ${origin}`).toBeGreaterThan(0);
-  // The remedy may have become more detailed since.
+  expect(told.length, `the log lines about ${origin}`).toBeGreaterThan(0);
+  // The remedy may have become more detailed since it was logged.
   for (const { level, msg, remedy } of told) {
     if (level !== "warn") continue;
     expect(msg).toMatch(says[0] ?? "");

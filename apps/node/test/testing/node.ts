@@ -18,7 +18,7 @@ import { fetchOnce } from "./http.js";
 export interface PartnerSettings {
   readonly type?: "mutual-pull" | "pull" | "allow-pull";
   readonly automaticRefresh?: boolean;
-  /** Replaces the partner's own certificate. */
+  /** A certificate to pin instead of the partner's real one. */
   readonly certificate?: string;
   readonly origin?: string;
 }
@@ -30,8 +30,8 @@ const CERTIFICATE_KEYS = {
 } as const;
 
 /**
- * Runs the nodes of this test file as processes, because it kills them, sends signals, or inspects the process. Other
- * nodes run in the test's process, unless they need a launcher, an environment or another version.
+ * Runs this test file's nodes as separate processes, for tests that kill, signal or inspect them. By default, a node
+ * runs in the test's process, unless it needs a launcher, an environment or another version.
  */
 export const useProcesses = (): void => {
   areProcesses = true;
@@ -43,8 +43,8 @@ export const useProcesses = (): void => {
 let areProcesses = false;
 
 /**
- * For tests that type what is printed: each node of this file is in a folder with a space and an apostrophe, and has
- * rules, unique values and references.
+ * Prepares the nodes for tests that run printed commands. Each node in this test file gets a directory name with a
+ * space and an apostrophe, and a schema with unique values and references.
  */
 export const useOddFolders = (): void => {
   folder = "concordat's test ";
@@ -64,8 +64,8 @@ const FOLDER = "concordat-test-";
 let folder = FOLDER;
 
 /**
- * Compares every status that is read from now on with its schema, until the returned function is called. For
- * `beforeAll` in files that bring nodes into many states, because the schema takes long to load.
+ * Validates every status against its schema until the returned function is called. The schema is slow to load, so use
+ * this in `beforeAll` only in files that put nodes into many states.
  */
 export const checkStatusShape = async (): Promise<() => void> => {
   const { nodeStatusShape } = await import("@concordat/http-api/testing");
@@ -80,18 +80,18 @@ let checkStatus = acceptStatus;
 
 export class TestNode {
   readonly origin: string;
-  /** A command that starts the daemon in its own process. */
+  /** A command prefix that starts the daemon as a separate process. */
   launcher: readonly string[] = [];
-  /** The same for all commands of the node, and its daemon: they run on another machine. */
+  /** A command prefix that runs the daemon and all of the node's commands on a simulated machine. */
   machine: readonly string[] = [];
-  /** The command line, perhaps of another version. */
+  /** The path to the `concordat` script, which may belong to another version. */
   program = CLI;
   /** The node's own clock, if it runs in this process. */
   clock: MovableClock | undefined;
   /** Whether the node runs as a separate process. */
   isProcess = areProcesses;
   #daemon: DaemonProcess | DaemonHere | undefined;
-  /** The entry that was put last. */
+  /** The UUID of the most recently created entry. */
   #last: string | undefined;
 
   private constructor(
@@ -109,12 +109,12 @@ export class TestNode {
     return node;
   }
 
-  /** An empty directory in which a node without an open port is about to join. */
+  /** Creates an empty directory for an outbound-only node that is about to join. */
   static async caller(name: string): Promise<TestNode> {
     return new TestNode(await mkdtemp(join(tmpdir(), folder)), 0, name);
   }
 
-  /** A node with existing files, whose configuration names this port. */
+  /** Wraps an existing node directory whose configuration uses this port. */
   static inDirectory(directory: string, port: number): TestNode {
     return new TestNode(directory, port);
   }
@@ -127,19 +127,19 @@ export class TestNode {
     return join(this.directory, "data/concordat.sock");
   }
 
-  /** How the daemon ended and its last log lines, if it was started. */
+  /** The daemon's exit status and last log lines, if it was started. */
   get lastWords(): string | undefined {
     return this.#daemon?.lastWords;
   }
 
   get daemon(): DaemonProcess | DaemonHere {
-    if (this.#daemon === undefined) throw new Error("the node was not started");
+    if (this.#daemon === undefined) throw new Error("The node has not been started.");
     return this.#daemon;
   }
 
   get process(): DaemonProcess {
     if (this.daemon instanceof DaemonProcess) return this.daemon;
-    throw new Error("the node runs in the process of the test: call useProcesses(), or set isProcess");
+    throw new Error("The node runs in the test's process. Call useProcesses() or set isProcess.");
   }
 
   run(...args: string[]): Promise<CommandResult> {
@@ -150,7 +150,7 @@ export class TestNode {
     return runCommand(args, { cwd: this.directory, stdin, program: this.program });
   }
 
-  /** Throws if the command fails. */
+  /** Runs a command with `--json` and returns the parsed output. Throws if the command fails. */
   async json<T>(...args: string[]): Promise<T> {
     const { exitCode, stdout, stderr } = await this.run(...args, "--json");
     if (exitCode !== 0) throw new Error(`${args.join(" ")} exited with ${exitCode}:\n${stderr}`);
@@ -179,7 +179,7 @@ export class TestNode {
     return base64.replaceAll("\n", "");
   }
 
-  /** Adds a partner's table to the file, as the guide describes. */
+  /** Adds a partner section to the configuration, as the deployment guide describes. */
   async addPartner(partner: TestNode, settings: PartnerSettings = {}): Promise<void> {
     const { type = "mutual-pull", automaticRefresh, origin = partner.origin } = settings;
     const certificate = settings.certificate ?? (await partner.certificate());
@@ -194,7 +194,7 @@ export class TestNode {
     await appendFile(this.configFile, lines.join("\n"));
   }
 
-  /** Resolves when the daemon is ready. */
+  /** Starts the daemon, and resolves when it is ready. */
   async start(environment?: Readonly<Record<string, string>>): Promise<void> {
     const launcher = [...this.machine, ...this.launcher];
     if (this.isProcess || environment || launcher.length > 0 || this.program !== CLI) {
@@ -226,11 +226,11 @@ export class TestNode {
     await this.start();
   }
 
-  // The methods below do the same as commands, but faster.
+  // The methods below use the admin socket directly, which is faster than running commands.
 
   async status(): Promise<NodeStatus> {
     const status = await this.ask<NodeStatus>("GET", "/v1/status");
-    // Whatever state a test brings about, the answer is as the OpenAPI document says.
+    // In every state that a test produces, the status must match the OpenAPI document.
     if (this.program === CLI) checkStatus(status);
     return status;
   }
@@ -245,7 +245,7 @@ export class TestNode {
 
   async reload(): Promise<void> {
     const { kind } = await this.ask<{ kind: string }>("POST", "/v1/admin/reload");
-    if (kind !== "reloaded") throw new Error(`the reload of ${this.origin} was ${kind}`);
+    if (kind !== "reloaded") throw new Error(`Reloading ${this.origin} failed: ${kind}`);
   }
 
   async linkIs(partner: { readonly origin: string }, state: string): Promise<NodeStatus> {
@@ -256,7 +256,7 @@ export class TestNode {
     );
   }
 
-  /** Returns the uuid. */
+  /** Creates an entry and returns its UUID. */
   async put(attributes: object): Promise<string> {
     const ruled = folder !== FOLDER && { serial: randomUUID(), ...(this.#last && { sibling: this.#last }) };
     const { uuid } = await this.ask<EntryJson>("POST", "/v1/entries", { attributes: { ...attributes, ...ruled } });
@@ -276,10 +276,10 @@ export class TestNode {
     return this.ask("GET", `/v1/entries/${uuid}`);
   }
 
-  /** Whether the entry exists. False if it was deleted. */
+  /** Returns whether the entry exists. A deleted entry does not count. */
   async has(uuid: string): Promise<boolean> {
     const { status } = await fetchOnce({ socketPath: this.socketPath, path: `/v1/entries/${uuid}` });
-    if (![200, 404, 410].includes(status)) throw new Error(`${this.origin} answered ${status}`);
+    if (![200, 404, 410].includes(status)) throw new Error(`${this.origin} responded with status ${status}.`);
     return status === 200;
   }
 
@@ -305,16 +305,16 @@ export class TestNode {
       throw new Error(`${this.origin} was not refreshed: ${answer.body}`);
   }
 
-  /** Throws if the request fails. */
+  /** Sends a request to the admin socket and returns the parsed response. Throws if the request fails. */
   async ask<T>(method: string, path: string, body?: object): Promise<T> {
     const content = body && { body: JSON.stringify(body), headers: { "content-type": "application/json" } };
     const answer = await fetchOnce({ socketPath: this.socketPath, method, path, ...content });
     if (answer.status >= 300)
-      throw new Error(`${method} ${path} of ${this.origin} answered ${answer.status}: ${answer.body}`);
+      throw new Error(`${method} ${path} on ${this.origin} failed with status ${answer.status}: ${answer.body}`);
     return (answer.body === "" ? undefined : JSON.parse(answer.body)) as T;
   }
 
-  /** Stops the daemon and removes the directory. Can be called twice. */
+  /** Stops the daemon and removes the directory. It is safe to call this twice. */
   async destroy(): Promise<void> {
     if (this.#daemon instanceof DaemonProcess) await this.stop("SIGKILL");
     else if (this.#daemon !== undefined) await this.stop();
@@ -322,7 +322,7 @@ export class TestNode {
   }
 }
 
-/** Waits until all nodes have the same content, and verifies each. */
+/** Waits until all nodes have the same data, and verifies each database. */
 export const converge = async (...nodes: readonly TestNode[]): Promise<void> => {
   await eventually(
     () => Promise.all(nodes.map((node) => node.digest())),
@@ -330,6 +330,6 @@ export const converge = async (...nodes: readonly TestNode[]): Promise<void> => 
   );
   for (const node of nodes) {
     const { problems } = await node.verify();
-    if (problems.length > 0) throw new Error(`verify of ${node.origin} found:\n${problems.join("\n")}`);
+    if (problems.length > 0) throw new Error(`Verification of ${node.origin} found problems:\n${problems.join("\n")}`);
   }
 };

@@ -9,7 +9,7 @@ const destroy = async (nodes: TestNode[]): Promise<void> => {
   await Promise.all(nodes.splice(0).map((node) => node.destroy()));
 };
 
-/** Destroys the nodes of the current file, each after its test or after the file. */
+/** Registers hooks that destroy each node after the test or the file that created it. */
 export const destroyNodesAfterwards = (): void => {
   beforeEach(() => {
     created = ofTest;
@@ -24,7 +24,7 @@ export const destroyNodesAfterwards = (): void => {
 
 /** Prints the daemon's last log lines, because a failed assertion seldom explains what happened. */
 const tellLastWords = ({ origin, lastWords }: TestNode): void => {
-  if (lastWords !== undefined) process.stderr.write(`the daemon of ${origin}: ${lastWords}\n`);
+  if (lastWords !== undefined) process.stderr.write(`Daemon ${origin}, ${lastWords}\n`);
 };
 
 /**
@@ -39,7 +39,7 @@ export const createNodes = async (count: number): Promise<TestNode[]> => {
 
 export const createNode = async (): Promise<TestNode> => (await createNodes(1))[0] as TestNode;
 
-/** An empty directory in which a node without an open port is about to join under that name. */
+/** Creates an empty directory for an outbound-only node that is about to join under the given name. */
 export const createCaller = async (name: string): Promise<TestNode> => {
   const node = await TestNode.caller(name);
   created.push(node);
@@ -48,7 +48,10 @@ export const createCaller = async (name: string): Promise<TestNode> => {
 
 export const createPair = async (): Promise<[TestNode, TestNode]> => (await createNodes(2)) as [TestNode, TestNode];
 
-/** Two running nodes in one domain, in sync both ways, with `replication` and `settings` in their files. */
+/**
+ * Starts two nodes in one domain and waits until they are in sync. `replication` and `settings` are added to their
+ * configuration files.
+ */
 export const createSyncedPair = async (replication = "", settings = ""): Promise<[TestNode, TestNode]> => {
   const pair = await createPair();
   const [a, b] = pair;

@@ -8,21 +8,21 @@ import type { IContainer, IHTTPGetAction, IPodSpec } from "kubernetes-models/v1"
 import { CLI, type CommandResult, cleanEnvironment, runCommand } from "./command.js";
 import { eventually } from "./eventually.js";
 
-/** The files of each ConfigMap and Secret, by its name. */
+/** The files in each ConfigMap and Secret, keyed by the resource's name. */
 export type ClusterFiles = Map<string, Readonly<Record<string, string>>>;
 
 export interface PodOptions {
   readonly name: string;
   readonly spec: IPodSpec;
   readonly files: ClusterFiles;
-  /** The addresses of the manifest, with the addresses on this machine that replace them. */
+  /** Maps each address in the manifest to the local address that replaces it. */
   readonly addresses: Readonly<Record<string, string>>;
   readonly ports: Readonly<Record<string, number>>;
 }
 
 /**
- * Runs the containers of a pod as processes, with their commands, variables, mounted files and access rights. Replaces
- * paths such as `/data` by directories of the test.
+ * Runs a pod's containers as local processes, with their commands, environment, mounted files and permissions. Paths
+ * such as `/data` are replaced with test directories.
  */
 export class Pod {
   readonly #options: PodOptions;
@@ -45,7 +45,7 @@ export class Pod {
     return new Pod(options, root);
   }
 
-  /** Mounts the volumes, runs the init containers one after the other, and starts the others. */
+  /** Mounts the volumes, runs the init containers in order, and starts the main containers. */
   async start(): Promise<void> {
     await this.mountFiles();
     await openToGroup(this.#volume("data"));
@@ -60,12 +60,13 @@ export class Pod {
     this.#containers = containers.map((container) => this.#run(container));
   }
 
-  /** Writes the current ConfigMaps and Secrets, as a kubelet also does at intervals. */
+  /** Writes the current ConfigMaps and Secrets to their volumes, as the kubelet does periodically. */
   async mountFiles(): Promise<void> {
     for (const { name, configMap, secret } of this.#options.spec.volumes ?? []) {
       const source = configMap?.name ?? secret?.secretName ?? "";
       const files = this.#options.files.get(source);
-      if (files === undefined && !secret?.optional) throw new Error(`there is no ${source}`);
+      if (files === undefined && !secret?.optional)
+        throw new Error(`The ConfigMap or Secret ${source} does not exist.`);
       const mode = configMap?.defaultMode ?? secret?.defaultMode ?? 0o644;
       await rm(this.#volume(name), { recursive: true, force: true });
       await mkdir(this.#volume(name));
@@ -75,17 +76,17 @@ export class Pod {
     await mkdir(this.#volume("data"), { recursive: true });
   }
 
-  /** As `kubectl exec` does. */
+  /** Runs a `concordat` command in the pod, like `kubectl exec`. */
   exec(...args: string[]): Promise<CommandResult> {
     const [container] = this.#options.spec.containers as [IContainer];
     return runCommand(args, { cwd: this.#volume("data"), environment: this.#variables(container) });
   }
 
-  /** Whether a probe of the main container succeeds. */
+  /** Returns whether a probe of the main container succeeds. */
   probe(kind: "startupProbe" | "livenessProbe" | "readinessProbe"): Promise<boolean> {
     const [container] = this.#options.spec.containers as [IContainer];
     const get = container[kind]?.httpGet;
-    if (get === undefined) throw new Error(`there is no ${kind} over HTTP`);
+    if (get === undefined) throw new Error(`The container has no HTTP ${kind}.`);
     return isAnswered(get, this.#options.ports[String(get.port)] ?? 0);
   }
 
@@ -108,7 +109,7 @@ export class Pod {
     );
   }
 
-  /** Ends it as Kubernetes does: by the hook of the manifest, then by SIGTERM. */
+  /** Terminates the pod as Kubernetes does, by running the preStop hook and then sending SIGTERM. */
   async terminate(): Promise<void> {
     const [container] = this.#options.spec.containers as [IContainer];
     const [program = "true", ...args] = container.lifecycle?.preStop?.exec?.command ?? [];
@@ -116,7 +117,7 @@ export class Pod {
     await this.stop();
   }
 
-  /** On this machine. */
+  /** Returns the local port for a named container port. */
   portOf(name: string): number {
     return this.#options.ports[name] ?? 0;
   }
@@ -125,7 +126,7 @@ export class Pod {
     return readFile(join(this.#volume(volume), name), "utf8");
   }
 
-  /** Simulates the loss of the machine with the volume. */
+  /** Simulates the loss of the pod's volume. */
   async loseVolume(): Promise<void> {
     await rm(this.#volume("data"), { recursive: true });
   }
@@ -136,15 +137,15 @@ export class Pod {
   }
 
   #run(container: IContainer): ChildProcess {
-    // The image's entry point.
+    // Without a command, use the image's entry point.
     const words = [...(container.command ?? ["concordat"]), ...(container.args ?? [])].map((word) => this.#here(word));
-    // The process is not process 1, so it needs no init.
+    // Skip tini, because the process is not PID 1 here.
     const [command = "", ...args] = words[0] === "tini" ? words.slice(words.indexOf("--") + 1) : words;
     const child = spawn(command, args, {
       cwd: this.#volume("data"),
       env: this.#environment(container),
       stdio: ["ignore", "pipe", "pipe"],
-      // A container ends with all of its processes.
+      // Use a process group, because stopping a container stops all of its processes.
       detached: true,
     });
     started.add(child);
@@ -173,7 +174,7 @@ export class Pod {
     return join(this.#root, "volumes", name);
   }
 
-  /** Replaces the manifest's paths and addresses by those of this machine. */
+  /** Replaces the manifest's paths and addresses with local ones. */
   #here(text: string): string {
     const mounts = [...(this.#options.spec.initContainers ?? []), ...this.#options.spec.containers].flatMap(
       ({ volumeMounts = [] }) => volumeMounts,
@@ -199,7 +200,7 @@ const signalAll = ({ pid }: ChildProcess, signal: NodeJS.Signals): void => {
   try {
     if (pid !== undefined) process.kill(-pid, signal);
   } catch {
-    // All have ended.
+    // All processes have already exited.
   }
 };
 
@@ -211,7 +212,7 @@ const openToGroup = async (path: string): Promise<void> => {
   if (isDirectory) for (const name of await readdir(path)) await openToGroup(join(path, name));
 };
 
-/** Ignores the certificate, as a kubelet does. */
+/** Runs an HTTP probe. Like the kubelet, it does not verify the certificate. */
 const isAnswered = ({ path = "/", httpHeaders = [] }: IHTTPGetAction, port: number): Promise<boolean> =>
   new Promise((resolve) => {
     const headers = Object.fromEntries(httpHeaders.map(({ name, value }) => [name, value]));

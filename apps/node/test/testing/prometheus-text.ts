@@ -25,11 +25,11 @@ const SUFFIXES = {
 };
 
 /**
- * Parses the format strictly: HELP, TYPE and then the family's samples, without duplicates. Throws an error with the
- * wrong line.
+ * Parses the text format strictly. Each family must have HELP, TYPE and then its samples, without duplicates. Throws an
+ * error that includes the invalid line.
  */
 export const parsePrometheusText = (text: string): Map<string, MetricFamily> => {
-  if (!text.endsWith("\n")) throw new Error("the last line does not end");
+  if (!text.endsWith("\n")) throw new Error("The last line has no line break.");
   const families = new Map<string, MetricFamily & { samples: MetricSample[] }>();
   const seen = new Set<string>();
   let help: RegExpExecArray | undefined;
@@ -38,22 +38,22 @@ export const parsePrometheusText = (text: string): Map<string, MetricFamily> => 
     const wrong = (what: string): Error => new Error(`${what}: ${line}`);
     if (line.startsWith("# HELP ")) {
       help = HELP.exec(line) ?? undefined;
-      if (help === undefined) throw wrong("no help");
+      if (help === undefined) throw wrong("Invalid HELP line");
       continue;
     }
     if (line.startsWith("# TYPE ")) {
       const [, name = "", type] = TYPE.exec(line) ?? [];
-      if (help?.[1] !== name) throw wrong("a type without its help");
-      if (families.has(name)) throw wrong("a family twice");
+      if (help?.[1] !== name) throw wrong("TYPE without a matching HELP");
+      if (families.has(name)) throw wrong("Duplicate metric family");
       current = { name, help: help[2] ?? "", type: type as MetricFamily["type"], samples: [] };
       families.set(name, current);
       continue;
     }
     const [, name = "", labels = "", value = ""] = SAMPLE.exec(line) ?? [];
-    if (current === undefined) throw wrong("a sample before its family");
+    if (current === undefined) throw wrong("Sample before its TYPE line");
     const { name: family, type } = current;
-    if (!SUFFIXES[type].some((suffix) => name === family + suffix)) throw wrong(`no sample of ${family}`);
-    if (seen.has(`${name}{${labels}}`)) throw wrong("a sample twice");
+    if (!SUFFIXES[type].some((suffix) => name === family + suffix)) throw wrong(`Sample does not belong to ${family}`);
+    if (seen.has(`${name}{${labels}}`)) throw wrong("Duplicate sample");
     seen.add(`${name}{${labels}}`);
     current.samples.push({ name, labels: parseLabels(labels, wrong), value: parseValue(value, wrong) });
   }
@@ -65,9 +65,9 @@ const parseLabels = (text: string, wrong: (what: string) => Error): Record<strin
   LABEL.lastIndex = 0;
   while (LABEL.lastIndex < text.length) {
     const match = LABEL.exec(text);
-    if (match === null) throw wrong("labels");
+    if (match === null) throw wrong("Invalid labels");
     const [, name = "", value = ""] = match;
-    if (name in labels) throw wrong("a label twice");
+    if (name in labels) throw wrong("Duplicate label");
     labels[name] = value.replace(/\\(.)/g, (_, escaped) => (escaped === "n" ? "\n" : escaped));
   }
   return labels;
@@ -76,6 +76,6 @@ const parseLabels = (text: string, wrong: (what: string) => Error): Record<strin
 const parseValue = (text: string, wrong: (what: string) => Error): number => {
   const value =
     { "+Inf": Number.POSITIVE_INFINITY, "-Inf": Number.NEGATIVE_INFINITY, Nan: Number.NaN }[text] ?? Number(text);
-  if (text === "" || Number.isNaN(value)) throw wrong("no number");
+  if (text === "" || Number.isNaN(value)) throw wrong("Value is not a number");
   return value;
 };

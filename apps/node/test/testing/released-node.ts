@@ -11,9 +11,9 @@ import { TestNode } from "./node.js";
 
 const folderOf = (release: string): URL => new URL(`../released/${release}/`, import.meta.url);
 
-/** What the released version showed of its own data. */
+/** The output that a released version produced for its own data. */
 export interface Shown {
-  /** The time at which it was shown. With this clock, certificates are valid and nothing more is purged. */
+  /** The time at which the output was recorded. At this time, the certificates are valid and nothing more is purged. */
   readonly shownAt: string;
   readonly made: MadeDatabase;
   readonly node: {
@@ -28,7 +28,7 @@ export interface Shown {
   };
 }
 
-/** As this version shows it. */
+/** Reads a release's recorded output, converted to the form that this version returns. */
 export const readShown = (release: string): Shown => {
   const shown: Shown = JSON.parse(readFileSync(new URL("shown.json", folderOf(release)), "utf8"));
   return { ...shown, node: withOneEntryPerUuid(shown.node), content: withOneEntryPerUuid(shown.content) };
@@ -43,7 +43,7 @@ export const unpackReleased = async (release: string, name: string): Promise<str
 /** The ports in the stored configurations, for replication and the data API. */
 const PORTS = { replication: "8444", api: "8446" };
 
-/** A node with the files of a release and new ports. */
+/** Creates a node from a release's files, with new ports. */
 export const openReleasedNode = async (
   release: string,
   name: string,

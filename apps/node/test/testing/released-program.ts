@@ -9,7 +9,7 @@ export interface ReleasedLibrary {
   readonly storage: typeof import("@concordat/storage");
 }
 
-/** Native dependencies, which are taken from these packages. */
+/** The native dependencies, and the workspace packages from which they are linked. */
 const INSTALLED = { lmdb: "storage-lmdb", pg: "storage-postgres" };
 
 export const unpackProgram = async (release: string): Promise<string> => {

@@ -4,11 +4,14 @@ import { eventually } from "./eventually.js";
 import type { TestNode } from "./node.js";
 import { createCaller, createNode } from "./nodes.js";
 
-/** A token for the shop of that name, which reads what all share, and writes its own area. */
+/** Returns an invitation token for a shop that reads the shared area and its own, and writes only its own. */
 export const shopToken = async (inviter: TestNode, name: string): Promise<string> =>
   (await inviter.json<{ token: string }>("invite", "--name", name, "--reads", `all,${name}`, "--writes", name)).token;
 
-/** Joins by the two commands. Its daemon does not run yet, and will wait a second for a whole node that is gone. */
+/**
+ * Joins a shop with `invite` and `join`, without starting its daemon. The shop fails over after one second if its full
+ * node is down.
+ */
 export const joinShop = async (inviter: TestNode, name: string, machine: readonly string[] = []): Promise<TestNode> => {
   const shop = await createCaller(name);
   shop.machine = machine;
@@ -25,7 +28,7 @@ export const startShop = async (inviter: TestNode, name: string): Promise<TestNo
   return shop;
 };
 
-/** Two whole nodes that run, of which the second has joined. */
+/** Starts two full nodes, and joins the second to the first. */
 export const startHeadquarters = async (): Promise<[TestNode, TestNode]> => {
   const [a, b] = [await createNode(), await createNode()];
   await Promise.all([a.start(), b.start()]);
@@ -33,7 +36,7 @@ export const startHeadquarters = async (): Promise<[TestNode, TestNode]> => {
   return [a, b];
 };
 
-/** Waits until a shop shows what a whole node has in its areas, and nothing else. */
+/** Waits until a shop has exactly the entries that a full node has in the shop's areas. */
 export const holdsItsPart = async (shop: TestNode, whole: TestNode, deadlineMs?: number): Promise<void> => {
   const differences = async (): Promise<readonly string[]> => {
     const [here, there] = await Promise.all([entriesOf(shop), entriesOf(whole, ["all", shop.origin])]);

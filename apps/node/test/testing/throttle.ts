@@ -5,11 +5,11 @@ import { freePort } from "./free-port.js";
 /** A proxy to a local port with limited throughput. */
 export interface Throttle {
   readonly port: number;
-  /** Forwards this many bytes from the server over all connections, and then none until the next call. */
+  /** Forwards this many bytes from the server across all connections, and then pauses until the next call. */
   allow(bytes: number): void;
 }
 
-/** Forwards everything until `allow` is called. */
+/** Starts a proxy that forwards everything until `allow` is called. */
 export const throttleTo = async (target: number): Promise<Throttle> => {
   const port = await freePort();
   const answers = new Set<Socket>();

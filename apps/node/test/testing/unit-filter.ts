@@ -3,14 +3,15 @@ import { promisify } from "node:util";
 
 const run = promisify(execFile);
 
-/** Calls that systemd always allows, because it needs them to start a program. */
+/** The system calls that systemd always allows, because it needs them to start a program. */
 const ALWAYS_ALLOWED = ["@default", "execve"];
 
 /**
- * A launcher that applies the `SystemCallFilter` and `RestrictAddressFamilies` of `unit` without systemd.
- * `systemd-analyze` expands the lists, and python3 loads them through libseccomp, which comes with systemd. A forbidden
- * call kills the program, even if the unit would only refuse it, so that no test passes because Node.js ignores the
- * refusal.
+ * Returns a launcher that applies the unit's `SystemCallFilter` and `RestrictAddressFamilies` without systemd.
+ *
+ * `systemd-analyze` expands the lists, and python3 loads them through libseccomp, which is installed with systemd. A
+ * forbidden call kills the program, even though the unit would only return an error. This ensures that no test passes
+ * because Node.js ignored the error.
  */
 export const unitFilterLauncher = async (unit: string): Promise<string[]> => {
   const allowed = new Set<string>();
@@ -25,7 +26,7 @@ export const unitFilterLauncher = async (unit: string): Promise<string[]> => {
   return ["python3", "-c", LOAD_FILTER, [...allowed].join(" "), families];
 };
 
-/** Expands groups of calls, which may contain other groups. */
+/** Expands system call groups, which may contain other groups. */
 const callsOf = async (words: readonly string[]): Promise<string[]> => {
   const calls = words.map(async (word) => {
     if (!word.startsWith("@")) return [word];
@@ -36,7 +37,7 @@ const callsOf = async (words: readonly string[]): Promise<string[]> => {
   return (await Promise.all(calls)).flat();
 };
 
-/** Negative numbers are calls that this machine's processor or library does not have. */
+/** The script that loads the filter. A negative number is a call that this architecture or libseccomp does not have. */
 const LOAD_FILTER = `
 import ctypes, errno, os, socket, sys
 KILL_PROCESS, ALLOW, PR_SET_NO_NEW_PRIVS = 0x80000000, 0x7fff0000, 38

@@ -3,17 +3,17 @@ import { fetchOnce } from "./http.js";
 import type { TestNode } from "./node.js";
 
 interface Write {
-  /** The end of the write before it. */
+  /** The time at which the previous write ended. */
   readonly sinceMs: number;
   readonly startedAtMs: number;
   readonly endedAtMs: number;
 }
 
-/** Leaves the processor to the node. */
+/** The pause between writes, which leaves CPU time for the node. */
 const PAUSE_MS = 20;
 
 export class WriteLoad {
-  /** The uuids of all acknowledged entries. */
+  /** The UUIDs of all acknowledged entries. */
   readonly acknowledged: string[] = [];
   readonly refused: string[] = [];
   readonly #writes: Write[] = [];
@@ -22,7 +22,7 @@ export class WriteLoad {
 
   constructor(node: TestNode) {
     this.#running = this.#run(node);
-    // `stop` reports errors. Ignore them if the test ends without calling it.
+    // `stop` reports errors. Ignore them if the test ends without calling `stop`.
     this.#running.catch(() => undefined);
   }
 
@@ -32,14 +32,17 @@ export class WriteLoad {
   }
 
   /**
-   * The longest delay of a write, compared with the slowest simultaneous write of `control`, which writes to an
-   * uninvolved node. This excludes delays of the machine.
+   * Returns the longest delay of a write, minus the slowest simultaneous write of `control`. The control writes to an
+   * unrelated node, so this excludes delays caused by the machine.
    */
   longestHoldMs(control: WriteLoad): number {
     return Math.max(...this.#writes.map((write) => durationMs(write) - control.#slowestDuring(write)));
   }
 
-  /** Includes the pauses, because the machine may have been busy during one. */
+  /**
+   * Returns the longest write that overlapped with the given one. Pauses are included, because the machine may have
+   * stalled during a pause.
+   */
   #slowestDuring({ startedAtMs, endedAtMs }: Write): number {
     const during = this.#writes.filter((write) => write.sinceMs < endedAtMs && write.endedAtMs > startedAtMs);
     return Math.max(0, ...during.map((write) => write.endedAtMs - write.sinceMs));
