@@ -210,7 +210,8 @@ describe("the data API over TLS", () => {
   it("serves a certificate renewed by certbot, using the hook from the deployment guide", async () => {
     const node = await createNode();
     const port = await freePort();
-    const [certbot, lineage] = [join(node.directory, "letsencrypt"), "live/node-a.example"];
+    const certbot = join(node.directory, "letsencrypt");
+    const lineage = "live/node-a.example";
     await mkdir(join(certbot, "renewal-hooks/deploy"), { recursive: true });
     await mkdir(join(certbot, lineage), { recursive: true, mode: 0o700 });
     /** Writes numbered files and links to them, as certbot does. */

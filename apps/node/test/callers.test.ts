@@ -90,7 +90,7 @@ it("outbound-only nodes join with a token and replicate in both directions", asy
   await converge(...all);
   expect(await laptop.run("invite")).toMatchObject({
     exitCode: 1,
-    stderr: expect.stringContaining("on one that it calls"),
+    stderr: expect.stringContaining("on a node that it connects to"),
   });
 });
 

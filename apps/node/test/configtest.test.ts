@@ -7,8 +7,8 @@ import { runCommand, startCommand } from "./testing/command.js";
 import { eventually } from "./testing/eventually.js";
 import { createNode, createPair, createSyncedPair } from "./testing/nodes.js";
 
-describe("configtest refuses what a start refuses", () => {
-  it("a directory at the socket's path, and a file at the database's", async () => {
+describe("configtest rejects configurations that the server would reject", () => {
+  it("rejects a directory at the socket path and a file at the database path", async () => {
     const node = await createNode();
     await mkdir(join(node.directory, "folder"));
     await writeFile(join(node.directory, "file"), "");
@@ -30,9 +30,10 @@ describe("configtest refuses what a start refuses", () => {
     });
   });
 
-  it("a database whose directory has its name in another Unicode spelling, until that is renamed", async () => {
+  it("rejects a database directory whose name uses a different Unicode normalisation, until it is renamed", async () => {
     const node = await createNode();
-    const [here, written] = ["données".normalize("NFD"), "données".normalize("NFC")];
+    const here = "données".normalize("NFD");
+    const written = "données".normalize("NFC");
     await rename(join(node.directory, "data"), join(node.directory, here));
     await node.editConfig((text) => text.replace("./data", `./${written}`));
     const { exitCode, stderr } = await node.run("configtest");
@@ -43,15 +44,15 @@ describe("configtest refuses what a start refuses", () => {
     expect((await node.run("configtest")).exitCode).toBe(0);
   });
 
-  it("text in the quotes of a word processor, and says how it is written", async () => {
+  it("rejects curly quotes and shows the correct quoting", async () => {
     const node = await createNode();
     await node.editConfig((text) => text.replace(/"\.\/data"/, "“./data”"));
-    // The built command reads its own patterns, too.
+    // Run the bundled command, to check that its non-ASCII patterns survive the build.
     const { stderr } = await startCommand(["configtest"], node.directory).exited;
     expect(stderr).toContain('put the string in straight quotes: "./data"');
   });
 
-  it("a missing certificate of the data API", async () => {
+  it("rejects a missing TLS certificate for the data API", async () => {
     const node = await createNode();
     await node.editConfig(
       (text) => `bindaddress = "127.0.0.1:0"\n${text}\n[api]\ntls_cert = "./absent.crt"\ntls_key = "./absent.key"\n`,
@@ -63,7 +64,7 @@ describe("configtest refuses what a start refuses", () => {
     });
   });
 
-  it("one certificate under two partners, unless this node only pulls from them", async () => {
+  it("rejects the same certificate for two partners, unless the node only pulls from them", async () => {
     const [a, b] = await createPair();
     await a.addPartner(b);
     await a.addPartner(b, { origin: "repl://localhost:2" });
@@ -74,14 +75,17 @@ describe("configtest refuses what a start refuses", () => {
     expect(await a.run("configtest")).toMatchObject({ exitCode: 0 });
   });
 
-  it.each(["identity.pem", "learned-partner-certificates.json", "membership.json"])("a damaged %s", async (name) => {
-    const node = await createNode();
-    await writeFile(join(node.directory, "data", name), "damaged", { mode: 0o600 });
-    expect(await node.run("configtest")).toMatchObject({ exitCode: 78, stderr: expect.stringContaining(name) });
-    await expect(node.start()).rejects.toThrow();
-  });
+  it.each(["identity.pem", "learned-partner-certificates.json", "membership.json"])(
+    "rejects a corrupt %s",
+    async (name) => {
+      const node = await createNode();
+      await writeFile(join(node.directory, "data", name), "damaged", { mode: 0o600 });
+      expect(await node.run("configtest")).toMatchObject({ exitCode: 78, stderr: expect.stringContaining(name) });
+      await expect(node.start()).rejects.toThrow();
+    },
+  );
 
-  it("an address that this machine does not have", async () => {
+  it("rejects a bind address that does not belong to this machine", async () => {
     const node = await createNode();
     await node.editConfig((text) => text.replace(/^(bindaddress = )"127\.0\.0\.1:/m, '$1"192.0.2.1:'));
     const refusal = expect.stringContaining("this machine has no such address");
@@ -89,7 +93,7 @@ describe("configtest refuses what a start refuses", () => {
     await expect(node.start()).rejects.toThrow();
   });
 
-  it("the node's own certificate under a partner, as a reload does", async () => {
+  it("rejects the node's own certificate as a partner certificate, as reload does", async () => {
     const node = await createNode();
     await node.start();
     const before = await node.config();
@@ -106,7 +110,7 @@ describe("configtest refuses what a start refuses", () => {
   });
 });
 
-it("configtest and reload --dry-run name a pinned certificate that its partner has replaced", async () => {
+it("configtest and reload --dry-run warn about a pinned certificate that the partner has renewed", async () => {
   const [a, b] = await createSyncedPair("task_poll_interval = 1\n");
   const renewed = `${b.origin} has renewed its certificate`;
   const said = async () => {
@@ -119,7 +123,7 @@ it("configtest and reload --dry-run name a pinned certificate that its partner h
   await eventually(said, (shown) => shown.every(Boolean));
 });
 
-it("init refuses a path that is too long for the socket, and creates nothing", async () => {
+it("init rejects a path that is too long for the admin socket, and creates nothing", async () => {
   const node = await createNode();
   const file = join(node.directory, "d".repeat(100), "server.toml");
   const { exitCode, stderr } = await runCommand(["init", "-c", file, "--origin", "repl://localhost:1"], {
@@ -128,10 +132,10 @@ it("init refuses a path that is too long for the socket, and creates nothing", a
   expect({ exitCode, stderr }).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("a system allows 107") });
 });
 
-describe("configtest tells what gives trouble later", () => {
+describe("configtest warns about likely problems", () => {
   const OWN = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"];
 
-  it("a certificate without that of the authority that issued it, and none with it", async () => {
+  it("warns about a TLS certificate only if its issuer is missing from the chain", async () => {
     const node = await createNode();
     const openssl = (...args: string[]) => execFileSync("openssl", args, { cwd: node.directory, stdio: "ignore" });
     const root = ["-x509", ...OWN, "-keyout", "root.key", "-out", "root.pem", "-days", "2", "-subj", "/CN=authority"];
@@ -162,7 +166,7 @@ describe("configtest tells what gives trouble later", () => {
     expect(await node.run("configtest")).toMatchObject({ exitCode: 0, stderr: "" });
   });
 
-  it("a database server that refuses the node, and one that does not answer", async () => {
+  it("reports a database server that rejects the node or is unreachable", async () => {
     const server = await startPostgres({ fsync: false });
     const node = await createNode();
     const before = await node.config();

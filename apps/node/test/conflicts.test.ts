@@ -158,7 +158,8 @@ describe("concordat conflicts", () => {
   });
 
   it("gives a duplicate unique value to the entry that had it first, and moves it to the other on request", async () => {
-    let [first, second] = ["", ""];
+    let first = "";
+    let second = "";
     await apart(
       async () => {
         first = await a.put({ name: "root" });
@@ -185,7 +186,8 @@ describe("concordat conflicts", () => {
   });
 
   it("hides a reference to an entry that another node deleted, and shows it again once the entry exists", async () => {
-    const [target, group] = [await a.put({ title: "target" }), await a.put({ title: "group" })];
+    const target = await a.put({ title: "target" });
+    const group = await a.put({ title: "group" });
     await converge(a, b);
     await apart(
       () => a.remove(target),

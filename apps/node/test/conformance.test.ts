@@ -14,7 +14,8 @@ const idsOf = ({ requirements }: Report, wanted: RequirementResult["outcome"]): 
 
 /** Creates a running node, and a stopped outbound-only node that has joined it. */
 const createCalled = async (): Promise<[TestNode, TestNode]> => {
-  const [node, laptop] = [await createNode(), await createCaller("laptop")];
+  const node = await createNode();
+  const laptop = await createCaller("laptop");
   await node.start();
   const { token } = await node.json<{ token: string }>("invite", "--name", "laptop");
   expect(await laptop.run("join", token)).toMatchObject({ exitCode: 0 });

@@ -104,7 +104,8 @@ test("a restart never changes the schema, all nodes converge on one schema, and 
         await write(first);
         for (const node of others) await meet(node, first);
         for (const { at, act, other } of steps) {
-          const [program, met] = [programs[at] as Node, nodes[other] as Node];
+          const program = programs[at] as Node;
+          const met = nodes[other] as Node;
           const before = program.rules;
           if (act === "restart") {
             await program.open();

@@ -162,7 +162,8 @@ describe("hostile connections", () => {
 
   it("keeps serving a partner while another partner exceeds its connection limit", async () => {
     const node = await createNode();
-    const [greedy, modest] = [await pinPeer(node, "allow-pull"), await pinPeer(node, "allow-pull")];
+    const greedy = await pinPeer(node, "allow-pull");
+    const modest = await pinPeer(node, "allow-pull");
     await node.start();
     const held = await Promise.all(Array.from({ length: 4 }, () => dial(node, greedy)));
     for (const channel of held) await served(channel);
@@ -222,7 +223,12 @@ describe("a trusted partner that sends invalid data", () => {
       () => ({ rows: [rowOf({ purged: 6 })] }),
     ],
     ["the wrong stream type", "protocol-error", "contradictory data", () => ({ kind: "refresh" as const })],
-    ["changes dated next year", "clock-skew", "stamped", () => ({ rows: [rowOf({ seen: (Date.now() + 3e10) * 1_000 })] })],
+    [
+      "changes dated next year",
+      "clock-skew",
+      "stamped",
+      () => ({ rows: [rowOf({ seen: (Date.now() + 3e10) * 1_000 })] }),
+    ],
   ])("applies nothing and reports the error in status when a partner claims %s", async (_what, state, word, change) => {
     const node = await createNode();
     const peer = await pinPeer(node, "pull");

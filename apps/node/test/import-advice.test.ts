@@ -30,7 +30,9 @@ it("following the advice that import prints preserves references and a partner's
     (await entriesOf(a)).find(({ attributes }) => attributes.name === name)?.uuid ?? "";
   const JANUARY = "1,Ann,Basel,555\n2,Ben,Chur,556\n3,Cy,Bern,557\n";
   const january = await importing("january.csv", JANUARY);
-  const [ann, ben, cy] = [await uuidOf("Ann"), await uuidOf("Ben"), await uuidOf("Cy")];
+  const ann = await uuidOf("Ann");
+  const ben = await uuidOf("Ben");
+  const cy = await uuidOf("Cy");
   await converge(a, b);
   const team = await b.put({ leader: ben });
   await b.patch(ann, { phone: 999 });

@@ -95,7 +95,8 @@ describe("importing an unedited export", () => {
 
   it("applies an export from another database, even if an older export was imported after it was made", async () => {
     const source = await ImportingNode.start("stock merge=counter");
-    const [tea, rum] = [await source.node.put({ name: "tea" }), await source.node.put({ name: "rum" })];
+    const tea = await source.node.put({ name: "tea" });
+    const rum = await source.node.put({ name: "rum" });
     const texts: string[] = [];
     for (const stock of [10, 7, 4]) {
       await source.node.patch(tea, { stock, note: `day ${stock}` });
@@ -110,7 +111,8 @@ describe("importing an unedited export", () => {
 
   it("reverts all entries to an export, even after an older export was imported", async () => {
     const { desk, ann, text } = await exported("lines");
-    const [newer, content] = [await desk.node.export(), await desk.content()];
+    const newer = await desk.node.export();
+    const content = await desk.content();
     await desk.importAs("older", text);
     await desk.node.remove(ann);
     await desk.import(newer);
@@ -131,7 +133,8 @@ describe("importing an unedited export", () => {
     const desk = await ImportingNode.start("user.mail merge=set");
     for (const size of ["XL", "L", "7", 7]) await desk.node.put({ size, paid: size === 7 || "unknown" });
     await desk.node.put({ kind: "shop", mail: "s@x, t@x" });
-    const [text, before] = [await desk.table(), await desk.content()];
+    const text = await desk.table();
+    const before = await desk.content();
     expect(await desk.import(text)).toContain("5 entries were there already");
     for (const line of text.split("\r\n").slice(1, -1)) await desk.node.remove(line.slice(0, 36));
     await desk.import(text);
@@ -343,7 +346,8 @@ describe("importing with the schema of a kind", () => {
 
 it("undo reports an entry whose old unique value is now in use, and reverts the other entries", async () => {
   const desk = await ImportingNode.start("number unique");
-  const [ann, bob] = [await desk.node.put({ number: 1, name: "Ann" }), await desk.node.put({ number: 2, name: "Bob" })];
+  const ann = await desk.node.put({ number: 1, name: "Ann" });
+  const bob = await desk.node.put({ number: 2, name: "Bob" });
   await desk.import(`uuid,number,name\n${ann},5,Ann\n${bob},2,Bobby\n`);
   await desk.node.put({ number: 1, name: "Cy" });
   expect(await desk.undo()).toContain(ann);

@@ -184,7 +184,11 @@ describe("rejected imports", () => {
 describe("importing without a key", () => {
   const many = `name,town,phone\n${Array.from({ length: 600 }, (_, at) => `P${at},T${at % 7},p${at}\n`).join("")}`;
   it.each([
-    ["in a column that has repeated values", "name,team,land\nAnn,a,CH\nBob,b,CH\nCy,b,CH\n", "name,team,land\nDora,a,CH\n"],
+    [
+      "in a column that has repeated values",
+      "name,team,land\nAnn,a,CH\nBob,b,CH\nCy,b,CH\n",
+      "name,team,land\nDora,a,CH\n",
+    ],
     [
       "with an entry that has a different date",
       "day,to,for,sum\n2026-01-01,Ann,rent,9\n",
@@ -280,7 +284,11 @@ describe("importing after a deletion", () => {
   });
 
   it.each([
-    ["a file with an extra column as the same data set", "number,name,town,phone,born\n2,Bob,Chur,b,1970\n", ["Ann", "Cy"]],
+    [
+      "a file with an extra column as the same data set",
+      "number,name,town,phone,born\n2,Bob,Chur,b,1970\n",
+      ["Ann", "Cy"],
+    ],
     ["a file with different columns as a new data set", "number,article,price\n2,chair,5\n", ["Ann", "Cy", undefined]],
   ])("treats %s, even after the tombstones are purged", async (_, list, names) => {
     for (const isPurged of [false, true]) {

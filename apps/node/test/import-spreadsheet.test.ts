@@ -49,7 +49,10 @@ const person = (name: string) => ({
 });
 
 const uuidOf = (index: number): string => `00000000-0000-4000-8000-00000000000${index}`;
-const [ANNA, BO, CY, DORA] = [uuidOf(1), uuidOf(2), uuidOf(3), uuidOf(4)];
+const ANNA = uuidOf(1);
+const BO = uuidOf(2);
+const CY = uuidOf(3);
+const DORA = uuidOf(4);
 
 it.skipIf(!soffice)(
   "only the edits are imported from an export that was edited in LibreOffice, and they can be undone",

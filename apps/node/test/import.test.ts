@@ -84,7 +84,8 @@ it("import reports the attributes with custom merge types that it cannot import"
 });
 
 it("import fails if the file does not contain an entry named by --uuid", async () => {
-  const [there, missing] = [randomUUID(), randomUUID()];
+  const there = randomUUID();
+  const missing = randomUUID();
   await writeFile(join(node.directory, "one.ndjson"), `{"uuid":"${there}","attributes":{"title":"x"}}\n`);
   const { exitCode, stderr } = await node.run("import", "one.ndjson", "--uuid", there, "--uuid", missing);
   expect([exitCode, stderr]).toEqual([1, expect.stringContaining("1 of the 2 entries")]);

@@ -147,7 +147,8 @@ describe("a three-node cluster from the manifest", () => {
       "tls.key": await readFile(join(directory, "tls.key"), "utf8"),
     });
     for (let index = 0; index < (set.spec?.replicas ?? 0); index += 1) {
-      const [replication, api] = [await freePort(), await freePort()];
+      const replication = await freePort();
+      const api = await freePort();
       const addresses = {
         "@POD@.concordat:8444": `localhost:${replication}`,
         "0.0.0.0:8444": `127.0.0.1:${replication}`,
@@ -172,7 +173,7 @@ describe("a three-node cluster from the manifest", () => {
     await ready();
     for (const pod of pods) await pod.exec("entry", "put", JSON.stringify({ title: String(pods.indexOf(pod)) }));
     await expectEverywhere("0", "1", "2");
-    expect(third.output).toContain("waits for its token");
+    expect(third.output).toContain("Waiting for its token");
     const [, origin = ""] = /^origin = "(.*)"$/m.exec(await second.readFile("data", "server.toml")) ?? [];
     expect(await first.exec("members", "promote", origin)).toMatchObject({ exitCode: 0 });
   });
@@ -187,7 +188,8 @@ describe("a three-node cluster from the manifest", () => {
         (await pod.exec("token", "create", "shop", "--scope", "write")).stdout.trim().split("\n")[0] ?? "",
       );
     const refused: string[] = [];
-    let [answered, isOver] = [0, false];
+    let answered = 0;
+    let isOver = false;
     const client = async (agent: Agent) => {
       for (let turn = 0; !isOver; turn += 1) {
         const pod = [...endpoints][turn % endpoints.size] as Pod;

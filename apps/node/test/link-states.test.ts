@@ -29,7 +29,8 @@ const oneOfItsOwn = (origin: string): string => identityOf(origin).certificate.b
 const shownBy = async (node: TestNode): Promise<string> =>
   (await node.status()).certificate?.fingerprintSha256 ?? "no certificate";
 
-const [NOBODY, SUPPLIED] = ["repl://localhost:1", "repl://localhost:2"];
+const NOBODY = "repl://localhost:1";
+const SUPPLIED = "repl://localhost:2";
 
 /** Returns the origin of a server that accepts connections and never responds. */
 const silentOrigin = async (): Promise<string> => {
@@ -61,7 +62,8 @@ it("reports each link state in status --json, /readyz, /metrics, the web UI and 
   const throttle = await throttleTo(synced.port);
   const throttled = { origin: `repl://localhost:${throttle.port}` };
   const silent = await silentOrigin();
-  const [nowhere, falsely] = ["repl://concordat.invalid:8444", `repl://127.0.0.1:${other.port}`];
+  const nowhere = "repl://concordat.invalid:8444";
+  const falsely = `repl://127.0.0.1:${other.port}`;
   const pinned = oneOfItsOwn(falsely);
   await a.addPartner(synced, throttled);
   for (const partner of [pausing, other, closed, expired, skewed]) await a.addPartner(partner);

@@ -20,7 +20,8 @@ describe("a data directory that was rolled back", () => {
   it("recovers from a rollback under a new server UUID, and keeps the changes from before and after it", async () => {
     const [a, b] = await startedTogether();
     const before = (await a.status()).serverUuid;
-    const [data, copy] = [join(a.directory, "data"), join(a.directory, "data-copy")];
+    const data = join(a.directory, "data");
+    const copy = join(a.directory, "data-copy");
     await a.stop();
     await cp(data, copy, { recursive: true });
     await a.start();

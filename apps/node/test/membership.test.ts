@@ -138,7 +138,8 @@ it("join confirms replication in both directions without creating an entry", asy
   const { stderr } = await b.run("join", await invite(a), "--origin", b.origin);
   expect(stderr).toContain("✔ a write on each of the two nodes has arrived at the other");
   await b.start();
-  const [ofA, ofB] = [await a.status(), await b.status()];
+  const ofA = await a.status();
+  const ofB = await b.status();
   const changed = ({ ruv }: typeof ofA) => Object.keys(ruv);
   expect(changed(ofA)).toHaveLength(2);
   expect(changed(ofB)).toEqual(expect.arrayContaining(changed(ofA)));
@@ -167,9 +168,10 @@ it("if no administrator is left, an operator can promote a new one and approve i
   const a = await createNode();
   await a.start();
   const b = await addNode(a);
-  const [c, d] = [await addNode(a), await addNode(a)];
+  const c = await addNode(a);
+  const d = await addNode(a);
   await haveEachOther([a, b, c, d]);
-  expect((await c.run("members", "recover", "--yes")).stderr).toMatch(/is an administrator, and answers: run/);
+  expect((await c.run("members", "recover", "--yes")).stderr).toMatch(/is still responding\. Run/);
   await a.stop();
   await b.stop();
   expect(await c.run("members", "recover")).toMatchObject({ exitCode: 5 });
@@ -228,8 +230,10 @@ describe("renaming a member", () => {
     const b = await addNode(a);
     const before = await readFile(b.configFile, "utf8");
     const rename = async (to: string) => (await a.run("members", "rename", b.origin, to)).stderr;
-    expect(await rename(`repl://name.invalid:${b.port}`)).toMatch(/does not lead to .*open that port|correct the name/);
-    expect(await rename(a.origin)).toMatch(/is another member/);
+    expect(await rename(`repl://name.invalid:${b.port}`)).toMatch(
+      /does not lead to .*Open the port|Correct the origin/,
+    );
+    expect(await rename(a.origin)).toMatch(/belongs to another member/);
     expect(await rename("b.example")).toMatch(/not an origin/);
     expect(await readFile(b.configFile, "utf8")).toBe(before);
     await haveEachOther([a, b]);
@@ -300,8 +304,8 @@ describe("a rejected join", () => {
     const joinWith = (token: string, origin = node.origin) => node.run("join", token, "--origin", origin);
     const token = await invite(a);
     await refused(node, await joinWith("hello"), /concordat invite/);
-    await refused(node, await joinWith(token.slice(0, -2)), /copy the whole of it again/);
-    await refused(node, await joinWith(token, a.origin), /names? .*--origin|listen/);
+    await refused(node, await joinWith(token.slice(0, -2)), /Copy the whole token again/);
+    await refused(node, await joinWith(token, a.origin), /host and port with --origin|listen/);
     // Not even the target directory is left behind.
     const elsewhere = await node.run("join", token, "--origin", "repl://name.invalid:1", "-c", "new/server.toml");
     await refused(node, elsewhere, /does not resolve/);
@@ -309,11 +313,11 @@ describe("a rejected join", () => {
       id: "",
     };
     await a.run("invite", "revoke", id);
-    await refused(node, await joinWith(token), /unknown, used, revoked or expired: make a new one/);
+    await refused(node, await joinWith(token), /unknown, used, revoked or expired\. Create a new token/);
     const used = await invite(a);
     const other = await machine();
     expect(await other.run("join", used, "--origin", other.origin)).toMatchObject({ exitCode: 0 });
-    await refused(node, await joinWith(used), /unknown, used, revoked or expired: make a new one/);
+    await refused(node, await joinWith(used), /unknown, used, revoked or expired\. Create a new token/);
     const late = await invite(a);
     await a.stop();
     await refused(node, await joinWith(late), new RegExp(`${a.port}`));
@@ -325,7 +329,7 @@ describe("a rejected join", () => {
     for (const args of [["invite"], ["members"], ["join", "cj1_"]]) {
       const { exitCode, stderr } = await a.run(...args);
       expect(exitCode).not.toBe(0);
-      expect(stderr).toMatch(/no \[replication\]|copy the whole of it/);
+      expect(stderr).toMatch(/no \[replication\]|Copy the whole token/);
     }
   });
 

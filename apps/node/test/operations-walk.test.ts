@@ -151,7 +151,9 @@ it("every command in docs/guides/administration.md works on four nodes, from top
   // The members: nodes that joined with a token
   const founder = await createNode();
   await founder.start();
-  const [promoted, removed, renamed] = [await joinedTo(founder), await joinedTo(founder), await joinedTo(founder)];
+  const promoted = await joinedTo(founder);
+  const removed = await joinedTo(founder);
+  const renamed = await joinedTo(founder);
   const known = {
     "repl://c.example:8444": promoted.origin,
     "repl://d.example:8444": removed.origin,

@@ -78,7 +78,8 @@ describe.runIf(server !== undefined)("a node on PostgreSQL", () => {
     const program = await unpackProgram(release);
     node.program = commandLineOf(program);
     await node.start();
-    const [changed, deleted] = [await node.put({ title: "changed" }), await node.put({ title: "deleted" })];
+    const changed = await node.put({ title: "changed" });
+    const deleted = await node.put({ title: "deleted" });
     await node.patch(changed, { title: "by the released version" });
     await node.remove(deleted);
     const digest = await node.digest();

@@ -32,10 +32,8 @@ describe.each(RELEASES)("a node of release %s with a node of this version", (rel
     await Promise.all([released.start(), current.start()]);
     await bothInSync(released, current);
 
-    const [one, other] = [
-      await released.put({ title: "of the released one" }),
-      await current.put({ title: "of this one" }),
-    ];
+    const one = await released.put({ title: "of the released one" });
+    const other = await current.put({ title: "of this one" });
     await converge(released, current);
     await Promise.all([released.patch(other, { title: "changed there" }), current.remove(one)]);
     await converge(released, current);

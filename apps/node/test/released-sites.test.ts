@@ -34,11 +34,12 @@ describe.each(RELEASES)("a node of release %s in a cluster with sites", (release
     const shop = await startShop(hq, "shop-1");
     if (hasMembers) {
       const refused = await released.run("join", await shopToken(hq, "shop-2"));
-      expect(refused.stderr).toContain("version cannot be a site");
+      expect(refused.stderr).toContain("version cannot act as a site");
       const { token } = await hq.json<{ token: string }>("invite");
       expect(await released.run("join", token)).toMatchObject({ exitCode: 0 });
     }
-    const [order, given] = [await shop.put({ title: "order" }), await shop.put({ title: "given away" })];
+    const order = await shop.put({ title: "order" });
+    const given = await shop.put({ title: "given away" });
     await shop.patch(given, { area: "shop-9" });
     await arrives(order, released);
     await released.patch(order, { title: "paid" });

@@ -118,7 +118,8 @@ describe("reloading the configuration", () => {
     await b.start();
     // A is not running. With the old interval, the next attempt would be in about a minute.
     await b.linkIs(a, "unreachable");
-    const [certificateA, certificateC] = [await a.certificate(), await c.certificate()];
+    const certificateA = await a.certificate();
+    const certificateC = await c.certificate();
     await b.editConfig((text) =>
       text
         .replace(

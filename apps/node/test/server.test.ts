@@ -12,7 +12,7 @@ import { fetchOnce, openRequest } from "./testing/http.js";
 import type { TestNode } from "./testing/node.js";
 import { createNode } from "./testing/nodes.js";
 
-/** A node that runs as a separate process. */
+/** Creates a node that runs as a separate process. */
 const createProcess = async (): Promise<TestNode> => {
   const node = await createNode();
   node.isProcess = true;
@@ -23,7 +23,7 @@ const withApi = async (node: TestNode, address: string): Promise<void> =>
   node.editConfig((text) => `bindaddress = "${address}"\n${text}`);
 
 describe("concordat server", () => {
-  it("prints ready and its addresses as the first line on stdout, and logs JSON with stable events", async () => {
+  it("prints the ready line with its addresses first on stdout, and logs JSON with stable event names", async () => {
     const node = await createProcess();
     const apiPort = await freePort();
     await withApi(node, `127.0.0.1:${apiPort}`);
@@ -46,7 +46,7 @@ describe("concordat server", () => {
     expect(await daemon.stop()).toBe(0);
   });
 
-  it("restricts access to its socket and its files", async () => {
+  it("restricts the admin socket and the data directory to their owner", async () => {
     const node = await createNode();
     await node.start();
     expect((await stat(node.socketPath)).mode & 0o777).toBe(0o600);
@@ -67,7 +67,7 @@ describe("concordat server", () => {
     expect(await node.daemon.logged("config_empty")).toMatchObject({ file: node.configFile });
   });
 
-  it("refuses to start if others could replace its socket or its key, except in a sticky directory", async () => {
+  it("refuses to start if other users could replace its socket or key, except in a sticky directory", async () => {
     const node = await createNode();
     await chmod(join(node.directory, "data"), 0o777);
     const { exitCode, stderr } = await node.run("server");
@@ -78,7 +78,7 @@ describe("concordat server", () => {
     expect((await stat(node.socketPath)).mode & 0o777).toBe(0o600);
   });
 
-  it("refuses to start with a key that others can read, and names the remedy", async () => {
+  it("refuses to start with a key that other users can read, and explains how to fix it", async () => {
     const node = await createNode();
     const key = join(node.directory, "data/identity.pem");
     await chmod(key, 0o644);
@@ -87,7 +87,7 @@ describe("concordat server", () => {
     expect(stderr).toContain(`chmod 600 ${key}`);
   });
 
-  it("removes the group's access to its key, and warns", async () => {
+  it("removes group access from its key file and logs a warning", async () => {
     const node = await createNode();
     const key = join(node.directory, "data/identity.pem");
     await chmod(join(node.directory, "data"), 0o2770);
@@ -98,7 +98,7 @@ describe("concordat server", () => {
     expect((await stat(key)).mode & 0o777).toBe(0o600);
   });
 
-  describe("a signal while it reads its configuration", () => {
+  describe("a signal during startup", () => {
     const starting = async (node: TestNode) => {
       const file = await HeldFile.create(join(node.directory, "held.toml"));
       const daemon = new DaemonProcess(node.directory, ["-c", file.path]);
@@ -106,14 +106,17 @@ describe("concordat server", () => {
       return { file, daemon, reader: await file.isRead() };
     };
 
-    it.each(["SIGTERM", "SIGINT"] as const)("to stop (%s) ends it immediately", async (signal) => {
-      const { daemon, reader } = await starting(await createNode());
-      daemon.signal(signal);
-      await reader.close();
-      expect(await daemon.exited()).toBe(0);
-    });
+    it.each(["SIGTERM", "SIGINT"] as const)(
+      "exits immediately on %s while it is reading its configuration",
+      async (signal) => {
+        const { daemon, reader } = await starting(await createNode());
+        daemon.signal(signal);
+        await reader.close();
+        expect(await daemon.exited()).toBe(0);
+      },
+    );
 
-    it("to reload makes it read the file again once it serves", async () => {
+    it("reloads the configuration once it is ready if SIGHUP arrived during startup", async () => {
       const node = await createNode();
       const { file, daemon, reader } = await starting(node);
       daemon.signal("SIGHUP");
@@ -127,7 +130,7 @@ describe("concordat server", () => {
     });
   });
 
-  it("keeps its content over a restart, and verifies it", async () => {
+  it("keeps its data across a restart, and the data passes verification", async () => {
     const node = await createNode();
     await node.start();
     const uuid = await node.put({ title: "kept" });
@@ -138,7 +141,7 @@ describe("concordat server", () => {
     expect(await node.run("verify")).toMatchObject({ exitCode: 0, stdout: "sound: checked 1 entry\n" });
   });
 
-  it("does not start beside a running daemon with the same configuration", async () => {
+  it("refuses to start if a daemon with the same configuration is already running", async () => {
     const node = await createNode();
     await node.start();
     const { exitCode, stdout, stderr } = await node.run("server");
@@ -147,7 +150,7 @@ describe("concordat server", () => {
     expect((await node.run("status")).exitCode).toBe(0);
   });
 
-  it("refuses a database that another daemon has open", async () => {
+  it("refuses to open a database that another daemon has open", async () => {
     const node = await createNode();
     await node.start();
     await node.editConfig((text) => `adminbindpath = "./other.sock"\n${text}`);
@@ -157,7 +160,7 @@ describe("concordat server", () => {
     expect(stderr).not.toContain("    at ");
   });
 
-  it("does not remove a file that is not a socket", async () => {
+  it("does not remove a regular file at the socket path", async () => {
     const node = await createNode();
     await writeFile(node.socketPath, "precious");
     const { exitCode, stderr } = await node.run("server");
@@ -165,7 +168,7 @@ describe("concordat server", () => {
     expect(stderr).toContain("exists and is no socket");
   });
 
-  it("names an address that another program uses", async () => {
+  it("reports an address that is already in use", async () => {
     const node = await createNode();
     const other = createServer().listen(node.port, "127.0.0.1");
     await once(other, "listening");
@@ -185,7 +188,7 @@ describe("concordat server", () => {
     expect(stderr).toContain("add [api] with tls_cert and tls_key, or use 127.0.0.1:8443");
   });
 
-  it("enforces the constraints of its file, and names the line of an import that breaks one", async () => {
+  it("enforces the constraints in its configuration, and reports the imported line that violates one", async () => {
     const node = await createNode();
     await node.editConfig((text) => `${text}\n[attributes.name]\nunique = true\nrequired = true\n`);
     await node.start();
@@ -206,12 +209,12 @@ describe("concordat server", () => {
       expect(exitCode).toBe(1);
       expect(stderr).toContain("line 3 was refused");
     }
-    // Without a uuid, a row is the entry that has its unique value.
+    // A row without a UUID is matched to the entry that has the same unique value.
     expect(await importWith({ attributes: { name: "taken" } })).toMatchObject({ exitCode: 0 });
     expect((await node.run("digest")).stdout).toContain("3 entries");
   });
 
-  it("runs without [replication]", async () => {
+  it("runs without a [replication] section", async () => {
     const node = await createProcess();
     await node.writeConfig("");
     await node.start();
@@ -221,11 +224,11 @@ describe("concordat server", () => {
   });
 });
 
-describe("a stopping daemon", () => {
-  /** The server answers this as soon as it handles the request. */
+describe("graceful shutdown", () => {
+  /** The server responds to this header as soon as it starts handling the request. */
   const CONTINUE = { expect: "100-continue" };
 
-  it("finishes running requests, ends change feeds, refuses new requests, keeps its writes, and exits 0", async () => {
+  it("finishes running requests, ends change feeds, rejects new requests, keeps its writes, and exits with 0", async () => {
     const node = await createProcess();
     await node.start();
     const socketPath = node.socketPath;
@@ -256,7 +259,7 @@ describe("a stopping daemon", () => {
     });
   });
 
-  it("with clients on its port, is first not ready, then finishes, and closes the port last", async () => {
+  it("first reports not ready, then finishes running requests, and closes the API port last", async () => {
     const node = await createProcess();
     const port = await freePort();
     await node.editConfig((text) => `bindaddress = "127.0.0.1:${port}"\n${text}`);
@@ -281,7 +284,7 @@ describe("a stopping daemon", () => {
     await expect(fetchOnce({ port, path: "/readyz" })).rejects.toThrow(/ECONNREFUSED/);
   });
 
-  it("exits immediately on the second signal", async () => {
+  it("exits immediately on a second signal during shutdown", async () => {
     const node = await createProcess();
     await node.start();
     const headers = { "content-type": "application/json", "content-length": "100", ...CONTINUE };

@@ -136,7 +136,8 @@ describe("the systemd unit file", () => {
   });
 
   it("systemd restarts the service if its port is in use", async () => {
-    const [node, other] = [await createNode(), await createNode()];
+    const node = await createNode();
+    const other = await createNode();
     await other.start();
     await node.editConfig((text) => text.replaceAll(`:${node.port}`, `:${other.port}`));
     const { exitCode } = await runUnit("ExecStart", node);
@@ -165,7 +166,9 @@ describe.runIf(has("systemd-analyze"))("the unit under systemd-analyze", () => {
   });
 
   it.runIf(has("python3"))("the unit allows every system call and address family that the node needs", async () => {
-    const [node, partner, port] = [await createNode(), await createNode(), await freePort()];
+    const node = await createNode();
+    const partner = await createNode();
+    const port = await freePort();
     await node.addPartner(partner, { automaticRefresh: true });
     await partner.addPartner(node);
     await node.editConfig((text) => `bindaddress = "127.0.0.1:${port}"\n${text}`);
@@ -194,7 +197,8 @@ it("the container image installs the packed packages and runs the concordat comm
 it("the container is healthy while its node responds, even if a partner is unreachable", async () => {
   const containerfile = await readFile(join(PACKAGING, "Containerfile"), "utf8");
   const [, check = ""] = /^HEALTHCHECK .*? CMD (.*)$/m.exec(containerfile) ?? [];
-  const [node, partner] = [await createNode(), await createNode()];
+  const node = await createNode();
+  const partner = await createNode();
   const line = check.replace("/data/server.toml", join(node.directory, "server.toml"));
   expect(line).not.toBe(check);
   const script = `concordat() { "${process.execPath}" "${CLI}" "$@"; }\n${line}`;

@@ -88,8 +88,8 @@ it("invite and join reject invalid site options without using up a token", async
   const hq = await startNode();
   for (const [options, text] of [
     ["--writes a", "--reads"],
-    ["--reads a --writes b", "add b to the areas that it reads"],
-    ["--reads a,,b", '"" is no area'],
+    ["--reads a --writes b", 'Add "b" to the areas that it reads'],
+    ["--reads a,,b", 'Invalid area ""'],
     ["--reads a --writes a --read-only", "--read-only cannot"],
   ] as const)
     expect(await hq.run("invite", ...options.split(" "))).toMatchObject(refusal(text));
@@ -101,7 +101,7 @@ it("invite and join reject invalid site options without using up a token", async
     "invite",
     ..."--reads all --writes none --attribute shop".split(" "),
   );
-  expect(await (await createNode()).run("join", token)).toMatchObject(refusal("this token is for a site"));
+  expect(await (await createNode()).run("join", token)).toMatchObject(refusal("This token is for a site"));
   const screen = await createCaller("screen");
   await screen.writeConfig('[replication]\nname = "screen"\n');
   await screen.start();
@@ -112,12 +112,13 @@ it("invite and join reject invalid site options without using up a token", async
   await arrives(await hq.put({ shop: "all" }), screen);
   await expect(screen.put({ title: "x" })).rejects.toThrow(/area_not_writable/);
   const whole = (await hq.json<{ token: string }>("invite")).token;
-  expect(await screen.run("join", whole)).toMatchObject(refusal("this node is a site"));
+  expect(await screen.run("join", whole)).toMatchObject(refusal("This node is a site"));
 });
 
 it("a removed site receives no more changes, and can rejoin with other areas without losing its writes", async () => {
   const [a, b] = await startHeadquarters();
-  const [shop, other] = [await startShop(a, "shop-1"), await startShop(a, "shop-2")];
+  const shop = await startShop(a, "shop-1");
+  const other = await startShop(a, "shop-2");
   const { members } = await shop.json<MembersAnswer>("members");
   expect(members.map(({ origin }) => origin)).toEqual([a.origin, b.origin, "shop-1"]);
   await b.json("members", "remove", "shop-1");
@@ -147,7 +148,8 @@ it("a removed site receives no more changes, and can rejoin with other areas wit
 it("a full node never sends a site other areas, even if its sites file is lost or server.toml pins the site's certificate", async () => {
   const hq = await startNode();
   const salaries = await hq.put({ title: "salaries" });
-  const [shop, removed] = [await startShop(hq, "shop-1"), await startShop(hq, "shop-2")];
+  const shop = await startShop(hq, "shop-1");
+  const removed = await startShop(hq, "shop-2");
   await removed.stop();
   await hq.json("members", "remove", "shop-2");
   await hq.stop();
@@ -176,7 +178,8 @@ it("a full node never sends a site other areas, even if its sites file is lost o
 
 it("if a site's disk is cloned, one copy can join again and both keep their writes", async () => {
   const hq = await startNode();
-  const [shop, copy] = [await startShop(hq, "shop-1"), await createCaller("shop-1")];
+  const shop = await startShop(hq, "shop-1");
+  const copy = await createCaller("shop-1");
   await shop.stop();
   await cp(shop.directory, copy.directory, { recursive: true });
   await hq.stop();
@@ -194,7 +197,8 @@ it("if a site's disk is cloned, one copy can join again and both keep their writ
 it("applications can invite sites and act as sites in a cluster with daemons", async () => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
   const hq = await startNode();
-  const [shared, secret] = [await hq.put({ area: "all" }), await hq.put({ title: "salaries" })];
+  const shared = await hq.put({ area: "all" });
+  const secret = await hq.put({ title: "salaries" });
   const storage = memoryStorage();
   for (const start of [1, 2]) {
     const shop = await openReplica({ storage });
@@ -224,7 +228,8 @@ it("applications can invite sites and act as sites in a cluster with daemons", a
 
 it("a replica does not accept connections from a site that is not among its partners", async () => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
-  const [hq, shop] = [await openReplica({ storage: memoryStorage() }), await openReplica({ storage: memoryStorage() })];
+  const hq = await openReplica({ storage: memoryStorage() });
+  const shop = await openReplica({ storage: memoryStorage() });
   await hq.create({ title: "salaries" });
   const origin = `repl://localhost:${await freePort()}`;
   const { members } = await serve(hq, { directory: join(directory, "hq"), origin });

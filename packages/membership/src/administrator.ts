@@ -2,22 +2,27 @@ import type { MemberKey } from "./member-key.js";
 import type { Member } from "./members.js";
 import { MembershipError } from "./membership-error.js";
 
-/** There are to be two as soon as there are two nodes, so that no single loss stops anything. */
+/**
+ * Returns whether the cluster has fewer than two administrators. With two, the loss of one node never blocks membership
+ * changes.
+ */
 export const lacksAdministrators = (members: readonly Member[]): boolean =>
   members.filter(({ role }) => role === "administrator").length < 2;
 
 /**
- * @param ownOrigin the origin of the node with that key: a member that still has it was there before, and is gone
+ * Checks that `key` belongs to an administrator.
  *
- * @throws MembershipError `not_administrator`, naming some administrators.
+ * @param ownOrigin The origin of the node with that key. Another member with this origin is its lost predecessor, so
+ * the error does not suggest it.
+ * @throws MembershipError `not_administrator`, with the origins of some administrators.
  */
 export const assertAdministrator = (members: readonly Member[], key: MemberKey, ownOrigin?: string): void => {
   if (members.some((member) => member.key === key && member.role === "administrator")) return;
   const others = members.filter(({ role, origin }) => role === "administrator" && origin !== ownOrigin);
   const able = others.flatMap(({ origin }) => origin ?? []);
-  const where = able.length === 0 ? "" : `: do it on ${able.slice(0, 3).join(" or ")}`;
+  const where = able.length === 0 ? "" : ` Run the command on ${able.slice(0, 3).join(" or ")}.`;
   throw new MembershipError(
     "not_administrator",
-    `only an administrator may do that${where}. If none of them is left: concordat members recover`,
+    `Only an administrator can do this.${where} If no administrator is left, run \`concordat members recover\`.`,
   );
 };

@@ -5,15 +5,15 @@ import type { Statement } from "./statement.js";
 
 /** The node at the other end of a connection. */
 export interface Listener {
-  /** `undefined` if it is not known. */
+  /** The peer's member key, or `undefined` if it is unknown. */
   readonly key: MemberKey | undefined;
-  /** Earlier versions refuse a whole exchange that has rights in it. */
+  /** Whether the peer supports sites. Older versions reject an entire exchange that contains a site's rights. */
   readonly knowsSites: boolean;
 }
 
 /**
- * The statements that an earlier version can keep, and those about sites. The removal of a site is in both, so that
- * no loss of the second brings a site back.
+ * Splits the statements into those that older versions can store and those about sites. The removal of a site is in
+ * both groups, so that losing the second group cannot bring the site back.
  */
 export const statementsBySites = (
   membership: Membership,
@@ -26,12 +26,15 @@ export const statementsBySites = (
   };
 };
 
-/** Of which nodes another one hears: a site of whole nodes and itself, and an earlier version of whole nodes alone. */
+/**
+ * Decides which members a peer may learn about. A site learns only about the full nodes and itself, and an older
+ * version only about the full nodes.
+ */
 export class Audience {
   readonly #listener: Listener;
   readonly #hidden: ReadonlySet<MemberKey>;
   readonly #hiddenNames: ReadonlySet<string>;
-  /** The listener's key, if it is a site. */
+  /** The peer's key, if the peer is a site. */
   readonly site: MemberKey | undefined;
 
   constructor({ sites }: Members, listener: Listener) {

@@ -4,14 +4,15 @@ import { type Membership, profileOf } from "./membership.js";
 import type { Profile, Statement } from "./statement.js";
 import { signStatement } from "./statement-bytes.js";
 
-/** The origin of a node, and the certificates that it shows. */
+/** A node's origin and the certificates that it presents. */
 export type Whereabouts = Pick<Profile, "origin" | "certificates">;
 
 /**
- * A new profile of a member; `undefined` if the last one is still right.
+ * Signs a new profile for a member. Returns `undefined` if the current profile is still correct.
  *
- * Sign one at the start and after a change, and not in response to other profiles: two copies of a disk would replace
- * each other's forever. The serial is a time, so that it also rises on a disk that was put back.
+ * Call this at startup and after a change, but never in response to another profile. Otherwise, two copies of a disk
+ * would keep replacing each other's profile. The serial is a timestamp, so it increases even after the disk has been
+ * rolled back.
  */
 export const describeMember = (
   membership: Membership,

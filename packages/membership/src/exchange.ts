@@ -4,17 +4,17 @@ import { type Membership, statementIds, withStatements } from "./membership.js";
 import type { Statement } from "./statement.js";
 import { readStatement, statementId } from "./statement-bytes.js";
 
-/** Bytes of a statement's id on the wire. */
+/** The size of a statement ID on the wire, in bytes. */
 const ID_BYTES = 16;
 
-/**
- * The statements that a node announces to a partner: their ids of its statements, one after the other, in ascending
- * order.
- */
+/** Returns the IDs of all known statements, concatenated in ascending order, to announce to a partner. */
 export const announcedStatements = ({ statements }: Membership): Uint8Array =>
   Uint8Array.from(Buffer.from(statementIds(statements).join(""), "hex"));
 
-/** What a partner lacks that has announced `ids`: the bytes of each statement. */
+/**
+ * Returns the encoded statements that are missing from a partner's `announced` IDs, and that `mayLearn` allows it to
+ * receive.
+ */
 export const lackingStatements = (
   { statements }: Membership,
   announced: Uint8Array,
@@ -28,14 +28,15 @@ export const lackingStatements = (
 };
 
 /**
- * `membership` with what a partner has sent; itself where nothing is new.
+ * Verifies the statements that a partner has sent, and returns the updated membership. Returns the same object if
+ * nothing is new.
  *
- * @throws MembershipError `statement_malformed`, `statement_signature`: nothing is taken then.
+ * @throws MembershipError `statement_malformed`, `statement_signature`. In that case, no statement is applied.
  */
 export const takeStatements = (membership: Membership, sent: readonly Uint8Array[]): Membership =>
   withStatements(membership, readUnknown(membership, sent.slice(0, STATEMENTS_MAX)));
 
-/** Those that `membership` does not have: what is known is not verified again. */
+/** Decodes and verifies the statements that `membership` does not have yet. Known statements are skipped. */
 export const readUnknown = (membership: Membership, sent: readonly Uint8Array[]): readonly Statement[] => {
   const known = new Set([...membership.statements.values()].map(({ id }) => id));
   return sent.filter((bytes) => !known.has(statementId(bytes))).map(readStatement);

@@ -3,14 +3,14 @@ import { decodeValue, ProtocolError } from "@concordat/protocol";
 import { isCaller } from "./caller.js";
 import { MEMBER_KEY_BYTES, type MemberKey, memberKeyFromBytes, memberKeyToBytes } from "./member-key.js";
 
-/** How something stands in what is sent, signed or printed. */
+/** The encoding of a value in a message, a statement or a token. */
 export interface Field<T> {
   write(value: T): Value;
-  /** Throws `Malformed` for another shape. */
+  /** Decodes a value. Throws `Malformed` if it has the wrong shape. */
   read(value: Value): T;
 }
 
-/** Several fields in an array. */
+/** A field that is encoded as an array of other fields. */
 export interface ArrayField<T> extends Field<T> {
   write(value: T): readonly Value[];
 }
@@ -21,7 +21,7 @@ const malformed = (problem: string): never => {
   throw new Malformed(problem);
 };
 
-/** Reads what `bytes` are the one encoding of. Throws what `refuse` makes of the problem. */
+/** Decodes canonically encoded bytes. If they are malformed, throws the error that `refuse` creates. */
 export const decodeField = <T>(bytes: Uint8Array, { read }: Field<T>, refuse: (problem: string) => Error): T => {
   try {
     return read(decodeValue(bytes));
@@ -32,10 +32,10 @@ export const decodeField = <T>(bytes: Uint8Array, { read }: Field<T>, refuse: (p
 
 const scalar = <T extends Value>(what: string, is: (value: Value) => value is T): Field<T> => ({
   write: (value) => value,
-  read: (value) => (is(value) ? value : malformed(`not ${what}`)),
+  read: (value) => (is(value) ? value : malformed(`expected ${what}`)),
 });
 
-/** From 0 to 2^53 - 1. */
+/** An integer between 0 and 2^53 - 1. */
 export const integer = scalar(
   "an integer",
   (value): value is number => typeof value === "number" && Number.isSafeInteger(value) && value >= 0,
@@ -45,14 +45,14 @@ export const boolean = scalar("true or false", (value): value is boolean => type
 
 export const text = (lengthMax: number): Field<string> =>
   scalar(
-    `a text of up to ${lengthMax} characters`,
+    `a string of at most ${lengthMax} characters`,
     (value): value is string => typeof value === "string" && value.length <= lengthMax,
   );
 
-/** Of a caller: no origin, and not empty. */
+/** Returns the field for an outbound-only node's name, which must not be empty or look like an origin. */
 export const callerName = (lengthMax: number): Field<string> =>
   scalar(
-    "the name of a caller",
+    "the name of an outbound-only node",
     (value): value is string =>
       typeof value === "string" && value !== "" && value.length <= lengthMax && isCaller(value),
   );
@@ -69,30 +69,33 @@ export const memberKey: Field<MemberKey> = {
   read: (value) => memberKeyFromBytes(bytes(MEMBER_KEY_BYTES).read(value)),
 };
 
-/** One of `words`, by its index. */
+/** Returns a field for one of `words`, encoded as its index. */
 export const oneOf = <T extends string>(words: readonly T[]): Field<T> => ({
   write: (word) => words.indexOf(word),
-  read: (value) => words[integer.read(value)] ?? malformed(`not one of ${words.join(", ")}`),
+  read: (value) => words[integer.read(value)] ?? malformed(`expected one of ${words.join(", ")}`),
 });
 
-/** `placeholder` stands where there is none: values have no nil. */
+/** Returns an optional field. A missing value is encoded as `placeholder`, because the value encoding has no nil. */
 export const optional = <T>({ write, read }: Field<T>, placeholder = false): Field<T | undefined> => ({
   write: (value) => (value === undefined ? placeholder : write(value)),
   read: (value) => (value === placeholder ? undefined : read(value)),
 });
 
-/** At most `countMax` things. */
+/** Returns a field for a list of at most `countMax` items. */
 export const list = <T>(countMax: number, { write, read }: Field<T>): Field<readonly T[]> => ({
   write: (all) => all.map(write),
   read: (value) =>
-    Array.isArray(value) && value.length <= countMax ? value.map(read) : malformed(`not an array of up to ${countMax}`),
+    Array.isArray(value) && value.length <= countMax
+      ? value.map(read)
+      : malformed(`expected an array of at most ${countMax} items`),
 });
 
 /**
- * An array with one element for each of `fields`, in this order. What follows them is of a later version.
+ * Returns a field for an object that is encoded as an array, with one element for each of `fields` in order. Additional
+ * elements come from later versions and are ignored.
  *
- * @param countMin the elements that every version has. The others are left out at the end where they are undefined,
- * false or empty, and are undefined then.
+ * @param countMin The number of elements that every version sends. Trailing elements beyond these are omitted if they
+ * are undefined, false or empty, and are then decoded as undefined.
  */
 export const record = <T extends object>(
   fields: { readonly [Name in keyof T]-?: Field<T[Name]> },
@@ -106,14 +109,14 @@ export const record = <T extends object>(
       return values.map((one, at) => (all[at] as (typeof all)[number])[1].write(one));
     },
     read: (value) => {
-      if (!Array.isArray(value)) return malformed("not an array");
-      if (value.length < countMin) return malformed(`${value.length} fields instead of ${countMin}`);
+      if (!Array.isArray(value)) return malformed("expected an array");
+      if (value.length < countMin) return malformed(`expected at least ${countMin} fields, but got ${value.length}`);
       return Object.fromEntries(all.slice(0, value.length).map(([name, { read }], at) => [name, read(value[at])])) as T;
     },
   };
 };
 
-/** One of several kinds of things: an array with the name of its kind, and then the fields that this kind has. */
+/** Returns a field for a tagged union, which is encoded as an array of the `kind` followed by that kind's fields. */
 export const oneKindOf = <T extends { readonly kind: string }>(
   what: string,
   fields: { readonly [Kind in T["kind"]]: ArrayField<Omit<Extract<T, { readonly kind: Kind }>, "kind">> },
@@ -123,7 +126,7 @@ export const oneKindOf = <T extends { readonly kind: string }>(
     write: (value) => [value.kind, ...(all.get(value.kind)?.write(value) ?? [])],
     read: (value) => {
       const [kind, ...rest] = Array.isArray(value) ? value : [];
-      const known = all.get(String(kind)) ?? malformed(`${JSON.stringify(kind)} is no kind of ${what}`);
+      const known = all.get(String(kind)) ?? malformed(`unknown ${what} kind ${JSON.stringify(kind)}`);
       return { kind, ...known.read(rest) } as unknown as T;
     },
   };

@@ -9,7 +9,10 @@ import { readStatement } from "./statement-bytes.js";
 const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString("hex");
 const bytesOf = (hex: string): Uint8Array => new Uint8Array(Buffer.from(hex, "hex"));
 
-/** Values as the vectors have them: bytes in hex, maps as lists of pairs, and nothing for what is absent. */
+/**
+ * Converts values to the form used in the test vectors: bytes as hex, maps as lists of pairs, and absent fields
+ * omitted.
+ */
 const plain = (value: unknown): unknown =>
   JSON.parse(
     JSON.stringify(value, (_, one) => {
@@ -21,10 +24,10 @@ const plain = (value: unknown): unknown =>
 const path = new URL("../../protocol/vectors/membership.json", import.meta.url);
 const vectors = JSON.parse(readFileSync(path, "utf8"));
 
-describe("the vectors of docs/internals/membership-protocol.md", () => {
+describe("the test vectors of the membership protocol", () => {
   it.each<[string, { hex: string; content?: unknown; id?: string; error?: string }]>(
     vectors.statements.map((one: { name: string }) => [one.name, one]),
-  )("statement: %s", (_, { hex, content, id, error }) => {
+  )('matches the statement vector "%s"', (_, { hex, content, id, error }) => {
     if (error !== undefined) {
       expect(() => readStatement(bytesOf(hex))).toThrow(expect.objectContaining({ code: error }));
       return;
@@ -34,7 +37,7 @@ describe("the vectors of docs/internals/membership-protocol.md", () => {
     expect(statement.id).toBe(id);
   });
 
-  it("token, token id and proof", () => {
+  it("matches the vectors for a join token, its ID and its proof", () => {
     const { text, origin, fingerprint, secret, expires, id, proof } = vectors.token;
     const token = { origin, fingerprint: bytesOf(fingerprint), secret: bytesOf(secret), expiresAtMs: expires * 1_000 };
     expect(readJoinToken(text)).toEqual(token);
@@ -51,7 +54,7 @@ describe("the vectors of docs/internals/membership-protocol.md", () => {
 
   it.each<[string, { hex: string; message: unknown }]>(
     vectors.messages.map((one: { message: { kind: string } }) => [one.message.kind, one]),
-  )("message: %s", (_, { hex, message }) => {
+  )("matches the vector for the %s message", (_, { hex, message }) => {
     const decoded: Message = decodeMessage(bytesOf(hex));
     expect(plain(decoded)).toEqual(message);
     expect(hexOf(encodeMessage(decoded))).toBe(hex);

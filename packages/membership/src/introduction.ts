@@ -7,36 +7,45 @@ import { type Membership, profileOf, withStatements } from "./membership.js";
 import type { Statement } from "./statement.js";
 import { statementId } from "./statement-bytes.js";
 
-/** Sent to a node that does not know this one's certificate, or whose certificate this one does not know. */
+/** The credentials that a node sends when it or its peer does not know the other's certificate. */
 export interface Introduction {
   readonly key: MemberKey;
-  /** Its profile, and the admissions that lead from it to the founder: the receiver may lack them. */
+  /** The sender's profile, and the chain of admissions back to the founder, which the receiver may not have yet. */
   readonly statements: readonly Uint8Array[];
-  /** As `announcedStatements` gives them. */
+  /** The sender's statement IDs, as returned by `announcedStatements`. */
   readonly announced: Uint8Array;
-  /** False or left out by earlier versions. */
+  /** Whether the sender supports sites. Older versions omit this field or send false. */
   readonly knowsSites?: boolean | undefined;
-  /** Of a site. They stand apart from `statements`, where an earlier version would refuse them. */
+  /**
+   * The sender's rights, if it is a site. They are separate from `statements`, where an older version would reject
+   * them.
+   */
   readonly rights?: Uint8Array | undefined;
 }
 
 export type IntroductionAnswer =
-  /** It is a member. `statements` are those that it lacks; `membership` has what is new in its own. */
+  /**
+   * The sender is a member. `statements` are those that it is missing, and `membership` includes its new statements.
+   */
   | { readonly kind: "member"; readonly membership: Membership; readonly statements: readonly Uint8Array[] }
-  /** Who admitted it was removed since: an administrator has to let it in. */
+  /**
+   * The administrator that admitted the sender has since been removed, so another administrator must approve the
+   * sender.
+   */
   | { readonly kind: "waiting"; readonly membership: Membership }
-  /** It was removed. `statements` prove that. */
+  /** The sender has been removed, as `statements` prove. */
   | { readonly kind: "removed"; readonly statements: readonly Uint8Array[] }
   /**
-   * The receiver has a newer profile of it: its disk was put back, or copied. It may sign its own again, with a higher
-   * serial.
+   * The receiver has a newer profile of the sender, whose disk must have been rolled back or copied. The sender may
+   * sign a new profile with a higher serial.
    */
   | { readonly kind: "outdated"; readonly profile: Uint8Array }
-  /** It learns nothing. */
+  /** The sender is unknown and receives no information. */
   | { readonly kind: "stranger" };
 
 /**
- * Unknown admissions are few. The limit bounds how many signatures a stranger can have verified.
+ * The maximum number of statements read from an introduction. It limits how many signatures an unknown peer can make
+ * this node verify.
  */
 const NEWS_MAX = 32;
 
@@ -45,7 +54,7 @@ export const introduce = (membership: Membership, key: MemberKey): Introduction 
   const credentials = profile === undefined ? [] : [profile.bytes];
   const rights = membersOf(membership).sites?.get(key)?.rights;
   const chain = new Set([rights?.content.author ?? key]);
-  // A set gives what is added while it is walked.
+  // Iterating over a set also visits the elements that are added during the loop.
   for (const subject of chain) {
     for (const { content, bytes } of membership.statements.values()) {
       if (content.kind !== "admission" || content.subject !== subject) continue;
@@ -63,9 +72,11 @@ export const introduce = (membership: Membership, key: MemberKey): Introduction 
 };
 
 /**
- * Answers a node by its signatures alone. Its certificate may be new, or its admission may not have arrived here yet.
+ * Answers an introduction based only on signatures, because the sender's certificate may be new or its admission may
+ * not have arrived yet.
  *
- * @param shown the certificate whose key it has proven on this connection, DER. Its profile has to name it.
+ * @param shown The DER certificate with which the sender authenticated this connection. Its profile must list this
+ * certificate.
  * @throws MembershipError `statement_malformed`, `statement_signature`.
  */
 export const answerIntroduction = (
@@ -83,7 +94,7 @@ export const answerIntroduction = (
   const known = membersOf(taken);
   const { members, removed, waiting } = known;
   const { mayLearn } = new Audience(known, { key, knowsSites });
-  // Where the others are now is none of its business.
+  // A removed node must not learn the current origins of the other members.
   if (removed.has(key))
     return {
       kind: "removed",

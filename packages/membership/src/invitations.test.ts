@@ -22,7 +22,7 @@ beforeEach(() => {
   invitations.add(token, { role: "writer" }, nowMs);
 });
 
-it("admits the first node that proves the secret, also repeatedly, and no other", () => {
+it("an invitation admits only the first node that proves the secret, and lets that node retry", () => {
   const redeemed = invitations.redeem(id, proof, context, nowMs);
   expect(redeemed?.terms).toEqual({ role: "writer" });
   expect(redeemed?.take()).toBe(true);
@@ -37,12 +37,12 @@ it.each<[string, Partial<JoinContext>]>([
   ["certificate", { fingerprint: bytes(9) }],
   ["origin", { origin: "repl://c:1" }],
   ["member key", { key: memberSecret(bytes(9)).key }],
-])("takes no proof that was made for another %s, and is not spent by it", (_, other) => {
+])("rejects a proof that was made for a different %s, without using up the invitation", (_, other) => {
   expect(invitations.redeem(id, proof, { ...context, ...other }, nowMs)).toBeUndefined();
   expect(invitations.redeem(id, proof, context, nowMs)).toBeDefined();
 });
 
-it("ends when it expires or is revoked", () => {
+it("an invitation cannot be used after it expires or is revoked", () => {
   expect(invitations.redeem(id, proof, context, token.expiresAtMs)).toBeUndefined();
   expect(invitations.list(nowMs)).toEqual([]);
   const { id: name } = invitations.add(token, {}, nowMs);
@@ -50,7 +50,7 @@ it("ends when it expires or is revoked", () => {
   expect(invitations.redeem(id, proof, context, nowMs)).toBeUndefined();
 });
 
-it("limits wrong proofs per minute, and accepts the right one after that", () => {
+it("rate-limits invalid proofs, and accepts the valid proof again after a minute", () => {
   for (let count = 0; count < 60; count += 1) invitations.redeem(id, bytes(0), context, nowMs);
   expect(invitations.redeem(id, proof, context, nowMs)).toBeUndefined();
   invitations.add({ ...token, expiresAtMs: nowMs + 600_000 }, {}, nowMs);

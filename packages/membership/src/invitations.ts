@@ -5,52 +5,59 @@ import { type JoinToken, joinTokenId } from "./join-token.js";
 import { MembershipError } from "./membership-error.js";
 import type { Role } from "./statement.js";
 
-/** How the node that shows the token is admitted. */
+/** The terms on which the node that presents the token is admitted. */
 export interface InvitationTerms {
   readonly role?: Role;
-  /** An operator has to approve the node first. */
+  /** Whether an operator must approve the node before it is admitted. */
   readonly requiresApproval?: boolean;
   /** Makes the node a site. */
   readonly site?: Areas | undefined;
 }
 
 export interface Invitation extends InvitationTerms {
-  /** For lists. Not a secret. */
+  /** The ID that identifies the invitation in lists. It is not secret. */
   readonly id: string;
   readonly expiresAtMs: number;
-  /** The origin of the node that has used it. */
+  /** The origin of the node that has used the invitation. */
   readonly usedBy: string | undefined;
 }
 
 interface Held {
   readonly token: JoinToken;
   readonly terms: InvitationTerms;
-  /** The certificate of the node that was admitted, by its digest. No other node can use the token any more. */
+  /** The node that was admitted, identified by its certificate fingerprint. No other node can use the token. */
   owner: { readonly fingerprint: string; readonly origin: string } | undefined;
   isRevoked: boolean;
 }
 
-/** More than an operator hands out in an hour. */
+/** The maximum number of open invitations, which is more than an operator would issue in an hour. */
 const INVITATIONS_MAX = 256;
 
-/** Per minute. This only saves processor time: the secret has 256 bits. */
+/**
+ * The maximum number of invalid proofs per minute. The limit only saves CPU time, because a 256-bit secret cannot be
+ * guessed.
+ */
 const WRONG_PROOFS_MAX = 60;
 
 /**
- * The invitations of one node, only in its memory: other nodes could accept a copied one again, and so could an old
- * state of a disk.
+ * The invitations that one node has issued. They are kept only in memory, because a replicated or restored invitation
+ * could be accepted a second time.
  */
 export class Invitations {
   readonly #held = new Map<string, Held>();
   #wrongProofs = { count: 0, sinceMs: 0 };
 
-  /** @throws MembershipError `too_many_invitations`. */
+  /**
+   * Registers an invitation.
+   *
+   * @throws MembershipError `too_many_invitations`.
+   */
   add(token: JoinToken, terms: InvitationTerms, nowMs: number): Invitation {
     this.#forgetExpired(nowMs);
     if (this.#held.size >= INVITATIONS_MAX) {
       throw new MembershipError(
         "too_many_invitations",
-        `${INVITATIONS_MAX} invitations wait to be used: revoke some with \`concordat invite revoke\``,
+        `This node has reached its limit of ${INVITATIONS_MAX} open invitations. Revoke some with \`concordat invite revoke\`.`,
       );
     }
     const id = idOf(joinTokenId(token.secret));
@@ -64,18 +71,20 @@ export class Invitations {
     return [...this.#held].map(asInvitation);
   }
 
-  /** Whether there was one. */
+  /** Revokes an invitation, and returns whether it existed. */
   revoke(id: string): boolean {
     const held = this.#held.get(id);
-    // A node may be joining with it at this moment.
+    // Mark the invitation as well, because a node may be joining with it right now.
     if (held !== undefined) held.isRevoked = true;
     return this.#held.delete(id);
   }
 
   /**
-   * The invitation that `proof` belongs to. `undefined` for an unknown, expired, revoked or used one and for a wrong
-   * proof alike, so that guessing reveals nothing. Only `take` spends a token; the node that has used it may come
-   * again, until it expires.
+   * Returns the invitation for which `proof` is valid.
+   *
+   * The result is `undefined` for an invalid proof and for an unknown, expired, revoked or used invitation alike, so
+   * that guessing reveals nothing. Only `take` uses up a token. The node that used it can redeem it again until it
+   * expires.
    */
   redeem(tokenId: Uint8Array, proof: Uint8Array, context: JoinContext, nowMs: number): Redeemed | undefined {
     this.#forgetExpired(nowMs);
@@ -116,13 +125,13 @@ export interface Redeemed {
   readonly token: JoinToken;
   readonly terms: InvitationTerms;
   /**
-   * Makes the token the node's own. Call it right before the admission. False if another node was faster, or an
-   * operator has revoked the token.
+   * Claims the token for the joining node. Call this immediately before the admission. Returns false if another node
+   * claimed the token first, or if it has been revoked.
    */
   readonly take: () => boolean;
-  /** The node was not admitted after all. */
+  /** Releases the token if the node was not admitted after all. */
   readonly giveBack: () => void;
-  /** @deprecated Use `take`, which tells whether the token was free. */
+  /** @deprecated Use `take`, which reports whether the token was available. */
   readonly spend: () => void;
 }
 

@@ -21,8 +21,8 @@ const codeOf = (read: () => unknown): string | undefined => {
   }
 };
 
-describe("a token", () => {
-  it("is found in a pasted text", () => {
+describe("join tokens", () => {
+  it("finds a join token in pasted text", () => {
     const half = text.length / 2;
     for (const pasted of [
       text,
@@ -36,7 +36,7 @@ describe("a token", () => {
     }
   });
 
-  it("is refused if a character is missing or changed", () => {
+  it("rejects a join token with a missing or changed character", () => {
     const place = fc.integer({ min: 4, max: text.length - 2 });
     fc.assert(
       fc.property(place, fc.constantFrom("A", "B", "7", "_", ""), (at, character) => {
@@ -47,7 +47,7 @@ describe("a token", () => {
     );
   });
 
-  it("is refused with a reason if the text has none", () => {
+  it("reports why text does not contain a usable join token", () => {
     expect(codeOf(() => readJoinToken("hello"))).toBe("not_a_token");
     expect(codeOf(() => readJoinToken("cj1_"))).toBe("token_altered");
     expect(codeOf(() => readJoinToken("cj2_AAAA"))).toBe("token_newer");

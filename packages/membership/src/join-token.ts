@@ -5,19 +5,19 @@ import { boolean, bytes, decodeField, integer, optional, record, text } from "./
 import { ORIGIN_LENGTH_MAX } from "./limits.js";
 import { MembershipError } from "./membership-error.js";
 
-/** Where to join, which certificate to expect there, and the secret that proves the invitation. */
+/** The contents of a join token: where to join, which certificate to expect there, and the invitation's secret. */
 export interface JoinToken {
-  /** `repl://host:port` of the node that invites. */
+  /** The inviter's origin, as `repl://host:port`. */
   readonly origin: string;
-  /** SHA-256 of the certificate that it shows. */
+  /** The SHA-256 fingerprint of the inviter's certificate. */
   readonly fingerprint: Uint8Array;
-  /** 32 random bytes, with which any node can join. They never cross the wire. */
+  /** 32 random bytes that let any node join. They are never sent over the connection. */
   readonly secret: Uint8Array;
-  /** Milliseconds since the Unix epoch, in whole seconds. */
+  /** The expiry time in milliseconds since the Unix epoch. The token stores it in whole seconds. */
   readonly expiresAtMs: number;
-  /** What a node without an open port goes by; one made of its host name if left out. */
+  /** The name for an outbound-only node. If omitted, the name is derived from the node's host name. */
   readonly name?: string | undefined;
-  /** Whether it admits a site. The inviter keeps the areas. */
+  /** Whether the token admits a site. The areas are stored on the inviter, not in the token. */
   readonly isForSite?: boolean | undefined;
 }
 
@@ -37,42 +37,48 @@ const TOKEN = record<JoinToken>(
   4,
 );
 
-/** One line of letters, digits, `-` and `_`. */
+/** Encodes a token as one line of letters, digits, `-` and `_`. */
 export const encodeJoinToken = (token: JoinToken): string => {
   const fields = encodeValue(TOKEN.write(token));
   return PREFIX + Buffer.concat([checksum(fields), fields]).toString("base64url");
 };
 
 /**
- * The token in `text`, which may have other words, quotes and line breaks around and inside it, as a paste from a
- * terminal has.
+ * Extracts and decodes the token in `text`. To tolerate pasting from a terminal, the text may have other words around
+ * the token, and quotes or line breaks inside it.
  *
  * @throws MembershipError `not_a_token`, `token_newer`, `token_altered`.
  */
 export const readJoinToken = (text: string): JoinToken => {
   const found = /\bcj(\d+)_([\s\S]*)/.exec(text);
   if (found === null) {
-    throw new MembershipError("not_a_token", "this is no token: it begins with cj1_, as `concordat invite` prints it");
+    throw new MembershipError(
+      "not_a_token",
+      "This is not a join token. A token from `concordat invite` starts with cj1_.",
+    );
   }
   const [, version, rest = ""] = found;
   if (version !== "1") {
-    throw new MembershipError("token_newer", "a newer version has made this token: update this node, and join again");
+    throw new MembershipError(
+      "token_newer",
+      "This token was created by a newer version of Concordat. Upgrade this node and join again.",
+    );
   }
   const fields = fieldsIn(rest);
   if (fields === undefined) throw altered();
   return decodeField(fields, TOKEN, altered);
 };
 
-/** What names a token without giving it away: the first 8 bytes of a hash of its secret. */
+/** Returns an ID that identifies a token without revealing it: the first 8 bytes of a hash of its secret. */
 export const joinTokenId = (secret: Uint8Array): Uint8Array =>
   Uint8Array.from(createHash("sha256").update("concordat join id v1\0").update(secret).digest().subarray(0, 8));
 
-/** More than any token has. */
+/** An upper bound on the length of a token. */
 const TOKEN_LENGTH_MAX = 1_000;
 
 /**
- * What `text` begins with, once its checksum fits: a paste may be broken by blanks, line breaks and quotes, and other
- * words may follow.
+ * Returns the token's fields from the start of `text`. Joins the pieces between spaces, line breaks and quotes until
+ * the checksum matches, which ignores any words that follow.
  */
 const fieldsIn = (text: string): Uint8Array | undefined => {
   let joined = "";
@@ -89,4 +95,4 @@ const checksum = (fields: Uint8Array): Buffer =>
   createHash("sha256").update(fields).digest().subarray(0, CHECKSUM_BYTES);
 
 const altered = (): MembershipError =>
-  new MembershipError("token_altered", "characters of this token are missing or changed: copy the whole of it again");
+  new MembershipError("token_altered", "This token is incomplete or has been altered. Copy the whole token again.");

@@ -4,10 +4,10 @@ import { type Membership, withStatements } from "./membership.js";
 import { signStatement } from "./statement-bytes.js";
 
 /**
- * `membership` in which the sites stay that a removed administrator had admitted: if `secret` is that of an
- * administrator, it signs their rights itself. A site that joined after another node's removal of its inviter waits.
+ * Keeps the sites that a removed administrator had admitted, by signing their rights again if `secret` belongs to an
+ * administrator. A site that joined after another node removed its inviter must wait for approval.
  *
- * @param before the members before the removal was known
+ * @param before The members before the removal was known.
  */
 export const withSitesKept = (before: Members, membership: Membership, secret: MemberSecret): Membership => {
   if (!before.sites?.size) return membership;

@@ -1,26 +1,31 @@
-/** One certificate each, two while they renew, is what a listener holds (512). */
+/** The maximum number of members. A listener holds 512 certificates, and each member has two during a renewal. */
 export const MEMBERS_MAX = 256;
 
-/** What one request has room to name. A member takes two, a removed one that was no administrator one. */
+/**
+ * The maximum number of statements, whose IDs must fit in one request. A member needs two statements, and a removed
+ * non-administrator needs one.
+ */
 export const STATEMENTS_MAX = 4_000;
 
-/** Those that a removal may name: members, and administrators that were removed before. */
+/** The maximum number of keys that a removal can list as staying, including previously removed administrators. */
 export const STAYING_MAX = 1_024;
 
-/** A removal that names as many as it may has some 37 KiB; a profile with four certificates, 2 KiB. */
+/**
+ * The maximum size of a statement. The largest removal is about 37 KiB, and a profile with four certificates is 2 KiB.
+ */
 export const STATEMENT_BYTES_MAX = 48 * 1024;
 
-/** Those that a member shows, or is about to. */
+/** The maximum number of current and upcoming certificates per member. */
 export const CERTIFICATES_MAX = 4;
 
-/** One made by Concordat has 500. */
+/** The maximum size of a certificate. A certificate that Concordat generates has about 500 bytes. */
 export const CERTIFICATE_BYTES_MAX = 4_096;
 
-/** That a site reads. Three such lists fit into a statement. */
+/** The maximum number of areas that a site reads. Three lists of this size fit in a statement. */
 export const AREAS_MAX = 100;
 
-/** In UTF-8; also of the attribute that has the area. */
+/** The maximum size in UTF-8 bytes of an area, and of the area attribute's name. */
 export const AREA_BYTES_MAX = 128;
 
-/** A DNS name has 253 characters at most. */
+/** The maximum length of an origin. A DNS name has at most 253 characters. */
 export const ORIGIN_LENGTH_MAX = 300;

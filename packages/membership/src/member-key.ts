@@ -2,15 +2,15 @@ import { Buffer } from "node:buffer";
 import { ed25519PublicKey } from "@concordat/identity";
 
 /**
- * Names a member for good, whatever its certificate and origin: its public Ed25519 key, 64 lower-case hexadecimal
- * digits.
+ * A member's permanent identifier, which is independent of its certificate and origin. It is the member's Ed25519
+ * public key as 64 lowercase hex digits.
  */
 export type MemberKey = string & { readonly memberKey: true };
 
-/** What a member signs its statements with. */
+/** The key pair with which a member signs its statements. */
 export interface MemberSecret {
   readonly key: MemberKey;
-  /** The private key, 32 bytes (RFC 8032): a secret. Keep it out of logs. */
+  /** The 32-byte private key (RFC 8032). Keep it out of logs. */
   readonly seed: Uint8Array;
 }
 
@@ -20,7 +20,7 @@ export const memberKeyFromBytes = (bytes: Uint8Array): MemberKey => Buffer.from(
 
 export const memberKeyToBytes = (key: MemberKey): Uint8Array => Uint8Array.from(Buffer.from(key, "hex"));
 
-/** The secret whose private key is `seed`: 32 random bytes for a new member. */
+/** Derives a key pair from the private key `seed`. For a new member, pass 32 random bytes. */
 export const memberSecret = (seed: Uint8Array): MemberSecret => ({
   key: memberKeyFromBytes(ed25519PublicKey(seed)),
   seed: Uint8Array.from(seed),

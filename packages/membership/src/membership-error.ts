@@ -1,23 +1,23 @@
 /**
- * What went wrong, by code. Callers branch on it; the message is for people and names the remedy.
+ * The codes of a `MembershipError`. Branch on the code, because the message is meant for people and may change.
  *
- * - `not_a_token`: The text has no token in it.
- * - `token_newer`: A later version made the token.
- * - `token_altered`: Characters of the token are missing or changed.
+ * - `not_a_token`: The text does not contain a join token.
+ * - `token_newer`: The token was created by a newer version.
+ * - `token_altered`: The token is incomplete or has been altered.
  * - `token_expired`: The token has expired, or this machine's clock is ahead.
- * - `inviter_changed`: The node at the token's origin has another certificate than the token names.
- * - `join_refused`: The inviter refused. The message says why.
- * - `rename_refused`: The node refused the new origin. The message says why.
- * - `already_member`: The node that wants to join belongs to another topology.
- * - `statement_malformed`: The bytes are not a statement in its one encoding.
+ * - `inviter_changed`: The certificate of the node at the token's origin does not match the token.
+ * - `join_refused`: The join was rejected. The message gives the reason.
+ * - `rename_refused`: The new origin was rejected. The message gives the reason.
+ * - `already_member`: The joining node already belongs to a cluster.
+ * - `statement_malformed`: The bytes are not a canonically encoded statement.
  * - `statement_signature`: A statement is not signed by its author.
- * - `message_malformed`: The bytes are not a message, or the message was not due.
- * - `connection_ended`: The other node ended the connection too early.
- * - `not_administrator`: The member may not admit or remove others.
- * - `recovery_refused`: There still is an administrator, so no other member may make itself one.
+ * - `message_malformed`: A message is malformed or unexpected.
+ * - `connection_ended`: The other node closed the connection too early.
+ * - `not_administrator`: The member is not allowed to admit or remove other members.
+ * - `recovery_refused`: The cluster still has an administrator, so no member can promote itself.
  * - `not_a_member`: No member has this key.
- * - `areas_invalid`: An invitation names areas that no site can have, or a role.
- * - `too_many_members`: The topology has reached its limit of members.
+ * - `areas_invalid`: An invitation has invalid areas, or a role that does not match its areas.
+ * - `too_many_members`: The cluster has reached its member limit.
  * - `too_many_invitations`: The node has reached its limit of open invitations.
  */
 export type MembershipErrorCode =
@@ -40,7 +40,7 @@ export type MembershipErrorCode =
   | "too_many_members"
   | "too_many_invitations";
 
-/** The only error that this package throws. Its message never holds a secret. */
+/** The only error class that this package throws. Its message never contains a secret. */
 export class MembershipError extends Error {
   override readonly name = "MembershipError";
 

@@ -33,7 +33,7 @@ const rolesIn = (membership: Membership) =>
   Object.fromEntries(membersOf(membership).members.map(({ key, role }) => [key, role]));
 
 describe("members", () => {
-  it("do not depend on the order in which statements arrive", () => {
+  it("the members do not depend on the order in which statements arrive", () => {
     const statements = [...three.statements.values()];
     const backwards = withStatements(founded, [...statements].reverse());
     expect(backwards.digest).toBe(three.digest);
@@ -44,12 +44,12 @@ describe("members", () => {
     });
   });
 
-  it("stay when the administrator that admitted them is removed", () => {
+  it("members stay when the administrator that admitted them is removed", () => {
     const removed = withStatements(three, [removeMember(three, founder, second.key, 2_000)]);
     expect(rolesIn(removed)).toEqual({ [founder.key]: "administrator", [third.key]: "writer" });
   });
 
-  it("can invite after the founder was removed", () => {
+  it("an administrator can still admit members after the founder is removed", () => {
     const removed = withStatements(three, [removeMember(three, second, founder.key, 2_000)]);
     expect(rolesIn(admitted(removed, second, fourth, "writer"))).toEqual({
       [second.key]: "administrator",
@@ -62,14 +62,14 @@ describe("members", () => {
 describe("a removed member", () => {
   const removed = withStatements(three, [removeMember(three, founder, second.key, 2_000)]);
 
-  it("admits no further member, also through a node that missed the removal", () => {
+  it("a removed administrator cannot admit a member, even through a node that missed the removal", () => {
     const away = admitted(three, second, fourth, "administrator");
     const met = withStatements(removed, away.statements.values());
     expect(membersOf(met).members.map(({ key }) => key)).not.toContain(fourth.key);
     expect(membersOf(met).waiting).toEqual([fourth.key]);
   });
 
-  it("is refused under each of its certificates, even if a table pins them", () => {
+  it("a removed member's certificates are rejected, even if server.toml pins them", () => {
     const table = { origin: "repl://old:1", certificates: [certificateOf(second)], type: "mutual-pull" } as const;
     const origins = (membership: Membership) =>
       partnersOf(membersOf(membership), founder.key, [table]).map(({ origin }) => origin);
@@ -77,8 +77,10 @@ describe("a removed member", () => {
     expect(origins(removed)).not.toContain("repl://old:1");
   });
 
-  it("cannot be admitted again, or publish a profile", () => {
-    expect(() => admitMember(removed, founder, { key: second.key, role: "writer" }, 3_000)).toThrow(/removed for good/);
+  it("a removed member cannot be admitted again or publish a profile", () => {
+    expect(() => admitMember(removed, founder, { key: second.key, role: "writer" }, 3_000)).toThrow(
+      /permanently removed/,
+    );
     const renewed = { origin: "repl://new:1", certificates: [certificateOf(second, 1)] };
     const said = describeMember(removed, second, renewed, 3_000) as Statement;
     expect(withStatements(removed, [said])).toBe(removed);
@@ -95,12 +97,12 @@ describe("an introduction", () => {
     ) as Statement,
   ]);
 
-  it("makes a new certificate known", () => {
+  it("an introduction makes a member's new certificate known", () => {
     const answer = answerIntroduction(three, introduce(renewed, third.key), certificateOf(third, 1));
     expect(answer).toMatchObject({ kind: "member", membership: { digest: renewed.digest } });
   });
 
-  it("reveals nothing to a stranger, also if it has copied the statements of a member", () => {
+  it("an introduction reveals nothing to a non-member, even if it has copied a member's statements", () => {
     expect(answerIntroduction(three, introduce(renewed, third.key), certificateOf(fourth))).toEqual({
       kind: "stranger",
     });
@@ -109,7 +111,7 @@ describe("an introduction", () => {
   });
 });
 
-it("refuses a statement that its author has not signed", () => {
+it("rejects a statement that its author has not signed", () => {
   const content = {
     kind: "admission",
     author: founder.key,

@@ -5,19 +5,19 @@ import { sitesIn } from "./sites.js";
 import { type Roots, type Standing, standingIn } from "./standing.js";
 import { type Profile, ROLES, type Statement, type StatementContent } from "./statement.js";
 
-/** Who founded a topology, and all that its members have signed since. A value: nothing changes it. */
+/** A cluster's founder and all statements that its members have signed. The object is immutable. */
 export interface Membership {
   readonly founder: MemberKey;
   /**
-   * Members that an operator of this node has recognized as administrators, because none was left. No statement
-   * contains this, so it counts only here. In ascending order.
+   * The members that this node's operator has recognised as administrators because none was left, in ascending order.
+   * No statement records this, so it applies only on this node.
    */
   readonly recognized: readonly MemberKey[];
-  /** At most one for each author, subject and kind. */
+  /** The statements, with at most one per author, subject and kind. */
   readonly statements: ReadonlyMap<string, Statement>;
   /**
-   * The same on two nodes that have the same statements: SHA-256 over their ids in ascending order, 64 hexadecimal
-   * digits.
+   * The SHA-256 of the statement IDs in ascending order, as 64 hex digits. Two nodes with the same statements have the
+   * same digest.
    */
   readonly digest: string;
 }
@@ -29,23 +29,23 @@ const membershipOf = ({ founder, recognized }: Roots, statements: ReadonlyMap<st
   digest: createHash("sha256").update(statementIds(statements).join(), "latin1").digest("hex"),
 });
 
-/** In ascending order. */
+/** Returns the IDs of the statements in ascending order. */
 export const statementIds = (statements: ReadonlyMap<string, Statement>): readonly string[] =>
   [...statements.values()].map(({ id }) => id).sort();
 
-/** A membership whose only member is the founder. */
+/** Creates a membership whose only member is the founder. */
 export const foundMembership = (founder: MemberKey, recognized: readonly MemberKey[] = []): Membership =>
   membershipOf({ founder, recognized }, new Map());
 
-/** `membership` with `key` as an administrator, on this node alone. */
+/** Returns a membership in which `key` is an administrator, on this node only. */
 export const recognizeAdministrator = (membership: Membership, key: MemberKey): Membership => {
   const recognized = [...new Set([...membership.recognized, key])].sort();
   return membershipOf({ ...membership, recognized }, ofUse({ ...membership, recognized }, membership.statements));
 };
 
 /**
- * Whether an operator may recognize `key` as an administrator: it was admitted as a whole node, and only recognized
- * administrators have removed it.
+ * Returns whether an operator may recognise `key` as an administrator. The key must have been admitted as a full node,
+ * and must not have been removed except by recognised administrators.
  */
 export const mayRecognize = (membership: Membership, key: MemberKey): boolean => {
   const { founder, statements } = membership;
@@ -58,8 +58,10 @@ export const mayRecognize = (membership: Membership, key: MemberKey): boolean =>
 };
 
 /**
- * `membership` with what `arrived` adds to it; itself where that is nothing. The order in which statements arrive does
- * not matter: one whose author is not known to be a member is left out, and taken when it is offered again.
+ * Returns the membership with the given statements added, or the same object if nothing is new.
+ *
+ * The order of arrival does not matter. A statement whose author is not yet known to be a member is dropped, and is
+ * accepted when it is offered again.
  */
 export const withStatements = (membership: Membership, arrived: Iterable<Statement>): Membership => {
   const news = [...arrived].filter((statement) => isNews(statement, membership));
@@ -68,7 +70,7 @@ export const withStatements = (membership: Membership, arrived: Iterable<Stateme
   for (const statement of news) {
     const place = placeOf(statement.content);
     const known = merged.get(place);
-    // A removal always has room.
+    // The limit applies only to admissions and rights, so that a removal is never dropped.
     const admits = statement.content.kind === "admission" || statement.content.kind === "rights";
     if (known === undefined && admits && merged.size >= STATEMENTS_MAX) continue;
     if (known === undefined || replaces(statement, known)) merged.set(place, statement);
@@ -77,7 +79,7 @@ export const withStatements = (membership: Membership, arrived: Iterable<Stateme
   return isSame(left, membership.statements) ? membership : membershipOf(membership, left);
 };
 
-/** The last profile of a member. */
+/** Returns a member's latest profile. */
 export const profileOf = ({ statements }: Membership, key: MemberKey): Statement<Profile> | undefined =>
   statements.get(`profile ${key}`) as Statement<Profile> | undefined;
 
@@ -89,7 +91,10 @@ const isNews = (statement: Statement, { statements }: Membership): boolean => {
   return known === undefined || replaces(statement, known);
 };
 
-/** Which of two statements for one place stays: the same one, whichever came first. */
+/**
+ * Returns whether `arrived` replaces `known` for the same author, subject and kind. The winner does not depend on the
+ * order of arrival.
+ */
 const replaces = (arrived: Statement, known: Statement): boolean => {
   const difference = rank(arrived.content) - rank(known.content);
   return difference === 0 ? arrived.id > known.id : difference > 0;
@@ -103,7 +108,7 @@ const rank = (content: StatementContent): number => {
     case "rights":
       return content.serial;
     case "removal":
-      // Whom one of them does not name has to be admitted anew.
+      // The removal that keeps fewer members wins. A member that it does not list must be admitted again.
       return -content.stays.size;
   }
 };

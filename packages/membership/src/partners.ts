@@ -2,31 +2,33 @@ import { Buffer } from "node:buffer";
 import type { MemberKey } from "./member-key.js";
 import { certificateFingerprint, type Member, type Members } from "./members.js";
 
-/** A partner's table in `server.toml`. */
+/** A partner's section in `server.toml`. */
 export interface PartnerTable {
   readonly origin: string;
-  /** DER. */
+  /** The pinned DER certificates. */
   readonly certificates: readonly Uint8Array[];
-  /** As the option of that name. */
+  /** The value of the section's `type` option. */
   readonly type: "pull" | "allow-pull" | "mutual-pull";
 }
 
-/** Another node that this one exchanges changes with. */
+/** Another node with which this node exchanges changes. */
 export interface Partner {
-  /** Absent for a member that no node connects to. */
+  /** The partner's origin, or `undefined` for a member that no node connects to. */
   readonly origin: string | undefined;
-  /** DER: any of them lets it in. */
+  /** The DER certificates that are accepted from the partner. */
   readonly certificates: readonly Uint8Array[];
   readonly type: PartnerTable["type"];
-  /** Absent for a partner that `server.toml` alone knows. */
+  /** The member, or `undefined` for a partner that exists only in `server.toml`. */
   readonly member: Member | undefined;
   readonly table: PartnerTable | undefined;
 }
 
 /**
- * The partners of a node: its tables first, then the members that have none. A table sets the address and the type. The
- * certificates of a member come from its profile as well. Those of a removed member are refused, even if a table pins
- * them. No table is that of a site: a certificate that both name lets nobody in.
+ * Returns a node's partners: first those in `server.toml`, then the remaining members.
+ *
+ * A section in `server.toml` sets the address and the type, and a member's profile adds its certificates. The
+ * certificates of a removed member are rejected even if a section pins them. A section never applies to a site, so a
+ * certificate that belongs to both is accepted for neither.
  */
 export const partnersOf = (
   { members, removed }: Members,

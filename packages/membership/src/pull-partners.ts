@@ -2,24 +2,24 @@ import { isCaller, isReachable } from "./caller.js";
 import type { MemberKey } from "./member-key.js";
 import type { Member } from "./members.js";
 
-/** Up to so many members each pulls from every other. */
+/** The largest cluster in which every member pulls from every other member. */
 const MESH_MAX = 5;
 
-/** A caller keeps that many connected, so that the loss of one is no gap. */
+/** The number of nodes that an outbound-only node stays connected to, so that losing one causes no gap. */
 const CALLED = 2;
 
-/** Whether every member that can be reached pulls from every other one all the time. */
+/** Returns whether the reachable members form a full mesh, in which each always pulls from every other. */
 export const isMesh = (members: readonly Member[]): boolean => members.filter(isReachable).length <= MESH_MAX;
 
 /**
- * The members that `self` pulls from. `canReach` is whether a member has answered lately.
+ * Returns the members that `self` pulls from. `canReach` tells whether a member has responded recently.
  *
- * Up to five members pull from each other. More stand in a ring, in the order of their keys, and each pulls from the
- * next one that it reaches, and from two further on, so that a change crosses fifty nodes in some nine steps. In each
- * `round` it also pulls from one more, all of them in turn: if some members cannot reach each other, the ring alone
- * could leave two halves whose only link it does not use.
+ * Up to five members form a full mesh. A larger cluster forms a ring, ordered by key. Each member pulls from the next
+ * member that it can reach and from two more distant members, so that a change crosses fifty nodes in about nine hops.
+ * In each `round`, it also pulls from one additional member, cycling through all of them. Without that, a partial
+ * network failure could split the ring into two halves whose only working link is never used.
  *
- * A caller pulls from the first two of the others that it reaches, and whoever it calls pulls from it.
+ * An outbound-only node pulls from the first two members that it can reach, and those members pull from it.
  */
 export const pullPartners = (
   members: readonly Member[],
@@ -45,7 +45,7 @@ export const pullPartners = (
   return [...chosen];
 };
 
-/** The members that `self` can pull from, in the order of their keys, beginning after its own. */
+/** Returns the members that `self` can pull from, in key order, starting after its own key. */
 export const suppliersAfter = (members: readonly Member[], self: MemberKey): readonly Member[] => {
   const ring = [...members].sort((a, b) => (a.key < b.key ? -1 : 1));
   const place = ring.findIndex(({ key }) => key === self);

@@ -1,7 +1,7 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { expect, test, vi } from "vitest";
 
-test("the example of the README runs", async () => {
+test("the example in the README runs", async () => {
   const readme = await readFile(new URL("../README.md", import.meta.url), "utf8");
   const example = /```ts\n([\s\S]*?)```/.exec(readme)?.[1] ?? "";
   const cache = new URL("../node_modules/.cache/", import.meta.url);

@@ -9,7 +9,8 @@ import type { Removal, Statement } from "./statement.js";
 import { signStatement } from "./statement-bytes.js";
 
 /**
- * The statement with which `author` ends the membership of `subject` forever. Only administrators remove others.
+ * Returns the statement with which `author` permanently removes `subject`. Only an administrator can remove another
+ * member.
  *
  * @throws MembershipError `not_administrator`, `not_a_member`.
  */
@@ -22,7 +23,7 @@ export const removeMember = (
   const known = membersOf(membership);
   const { members, waiting, sites } = known;
   if (!members.some(({ key }) => key === subject) && !waiting.includes(subject)) {
-    throw new MembershipError("not_a_member", `${subject.slice(0, 8)} is no member of this topology`);
+    throw new MembershipError("not_a_member", `${subject.slice(0, 8)} is not a member of this cluster.`);
   }
   if (author.key !== subject) assertAdministrator(members, author.key);
   const profile = profileOf(membership, subject)?.content;
@@ -37,7 +38,7 @@ export const removeMember = (
     removedAtMs: nowMs,
     origin: claimedOrigin(membership, known, subject) ?? "",
     fingerprints: (profile?.certificates ?? []).slice(0, CERTIFICATES_MAX).map(certificateFingerprint),
-    // A site has admitted nobody.
+    // A site never admits members, so its removal does not need to list any.
     stays: new Map(sites?.has(subject) ? [] : staying),
   });
 };

@@ -2,7 +2,7 @@ import type { MemberKey } from "./member-key.js";
 import { claimedOrigin, membersOf } from "./members.js";
 import type { Membership } from "./membership.js";
 
-/** The members whose origin a member has that joined later. */
+/** Returns the members whose origin is also claimed by a member that joined later. */
 export const replacedMembers = (membership: Membership): readonly MemberKey[] => {
   const last = new Map<string, MemberKey>();
   const replaced: MemberKey[] = [];

@@ -1,30 +1,30 @@
 import type { MemberKey } from "./member-key.js";
 import { type Removal, ROLES, type Role, type Statement, type StatementContent, weakerRole } from "./statement.js";
 
-/** What follows from the statements about each key, also about former members. */
+/** The status of every key according to the statements, including former members. */
 export interface Standing {
-  /** Everyone who was an administrator at any time. It only grows, so that a removal stays valid. */
+  /** Every key that was ever an administrator. The set only grows, so that a removal stays valid. */
   readonly everAdministrators: ReadonlySet<MemberKey>;
-  /** Everyone who was admitted at any time, also as a site. */
+  /** Every key that was ever admitted, including sites. */
   readonly everAdmitted: ReadonlySet<MemberKey>;
-  /** The valid removals, by the removed member. */
+  /** The valid removals, keyed by the removed member. */
   readonly removals: ReadonlyMap<MemberKey, readonly Removal[]>;
   /**
-   * The roles of all keys that a chain of administrators leads to. Removed ones keep theirs here, because the members
-   * that they admitted depend on it. Sites have none here.
+   * The role of every key that a chain of administrators leads to. Removed members keep their role here, because the
+   * members that they admitted depend on it. Sites are not included.
    */
   readonly roles: ReadonlyMap<MemberKey, Role>;
 }
 
-/** Administrators without an admission. */
+/** The administrators that need no admission. */
 export interface Roots {
   readonly founder: MemberKey;
   readonly recognized: readonly MemberKey[];
 }
 
 /**
- * Pure; the order of the statements does not matter. If two recognized administrators have removed each other, the one
- * with the smaller key stays.
+ * Computes the status of every key. The function is pure, and the order of the statements does not matter. If two
+ * recognised administrators have removed each other, the one with the smaller key stays.
  */
 export const standingIn = ({ founder, recognized }: Roots, statements: Iterable<Statement>): Standing => {
   const contents = [...statements].map(({ content }) => content);
@@ -76,13 +76,13 @@ const vouchersByAuthor = (contents: readonly StatementContent[]): Vouchers => {
   return byAuthor;
 };
 
-/** All administrators that a chain of administrators leads to, including removed ones. */
+/** Returns all administrators that a chain of administrators leads to, including removed ones. */
 const reachable = (
   roots: readonly MemberKey[],
   vouchers: ReadonlyMap<MemberKey, readonly Voucher[]>,
 ): ReadonlySet<MemberKey> => {
   const found = new Set(roots);
-  // A set gives what is added while it is walked.
+  // Iterating over a set also visits the elements that are added during the loop.
   for (const author of found) {
     for (const { subject, role } of vouchers.get(author) ?? []) if (role === "administrator") found.add(subject);
   }
@@ -123,7 +123,10 @@ const rolesFrom = (
   return roles;
 };
 
-/** A removed administrator still vouches for the members that all of its removals list as staying. */
+/**
+ * Returns the role that a voucher still grants. A removed administrator vouches only for the members that all of its
+ * removals list as staying.
+ */
 const countingRole = ({ subject, role }: Voucher, removals: readonly Removal[]): Role | undefined => {
   let left: Role | undefined = role;
   for (const { stays } of removals) {

@@ -29,7 +29,7 @@ import { type MemberKey, type MemberSecret, memberKeyToBytes } from "./member-ke
 import { MembershipError } from "./membership-error.js";
 import { type Removal, ROLES, type Role, type Statement, type StatementContent } from "./statement.js";
 
-/** Keeps a signature from meaning anything elsewhere. */
+/** A domain separation prefix, so that a signature is not valid in any other context. */
 const CONTEXT = new TextEncoder().encode("concordat membership v1\0");
 
 const SIGNATURE_BYTES = 64;
@@ -43,7 +43,7 @@ const areas = list(AREAS_MAX, text(AREA_BYTES_MAX));
 
 const byKey = ([a]: readonly [MemberKey, Role], [b]: readonly [MemberKey, Role]): number => (a < b ? -1 : 1);
 
-/** In the order in which they are signed. */
+/** The fields of each statement, in the order in which they are signed. */
 const content = oneKindOf<StatementContent>("statement", {
   admission: record({ author: memberKey, subject: memberKey, role, joinedAtMs: integer }),
   profile: record({
@@ -59,7 +59,7 @@ const content = oneKindOf<StatementContent>("statement", {
     origin: text(ORIGIN_LENGTH_MAX),
     fingerprints: list(CERTIFICATES_MAX, bytes(FINGERPRINT_BYTES)),
     stays: {
-      // In one order, so that a statement has one encoding.
+      // Sort by key, so that a statement has exactly one encoding.
       write: (all) => stays.write([...all].sort(byKey).map(([key, role]) => ({ key, role }))),
       read: (value) => new Map(stays.read(value).map(({ key, role }) => [key, role])),
     } satisfies Field<Removal["stays"]>,
@@ -82,32 +82,34 @@ const signed = record<{ readonly content: StatementContent; readonly signature: 
   signature: bytes(SIGNATURE_BYTES),
 });
 
-/** Signs `content` in the name of its author, whose secret it has to be. Deterministic. */
+/** Signs a statement. `secret` must belong to the statement's author. The result is deterministic. */
 export const signStatement = <C extends StatementContent>(secret: MemberSecret, said: C): Statement<C> => {
   const signature = ed25519Sign(signedBytes(said), secret.seed);
   return statementOf(said, encodeValue(signed.write({ content: said, signature })));
 };
 
 /**
- * The statement in `bytes`, when they are its one encoding and its author has signed it. Copies what it keeps. About
- * 0.2 ms, nearly all for the signature.
+ * Decodes a statement, and verifies that it is canonically encoded and signed by its author. The result does not share
+ * memory with the input. This takes about 0.2 ms, almost all of it for the signature.
  *
  * @throws MembershipError `statement_malformed`, `statement_signature`.
  */
 export const readStatement = (given: Uint8Array): Statement => {
-  if (given.length > STATEMENT_BYTES_MAX) throw refused(`${given.length} bytes, limit ${STATEMENT_BYTES_MAX}`);
+  if (given.length > STATEMENT_BYTES_MAX)
+    throw refused(`it has ${given.length} bytes, but the limit is ${STATEMENT_BYTES_MAX}`);
   const read = decodeField(given, signed, refused);
-  if (!sameBytes(encodeValue(signed.write(read)), given)) throw refused("its fields are not the known ones, in order");
+  if (!sameBytes(encodeValue(signed.write(read)), given))
+    throw refused("it has unknown fields or is not canonically encoded");
   const { content: said, signature } = read;
   if (ed25519Verify(signature, signedBytes(said), memberKeyToBytes(said.author)))
     return statementOf(said, Uint8Array.from(given));
   throw new MembershipError(
     "statement_signature",
-    `${said.author.slice(0, 8)} has not signed this ${said.kind}: it counts for nothing`,
+    `Ignoring a membership statement (${said.kind}) that its author ${said.author.slice(0, 8)} has not signed.`,
   );
 };
 
-/** What names a statement where it is not sent whole. */
+/** Returns the ID that identifies a statement without sending all of it. */
 export const statementId = (bytes: Uint8Array): string => createHash("sha256").update(bytes).digest("hex").slice(0, 32);
 
 const statementOf = <C extends StatementContent>(content: C, bytes: Uint8Array): Statement<C> => ({
@@ -119,4 +121,4 @@ const statementOf = <C extends StatementContent>(content: C, bytes: Uint8Array):
 const signedBytes = (said: StatementContent): Uint8Array => joinedBytes([CONTEXT, encodeValue(content.write(said))]);
 
 const refused = (problem: string): MembershipError =>
-  new MembershipError("statement_malformed", `this is no statement of membership: ${problem}`);
+  new MembershipError("statement_malformed", `Malformed membership statement: ${problem}`);

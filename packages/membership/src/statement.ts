@@ -1,8 +1,8 @@
 import type { MemberKey } from "./member-key.js";
 
 /**
- * The rights of a member, weakest first. A `reader` only pulls; others also pull from a `writer`; an `administrator` is
- * a writer that may also admit and remove members.
+ * The member roles, weakest first. A `reader` only pulls changes. A `writer` also supplies changes to others. An
+ * `administrator` is a writer that can also admit and remove members.
  */
 export const ROLES = ["reader", "writer", "administrator"] as const;
 
@@ -10,72 +10,81 @@ export type Role = (typeof ROLES)[number];
 
 export const weakerRole = (a: Role, b: Role): Role => (ROLES.indexOf(a) < ROLES.indexOf(b) ? a : b);
 
-/** An administrator admits a key as a member, with that role at least. */
+/** A statement in which an administrator admits a key as a member with at least the given role. */
 export interface Admission {
   readonly kind: "admission";
   readonly author: MemberKey;
   readonly subject: MemberKey;
   readonly role: Role;
-  /** When the member joined, by the clock of the node that admitted it first; milliseconds since the Unix epoch. */
+  /** When the member joined, in milliseconds since the Unix epoch on the clock of the node that first admitted it. */
   readonly joinedAtMs: number;
 }
 
-/** A member publishes where it is reached, and which certificates it shows. */
+/** A statement in which a member publishes its origin and its certificates. */
 export interface Profile {
   readonly kind: "profile";
   readonly author: MemberKey;
-  /** The highest one counts. */
+  /** The version of the profile. The highest serial wins. */
   readonly serial: number;
-  /** `repl://host:port`, or the name of a caller; empty for a reader that no node connects to. */
+  /**
+   * The `repl://host:port` address, or the name of an outbound-only node. It is empty for a reader that no node
+   * connects to.
+   */
   readonly origin: string;
-  /** DER: the one in use, and while it renews the next one. */
+  /** The DER certificate in use, plus the next certificate during a renewal. */
   readonly certificates: readonly Uint8Array[];
 }
 
-/** An administrator ends a membership forever, or a member its own. */
+/** A statement in which an administrator permanently removes a member, or a member removes itself. */
 export interface Removal {
   readonly kind: "removal";
   readonly author: MemberKey;
   readonly subject: MemberKey;
   readonly removedAtMs: number;
-  /** Its last origin: for operators, and for tables of `server.toml` that still name it. */
+  /** The member's last origin, for display and for sections in `server.toml` that still use it. */
   readonly origin: string;
-  /** SHA-256 of its certificates: no member accepts them any more, even if a `server.toml` pins them. */
+  /**
+   * The SHA-256 fingerprints of the member's certificates. No member accepts them any more, even if `server.toml` pins
+   * them.
+   */
   readonly fingerprints: readonly Uint8Array[];
   /**
-   * The members whose admission by the removed one stays valid, in the order of their keys. This includes
-   * administrators that were removed earlier, because the roles of others depend on them.
+   * The members whose admission by the removed member stays valid, in key order. This includes previously removed
+   * administrators, because the roles of other members depend on them.
    */
   readonly stays: ReadonlyMap<MemberKey, Role>;
 }
 
-/** An administrator admits a key as a site, which holds only some areas. It has no other admission. */
+/**
+ * A statement in which an administrator admits a key as a site that holds only some areas. A site has no other
+ * admission.
+ */
 export interface Rights {
   readonly kind: "rights";
   readonly author: MemberKey;
   readonly subject: MemberKey;
-  /** The highest one counts. */
+  /** The version of the rights. The highest serial wins. */
   readonly serial: number;
-  /** What the site goes by, whatever its profile says. */
+  /** The site's name, which overrides the origin in its profile. */
   readonly name: string;
-  /** Whose text is the area of an entry. */
+  /** The attribute that holds an entry's area. */
   readonly attribute: string;
-  /** `undefined` stands for everything, which this version does not sign. */
+  /** The areas that the site reads. `undefined` means all areas, which this version never signs. */
   readonly reads: readonly string[] | undefined;
   readonly writes: readonly string[];
-  /** All areas that it ever might write. */
+  /** All areas that the site has ever been allowed to write. */
   readonly was: readonly string[];
-  /** As in an admission. */
+  /** When the site joined, as in `Admission.joinedAtMs`. */
   readonly joinedAtMs: number;
 }
 
 export type StatementContent = Admission | Profile | Removal | Rights;
 
-/** A statement whose signature is that of its author. */
+/** A statement with a valid signature from its author. */
 export interface Statement<C extends StatementContent = StatementContent> {
   readonly content: C;
-  /** The canonical encoding with the signature: what travels and is stored. Not to be written to. */
+  /** The canonical encoding including the signature, as it is sent and stored. Do not modify it. */
   readonly bytes: Uint8Array;
-  /** The first 16 bytes of the SHA-256 of `bytes`, in hexadecimal digits. */
+  /** The first 16 bytes of the SHA-256 of `bytes`, in hex. */
   readonly id: string;
 }

@@ -8,11 +8,12 @@ import { removeMember } from "./remove-member.js";
 import type { Statement } from "./statement.js";
 
 /**
- * The statements with which `author` removes `subject`. Where that leaves fewer than two administrators, the writer
- * that joined first becomes one. The removal names it as such, so that it stays one even if `subject` removes `author`
- * at the same moment.
+ * Returns the statements with which `author` removes `subject`.
  *
- * @param canReach whether a member has answered lately: a dead one is no successor
+ * If fewer than two administrators would remain, the writer that joined first is promoted. The removal lists it as an
+ * administrator, so that it remains one even if `subject` removes `author` concurrently.
+ *
+ * @param canReach Whether a member has responded recently. An unresponsive member is not promoted.
  * @throws MembershipError `not_administrator`, `not_a_member`.
  */
 export const succeededRemoval = (

@@ -55,7 +55,8 @@ it.for([8, 2])(
   async (free, { skip }) => {
     const node = await releasedNode(free);
     if (node === undefined) return skip("This user is not allowed to mount a file system.");
-    const [former, before] = [node.program, await node.config()];
+    const former = node.program;
+    const before = await node.config();
     node.program = CLI;
     await node.editConfig(withIndexes);
     await node.start();

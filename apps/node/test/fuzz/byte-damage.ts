@@ -17,7 +17,8 @@ export const damaged = (bytes: Uint8Array, random: Random, timesMax: number): Ui
 const damagedOnce = (bytes: Uint8Array, random: Random): Uint8Array => {
   const at = random.below(bytes.length + 1);
   const byte = random.oneIn(2) ? random.below(256) : random.pick(TELLING_BYTES);
-  const [before, after] = [bytes.subarray(0, at), bytes.subarray(at)];
+  const before = bytes.subarray(0, at);
+  const after = bytes.subarray(at);
   switch (random.below(6)) {
     case 0:
       return Buffer.concat([before, Uint8Array.of(byte), after]);

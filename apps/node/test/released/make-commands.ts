@@ -6,7 +6,8 @@ const CLI = `${process.argv[2]}/dist/cli.mjs`;
 
 export const runConcordat = async (directory: string, args: readonly string[]): Promise<EndedCommand> => {
   const child = spawn(process.execPath, [CLI, ...args], { cwd: directory, stdio: ["ignore", "pipe", "pipe"] });
-  let [stdout, stderr] = ["", ""];
+  let stdout = "";
+  let stderr = "";
   child.stdout.setEncoding("utf8").on("data", (text: string) => {
     stdout += text;
   });

@@ -165,11 +165,9 @@ const everything = {
   words: "hello",
 };
 const whole = await a.replica.create(everything);
-const [edited, deletedThere, tombstone] = [
-  await a.replica.create({ ...note, title: "edited twice", settings: { k: 0 } }),
-  await a.replica.create({ ...note, title: "deleted there, updated here", tags: ["old"] }),
-  await a.replica.create({ ...note, title: "deleted" }),
-];
+const edited = await a.replica.create({ ...note, title: "edited twice", settings: { k: 0 } });
+const deletedThere = await a.replica.create({ ...note, title: "deleted there, updated here", tags: ["old"] });
+const tombstone = await a.replica.create({ ...note, title: "deleted" });
 const gone = await a.replica.create({ ...person, name: "gone" });
 await sync(a, b, c);
 

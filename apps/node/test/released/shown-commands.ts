@@ -97,7 +97,8 @@ const shapeOf = (value: unknown): Surface => {
 /** Returns the parts that two shapes have in common, recursively. */
 const sharedShape = (left: Surface, right: Surface): Surface => {
   if (Array.isArray(left) && Array.isArray(right)) {
-    const [[one], [other]] = [left, right];
+    const [one] = left;
+    const [other] = right;
     return one === undefined || other === undefined ? [] : [sharedShape(one, other)];
   }
   if (typeof left !== "object" || typeof right !== "object") return left === right ? left : "any";

@@ -162,7 +162,8 @@ const forkedBeforeReaders = async (): Promise<Situation> => {
   await b.start();
   await b.linkIs(a, "in-sync");
   await a.stop();
-  const [data, copy] = [join(a.directory, "data"), join(a.directory, "data-copy")];
+  const data = join(a.directory, "data");
+  const copy = join(a.directory, "data-copy");
   await cp(data, copy, { recursive: true });
   await a.start();
   precious.push(await a.put({ title: "forgotten" }));
@@ -199,7 +200,8 @@ const withWithdrawnChanges = async (): Promise<Situation> => {
     await node.reload();
   }
   await Promise.all([a.stop(), b.stop(), c.stop()]);
-  const [data, copy] = [join(a.directory, "data"), join(a.directory, "data-copy")];
+  const data = join(a.directory, "data");
+  const copy = join(a.directory, "data-copy");
   await cp(data, copy, { recursive: true });
   await Promise.all([a.start(), b.start()]);
   precious.push(await a.put({ title: "forgotten" }));

@@ -198,7 +198,9 @@ export const NODE_SITUATIONS: Readonly<Record<OtherCode, Plants>> = {
   ],
   "copied-disk": [
     async () => {
-      const [a, till, copy] = [await createNode(), await createCaller("till"), await createCaller("till")];
+      const a = await createNode();
+      const till = await createCaller("till");
+      const copy = await createCaller("till");
       await a.start();
       const { token } = await a.json<{ token: string }>("invite", "--name", "till");
       expect(await till.run("join", token)).toMatchObject({ exitCode: 0 });

@@ -104,7 +104,8 @@ export class ComparableDeclarations {
   #formerNames(): ReadonlyMap<string, string> {
     const names = new Map<string, string>();
     this.#visit(({ type, id, typeAnnotation }) => {
-      const [former, name] = [id?.value, typeAnnotation?.typeName?.value];
+      const former = id?.value;
+      const name = typeAnnotation?.typeName?.value;
       if (type === "TsTypeAliasDeclaration" && former !== undefined && name !== undefined) names.set(name, former);
     });
     return names;

@@ -160,7 +160,8 @@ const declaredNames = (declaration: Declaration, text: string): ExportedName[] =
 const parametersOf = (text: string, name: string): number => {
   const start = new RegExp(`export (?:declare )?(?:interface|type|class) ${name}<`).exec(text);
   if (start === null) return 0;
-  let [depth, required] = [1, 1];
+  let depth = 1;
+  let required = 1;
   for (let at = start.index + start[0].length; ; at += 1) {
     const sign = text[at] ?? ">";
     if ("<{(".includes(sign)) depth += 1;

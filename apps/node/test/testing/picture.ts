@@ -35,14 +35,16 @@ export const differenceFrom = async (page: Page, name: string): Promise<string |
   }
   if (!existsSync(file))
     return `The reference screenshot ${name} does not exist. Run the test with CONCORDAT_PICTURES=new to create it.`;
-  const [before, now] = [PNG.sync.read(readFileSync(file)), PNG.sync.read(taken)];
+  const before = PNG.sync.read(readFileSync(file));
+  const now = PNG.sync.read(taken);
   if (before.width !== now.width || before.height !== now.height)
     return `The screenshot ${name} has a different size than its reference.`;
   const difference = new PNG({ width: now.width, height: now.height });
   const count = pixelmatch(before.data, now.data, difference.data, now.width, now.height);
   const share = count / (now.width * now.height);
   if (share <= DIFFERENT_SHARE_MAX) return undefined;
-  const [shown, marked] = [join(tmpdir(), `${name}.now.png`), join(tmpdir(), `${name}.difference.png`)];
+  const shown = join(tmpdir(), `${name}.now.png`);
+  const marked = join(tmpdir(), `${name}.difference.png`);
   writeFileSync(shown, taken);
   writeFileSync(marked, PNG.sync.write(difference));
   return `${(share * 100).toFixed(1)} % of the screenshot ${name} differs from its reference. See ${shown} and ${marked}.`;

@@ -48,7 +48,8 @@ export const openReleasedNode = async (
   release: string,
   name: string,
 ): Promise<{ readonly node: TestNode; readonly apiPort: number }> => {
-  const [port, apiPort] = [await freePort(), await freePort()];
+  const port = await freePort();
+  const apiPort = await freePort();
   const node = TestNode.inDirectory(await unpackReleased(release, name), port);
   await node.editConfig((text) =>
     text.replaceAll(`:${PORTS.replication}"`, `:${port}"`).replaceAll(`:${PORTS.api}"`, `:${apiPort}"`),

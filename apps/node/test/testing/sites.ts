@@ -30,7 +30,8 @@ export const startShop = async (inviter: TestNode, name: string): Promise<TestNo
 
 /** Starts two full nodes, and joins the second to the first. */
 export const startHeadquarters = async (): Promise<[TestNode, TestNode]> => {
-  const [a, b] = [await createNode(), await createNode()];
+  const a = await createNode();
+  const b = await createNode();
   await Promise.all([a.start(), b.start()]);
   expect(await b.run("join", (await a.json<{ token: string }>("invite")).token)).toMatchObject({ exitCode: 0 });
   return [a, b];

@@ -22,7 +22,7 @@ beforeEach(async () => {
   ({ network, nodes } = await fiveMembers());
 });
 
-/** The answer to the join message of an earlier version, which lacks its last field. */
+/** Returns the inviter's answer to a join message from an older version, which lacks the newer fields. */
 const answerToEarlierVersion = async (inviter: ServiceNode): Promise<Message | undefined> => {
   const node = network.node("earlier");
   const { secret, ...token } = readJoinToken((await inviter.service.invite()).token);
@@ -44,13 +44,15 @@ const answerToEarlierVersion = async (inviter: ServiceNode): Promise<Message | u
   return answer;
 };
 
-it("a recovery is refused while an administrator answers", async () => {
+it("recovery is rejected while an administrator is responding", async () => {
   const [a, , c] = nodes;
-  expect(await codeOf(c.service.recover())).toMatch(/^recovery_refused: repl:..a:1 .*promote repl:..c:1/);
+  expect(await codeOf(c.service.recover())).toMatch(
+    /^recovery_refused: The administrator repl:..a:1 .*promote repl:..c:1/,
+  );
   expect(await codeOf(a.service.recover())).toMatch(/^recovery_refused/);
 });
 
-it("a recovery makes a member an administrator, on each other node only after approval there", async () => {
+it("recovery makes a member an administrator, but each other node must approve it", async () => {
   const [a, b, c, d, e] = nodes;
   for (const lost of [a, b]) network.nodes.delete(lost.origin);
   await c.service.recover();
@@ -66,13 +68,13 @@ it("a recovery makes a member an administrator, on each other node only after ap
   expect(d.service.recoveries).toEqual([]);
   expect(new Set(d.origins)).toEqual(new Set([a, b, c, d, f].map(({ origin }) => origin)));
   expect(await answerToEarlierVersion(c)).toMatchObject({ kind: "refused", code: "version_outdated" });
-  // The approval survives a restart, and a node that joins later has it from its inviter.
+  // The approval survives a restart, and a node that joins later inherits it from its inviter.
   await d.start().exchange();
   expect(d.origins).toContain(f.origin);
   expect(f.origins).toEqual(d.origins);
 });
 
-it("a recovery needs no more approvals once an earlier administrator is back and approves it", async () => {
+it("recovery needs no further approvals once an earlier administrator returns and approves it", async () => {
   const [a, b, c, d] = nodes;
   for (const lost of [a, b]) network.nodes.delete(lost.origin);
   await c.service.recover();
@@ -88,7 +90,7 @@ it("a recovery needs no more approvals once an earlier administrator is back and
   for (const node of [a, b, d]) expect(node.origins).toContain("repl://f:1");
 });
 
-it("a recovery on both sides of a partition ends with two administrators", async () => {
+it("recovery on both sides of a network partition results in two administrators", async () => {
   const [a, b, c, d, e] = nodes;
   for (const lost of [a, b]) network.nodes.delete(lost.origin);
   network.nodes.delete(d.origin);
@@ -105,7 +107,7 @@ it("a recovery on both sides of a partition ends with two administrators", async
   expectEachOther([c, d, e]);
 });
 
-it("a recovery is refused for a removed member, and for a node that was never admitted", async () => {
+it("recovery is rejected for a removed member and for a node that was never admitted", async () => {
   const [a, , c, d] = nodes;
   await a.service.remove(c.origin);
   expect(await codeOf(c.service.recover())).toMatch(/^not_a_member/);

@@ -11,11 +11,11 @@ export interface RecoveryServices {
   readonly kept: KeptMembership;
   readonly meetings: MemberMeetings;
   readonly names: MemberNames;
-  /** Makes a member an administrator by a signed statement. */
+  /** Promotes a member to administrator with a signed statement. */
   readonly promote: (name: string) => Promise<void>;
 }
 
-/** Replaces lost administrators: a member makes itself one, and an operator approves that on each other node. */
+/** Replaces lost administrators. A member promotes itself, and an operator approves that on each of the other nodes. */
 export class AdministratorRecovery {
   readonly #services: RecoveryServices;
 
@@ -23,23 +23,33 @@ export class AdministratorRecovery {
     this.#services = services;
   }
 
-  /** The names of members that made themselves administrators, as far as this node has not approved them. */
+  /** The names of the members that have promoted themselves and that this node has not approved yet. */
   get waiting(): readonly string[] {
     return this.#waiting.map((key) => this.#services.names.nameOf(key));
   }
 
-  /** @throws MembershipError `recovery_refused`, `not_a_member`. */
+  /**
+   * Promotes this node to administrator if no administrator responds.
+   *
+   * @throws MembershipError `recovery_refused`, `not_a_member`.
+   */
   async recover(): Promise<void> {
     const { host, kept, meetings } = this.#services;
     const { key, members, role, state } = kept;
     if (kept.self?.site) {
-      throw new MembershipError("recovery_refused", "a site is never an administrator: do it on a whole node");
+      throw new MembershipError(
+        "recovery_refused",
+        "A site cannot be an administrator. Run the command on a full node.",
+      );
     }
     if (key === undefined || state === undefined || !mayRecognize(state.membership, key)) {
-      throw new MembershipError("not_a_member", "this node is no member of a topology any more: it joins with a token");
+      throw new MembershipError("not_a_member", "This node is not a member of a cluster. Join one with a token.");
     }
     if (role === "administrator") {
-      throw new MembershipError("recovery_refused", "this node is an administrator: there is nothing to recover");
+      throw new MembershipError(
+        "recovery_refused",
+        "This node is already an administrator, so there is nothing to recover.",
+      );
     }
     const administrators = members.members.filter((member) => member.role === "administrator");
     await meetings.meetAll(administrators.filter(({ origin }) => origin !== undefined));
@@ -48,13 +58,13 @@ export class AdministratorRecovery {
       const command = `concordat members promote ${host.whereabouts().origin}`;
       throw new MembershipError(
         "recovery_refused",
-        `${answering.origin} is an administrator, and answers: run \`${command}\` there`,
+        `The administrator ${answering.origin} is still responding. Run \`${command}\` on that node instead.`,
       );
     }
     await this.#recognize(key);
   }
 
-  /** Returns false if no recovery of that name waits. */
+  /** Approves a member's recovery. Returns false if no member with that name is waiting for approval. */
   async approve(name: string): Promise<boolean> {
     const key = this.#waiting.find((one) => this.#services.names.isNamed(one, name));
     if (key === undefined) return false;
@@ -62,7 +72,10 @@ export class AdministratorRecovery {
     return true;
   }
 
-  /** Other nodes report these keys without a signature, so that only admitted ones count. */
+  /**
+   * The keys that are waiting for approval. Other nodes report them without a signature, so only admitted keys are
+   * included.
+   */
   get #waiting(): readonly MemberKey[] {
     const { kept, meetings } = this.#services;
     const membership = kept.state?.membership;
@@ -75,7 +88,8 @@ export class AdministratorRecovery {
   async #recognize(key: MemberKey): Promise<void> {
     const { kept, meetings, promote } = this.#services;
     await kept.recognize(key);
-    // The signature of an administrator spares the approval on the nodes that accept it.
+    // If this node is an administrator, its signed promotion saves approving the member on every node that trusts this
+    // one.
     const canPromote = key !== kept.key && kept.role === "administrator" && !kept.members.removed.has(key);
     if (canPromote) await promote(key);
     else await meetings.meetAll(kept.others);

@@ -18,12 +18,12 @@ import { type Meeting, sendMessage, sendStatements } from "./conversation.js";
 import type { MembershipHost, MembershipState } from "./membership-host.js";
 import type { Request } from "./message.js";
 
-/** Nodes with a valid token that wait for approval, by their origins. */
+/** The nodes that have a valid token and are waiting for approval, by origin. */
 export type Newcomers = Map<string, Newcomer>;
 
 export interface Newcomer {
   readonly key: MemberKey;
-  /** Then its token ends, and it cannot join any more. */
+  /** When the node's token expires, after which it can no longer join. */
   readonly expiresAtMs: number;
   isApproved: boolean;
 }
@@ -33,16 +33,16 @@ export interface Inviter {
   readonly invitations: Invitations;
   readonly newcomers: Newcomers;
   readonly state: () => MembershipState | undefined;
-  /** Keeps what this signs, accepts the new node from now on, and tells the other members. */
+  /** Stores the statements that `decide` signs, starts accepting the new node, and notifies the other members. */
   readonly admit: (decide: (state: MembershipState) => readonly Statement[]) => Promise<void>;
 }
 
 type JoinRequest = Extract<Request, { readonly kind: "join" }>;
 
-/** So far may two clocks be apart: changes from further ahead are refused. */
+/** The maximum clock difference for a join. Changes that are further in the future would be rejected. */
 const CLOCK_DIFFERENCE_MAX_MS = 300_000;
 
-/** The inviter's side of a join. Whatever is refused has changed nothing. */
+/** Handles a join on the inviter's side. A rejected join changes nothing. */
 export const answerJoin = async (meeting: Meeting, request: JoinRequest, inviter: Inviter): Promise<void> => {
   const { host, newcomers, state } = inviter;
   const profile = readProfile(request);
@@ -76,7 +76,7 @@ export const answerJoin = async (meeting: Meeting, request: JoinRequest, inviter
     return refuse(
       meeting,
       "not_reached_back",
-      `${host.whereabouts().origin} cannot connect to ${origin}: ${unreached}. Open that port for it, or join with an --origin that leads here`,
+      `${host.whereabouts().origin} cannot connect to ${origin}: ${unreached.replace(/\.$/, "")}. Open that port to the inviter, or join with an --origin that reaches the new node.`,
     );
   }
   if (!calls) await sendMessage(meeting, { kind: "reached-back" });
@@ -87,11 +87,12 @@ export const answerJoin = async (meeting: Meeting, request: JoinRequest, inviter
   if (!redeemed.take()) return refuse(meeting, ...USED);
   try {
     await inviter.admit(({ membership, secret }) => {
-      // The new node replaces the member that had its origin.
+      // The new node replaces any member that has the same origin.
       const staying = membersOf(membership).members.filter((member) => member.origin !== origin);
-      // Nobody could ask a caller to admit or remove a node.
+      // An outbound-only node cannot be an administrator, because no node could connect to it to join.
       const role = calls ? weakerRole(redeemed.terms.role ?? "writer", "writer") : roleFor(redeemed.terms, staying);
-      // Another administrator may have admitted the first site since this one was invited.
+      // Validate the areas again, because another administrator may have admitted the first site since this invitation
+      // was created.
       const areas = site && areasOf(site, areaAttributeOf(staying));
       return [
         ...admitMember(membership, secret, { key: request.key, role, origin, site: areas }, host.nowMs()),
@@ -120,18 +121,19 @@ type Problem = readonly [code: string, message: string];
 
 const USED = [
   "token_refused",
-  "this token is unknown, used, revoked or expired: make a new one with `concordat invite`; `concordat invite list` shows who used the others",
+  "This token is unknown, used, revoked or expired. Create a new token with `concordat invite`. To see which tokens have been used, run `concordat invite list`.",
 ] as const;
 
 const outdated = (request: JoinRequest, { recognized }: Membership, { site }: InvitationTerms): Problem | undefined => {
   const cannot = (what: string): Problem => [
     "version_outdated",
-    `the new node's version cannot ${what}: update it, and join again`,
+    `The new node's version cannot ${what}. Upgrade the node and join again.`,
   ];
-  // After an absence it would take the entries that have left for deleted, and delete them everywhere.
-  if (site !== undefined && request.knowsSites !== true) return cannot("be a site, which this token is for");
+  // After being offline, an older version would treat entries that left its areas as deleted, and delete them
+  // everywhere.
+  if (site !== undefined && request.knowsSites !== true) return cannot("act as a site, which this token requires");
   if (recognized.length === 0 || request.takesRecognized === true) return undefined;
-  return cannot("join a topology whose administrators were lost and replaced");
+  return cannot("join a cluster whose administrators were lost and replaced");
 };
 
 const unfitForSite = (origin: string, { name = origin }: JoinToken): Problem | undefined =>
@@ -139,15 +141,18 @@ const unfitForSite = (origin: string, { name = origin }: JoinToken): Problem | u
     ? undefined
     : [
         "origin_taken",
-        "this token is for a site, which has no open port and goes by the name of its invitation: join without an origin",
+        "This token is for a site, which is outbound-only and takes its name from the invitation. Join without an origin.",
       ];
 
-/** Whoever else has the site's disk could then connect as a whole node. */
+/**
+ * Rejects a full node that has a site's certificate, because anyone with a copy of the site's disk could then connect
+ * as a full node.
+ */
 const certificateOfSite = ({ certificates }: Profile, members: readonly Member[]): Problem | undefined => {
   const isNamed = (der: Uint8Array): boolean => certificates.some((one) => sameBytes(one, der));
   const holder = members.find((member) => member.site && member.certificates.some(isNamed));
-  const remedy = "take a token for a site, or join in an empty directory";
-  return holder && ["certificate_other", `the new node has the certificate of the site ${holder.origin}: ${remedy}`];
+  const remedy = "Use a token for a site, or join from an empty directory.";
+  return holder && ["certificate_other", `The new node has the certificate of the site ${holder.origin}. ${remedy}`];
 };
 
 const readProfile = ({ profile, key }: JoinRequest): Statement<Profile> | undefined => {
@@ -171,28 +176,31 @@ const problemWith = (
     const direction = aheadMs > 0 ? "ahead of" : "behind";
     return [
       "clock_off",
-      `the clock of the new node is ${Math.round(Math.abs(aheadMs) / 1000)} s ${direction} that of ${whereabouts().origin}: set the wrong one, and join again`,
+      `The clock of the new node is ${Math.round(Math.abs(aheadMs) / 1000)} s ${direction} the clock of ${whereabouts().origin}. Correct the wrong clock and join again.`,
     ];
   }
   if (origin === whereabouts().origin) {
-    return ["origin_taken", `${origin} is the node that invites: name the new node's own host and port with --origin`];
+    return ["origin_taken", `${origin} is the inviter's own origin. Pass the new node's host and port with --origin.`];
   }
   if (isPeerValidNow && certificates.some((der) => sameBytes(der, peerCertificate))) return undefined;
   return [
     "certificate_other",
-    "the new node shows another certificate than it names, or one that is not valid yet: join again",
+    "The new node's certificate does not match its profile or is not valid yet. Try to join again.",
   ];
 };
 
-/** No connection back can show that a caller has taken the place of the member with its name. */
+/**
+ * Rejects a name that another member has. The inviter cannot connect back to an outbound-only node to confirm that it
+ * has replaced that member.
+ */
 const takenName = (name: string, { peerCertificate }: Meeting, members: readonly Member[]): Problem | undefined => {
   const holder = isCaller(name) ? members.find(({ origin }) => origin === name) : undefined;
   if (holder === undefined || holder.certificates.some((der) => sameBytes(der, peerCertificate))) return undefined;
-  const remedy = `remove it with \`concordat members remove ${name}\`, or invite with another --name`;
-  return ["origin_taken", `${name} is another member already: on the node that invites, ${remedy}`];
+  const remedy = `run \`concordat members remove ${name}\`, or create an invitation with a different --name.`;
+  return ["origin_taken", `The name ${name} belongs to another member. On the inviter, ${remedy}`];
 };
 
-/** Why the inviter does not reach the new node; `undefined` when it does. */
+/** Returns the reason why the inviter cannot connect to the new node, or `undefined` if it can. */
 const whyUnreached = async (
   { connect }: MembershipHost,
   origin: string,
@@ -202,7 +210,7 @@ const whyUnreached = async (
     const back = await connect(origin, undefined, true);
     const isIt = sameBytes(back.peerCertificate, certificate);
     await back.close();
-    return isIt ? undefined : "another node answers there";
+    return isIt ? undefined : "a different node responds at that address";
   } catch (error) {
     return error instanceof Error ? error.message : String(error);
   }

@@ -6,7 +6,7 @@ const joined = async (inviter: ServiceNode, node: ServiceNode, name?: string): P
   return node;
 };
 
-/** Enough rounds for each node to meet every other one. */
+/** Runs enough rounds for each node to exchange statements with every other node. */
 const meet = async (...nodes: readonly ServiceNode[]): Promise<void> => {
   for (let round = 0; round < 8; round += 1) for (const node of nodes) await node.service.exchange();
 };
@@ -14,7 +14,7 @@ const meet = async (...nodes: readonly ServiceNode[]): Promise<void> => {
 const typesAt = (node: ServiceNode): Readonly<Record<string, string>> =>
   Object.fromEntries(node.service.partners([]).members.map(({ origin, type }) => [origin, type]));
 
-test("callers have names of their own, and pull from two nodes, which pull from them", async () => {
+test("outbound-only nodes get unique names, and replicate in both directions with two nodes", async () => {
   const network = new ServiceNetwork();
   const hubs = ["a", "b", "c"].map((name) => network.node(name));
   const [a, b, c] = hubs as [ServiceNode, ServiceNode, ServiceNode];
@@ -40,7 +40,7 @@ test("callers have names of their own, and pull from two nodes, which pull from 
     await meet(caller);
     expect(caller.service.role).toBe("writer");
     expect(Object.values(typesAt(caller))).toEqual(["mutual-pull", "mutual-pull"]);
-    // Whoever is gone is replaced, and comes back into its place.
+    // A node that goes down is replaced, and is used again when it comes back.
     const [gone = ""] = Object.keys(typesAt(caller));
     const before = typesAt(caller);
     const node = network.nodes.get(gone) as ServiceNode;
@@ -56,16 +56,14 @@ test("callers have names of their own, and pull from two nodes, which pull from 
     expect(typesAt(hub)).toMatchObject(Object.fromEntries(names.map((one) => [one, "mutual-pull"])));
 });
 
-test("nobody joins at a caller, and it administrates nothing", async () => {
+test("an outbound-only node cannot invite other nodes or be an administrator", async () => {
   const network = new ServiceNetwork();
   const a = network.node("a");
   const caller = await joined(a, network.caller("laptop"), "laptop");
   expect(await codeOf(caller.service.invite())).toMatch(/^not_administrator: .*on one that it calls$/);
   expect(await codeOf(a.service.promote("laptop"))).toMatch(/^not_administrator: nobody can connect to laptop/);
   expect(await codeOf(network.caller("alone").service.invite())).toMatch(/^not_administrator/);
-  expect(await codeOf(a.service.rename("laptop", "repl://b:1"))).toMatch(
-    /^rename_refused: nobody can connect to laptop/,
-  );
+  expect(await codeOf(a.service.rename("laptop", "repl://b:1"))).toMatch(/^rename_refused: laptop is outbound-only/);
   const reader = network.caller("screen");
   await reader.service.join((await a.service.invite({ role: "reader" })).token);
   expect(reader.service.role).toBe("reader");
@@ -73,11 +71,13 @@ test("nobody joins at a caller, and it administrates nothing", async () => {
   expect(typesAt(a)).toMatchObject({ laptop: "mutual-pull", [reader.origin]: "allow-pull" });
 });
 
-test("a caller does not take the name of another member, unless that was removed", async () => {
+test("an outbound-only node cannot take another member's name until that member is removed", async () => {
   const network = new ServiceNetwork();
   const a = network.node("a");
   const first = await joined(a, network.caller("laptop"), "laptop");
-  expect(await codeOf(joined(a, network.caller("new"), "laptop"))).toMatch(/^join_refused: laptop is another member/);
+  expect(await codeOf(joined(a, network.caller("new"), "laptop"))).toMatch(
+    /^join_refused: The name laptop belongs to another member/,
+  );
   await a.service.remove("laptop");
   const second = await joined(a, network.caller("new"), "laptop");
   await meet(a, second, first);
@@ -85,7 +85,7 @@ test("a caller does not take the name of another member, unless that was removed
   expect(first.service.isMember).toBe(false);
 });
 
-test("a caller that repeats a join whose answer was lost is one member", async () => {
+test("an outbound-only node that repeats a join after a lost response becomes only one member", async () => {
   const network = new ServiceNetwork();
   const a = network.node("a");
   const { token } = await a.service.invite();
@@ -98,7 +98,7 @@ test("a caller that repeats a join whose answer was lost is one member", async (
   expectEachOther([a, caller]);
 });
 
-test("two machines with one disk are found; one of them joins again under another name", async () => {
+test("detects two machines that run from copies of one disk, and lets one rejoin under another name", async () => {
   const network = new ServiceNetwork();
   const a = network.node("a");
   const till = await joined(a, network.caller("till"), "till");

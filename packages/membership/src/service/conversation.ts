@@ -4,24 +4,25 @@ import { MembershipError } from "../membership-error.js";
 import { decodeMessage, encodeMessage, type Message } from "./message.js";
 
 /**
- * A connection between two nodes that may not know each other's certificates: `Meeting` of `@concordat/protocol/tls`.
+ * A connection between two nodes that may not know each other's certificates. It matches `Meeting` in
+ * `@concordat/protocol/tls`.
  */
 export interface Meeting extends Channel {
-  /** DER: the one whose key the other side has proven. */
+  /** The DER certificate with which the peer authenticated. */
   readonly peerCertificate: Uint8Array;
-  /** False for one whose time has not come by this side's clock. */
+  /** False if the peer's certificate is not valid yet according to this node's clock. */
   readonly isPeerValidNow: boolean;
-  /** 32 bytes that only the two ends of this connection have. */
+  /** Returns 32 bytes of keying material that only the two ends of this connection know. */
   exportKey(label: string): Uint8Array;
 }
 
-/** Of statements in one frame. */
+/** The maximum size of the statements in one frame. */
 const BATCH_BYTES_MAX = 256 * 1024;
 
 export const sendMessage = (meeting: Meeting, message: Message): Promise<void> =>
   meeting.send([encodeMessage(message)]);
 
-/** The next message; `undefined` after the end of the connection. */
+/** Returns the next message, or `undefined` once the connection has closed. */
 export const receiveMessage = async (meeting: Meeting): Promise<Message | undefined> => {
   const payload = await meeting.receive();
   return payload && decodeMessage(payload);
@@ -48,12 +49,18 @@ export const receiveStatements = async (meeting: Meeting): Promise<readonly Uint
     if (message?.kind !== "statements") throw unexpected(message);
     all.push(...message.statements);
     if (all.length > 2 * STATEMENTS_MAX)
-      throw new MembershipError("message_malformed", "more statements than there may be");
+      throw new MembershipError(
+        "message_malformed",
+        "The other node sent more membership statements than are allowed.",
+      );
     if (message.isLast) return all;
   }
 };
 
 export const unexpected = (message: Message | undefined): MembershipError =>
   message === undefined
-    ? new MembershipError("connection_ended", "the other node ended the connection before it was done: try again")
-    : new MembershipError("message_malformed", `the other node sent "${message.kind}" instead of the expected message`);
+    ? new MembershipError(
+        "connection_ended",
+        "The other node closed the connection before the exchange was complete. Try again.",
+      )
+    : new MembershipError("message_malformed", `The other node sent an unexpected "${message.kind}" message.`);

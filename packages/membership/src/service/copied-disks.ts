@@ -1,19 +1,24 @@
 import { Buffer } from "node:buffer";
 import type { MemberKey } from "../member-key.js";
 
-/** Longer than two copies wait between their meetings with one node, and than a restart takes. */
+/**
+ * How long a process is remembered. This is longer than a restart, and longer than the time between two exchanges with
+ * the same node.
+ */
 const FORGOTTEN_MS = 60_000;
 
 /**
- * Finds callers whose disk runs on several machines. A restart begins a new process, and never comes back to an earlier
- * one; copies take turns.
+ * Detects outbound-only nodes whose disk has been copied to several machines. After a restart, the old process never
+ * reappears, whereas the processes of copies alternate.
  */
 export class CopiedDisks {
-  /** When each process of a caller was last heard of, the latest one last. */
+  /** When each process of an outbound-only node was last seen, with the most recent process last. */
   readonly #processes = new Map<MemberKey, Map<string, number>>();
   readonly #tookTurnsAtMs = new Map<MemberKey, number>();
 
-  /** A caller says which process it is. Returns whether another machine calls under its name. */
+  /**
+   * Records the process ID that an outbound-only node reports. Returns whether another machine is using the same name.
+   */
   note(key: MemberKey, process: Uint8Array, nowMs: number): boolean {
     const id = Buffer.from(process).toString("hex");
     const known = this.#processes.get(key) ?? new Map<string, number>();
@@ -26,7 +31,7 @@ export class CopiedDisks {
     return this.has(key, nowMs);
   }
 
-  /** One of the machines has become another member. */
+  /** Clears a member's record after one of the machines has joined as a different member. */
   forget(key: MemberKey): void {
     this.#processes.delete(key);
     this.#tookTurnsAtMs.delete(key);

@@ -19,7 +19,7 @@ import type { MembershipState } from "./membership-host.js";
 import type { Request } from "./message.js";
 import type { NodeReport } from "./node-report.js";
 
-/** What a conversation between members changes. */
+/** The node state that an exchange between members reads and updates. */
 export interface Notes {
   readonly membership: () => Membership | undefined;
   readonly take: (statements: readonly Uint8Array[]) => Promise<void>;
@@ -27,26 +27,29 @@ export interface Notes {
   readonly takeReports: (reports: readonly NodeReport[]) => Promise<void>;
 }
 
-/** Of who is asked: what an introduction has shown is kept, too. */
+/** The additional state that the responding node needs. That node also stores the statements from the introduction. */
 export interface AskedNotes extends Notes {
   readonly takeMembership: (membership: Membership) => Promise<void>;
-  /** Makes a change that changes no entry. */
+  /** Commits an empty change, which affects no entry. */
   readonly announce: (() => Promise<ChangeId>) | undefined;
-  /** Whether two machines call under the name of that member. */
+  /** Returns whether two machines are connecting as this member. */
   readonly isCopied: (key: MemberKey, process: Uint8Array) => boolean;
 }
 
 export type MeetingOutcome =
-  /** Both know the same now. `change` is the one that was asked for. Earlier versions take no calls. */
+  /**
+   * Both nodes now have the same statements. `change` is the requested empty change. `takesCalls` is false for older
+   * versions, which do not support outbound-only nodes.
+   */
   | { readonly kind: "equal"; readonly change: ChangeId | undefined; readonly takesCalls: boolean }
-  /** Another machine calls it under this node's name. */
+  /** Another machine is connecting to the peer under this node's name. */
   | { readonly kind: "copied" }
-  /** The other one has a newer profile of this node. */
+  /** The peer has a newer profile of this node. */
   | { readonly kind: "outdated" }
-  /** It does not take this node for a member. `removedAtMs` where it knows of a removal. */
+  /** The peer does not consider this node a member. `removedAtMs` is set if it knows of a removal. */
   | { readonly kind: "refused"; readonly removedAtMs?: number | undefined };
 
-/** Has this node and the one that answers know the same afterwards. */
+/** Exchanges statements and reports with the responding node, so that both end up with the same information. */
 export const meetMember = async (
   meeting: Meeting,
   state: MembershipState,
@@ -92,14 +95,17 @@ export const meetMember = async (
   }
 };
 
-/** It may be signed by somebody whom this node does not know as an administrator, so that it does not count here. */
+/**
+ * Returns the time at which `key` was removed. The removal may not count on this node, which may not know its author as
+ * an administrator.
+ */
 const removalIn = (statements: readonly Uint8Array[], key: MemberKey): number | undefined => {
   for (const { content } of statements.map(readStatement))
     if (content.kind === "removal" && content.subject === key) return content.removedAtMs;
   return undefined;
 };
 
-/** The same from the other end. */
+/** Handles the responding side of `meetMember`. */
 export const answerMeeting = async (
   meeting: Meeting,
   {
@@ -143,7 +149,10 @@ export const answerMeeting = async (
   }
 };
 
-/** Only members learn the origins of others. A removed one learns of its removal. */
+/**
+ * Returns a filter for the statements that a non-member may receive. A removed node learns of its removal, but only
+ * members learn the origins of others.
+ */
 const dueToOutsider = ({ peerCertificate }: Meeting, { removed }: Members): ((statement: Statement) => boolean) => {
   const fingerprint = certificateFingerprint(peerCertificate);
   const isRemoved = [...removed.values()]
@@ -160,7 +169,10 @@ const sendReports = (meeting: Meeting, notes: Notes, audience: Audience): Promis
   return sendMessage(meeting, { kind: "reports", reports });
 };
 
-/** Reports are not signed, so a site speaks only for itself, and proposes no administrator. */
+/**
+ * Receives the peer's reports. Reports are not signed, so a site may only report on itself and cannot propose
+ * administrators.
+ */
 const receiveReports = async (meeting: Meeting, notes: Notes, { site }: Audience): Promise<void> => {
   const message = await receiveMessage(meeting);
   if (message?.kind !== "reports") throw unexpected(message);

@@ -11,15 +11,19 @@ import { MembershipError } from "../membership-error.js";
 import { type Meeting, receiveMessage, receiveStatements, sendMessage, unexpected } from "./conversation.js";
 import type { MembershipHost } from "./membership-host.js";
 
-/** What a join has come to, in this order. */
+/** The steps that a join reports as it progresses, in order. */
 export type JoinStep = "reached" | "reached-back";
 
 export type JoinAnswer =
   | { readonly kind: "admitted"; readonly membership: Membership; readonly isCertificateTaken: boolean }
-  /** An operator of the inviter has to approve first: ask again. */
+  /** An operator must first approve the node on the inviter. Repeat the request afterwards. */
   | { readonly kind: "waiting" };
 
-/** The new node's side of a join. @throws MembershipError; nothing has changed then. */
+/**
+ * Performs the new node's side of a join.
+ *
+ * @throws MembershipError if the join fails, in which case nothing has changed.
+ */
 export const askToJoin = async (
   host: MembershipHost,
   token: JoinToken,
@@ -29,7 +33,7 @@ export const askToJoin = async (
   if (token.expiresAtMs <= host.nowMs()) {
     throw new MembershipError(
       "token_expired",
-      `by this machine's clock the token expired ${minutesText(host.nowMs() - token.expiresAtMs)} ago: make a new one with \`concordat invite\`, or set the clock`,
+      `The token expired ${minutesText(host.nowMs() - token.expiresAtMs)} ago, according to this machine's clock. Create a new token with \`concordat invite\`, or correct the clock.`,
     );
   }
   const meeting = await host.connect(token.origin, signal, true);
@@ -37,7 +41,7 @@ export const askToJoin = async (
     if (!sameBytes(certificateFingerprint(meeting.peerCertificate), token.fingerprint)) {
       throw new MembershipError(
         "inviter_changed",
-        `${token.origin} is not the node that made this token, or it has another certificate since: make a new one there with \`concordat invite\``,
+        `${token.origin} is not the node that created this token, or its certificate has changed since. Create a new token on that node with \`concordat invite\`.`,
       );
     }
     onStep?.("reached");
@@ -59,7 +63,7 @@ const ask = async (
 ): Promise<JoinAnswer> => {
   const whereabouts = host.whereabouts();
   const profile = describeMember(foundMembership(secret.key), secret, whereabouts, host.nowMs());
-  if (profile === undefined) throw new TypeError("a new member has a profile already");
+  if (profile === undefined) throw new TypeError("Internal error: a new member already has a profile.");
   const proof = joinProof(token.secret, {
     exported: meeting.exportKey(JOIN_EXPORTER_LABEL),
     fingerprint: certificateFingerprint(whereabouts.certificates[0] as Uint8Array),
@@ -89,7 +93,7 @@ const ask = async (
         if (reply.code === "not_reached_back" && isCaller(whereabouts.origin)) {
           throw new MembershipError(
             "join_refused",
-            `${token.origin} runs an earlier version, which admits only nodes that it can connect to: update it, or open a port here and join with --origin`,
+            `${token.origin} runs an older version that does not support outbound-only nodes. Upgrade it, or open a port on this node and join with --origin.`,
           );
         }
         throw new MembershipError("join_refused", reply.message);
@@ -100,7 +104,10 @@ const ask = async (
         );
         if (membersOf(membership).members.some(({ key }) => key === secret.key))
           return { kind: "admitted", membership, isCertificateTaken: reply.isCertificateTaken === true };
-        throw new MembershipError("message_malformed", `${token.origin} admitted this node, and sent no admission`);
+        throw new MembershipError(
+          "message_malformed",
+          `${token.origin} accepted this node, but did not send its admission statement.`,
+        );
       }
       default:
         throw unexpected(reply);

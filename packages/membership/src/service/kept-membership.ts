@@ -9,7 +9,7 @@ import type { MembershipHost, MembershipState } from "./membership-host.js";
 
 const NO_MEMBERS: Members = { members: [], waiting: [], removed: new Map() };
 
-/** A node's statements and membership key. Each change is durable before it takes effect. */
+/** Stores a node's statements and membership key. Each change is durable before it takes effect. */
 export class KeptMembership {
   readonly #host: Pick<MembershipHost, "keep" | "onChange">;
   #state: MembershipState | undefined;
@@ -20,7 +20,7 @@ export class KeptMembership {
     this.#state = state;
   }
 
-  /** `undefined` for a node that has neither invited nor joined. */
+  /** The stored state, or `undefined` if the node has neither invited nor joined. */
   get state(): MembershipState | undefined {
     return this.#state;
   }
@@ -38,56 +38,56 @@ export class KeptMembership {
     return this.members.members.filter((one) => one.key !== this.key && isReachable(one));
   }
 
-  /** Absent where this node is no member. */
+  /** This node as a member, or `undefined` if it is not a member. */
   get self(): Member | undefined {
     return this.members.members.find(({ key }) => key === this.key);
   }
 
-  /** This node's own; absent where it is no member. */
+  /** This node's role, or `undefined` if it is not a member. */
   get role(): Role | undefined {
     return this.self?.role;
   }
 
-  /** For another topology. */
+  /** Replaces the whole state, when the node joins or founds a different cluster. */
   replace(state: MembershipState): Promise<void> {
-    return this.#inTurn(() => this.#keep(state));
+    return this.#enqueue(() => this.#keep(state));
   }
 
-  /** Begins a topology, unless this node is a member by then. */
+  /** Founds a cluster, unless this node has become a member in the meantime. */
   async found(begin: () => MembershipState): Promise<void> {
-    await this.#inTurn(async () => {
+    await this.#enqueue(async () => {
       if (this.role === undefined) await this.#keep(begin());
     });
   }
 
-  /** Adds what `decide` signs. It sees all decisions that were made before. */
+  /** Adds the statements that `decide` signs. Calls are serialised, so `decide` sees all earlier decisions. */
   sign(decide: (state: MembershipState) => readonly Statement[]): Promise<void> {
     return this.#change((membership, state) => withStatements(membership, decide(state)));
   }
 
-  /** Adds statements whose signatures are verified. */
+  /** Adds statements whose signatures have already been verified. */
   add(statements: Iterable<Statement>): Promise<void> {
     return this.#change((membership) => withStatements(membership, statements));
   }
 
-  /** Verifies and adds statements from another node. @throws MembershipError. */
+  /** Verifies and adds statements from another node. Throws a `MembershipError` if any is invalid. */
   take(statements: readonly Uint8Array[]): Promise<void> {
     return this.#change((membership) => takeStatements(membership, statements));
   }
 
   async noteJoined(joinedWith: string): Promise<void> {
-    await this.#inTurn(async () => {
+    await this.#enqueue(async () => {
       if (this.#state !== undefined) await this.#keep({ ...this.#state, joinedWith });
     });
   }
 
-  /** Recognizes an administrator that no statement names, on this node only. */
+  /** Recognises a member as an administrator without a signed statement, on this node only. */
   recognize(key: MemberKey): Promise<void> {
     return this.#change((membership) => recognizeAdministrator(membership, key));
   }
 
   #change(next: (membership: Membership, state: MembershipState) => Membership): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#enqueue(async () => {
       const state = this.#state;
       const changed = state && next(state.membership, state);
       if (state === undefined || changed === undefined || changed === state.membership) return;
@@ -103,17 +103,17 @@ export class KeptMembership {
     await this.#host.onChange();
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+  #enqueue<T>(work: () => Promise<T>): Promise<T> {
     const next = this.#last.then(work);
     this.#last = next.catch(() => undefined);
     return next;
   }
 }
 
-/** Operators go on using an earlier name for a while. */
+/** The number of former origins to remember, because operators keep using an old name for a while. */
 const FORMER_ORIGINS_MAX = 256;
 
-/** Adds the origins that members had before this change, without those that members have now. */
+/** Adds the origins that members had before this change, and drops those that a member uses now. */
 const formerOriginsOf = (
   before: Members,
   { members }: Members,

@@ -14,16 +14,16 @@ import type { OwnStatements } from "./own-statements.js";
 import type { SupplierChoice } from "./supplier-choice.js";
 
 export interface InviteOptions extends Omit<InvitationTerms, "site">, AskedAreas {
-  /** One hour when left out. */
+  /** How long the token is valid. The default is one hour. */
   readonly ttlMs?: number | undefined;
-  /** The address at which the new node reaches this one, if that is not this node's origin. */
+  /** The address at which the new node can reach this node, if it differs from this node's origin. */
   readonly origin?: string | undefined;
-  /** What the new node goes by if it has no open port; one made of its host name if left out. */
+  /** The name for the new node if it is outbound-only. If omitted, the name is derived from its host name. */
   readonly name?: string | undefined;
 }
 
 export interface Invited {
-  /** A secret, with which one node can join. */
+  /** The secret token with which one node can join. */
   readonly token: string;
   readonly invitation: Invitation;
 }
@@ -39,7 +39,7 @@ export interface AdmissionServices {
   readonly suppliers: SupplierChoice;
 }
 
-/** Makes tokens, and admits the nodes that show them. */
+/** Creates join tokens, and admits the nodes that present them. */
 export class MemberAdmission {
   readonly #services: AdmissionServices;
   readonly #invitations = new Invitations();
@@ -53,30 +53,34 @@ export class MemberAdmission {
     return this.#invitations.list(this.#services.host.nowMs());
   }
 
-  /** Nodes that wait for an administrator: by their origins, or the beginning of their keys. */
+  /** The nodes that are waiting for an administrator's approval, by origin or key prefix. */
   get waiting(): readonly string[] {
     const newcomers = this.#newcomersWho(({ isApproved }) => !isApproved);
     return [...newcomers, ...this.#services.kept.members.waiting.map((key) => this.#services.names.nameOf(key))];
   }
 
-  /** The origins of nodes that were approved, and join as soon as they ask again. */
+  /** The origins of the approved nodes, which will be admitted on their next attempt. */
   get approved(): readonly string[] {
     return this.#newcomersWho(({ isApproved }) => isApproved);
   }
 
-  /** The attribute that has the area of an entry, as soon as a site is invited. */
+  /** The area attribute, which is defined as soon as a site has been invited. */
   get areaAttribute(): string | undefined {
     const invited = this.invitations.find(({ site, usedBy }) => site && usedBy === undefined);
     return areaAttributeOf(this.#services.kept.members.members) ?? invited?.site?.attribute;
   }
 
-  /** @throws MembershipError `areas_invalid`. */
+  /**
+   * Validates the options of an invitation and returns its terms.
+   *
+   * @throws MembershipError `areas_invalid`.
+   */
   termsOf({ role, requiresApproval, ...asked }: InviteOptions): InvitationTerms {
     const site = areasOf(asked, this.areaAttribute);
     if (site && role !== undefined && role !== (site.writes.length > 0 ? "writer" : "reader"))
       throw new MembershipError(
         "areas_invalid",
-        `a site is no ${role} here: the areas that it writes say what it may do`,
+        `This site cannot have the role "${role}". A site's role follows from the areas that it writes.`,
       );
     return {
       ...(role && { role }),
@@ -85,7 +89,11 @@ export class MemberAdmission {
     };
   }
 
-  /** @throws MembershipError `not_administrator`, `too_many_invitations`. */
+  /**
+   * Creates an invitation and its token.
+   *
+   * @throws MembershipError `not_administrator`, `too_many_invitations`.
+   */
   invite({ ttlMs = HOUR_MS, origin, name }: InviteOptions, terms: InvitationTerms): Invited {
     this.#services.own.assertAdministrator();
     const { nowMs, randomBytes, whereabouts } = this.#services.host;
@@ -114,7 +122,11 @@ export class MemberAdmission {
     return [...this.#newcomers].flatMap(([origin, one]) => (one.expiresAtMs > nowMs && is(one) ? [origin] : []));
   }
 
-  /** @throws MembershipError `not_administrator`, `not_a_member`. */
+  /**
+   * Approves a node that is waiting to be admitted.
+   *
+   * @throws MembershipError `not_administrator`, `not_a_member`.
+   */
   async approve(name: string): Promise<void> {
     const { host, kept, names, own } = this.#services;
     own.assertAdministrator();
@@ -124,7 +136,7 @@ export class MemberAdmission {
       return;
     }
     const key = kept.members.waiting.find((one) => names.isNamed(one, name));
-    if (this.waiting.length === 0) throw new MembershipError("not_a_member", "no node waits for approval");
+    if (this.waiting.length === 0) throw new MembershipError("not_a_member", "No node is waiting for approval.");
     if (key === undefined) throw notAMember(name, this.waiting);
     await own.sign(({ membership, secret }) => admitMember(membership, secret, { key, role: "writer" }, host.nowMs()));
   }

@@ -12,18 +12,18 @@ import { type NodeReport, NodeReports } from "./node-report.js";
 
 const MEETINGS_AT_ONCE = 8;
 
-/** Meets other members, and keeps the outcomes and the reports. */
+/** Runs exchanges with other members, and records their outcomes and reports. */
 export class MemberMeetings {
   readonly #host: MembershipHost;
   readonly #kept: KeptMembership;
   readonly #reports = new NodeReports();
   readonly #answers = new Map<MemberKey, boolean>();
-  /** What members say that removed this node, although this node knows of no such right. */
+  /** Removals of this node that members have reported, but whose author this node does not know as an administrator. */
   readonly #removals = new Map<MemberKey, { readonly of: MemberKey; readonly atMs: number }>();
   readonly #copiedDisks = new CopiedDisks();
-  /** Who says that another machine calls under this node's name. */
+  /** The members that report another machine connecting under this node's name. */
   readonly #saidCopied = new Set<MemberKey>();
-  /** Only of a caller. */
+  /** A random ID for this process. Only outbound-only nodes have one. */
   #process: Uint8Array | undefined;
   /** Called when a member has a newer profile of this node than the node itself. */
   readonly #onOutdated: () => Promise<void>;
@@ -34,27 +34,30 @@ export class MemberMeetings {
     this.#onOutdated = onOutdated;
   }
 
-  /** Whether a member talked to this node at the last try; `undefined` before the first. */
+  /** Returns whether the last exchange with a member succeeded, or `undefined` before the first attempt. */
   hasAnswered(key: MemberKey): boolean | undefined {
     return this.#answers.get(key);
   }
 
-  /** This node has joined under a new key, which nobody has refused yet. */
+  /** Clears the outcomes after this node has joined with a new key, which no member has rejected yet. */
   forgetAnswers(): void {
     this.#answers.clear();
   }
 
-  /** Whether another machine calls under this node's name: both run on copies of one disk. */
+  /** Whether another machine is connecting under this node's name, because both run from copies of one disk. */
   get isCopied(): boolean {
     return this.#saidCopied.size > 0;
   }
 
-  /** Whether two machines call this node under the name of that member. */
+  /** Returns whether two machines are connecting to this node as the given member. */
   isCopyOf(key: MemberKey): boolean {
     return this.#copiedDisks.has(key, this.#host.nowMs());
   }
 
-  /** A machine has joined that showed this certificate: it is a copy of that member no more. */
+  /**
+   * Records that a machine with this certificate has joined, so it is no longer a copy of the member that has the
+   * certificate.
+   */
   noteJoined(certificate: Uint8Array): void {
     const isShown = (der: Uint8Array): boolean => sameBytes(der, certificate);
     for (const { key, certificates } of this.#kept.members.members)
@@ -62,8 +65,8 @@ export class MemberMeetings {
   }
 
   /**
-   * The removal of this node that the members agree on, as far as they answer, while it takes itself for a member:
-   * their administrators were replaced while it was away.
+   * The removal of this node according to the responding members, while this node still considers itself a member. This
+   * happens if the administrators were replaced while the node was offline.
    */
   get removalElsewhere(): { readonly key: MemberKey; readonly atMs: number } | undefined {
     if (this.#kept.others.some(({ key }) => this.#answers.get(key) === true)) return undefined;
@@ -71,7 +74,7 @@ export class MemberMeetings {
     return by && { key: by.key, atMs: this.#removals.get(by.key)?.atMs ?? 0 };
   }
 
-  /** The administrators that other nodes recognize without a statement, by their reports. */
+  /** The administrators that other nodes have recognised without a statement, according to their reports. */
   get recognizedElsewhere(): ReadonlySet<MemberKey> {
     return new Set(this.#reports.all.flatMap(({ recognized = [] }) => recognized));
   }
@@ -81,9 +84,9 @@ export class MemberMeetings {
   }
 
   /**
-   * Has this node and each of `members` know the same, as far as they answer. Never rejects.
+   * Exchanges statements with each of `members` that responds. Never rejects.
    *
-   * @param as what this node shows of itself; what it knows, when left out.
+   * @param as The state with which this node introduces itself. The default is its current state.
    */
   async meetAll(members: readonly Member[], as?: MembershipState): Promise<void> {
     const left = [...members];
@@ -94,8 +97,8 @@ export class MemberMeetings {
   }
 
   /**
-   * Has a member make a change that changes no entry; `undefined` where it does not answer, or is of a version that
-   * makes none.
+   * Asks a member to commit an empty change. Returns `undefined` if the member does not respond or its version does not
+   * support this.
    */
   askForChange(member: Member): Promise<ChangeId | undefined> {
     return this.#meet(member, { asksForChange: true });
@@ -168,7 +171,7 @@ export class MemberMeetings {
     const keys = new Set(this.#kept.members.members.map(({ key }) => key));
     const before = new Map(this.#reports.all.map(({ key, domainUuid }) => [key, domainUuid]));
     this.#reports.take(reports, (key) => key !== own && keys.has(key), this.#host.nowMs());
-    // Who has another database since can be pulled from, or not any more.
+    // A member whose domain has changed may now be eligible as a supplier, or may no longer be.
     const isOther = ({ key, domainUuid }: NodeReport): boolean => !before.has(key) || before.get(key) !== domainUuid;
     if (this.#reports.all.some(isOther)) await this.#host.onChange();
   }

@@ -4,13 +4,13 @@ import { MembershipError } from "../membership-error.js";
 import type { KeptMembership } from "./kept-membership.js";
 
 const SHORT_KEY_LENGTH = 8;
-/** A shorter beginning of a key is no name. */
+/** The shortest key prefix that is accepted as a member's name. */
 const SHORT_NAME_LENGTH = 4;
 
-/** The name of a node without an origin. */
+/** Returns the display name of a node that has no origin. */
 const shortKey = (key: MemberKey): string => key.slice(0, SHORT_KEY_LENGTH);
 
-/** The names that commands take for members: an origin, an earlier one, or the beginning of a key. */
+/** Resolves the names that commands accept for a member: its origin, a former origin, or a prefix of its key. */
 export class MemberNames {
   readonly #kept: KeptMembership;
 
@@ -28,7 +28,11 @@ export class MemberNames {
     return isId || this.nameOf(key) === name || this.#formerOrigins.get(name) === key;
   }
 
-  /** @throws MembershipError `not_a_member`, naming those that there are. */
+  /**
+   * Returns the member with the given name.
+   *
+   * @throws MembershipError `not_a_member`, with a list of the valid names.
+   */
   find(name: string): Member {
     const found =
       this.#members.find(({ origin }) => origin === name) ?? this.#members.find(({ key }) => this.isNamed(key, name));
@@ -43,13 +47,13 @@ export class MemberNames {
     return [...this.#formerOrigins].flatMap(([origin, of]) => (of === key ? [origin] : []));
   }
 
-  /** The current origin of the member that had the origin `name` before; otherwise `name` itself. */
+  /** Returns the current origin of the member whose former origin is `name`, or else `name` itself. */
   currentOrigin(name: string): string {
     const key = this.#formerOrigins.get(name);
     return this.#members.find((member) => member.key === key)?.origin ?? name;
   }
 
-  /** The origins of removed members, and those that present members had before. */
+  /** The origins of removed members, and the former origins of current members. */
   get abandonedOrigins(): ReadonlySet<string> {
     const removed = [...this.#kept.members.removed.values()].flat().map(({ origin }) => origin);
     const current = new Set(this.#members.map(({ origin }) => origin));
@@ -69,6 +73,6 @@ export const notAMember = (name: string, known: readonly string[]): MembershipEr
   new MembershipError(
     "not_a_member",
     known.length === 0
-      ? `no node has the name ${JSON.stringify(name)}`
-      : `no node has the name ${JSON.stringify(name)}: choose one of ${known.join(", ")}`,
+      ? `No node is named ${JSON.stringify(name)}.`
+      : `No node is named ${JSON.stringify(name)}. Choose one of: ${known.join(", ")}`,
   );

@@ -13,7 +13,7 @@ beforeEach(async () => {
   ({ network, nodes } = await fiveMembers());
 });
 
-it("an administrator renames another member, and commands go on taking the old origins", async () => {
+it("an administrator renames another member, and commands still accept the old origins", async () => {
   const [a, b, c] = nodes;
   await b.service.rename("repl://c:1", "repl://new:1");
   expect(c.origin).toBe("repl://new:1");
@@ -28,11 +28,11 @@ it("an administrator renames another member, and commands go on taking the old o
 });
 
 it.each<[string, (c: ServiceNode) => unknown]>([
-  ["another node than repl://c:1 answers at repl://new:1", () => network.nodes.set("repl://new:1", nodes[1])],
+  ["at repl://new:1 is not repl://c:1", () => network.nodes.set("repl://new:1", nodes[1])],
   ["no space left on device", (c) => Object.assign(c, { isDiskFull: true })],
-  ["change it there", (c) => Object.assign(c, { hasOwnOrigin: false }).start()],
-  ["repl://c:1 answers neither there nor at repl://new:1", (c) => network.nodes.delete(c.origin)],
-])("a refused renaming changes nothing: %s", async (expected, prepare) => {
+  ["Change it in the application", (c) => Object.assign(c, { hasOwnOrigin: false }).start()],
+  ["repl://c:1 is not responding at its current origin or at repl://new:1", (c) => network.nodes.delete(c.origin)],
+])("a rejected rename changes nothing: %s", async (expected, prepare) => {
   const [a, , c] = nodes;
   prepare(c);
   const before = network.nodes.get("repl://new:1");
@@ -43,15 +43,15 @@ it.each<[string, (c: ServiceNode) => unknown]>([
   expectEachOther(nodes);
 });
 
-it("a member without that role renames only itself, and no member takes the origin of another", async () => {
+it("a non-administrator can rename only itself, and no member can take another member's origin", async () => {
   const [a, , c, d] = nodes;
   expect(await codeOf(c.service.rename(d.origin, "repl://new:1"))).toMatch(/^not_administrator/);
-  expect(await codeOf(a.service.rename(d.origin, c.origin))).toMatch(/^rename_refused: .* is another member/);
+  expect(await codeOf(a.service.rename(d.origin, c.origin))).toMatch(/^rename_refused: .* belongs to another member/);
   await c.service.rename(c.origin, "repl://new:1");
   expectEachOther(nodes);
 });
 
-it("members that have all moved at once find each other again when one of them is told the others' origins", async () => {
+it("members that have all moved at once reconnect when one of them is given the others' new origins", async () => {
   const [a, ...others] = nodes;
   network.nodes.clear();
   for (const node of nodes) {

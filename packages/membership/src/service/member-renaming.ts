@@ -11,7 +11,7 @@ import type { Request } from "./message.js";
 import type { OwnStatements } from "./own-statements.js";
 import { answerRename, askToRename, assertLeadsTo } from "./rename-member.js";
 
-/** Gives a member another origin: this node itself, or another one on request of an administrator. */
+/** Changes a member's origin. A node can rename itself, and an administrator can rename any other member. */
 export class MemberRenaming {
   readonly #host: MembershipHost;
   readonly #kept: KeptMembership;
@@ -30,15 +30,15 @@ export class MemberRenaming {
     const { key, members, state } = this.#kept;
     if (state === undefined || member.origin === origin) return;
     if (member.site) {
-      const message = `${name} is a site, and has its name from its invitation: remove it, and let it join under another one`;
+      const message = `${name} is a site, whose name is fixed by its invitation. Remove it, and let it join again under a different name.`;
       throw new MembershipError("rename_refused", message);
     }
     if (isCaller(member.origin)) {
-      const message = `nobody can connect to ${name}: change the name in its server.toml, then run \`concordat reload\` there`;
+      const message = `${name} is outbound-only and cannot be renamed remotely. Change the name in its server.toml, and run \`concordat reload\` on that node.`;
       throw new MembershipError("rename_refused", message);
     }
     const holder = members.members.find((one) => one.origin === origin);
-    if (holder !== undefined) throw new MembershipError("rename_refused", `${origin} is another member already`);
+    if (holder !== undefined) throw new MembershipError("rename_refused", `${origin} belongs to another member.`);
     if (member.key === key) return this.#renameItself(member, origin);
     this.#own.assertAdministrator();
     await this.#kept.take([await askToRename(this.#host.connect, state, member, origin)]);
@@ -68,12 +68,12 @@ export class MemberRenaming {
 
   async #begin(origin: string): Promise<Renaming> {
     const { rename, whereabouts } = this.#host;
-    // It was moved by hand, and the asking member has not heard of that.
+    // The node has already been moved manually, and the requesting member does not know that yet.
     if (whereabouts().origin === origin) return NOTHING_TO_CHANGE;
     if (rename !== undefined) return rename(origin);
     throw new MembershipError(
       "rename_refused",
-      `${whereabouts().origin} has its origin from the program that serves it: change it there, and start it again`,
+      `The origin of ${whereabouts().origin} is set by the application that embeds it. Change it in the application and restart.`,
     );
   }
 }

@@ -5,56 +5,60 @@ import type { Membership } from "../membership.js";
 import type { Meeting } from "./conversation.js";
 import type { NodeReport } from "./node-report.js";
 
-/** What a node keeps of its membership. */
+/** The membership state that a node stores. */
 export interface MembershipState {
   readonly secret: MemberSecret;
   readonly membership: Membership;
-  /** Origins that members went by before, as far as this node was there. */
+  /** The former origins of members, as far as this node has seen them. */
   readonly formerOrigins?: ReadonlyMap<string, MemberKey>;
-  /** The id of the token with which the node has joined, once all of that was done; hexadecimal. */
+  /** The hex ID of the token with which this node joined. It is set once the join is complete. */
   readonly joinedWith?: string | undefined;
 }
 
-/** A node that answers at another origin besides, and does not go by it yet. */
+/** A rename in progress. The node also listens at the new origin, but has not adopted it yet. */
 export interface Renaming {
-  /** Goes by it from now on, also after a restart. Rejects with what to do where that cannot be written down. */
+  /** Adopts the new origin permanently. Rejects with a remedy if the change cannot be saved. */
   readonly keep: () => Promise<void>;
-  /** Leaves all as it was. */
+  /** Cancels the rename and restores the previous state. */
   readonly undo: () => Promise<void>;
 }
 
-/** What a node lends to its membership. */
+/** The services that a node provides to its `MembershipService`. */
 export interface MembershipHost {
   readonly nowMs: () => number;
-  /** Cryptographically strong. */
+  /** Returns cryptographically strong random bytes. */
   readonly randomBytes: (length: number) => Uint8Array;
-  /** Where this node is reached, and the certificates that it shows or is about to show. */
+  /** Returns this node's origin, and its current and upcoming certificates. */
   readonly whereabouts: () => Whereabouts;
   /**
-   * Connects to the node at an origin, whatever certificate it shows, and shows this node's.
+   * Connects to the node at an origin, presenting this node's certificate and accepting any certificate from the peer.
    *
-   * @param isPatient whether to wait for a slow line: a join happens once, and meetings go on with the next member
+   * @param isPatient Whether to wait for a slow connection. A join should wait, whereas a routine exchange can move on
+   * to the next member.
    */
   readonly connect: (origin: string, signal?: AbortSignal, isPatient?: boolean) => Promise<Meeting>;
-  /** Durable when it resolves. */
+  /** Stores the state, and resolves once it is durable. */
   readonly keep: (state: MembershipState) => Promise<void>;
-  /** `partners` may return others from now on. */
+  /** Is called when the result of `partners` may have changed. */
   readonly onChange: () => Promise<void>;
-  /** How this node sees its links. */
+  /** Returns this node's status report, including the state of its links. */
   readonly report: () => Omit<NodeReport, "key" | "atMs">;
-  /** Of a site: the origin of the whole node whose copy it holds. Absent while the replica is not open. */
+  /**
+   * For a site, returns the origin of the full node from which it has its copy. It is absent until the replica is open.
+   */
   readonly follows?: (() => string | undefined) | undefined;
-  /** Makes a change that changes no entry: a new member looks whether it arrives. */
+  /** Commits an empty change, so that a new member can check that changes reach it. */
   readonly announce?: () => Promise<ChangeId>;
   /**
-   * Has this node answer at another origin, too, without going by it yet. Rejects with what to do where it cannot. Left
-   * out where a program gives the node its origin.
+   * Makes this node listen at an additional origin, without adopting it yet. Rejects with a remedy if that is not
+   * possible. It is omitted if an application sets the node's origin.
    */
   readonly rename?: (origin: string) => Promise<Renaming>;
   /**
-   * Makes another certificate and shows it from now on: a new member may have that of another one, from a copied disk.
+   * Generates a new certificate and starts using it. A new member that was cloned from a disk may have another member's
+   * certificate.
    */
   readonly renewCertificate?: () => Promise<void>;
-  /** What went wrong with a member, for a log. */
+  /** Reports a failed exchange with a member, for logging. */
   readonly onFailure: (origin: string, error: unknown) => void;
 }

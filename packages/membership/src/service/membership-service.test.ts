@@ -7,12 +7,12 @@ beforeEach(async () => {
   ({ network, nodes } = await fiveMembers());
 });
 
-it("all members know a removal at once, also that of the stopped founder", async () => {
+it("all members learn of a removal immediately, even the removal of the stopped founder", async () => {
   const [a, b, ...others] = nodes;
   network.nodes.delete(a.origin);
   await b.service.remove(a.origin);
   expectEachOther([b, ...others]);
-  // It was only stopped. It learns of its removal, and no member accepts it.
+  // The founder was only stopped. It learns of its removal, and no member accepts it.
   network.nodes.set(a.origin, a);
   await a.service.exchange();
   expect(a.service.isMember).toBe(false);
@@ -21,7 +21,7 @@ it("all members know a removal at once, also that of the stopped founder", async
   expect(b.service.partners([table]).tables.size).toBe(0);
 });
 
-it("a running member learns of its removal at once, and has no partners any more", async () => {
+it("a running member learns of its removal immediately and drops its partners", async () => {
   const [a, b, ...others] = nodes;
   await a.service.remove(b.origin);
   expect(b.service.isMember).toBe(false);
@@ -29,7 +29,7 @@ it("a running member learns of its removal at once, and has no partners any more
   expectEachOther([a, ...others]);
 });
 
-it("a removed node knows since when and by whom, until it forgets the topology", async () => {
+it("a removed node knows when and by whom it was removed, until it forgets the cluster", async () => {
   const [a, b, c] = nodes;
   expect(b.service.removal).toBeUndefined();
   const atMs = network.nowMs;
@@ -43,7 +43,7 @@ it("a removed node knows since when and by whom, until it forgets the topology",
   expect(c.service.removal).toMatchObject({ by: "itself" });
 });
 
-it("an administrator that lost its disk is one again when it has joined again", async () => {
+it("an administrator that lost its disk becomes an administrator again when it rejoins", async () => {
   const [a, b, c] = nodes;
   b.loseDisk();
   await b.service.join((await a.service.invite()).token);
@@ -54,24 +54,24 @@ it("an administrator that lost its disk is one again when it has joined again", 
   expectEachOther(nodes);
 });
 
-it("a node never names its own origin as that of an administrator to ask", async () => {
+it("a node never suggests its own origin as the administrator to use", async () => {
   const [a, b] = nodes;
   const other = network.node("f");
   await other.service.join((await a.service.invite()).token);
-  // Its own configuration gives it the origin of a lost administrator that was not removed yet.
+  // The node's configuration gives it the origin of a lost administrator that has not been removed yet.
   network.nodes.delete(b.origin);
   await other.moveTo(b.origin);
-  expect(await codeOf(other.service.invite())).toMatch(/^not_administrator: .*do it on repl:..a:1\. /);
+  expect(await codeOf(other.service.invite())).toMatch(/^not_administrator: .*Run the command on repl:..a:1\. /);
 });
 
-it("the members recognize a node that has moved and renewed its certificate while it was stopped", async () => {
+it("the members recognise a node that moved and renewed its certificate while it was stopped", async () => {
   const [, , c] = nodes;
   c.certificate = network.chance.bytes(12);
   await c.moveTo("repl://new:1");
   expectEachOther(nodes);
 });
 
-it("a node that renews its certificate does not take itself for a copy before it has published that", async () => {
+it("a node that has renewed its certificate but not yet published it does not consider itself a copy", async () => {
   const [a, b] = nodes;
   b.certificate = network.chance.bytes(12);
   expect(b.service.isInUseElsewhere).toBe(false);
@@ -79,13 +79,13 @@ it("a node that renews its certificate does not take itself for a copy before it
   expect(a.service.members[1]?.certificates).toEqual([b.certificate]);
 });
 
-it("a promoted member can invite", async () => {
+it("a promoted member can invite other nodes", async () => {
   const [a, , c] = nodes;
   await a.service.promote(c.origin);
   await expect(c.service.invite()).resolves.toHaveProperty("token");
 });
 
-it("members exchange reports about themselves", async () => {
+it("members exchange status reports", async () => {
   const [a] = nodes;
   for (const node of nodes) await node.service.exchange();
   expect(a.service.members.map(({ report }) => report?.version)).toEqual(["1", "1", "1", "1", "1"]);

@@ -26,17 +26,17 @@ import { type MemberKey, memberKeyToBytes } from "../member-key.js";
 import { MembershipError } from "../membership-error.js";
 import { BACKUPS_MAX, type BackupReport, type LinkReport, type NodeBackup, type NodeReport } from "./node-report.js";
 
-/** The first message of the connecting node. Without one, it only tests whether the other side answers. */
+/** The first message from the connecting node. A node that sends none is only checking that the peer responds. */
 export type Request =
   | {
       readonly kind: "join";
       readonly tokenId: Uint8Array;
       readonly proof: Uint8Array;
       readonly key: MemberKey;
-      /** Its signed profile. */
+      /** The joining node's signed profile. */
       readonly profile: Uint8Array;
       readonly clockMs: number;
-      /** Whether it takes over the recognized administrators of the inviter. */
+      /** Whether the joining node supports adopting the inviter's recognised administrators. */
       readonly takesRecognized?: boolean | undefined;
       readonly knowsSites?: boolean | undefined;
     }
@@ -45,12 +45,14 @@ export type Request =
       readonly key: MemberKey;
       readonly credentials: readonly Uint8Array[];
       readonly announced: Uint8Array;
-      /** A new member looks whether changes arrive: the other side makes one, and names it. */
+      /**
+       * Asks the peer to commit an empty change and return its ID, so that a new member can check that changes arrive.
+       */
       readonly asksForChange?: boolean | undefined;
-      /** Random, of a caller's process: two that take turns run on copies of one disk. */
+      /** The random ID of an outbound-only node's process. Two IDs that alternate indicate copies of one disk. */
       readonly process?: Uint8Array | undefined;
       readonly knowsSites?: boolean | undefined;
-      /** Those of a site. */
+      /** The sender's rights, if it is a site. */
       readonly rights?: Uint8Array | undefined;
     }
   | {
@@ -60,23 +62,26 @@ export type Request =
       readonly origin: string;
     };
 
-/** The answer. */
+/** The responding node's answer to a `Request`. */
 export type Reply =
-  /** Of a join or a renaming: nothing has changed. */
+  /** A join or a rename was rejected, and nothing has changed. */
   | { readonly kind: "refused"; readonly code: string; readonly message: string }
-  /** Of a join: the inviter has connected to the new node's origin. */
+  /** During a join, the inviter has connected back to the new node's origin. */
   | { readonly kind: "reached-back" }
-  /** Of a join or a meeting: an administrator has to approve first. */
+  /** An administrator must approve the node before the join or exchange can proceed. */
   | { readonly kind: "waiting" }
-  /** Of a join; statements follow. */
+  /** The join succeeded. The statements follow. */
   | {
       readonly kind: "admitted";
       readonly founder: MemberKey;
       readonly recognized?: readonly MemberKey[] | undefined;
-      /** To a site, which does not hear of the other site that has its certificate. */
+      /** Tells a site that another site has its certificate, which it could not find out otherwise. */
       readonly isCertificateTaken?: boolean | undefined;
     }
-  /** Of a meeting; statements and reports follow, both ways. The last two are for who asked as such a node. */
+  /**
+   * The sender of `meet` is a member, and statements and reports follow in both directions. `takesCalls` and
+   * `knowsSites` are set only if the request used those features.
+   */
   | {
       readonly kind: "member";
       readonly announced: Uint8Array;
@@ -84,21 +89,21 @@ export type Reply =
       readonly takesCalls?: boolean | undefined;
       readonly knowsSites?: boolean | undefined;
     }
-  /** Of a caller's meeting: two machines call under its name. */
+  /** Two machines are connecting under the outbound-only sender's name. */
   | { readonly kind: "copied" }
-  /** Of a meeting; the statements that prove it follow. */
+  /** The sender of `meet` has been removed. The statements that prove it follow. */
   | { readonly kind: "removed" }
   | { readonly kind: "outdated"; readonly profile: Uint8Array }
   | { readonly kind: "stranger" }
-  /** Of a renaming: the node answers at that origin, too. */
+  /** During a rename, the node now also listens at the new origin. */
   | { readonly kind: "listening" }
-  /** It goes by it from now on. */
+  /** The node has adopted the new origin. */
   | { readonly kind: "renamed"; readonly profile: Uint8Array };
 
 export type Message =
   | Request
   | Reply
-  /** Who asked for a renaming has reached the node there. */
+  /** The node that requested the rename has reached the renamed node at its new origin. */
   | { readonly kind: "confirmed" }
   | { readonly kind: "statements"; readonly statements: readonly Uint8Array[]; readonly isLast: boolean }
   | { readonly kind: "reports"; readonly reports: readonly NodeReport[] };
@@ -114,13 +119,13 @@ const announced = bytes(0, STATEMENTS_MAX * 2 * 16);
 const credentials = list(CREDENTIALS_MAX, statement);
 const origin = text(ORIGIN_LENGTH_MAX);
 
-/** Left out where there are none. */
+/** The list of recognised administrators, which is omitted if it is empty. */
 const recognized: Field<readonly MemberKey[] | undefined> = {
   write: (keys = []) => keys.map(memberKeyToBytes),
   read: list(MEMBERS_MAX, memberKey).read,
 };
 
-/** No bytes where it is not known. */
+/** Returns a field for an optional UUID, which is encoded as zero bytes if it is unknown. */
 const uuid = <T extends Uuid>(): Field<T | undefined> => ({
   write: (known) => (known ? uuidToBytes(known) : new Uint8Array()),
   read: (value) => {
@@ -129,7 +134,7 @@ const uuid = <T extends Uuid>(): Field<T | undefined> => ({
   },
 });
 
-/** For a field that the end of its array may leave out. */
+/** Marks a field that may be omitted at the end of its array. */
 const later = <T>(field: Field<T>): Field<T | undefined> => field as Field<T | undefined>;
 
 const link = record<LinkReport>(
@@ -137,7 +142,7 @@ const link = record<LinkReport>(
   2,
 );
 
-/** Empty where there is none, but something follows. */
+/** The worst condition's code. It is encoded as an empty string if there is none and other fields follow. */
 const worst: Field<string | undefined> = {
   write: (code = "") => code,
   read: (value) => text(64).read(value) || undefined,
@@ -169,10 +174,10 @@ const report = record<NodeReport>(
 
 const ts: Field<number | undefined> = { write: (micros = 0) => micros, read: integer.read };
 
-/** False where something follows. */
+/** An optional boolean, which is encoded as false if it is absent and other fields follow. */
 const orFalse: Field<boolean | undefined> = { write: (value = false) => value, read: boolean.read };
 
-/** The change stands in two fields. */
+/** The `member` reply, in which the change ID is encoded as two fields. */
 const answer = record<Omit<Extract<Reply, { readonly kind: "member" }>, "kind" | "change"> & Partial<ChangeId>>(
   { announced, server: uuid<ServerUuid>(), ts, takesCalls: orFalse, knowsSites: orFalse },
   1,
@@ -233,10 +238,15 @@ const message = oneKindOf<Message>("message", {
 
 export const encodeMessage = (given: Message): Uint8Array => encodeValue(message.write(given));
 
-/** @throws MembershipError `message_malformed`. */
+/**
+ * Decodes a membership message.
+ *
+ * @throws MembershipError `message_malformed`.
+ */
 export const decodeMessage = (payload: Uint8Array): Message =>
   decodeField(
     payload,
     message,
-    (problem) => new MembershipError("message_malformed", `the other node sent no message of membership: ${problem}`),
+    (problem) =>
+      new MembershipError("message_malformed", `The other node sent a malformed membership message: ${problem}`),
   );

@@ -1,49 +1,54 @@
 import type { DomainUuid } from "@concordat/crdt";
 import type { MemberKey } from "../member-key.js";
 
-/** A node's report about itself and its links. Members pass it on, so it has an age. */
+/** A node's status report about itself and its links. Members relay reports, so a report may be old. */
 export interface NodeReport {
   readonly key: MemberKey;
-  /** Milliseconds since the Unix epoch, by the clock of the node. */
+  /** When the report was made, in milliseconds since the Unix epoch on the reporting node's clock. */
   readonly atMs: number;
   readonly version: string;
-  /** When the certificate that it shows expires; milliseconds since the Unix epoch. */
+  /** When the node's certificate expires, in milliseconds since the Unix epoch. */
   readonly certificateEndsMs: number;
-  /** Its links to the nodes that it pulls from. */
+  /** The links to the nodes that the reporting node pulls from. */
   readonly links: readonly LinkReport[];
-  /** Of its database: a new member has another one until its first refresh is done. */
+  /** The domain of the node's database. A new member has a different domain until its first refresh completes. */
   readonly domainUuid?: DomainUuid | undefined;
-  /** The code of its worst condition; absent where nothing needs attention, and for versions that report none. */
+  /**
+   * The code of the node's worst condition. It is absent if nothing needs attention or the version does not report it.
+   */
   readonly worst?: string | undefined;
-  /** As of its `Membership`; left out where there are none. */
+  /** The node's `Membership.recognized`, which is omitted if it is empty. */
   readonly recognized?: readonly MemberKey[] | undefined;
-  /** Absent where nothing is known: versions up to 0.2.0 report none, and pass none on. */
+  /**
+   * The backups that the node knows of. It is absent if unknown, because versions up to 0.2.0 neither report nor relay
+   * backups.
+   */
   readonly backups?: BackupReport | undefined;
 }
 
-/** Most topologies have one or two nodes that make them. */
+/** The maximum number of backups in a report. In most clusters, only one or two nodes make backups. */
 export const BACKUPS_MAX = 16;
 
 export interface BackupReport {
-  /** Its own, and those of nodes that do not report them any more. */
+  /** The node's own last backup, and those of nodes that no longer report theirs. */
   readonly last: readonly NodeBackup[];
 }
 
-/** The last good backup of one node. */
+/** The last successful backup of one node. */
 export interface NodeBackup {
-  /** Of that node. */
+  /** The origin of the node that made the backup. */
   readonly origin: string;
-  /** Milliseconds since the Unix epoch, by the clock of that node. */
+  /** When the backup was made, in milliseconds since the Unix epoch on that node's clock. */
   readonly atMs: number;
   readonly entries: number;
-  /** How often it makes one; 0 for one that a person has made. */
+  /** The backup interval, or 0 for a manual backup. */
   readonly everyMs: number;
   readonly keepCount: number;
-  /** Empty for the one beside its configuration file. */
+  /** The backup directory. An empty string means the default directory next to the configuration file. */
   readonly directory: string;
 }
 
-/** The newest of each node. */
+/** Returns the latest backup of each node, newest first. */
 export const latestBackups = (all: readonly NodeBackup[]): readonly NodeBackup[] => {
   const byOrigin = new Map<string, NodeBackup>();
   for (const one of all) if (one.atMs > (byOrigin.get(one.origin)?.atMs ?? -1)) byOrigin.set(one.origin, one);
@@ -53,14 +58,14 @@ export const latestBackups = (all: readonly NodeBackup[]): readonly NodeBackup[]
 export interface LinkReport {
   readonly origin: string;
   readonly state: string;
-  /** How far it is behind; `undefined` while that is not known. */
+  /** The replication lag, or `undefined` if it is unknown. */
   readonly lagSeconds: number | undefined;
 }
 
-/** A clock may be ahead by so much; a report from further ahead would hide all that come after it. */
+/** How far in the future a report may be dated. A report from further ahead would hide all later reports. */
 const CLOCK_AHEAD_MAX_MS = 300_000;
 
-/** The newest report of each node. */
+/** Stores the newest report of each node. */
 export class NodeReports {
   readonly #byKey = new Map<MemberKey, NodeReport>();
 
@@ -76,7 +81,7 @@ export class NodeReports {
     for (const report of reports) {
       const before = this.#byKey.get(report.key);
       const isNewer = report.atMs > (before?.atMs ?? 0);
-      // It may have come through a node of a version that leaves the backups out.
+      // Keep the known backups, because the report may have been relayed by an older version that omits them.
       if (isNewer && isMember(report.key) && report.atMs <= nowMs + CLOCK_AHEAD_MAX_MS)
         this.#byKey.set(report.key, { ...report, backups: report.backups ?? before?.backups });
     }

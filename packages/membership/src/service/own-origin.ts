@@ -7,17 +7,20 @@ import { type Meeting, receiveMessage, sendMessage } from "./conversation.js";
 import type { KeptMembership } from "./kept-membership.js";
 import type { MembershipHost } from "./membership-host.js";
 
-/** The label under which TLS exports what names a connection at both of its ends. */
+/** The TLS exporter label for a value that identifies a connection at both of its ends. */
 const CONNECTION_LABEL = "EXPORTER-concordat-connection-v1";
 
 /**
- * Finds out whether this machine is a copy of another one: both have one certificate, and the other one answers at the
- * origin.
+ * Detects whether this machine is a clone. It is a clone if a different machine with the same certificate responds at
+ * this node's origin.
  */
 export class OwnOrigin {
   readonly #host: MembershipHost;
   readonly #kept: KeptMembership;
-  /** The connections on which a node with this node's certificate has come here: this node itself, or a copy. */
+  /**
+   * The IDs of incoming connections that used this node's own certificate. They come from this node itself or from a
+   * clone.
+   */
   readonly #arrived = new Set<string>();
   #original: { readonly origin: string; readonly key: MemberKey | undefined } | undefined;
 
@@ -26,7 +29,7 @@ export class OwnOrigin {
     this.#kept = kept;
   }
 
-  /** Where the machine answers that this one was copied from. It ends when this node joins as another member. */
+  /** The origin at which the original machine responds. It is cleared when this node joins as a different member. */
   get original(): string | undefined {
     return this.#original?.key === this.#kept.key ? this.#original?.origin : undefined;
   }
@@ -34,14 +37,14 @@ export class OwnOrigin {
   noteArrival(meeting: Meeting): void {
     if (!this.#isOwn(meeting)) return;
     this.#arrived.add(nameOf(meeting));
-    // Those of a copy are never looked for.
+    // Limit the set, because a clone's connections are never looked up and removed.
     const [first = ""] = this.#arrived;
     if (this.#arrived.size > ARRIVALS_MAX) this.#arrived.delete(first);
   }
 
   /**
-   * Connects to this node's origin, and to the one that the members know, where only this node may have this node's
-   * certificate. Never rejects.
+   * Connects to this node's configured origin and to the origin that the members know, and checks whether a different
+   * machine responds with this node's certificate. Never rejects.
    */
   async look(): Promise<void> {
     const { state } = this.#kept;
@@ -59,10 +62,10 @@ export class OwnOrigin {
         if (!this.#isOwn(meeting)) return;
         const key = this.#kept.key ?? NOBODY;
         await sendMessage(meeting, { kind: "meet", key, credentials: [], announced: new Uint8Array() });
-        // Once there is an answer, this node has seen the other end, if it has it.
+        // If this node is itself the other end, it has recorded the connection by the time that a response arrives.
         if ((await receiveMessage(meeting)) === undefined) return;
         const isItself = this.#arrived.delete(nameOf(meeting));
-        // After a renewal, the other end does not know the certificate of this connection for its own.
+        // After a renewal, this node would no longer recognise the connection's certificate as its own.
         if (!sameBytes(before, shown())) return;
         if (!isItself) this.#original = { origin, key: this.#kept.key };
         else if (this.#original?.origin === origin) this.#original = undefined;

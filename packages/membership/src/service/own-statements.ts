@@ -10,13 +10,13 @@ import type { MemberMeetings } from "./member-meetings.js";
 import type { MembershipHost, MembershipState } from "./membership-host.js";
 import type { OwnOrigin } from "./own-origin.js";
 
-/** Signs the statements of this node, and sends them to the other members at once. */
+/** Signs this node's statements, and sends them to the other members immediately. */
 export class OwnStatements {
   readonly #host: MembershipHost;
   readonly #kept: KeptMembership;
   readonly #meetings: MemberMeetings;
   readonly #ownOrigin: OwnOrigin;
-  /** The key and the whereabouts of the last profile, as text. */
+  /** The key, origin and certificates of the last published profile, serialised for comparison. */
   #described = "";
   #profileId: string | undefined;
   #hasContradicted = false;
@@ -28,22 +28,22 @@ export class OwnStatements {
     this.#ownOrigin = ownOrigin;
   }
 
-  /** Whether the members know this node by the profile that it published last. */
+  /** Whether the stored profile of this node is the one that it published last. */
   get isProfileOwn(): boolean {
     return this.#profileId !== undefined && this.#profileId === this.#storedProfileId;
   }
 
-  /** @throws MembershipError `not_administrator`. */
+  /** Throws a `MembershipError` with the code `not_administrator` unless this node is an administrator. */
   assertAdministrator(): void {
     assertAdministrator(this.#kept.members.members, this.#kept.key as MemberKey, this.#host.whereabouts().origin);
   }
 
   async sign(decide: (state: MembershipState) => readonly Statement[]): Promise<void> {
     const { state } = this.#kept;
-    if (state === undefined) throw new MembershipError("not_a_member", "this node is no member of a topology");
+    if (state === undefined) throw new MembershipError("not_a_member", "This node is not a member of a cluster.");
     const { others } = this.#kept;
     await this.#kept.sign(decide);
-    // A node that removes itself has to introduce itself as the member that it was.
+    // A node that has just removed itself must introduce itself with its previous state.
     await this.#meetings.meetAll(others, this.#kept.role === undefined ? state : undefined);
   }
 
@@ -59,7 +59,7 @@ export class OwnStatements {
     if (state === undefined || text === this.#described) return;
     const former = profileOf(state.membership, state.secret.key)?.content.origin;
     if (former !== undefined && former !== whereabouts.origin) await this.#ownOrigin.look();
-    // The copy of a machine leaves the name to the original.
+    // A clone does not publish a profile, so that the original machine keeps its name.
     if (this.#ownOrigin.original === undefined) {
       const describe = ({ membership, secret }: MembershipState): readonly Statement[] =>
         [describeMember(membership, secret, whereabouts, this.#host.nowMs())].filter((one) => one !== undefined);
@@ -70,8 +70,8 @@ export class OwnStatements {
   }
 
   /**
-   * Replaces a newer profile that other members have of this node. Once, because the copy of a disk would replace this
-   * one in turn.
+   * Replaces a newer profile of this node that other members have. This happens only once, because a clone would
+   * replace the profile again in turn.
    */
   async contradict(): Promise<void> {
     if (this.#hasContradicted) return;

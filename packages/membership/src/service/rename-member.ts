@@ -10,9 +10,9 @@ import type { Request } from "./message.js";
 type Connect = MembershipHost["connect"];
 
 /**
- * Has another member go by `origin`, once it answers there. Returns its new profile.
+ * Asks another member to adopt `origin`, after checking that it responds there. Returns the member's new profile.
  *
- * @throws MembershipError `rename_refused`; then nothing has changed.
+ * @throws MembershipError `rename_refused`, in which case nothing has changed.
  */
 export const askToRename = async (
   connect: Connect,
@@ -26,7 +26,7 @@ export const askToRename = async (
     await sendMessage(meeting, { kind: "rename", key, credentials: statements, origin });
     const first = await receiveMessage(meeting).catch(() => undefined);
     if (first === undefined) {
-      throw refused(`${member.origin} is of a version that cannot be renamed from here: do it on its own machine`);
+      throw refused(`${member.origin} runs a version that cannot be renamed remotely. Rename it on its own machine.`);
     }
     if (first.kind === "refused") throw refused(first.message);
     if (first.kind !== "listening") throw unexpected(first);
@@ -41,7 +41,11 @@ export const askToRename = async (
   }
 };
 
-/** @throws MembershipError `rename_refused` where no node with that member's certificate answers at `origin`. */
+/**
+ * Checks that the node at `origin` presents the member's certificate.
+ *
+ * @throws MembershipError `rename_refused`.
+ */
 export const assertLeadsTo = async (
   connect: Connect,
   { certificates, origin: known }: Pick<Member, "certificates" | "origin">,
@@ -49,15 +53,18 @@ export const assertLeadsTo = async (
 ): Promise<void> => {
   const there = await connect(origin).catch((error: unknown) => {
     throw refused(
-      `${origin} does not lead to ${known} (${textOf(error)}): open that port there, or correct the name, and try again`,
+      `${origin} does not lead to ${known} (${textOf(error)}). Open the port on that node or correct the origin, and try again.`,
     );
   });
   await there.close();
   if (certificates.some((der) => sameBytes(der, there.peerCertificate))) return;
-  throw refused(`another node than ${known} answers at ${origin}: correct the name, and try again`);
+  throw refused(`The node at ${origin} is not ${known}. Correct the origin and try again.`);
 };
 
-/** The renamed node's side. `rename` makes it answer at the new origin, and `describe` publishes its new profile. */
+/**
+ * Handles a rename on the renamed node. `rename` makes the node listen at the new origin, and `describe` publishes its
+ * new profile.
+ */
 export const answerRename = async (
   meeting: Meeting,
   { key, credentials, origin }: Extract<Request, { readonly kind: "rename" }>,
@@ -71,7 +78,7 @@ export const answerRename = async (
   const answer = membership && answerIntroduction(membership, introduction, meeting.peerCertificate);
   if (answer?.kind !== "member") return sendMessage(meeting, { kind: "stranger" });
   const asking = membersOf(answer.membership).members.find((member) => member.key === key);
-  if (asking?.role !== "administrator") return refuse("only an administrator renames another node");
+  if (asking?.role !== "administrator") return refuse("Only an administrator can rename another node.");
   let renaming: Renaming;
   try {
     renaming = await rename(origin);
@@ -90,7 +97,7 @@ export const answerRename = async (
   await sendMessage(meeting, { kind: "renamed", profile: await describe() });
 };
 
-/** At its known origin, or else at the new one. */
+/** Connects to a member at its known origin, or else at the new origin. */
 const connectTo = async (connect: Connect, member: Member, origin: string): Promise<Meeting> => {
   for (const place of [member.origin, origin]) {
     const meeting = place === undefined ? undefined : await connect(place).catch(() => undefined);
@@ -99,7 +106,7 @@ const connectTo = async (connect: Connect, member: Member, origin: string): Prom
     await meeting.close();
   }
   throw refused(
-    `${member.origin} answers neither there nor at ${origin}: start it, or rename it on its own machine; nothing was changed`,
+    `${member.origin} is not responding at its current origin or at ${origin}. Nothing was changed. Start the node, or rename it on its own machine.`,
   );
 };
 

@@ -16,7 +16,7 @@ beforeEach(async () => {
 const joinBy = async (node: ServiceNode, inviter: ServiceNode): Promise<string> =>
   codeOf(node.service.join((await inviter.service.invite()).token));
 
-it("an administrator that was replaced by a recovery comes back with a token", async () => {
+it("an administrator that was replaced by a recovery can rejoin with a token", async () => {
   const [a, b, c, ...others] = nodes;
   for (const lost of [a, b]) network.nodes.delete(lost.origin);
   await c.service.recover();
@@ -24,7 +24,7 @@ it("an administrator that was replaced by a recovery comes back with a token", a
   await c.service.remove(a.origin);
   network.nodes.set(a.origin, a);
   await a.service.exchange();
-  // It takes itself for a member, as no statement that it knows gives anybody the right to remove it.
+  // The node still considers itself a member, because no statement that it knows authorises its removal.
   expect(a.service.isMember).toBe(true);
   expect(a.service.removal).toMatchObject({ by: expect.stringMatching(/^repl:/) });
   expect(await joinBy(a, c)).toBe("done");
@@ -34,14 +34,14 @@ it("an administrator that was replaced by a recovery comes back with a token", a
   expect(a.origins).toEqual(c.origins);
 });
 
-it("a member joins again with a token of a member that lost its disk", async () => {
+it("a member can join again with a token from a member that lost its disk", async () => {
   const [a, b] = nodes;
   a.loseDisk();
   expect(await joinBy(b, a)).toBe("done");
   expectEachOther([a, b]);
 });
 
-it("a removed node, and one whose disk was put back, come back with a token", async () => {
+it("a removed node and a node whose disk was rolled back can both rejoin with a token", async () => {
   const [a, b, c] = nodes;
   const old = b.kept;
   await a.service.remove(b.origin);
@@ -54,7 +54,7 @@ it("a removed node, and one whose disk was put back, come back with a token", as
   expectEachOther(nodes);
 });
 
-it("a member that gets another origin while it is stopped stays the same member when it joins again", async () => {
+it("a member whose origin changed while it was stopped keeps its key when it joins again", async () => {
   const [a, b] = nodes;
   const { key } = b.service;
   const { token } = await a.service.invite();
@@ -62,20 +62,20 @@ it("a member that gets another origin while it is stopped stays the same member 
   b.origin = "repl://moved:1";
   network.nodes.set(b.origin, b);
   b.start();
-  // As the start does.
+  // Run an exchange concurrently, as the daemon does at startup.
   await Promise.all([b.service.exchange(), b.service.join(token)]);
   expect(b.service.key).toBe(key);
   expectEachOther(nodes);
 });
 
-it("a copy of a disk knows that it is one, where the original goes on under the same origin", async () => {
+it("a clone detects that it is a copy while the original still runs at the same origin", async () => {
   const [a, b] = nodes;
   const copy = network.node("copy");
   Object.assign(copy, { kept: b.kept, certificate: b.certificate, origin: b.origin });
   copy.start();
   for (const node of [copy, b]) await node.service.exchange();
   expect([copy.service.isInUseElsewhere, b.service.isInUseElsewhere]).toEqual([true, false]);
-  expect(await joinBy(copy, a)).toMatch(/^join_refused: another machine answers at repl:..b:1 .* --origin/);
+  expect(await joinBy(copy, a)).toMatch(/^join_refused: This node is a copy .* responds at repl:..b:1 .* --origin/);
   copy.origin = "repl://copy:1";
   await copy.start().exchange();
   // The original keeps its name.
@@ -86,7 +86,7 @@ it("a copy of a disk knows that it is one, where the original goes on under the 
   expectEachOther([...nodes, copy]);
 });
 
-it("there is an administrator as long as there is a writer, whoever leaves", async () => {
+it("the cluster keeps an administrator as long as a writer remains, whichever member leaves", async () => {
   const left: ServiceNode[] = [...nodes];
   while (left.length > 1) {
     const leaving = left.shift() as ServiceNode;
@@ -96,7 +96,7 @@ it("there is an administrator as long as there is a writer, whoever leaves", asy
   }
 });
 
-it("two administrators that remove each other at the same moment leave another one", async () => {
+it("if two administrators remove each other concurrently, another member becomes administrator", async () => {
   const [a, b, ...others] = nodes;
   await Promise.all([a.service.remove(b.origin), b.service.remove(a.origin)]);
   for (const node of others) await node.service.exchange();
@@ -104,7 +104,7 @@ it("two administrators that remove each other at the same moment leave another o
   expect(others.filter(({ service }) => service.role === "administrator")).toHaveLength(1);
 });
 
-it("a node whose certificate changes while it looks at its own origin is no copy, and tells the others", async () => {
+it("a node whose certificate changes while it probes its own origin is not mistaken for a clone", async () => {
   const { network, nodes } = await fiveMembers();
   const [a, b] = nodes;
   const connect = network.connect.bind(network);

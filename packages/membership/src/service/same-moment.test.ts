@@ -10,18 +10,18 @@ beforeEach(() => {
 
 const nodesNamed = (...names: string[]): ServiceNode[] => names.map((name) => network.node(name));
 
-it("a token admits one node, however many use it at the same moment", async () => {
+it("a token admits only one node, even if several use it concurrently", async () => {
   const { token } = await a.service.invite();
   const others = nodesNamed("b", "c", "d", "e");
   const outcomes = await Promise.all(others.map((node) => codeOf(node.service.join(token))));
   const joined = others.filter((_, index) => outcomes[index] === "done");
   expect(joined).toHaveLength(1);
-  expect(outcomes.filter((outcome) => outcome.startsWith("join_refused: this token is unknown, used"))).toHaveLength(3);
+  expect(outcomes.filter((outcome) => outcome.startsWith("join_refused: This token is unknown, used"))).toHaveLength(3);
   expectEachOther([a, ...joined]);
   expect(a.service.invitations.map(({ usedBy }) => usedBy)).toEqual(joined.map(({ origin }) => origin));
 });
 
-it("a node that cannot be reached does not take the token from one that can", async () => {
+it("an unreachable node does not use up a token that a reachable node also presents", async () => {
   const { token } = await a.service.invite();
   const [b, c] = nodesNamed("b", "c") as [ServiceNode, ServiceNode];
   network.nodes.delete(b.origin);
@@ -29,7 +29,7 @@ it("a node that cannot be reached does not take the token from one that can", as
   expect(outcomes).toEqual([expect.stringContaining("cannot connect"), "done"]);
 });
 
-it("a token that is revoked while a node joins with it admits nobody", async () => {
+it("a token that is revoked during a join admits no node", async () => {
   const { token, invitation } = await a.service.invite();
   const [b] = nodesNamed("b") as [ServiceNode];
   const { connect } = network;
@@ -37,24 +37,25 @@ it("a token that is revoked while a node joins with it admits nobody", async () 
     if (from === a) a.service.revokeInvitation(invitation.id);
     return connect.call(network, from, origin);
   };
-  expect(await codeOf(b.service.join(token))).toContain("this token is unknown, used, revoked or expired");
+  expect(await codeOf(b.service.join(token))).toContain("This token is unknown, used, revoked or expired");
   expect(a.origins).toEqual([a.origin]);
 });
 
-it("each of several first tokens that are made at the same moment works", async () => {
+it("all tokens work if a node's first invitations are created concurrently", async () => {
   const others = nodesNamed("b", "c", "d");
   const invited = await Promise.all(others.map(() => a.service.invite()));
   await Promise.all(others.map((node, index) => node.service.join(invited[index]?.token ?? "")));
   for (const node of [a, ...others]) await node.service.exchange();
   expectEachOther([a, ...others]);
-  // Two, as if they had joined one after the other.
+  // There are two administrators, as if the nodes had joined one after the other.
   expect(a.service.members.filter(({ role }) => role === "administrator")).toHaveLength(2);
 });
 
-it("nodes join while others are removed and promoted, and each act counts", async () => {
+it("concurrent joins, removals and promotions all take effect", async () => {
   const { nodes, network: all } = await fiveMembers();
   const [first, second, third, fourth, fifth] = nodes;
-  const [f, g] = [all.node("f"), all.node("g")];
+  const f = all.node("f");
+  const g = all.node("g");
   const tokens = [await first.service.invite(), await second.service.invite()] as const;
   await Promise.all([
     f.service.join(tokens[0].token),
@@ -68,7 +69,7 @@ it("nodes join while others are removed and promoted, and each act counts", asyn
   expect(third.service.role).toBe("administrator");
 });
 
-it("a node that founds its topology anew is known by its origin", async () => {
+it("a removed node that founds a new cluster is known by its origin", async () => {
   const [b, c] = nodesNamed("b", "c") as [ServiceNode, ServiceNode];
   await b.service.join((await a.service.invite()).token);
   await a.service.remove(b.origin);

@@ -23,7 +23,7 @@ const joined = async (inviter: ServiceNode, node: ServiceNode, options?: InviteO
 
 const shop = (name: string): InviteOptions => ({ name, reads: ["all", name], writes: [name] });
 
-/** Enough rounds for each node to meet every other one. */
+/** Runs enough rounds for each node to exchange statements with every other node. */
 const meet = async (...nodes: readonly ServiceNode[]): Promise<void> => {
   for (let round = 0; round < 4; round += 1) for (const node of nodes) await node.service.exchange();
 };
@@ -33,18 +33,19 @@ const namesAt = (node: ServiceNode): readonly string[] => partnersAt(node).map((
 const partnerAt = (node: ServiceNode, name: string) => partnersAt(node).find(({ origin }) => origin === name);
 const stateOf = (node: ServiceNode): MembershipState => node.kept as MembershipState;
 
-/** The administrators a and b, the writer c, and two sites that a has invited. */
+/** Creates a cluster with the administrators a and b, the writer c, and two sites that a has invited. */
 const chain = async () => {
   const network = new ServiceNetwork();
   const a = network.node("a");
-  const [b, c] = [await joined(a, network.node("b")), await joined(a, network.node("c"))];
+  const b = await joined(a, network.node("b"));
+  const c = await joined(a, network.node("c"));
   const one = await joined(a, network.caller("box"), shop("shop-1"));
   const two = await joined(a, network.caller("box"), { name: "shop-2", reads: ["all"] });
   await meet(a, b, c, one, two);
   return { network, a, b, c, one, two };
 };
 
-/** `node` goes on with statements that it has signed by itself. */
+/** Restarts `node` with additional statements that it has signed itself. */
 const adding = (node: ServiceNode, ...statements: readonly Statement[]): void => {
   const state = stateOf(node);
   const all = new Map([...state.membership.statements, ...statements.map((one) => [one.id, one] as const)]);
@@ -55,7 +56,7 @@ const adding = (node: ServiceNode, ...statements: readonly Statement[]): void =>
 const rightsOf = (site: ServiceNode): Rights =>
   membersOf(stateOf(site).membership).sites?.get(site.service.key as MemberKey)?.rights.content as Rights;
 
-test("each whole node has the rights of a site, which knows only of itself and the whole nodes", async () => {
+test("every full node knows a site's rights, while the site knows only itself and the full nodes", async () => {
   const { a, b, c, one, two } = await chain();
   for (const node of [a, b, c]) {
     const site = { attribute: "area", reads: ["all", "shop-1"], writes: ["shop-1"], sinceMs: expect.any(Number) };
@@ -68,7 +69,7 @@ test("each whole node has the rights of a site, which knows only of itself and t
   expect(partnersAt(two)).toMatchObject([{ origin: a.origin, type: "pull" }]);
 });
 
-test("a site keeps the node that it follows, and has one more while that does not answer", async () => {
+test("a site stays with the full node that it follows, and adds a second while that node is not responding", async () => {
   const { network, a, b, c, one } = await chain();
   network.nodes.delete(a.origin);
   one.start();
@@ -89,17 +90,17 @@ test("a site keeps the node that it follows, and has one more while that does no
 });
 
 test.each<[InviteOptions, RegExp]>([
-  [{ writes: ["x"] }, /needs the areas that it reads/],
-  [{ attribute: "shop" }, /needs the areas that it reads/],
+  [{ writes: ["x"] }, /no areas to read/],
+  [{ attribute: "shop" }, /no areas to read/],
   [{ reads: [] }, /at least one area/],
-  [{ reads: [""] }, /"" is no area/],
-  [{ reads: ["ä".repeat(65)] }, /is no area/],
-  [{ reads: "all" as never }, /is a list of areas/],
-  [{ reads: Array.from({ length: 101 }, (_, at) => `${at}`) }, /up to 100 areas/],
-  [{ reads: ["x"], writes: ["y"] }, /add y to the areas that it reads/],
-  [{ reads: ["x"], role: "administrator" }, /a site is no administrator/],
-  [{ reads: ["x"], writes: ["x"], role: "reader" }, /a site is no reader/],
-])("an invitation with %j is refused, and founds no topology", async (options, message) => {
+  [{ reads: [""] }, /Invalid area ""/],
+  [{ reads: ["ä".repeat(65)] }, /Invalid area/],
+  [{ reads: "all" as never }, /must be a list of areas/],
+  [{ reads: Array.from({ length: 101 }, (_, at) => `${at}`) }, /at most 100/],
+  [{ reads: ["x"], writes: ["y"] }, /Add "y" to the areas that it reads/],
+  [{ reads: ["x"], role: "administrator" }, /cannot have the role "administrator"/],
+  [{ reads: ["x"], writes: ["x"], role: "reader" }, /cannot have the role "reader"/],
+])("an invitation with %j is rejected and does not found a cluster", async (options, message) => {
   const a = new ServiceNetwork().node("a");
   const code = await codeOf(a.service.invite(options));
   expect(code).toMatch(/^areas_invalid/);
@@ -107,14 +108,14 @@ test.each<[InviteOptions, RegExp]>([
   expect(a.kept).toBeUndefined();
 });
 
-test("the largest rights fit into a statement", async () => {
+test("the largest possible site rights fit in a statement", async () => {
   const network = new ServiceNetwork();
   const reads = Array.from({ length: 100 }, (_, at) => `${at}`.padEnd(128, "-"));
   const site = await joined(network.node("a"), network.caller("box"), { reads, writes: reads });
   expect(site.service.site?.writes).toEqual(reads);
 });
 
-test("a topology has one attribute for areas", async () => {
+test("all sites in a cluster use the same area attribute", async () => {
   const network = new ServiceNetwork();
   const a = network.node("a");
   const b = await joined(a, network.node("b"));
@@ -123,15 +124,15 @@ test("a topology has one attribute for areas", async () => {
   expect(a.service.areaAttribute).toBe("shop");
   await network.caller("box").service.join(first.token);
   await meet(a, b);
-  expect(await codeOf(network.caller("box").service.join(late.token))).toMatch(/their area in shop, not in area/);
+  expect(await codeOf(network.caller("box").service.join(late.token))).toMatch(/area attribute "shop", not "area"/);
   expect(await codeOf(b.service.invite({ ...shop("x"), attribute: "area" }))).toMatch(/^areas_invalid/);
   expect((await joined(b, network.caller("box"), shop("next"))).service.site?.attribute).toBe("shop");
 });
 
-test("a token is for a site or for a whole node, and changes no member", async () => {
+test("a token is for either a site or a full node, and cannot change an existing member", async () => {
   const { network, a, one } = await chain();
-  expect(await codeOf(joined(a, network.node("d"), shop("d")))).toMatch(/^join_refused: this token is for a site/);
-  expect(await codeOf(joined(a, one))).toMatch(/^join_refused: this node is a site/);
+  expect(await codeOf(joined(a, network.node("d"), shop("d")))).toMatch(/^join_refused: This token is for a site/);
+  expect(await codeOf(joined(a, one))).toMatch(/^join_refused: This node is a site/);
   expect(await codeOf(joined(a, one, shop("shop-9")))).toMatch(/^already_member/);
   const laptop = await joined(a, network.caller("laptop"), { name: "laptop" });
   expect(await codeOf(joined(a, laptop, shop("laptop")))).toMatch(/^already_member/);
@@ -139,11 +140,11 @@ test("a token is for a site or for a whole node, and changes no member", async (
   copy.certificate = one.certificate;
   expect(await codeOf(joined(a, copy))).toMatch(/has the certificate of the site shop-1/);
   expect(await codeOf(a.service.promote("shop-1"))).toMatch(/^not_administrator/);
-  expect(await codeOf(one.service.recover())).toMatch(/^recovery_refused: a site is never/);
+  expect(await codeOf(one.service.recover())).toMatch(/^recovery_refused: A site cannot be/);
   expect(await codeOf(a.service.rename("shop-1", "repl://x:1"))).toMatch(/^rename_refused: shop-1 is a site/);
 });
 
-test("sites from one disk image each get a certificate of their own", async () => {
+test("sites created from the same disk image each get their own certificate", async () => {
   const { network, a, one } = await chain();
   const twin = network.caller("box");
   twin.certificate = one.certificate;
@@ -152,8 +153,8 @@ test("sites from one disk image each get a certificate of their own", async () =
   for (const site of [one, twin]) expect(partnerAt(a, site.origin)?.certificates).toEqual([site.certificate]);
 });
 
-describe("when the administrator that admitted them is removed, sites stay", () => {
-  test.each(["b", "a"] as const)("by %s", async (remover) => {
+describe("removing the administrator that admitted a site", () => {
+  test.each(["b", "a"] as const)("sites stay when their inviter is removed by %s", async (remover) => {
     const nodes = await chain();
     const { a, b, c, one } = nodes;
     const before = partnerAt(c, "shop-1");
@@ -163,7 +164,7 @@ describe("when the administrator that admitted them is removed, sites stay", () 
     expect(namesAt(one)).toEqual([expect.stringMatching(/^repl:\/\/[bc]:/)]);
   });
 
-  test("but one that it admits afterwards waits, and is approved as a site", async () => {
+  test("a site admitted by an already removed administrator waits, and is then approved as a site", async () => {
     const { network, a, b } = await chain();
     network.nodes.delete(a.origin);
     await b.service.remove(a.origin);
@@ -180,7 +181,7 @@ describe("when the administrator that admitted them is removed, sites stay", () 
   });
 });
 
-test("whichever of the statements a node has, it knows a site with its rights or not at all", async () => {
+test("with any subset of the statements, a node either knows a site with its rights or does not know it at all", async () => {
   const { network, a, b, c, one, two } = await chain();
   const all = new Map<string, Statement>();
   const note = (): void => {
@@ -209,12 +210,13 @@ test("whichever of the statements a node has, it knows a site with its rights or
   expect(knownCount).toBeGreaterThan(100);
 });
 
-describe("a site with another program", () => {
-  test("gets no rights by signing them, and no origin by its profile", async () => {
+describe("a malicious site", () => {
+  test("a site cannot gain rights by signing them itself, or gain an origin through its profile", async () => {
     const { network, a, b, one } = await chain();
     const { secret } = stateOf(one);
     const before = partnersAt(a);
-    const [author, subject] = [secret.key, secret.key];
+    const author = secret.key;
+    const subject = secret.key;
     adding(
       one,
       signStatement(secret, { ...rightsOf(one), author, serial: network.nowMs + 1, reads: ["shop-2"] }),
@@ -228,7 +230,7 @@ describe("a site with another program", () => {
     expect(partnersAt(a)).toEqual(before);
   });
 
-  test("takes no certificate of a whole node, and no table lets it in", async () => {
+  test("a site cannot claim a full node's certificate, or gain access through a section in server.toml", async () => {
     const { network, a, one } = await chain();
     const later = await joined(a, network.node("later"));
     const ofTable = network.chance.bytes(12);
@@ -246,7 +248,7 @@ describe("a site with another program", () => {
     expect(named.tables.get("shop-1")).not.toContainEqual(one.certificate);
   });
 
-  test("reports only of itself", async () => {
+  test("a site's reports about other nodes are ignored", async () => {
     const { network, a, b, one } = await chain();
     const forged = [one, b].map((node) => ({
       ...(a.service.members.find(({ key }) => key === node.service.key)?.report as NodeReport),
@@ -260,7 +262,7 @@ describe("a site with another program", () => {
   });
 });
 
-test("a member that does not say that it knows sites hears nothing of them", async () => {
+test("a member that does not announce support for sites receives no information about them", async () => {
   const { a, c, two } = await chain();
   a.links = [{ origin: "shop-1", state: "in-sync", lagSeconds: 0 }];
   await a.service.remove(two.origin);
@@ -273,7 +275,7 @@ test("a member that does not say that it knows sites hears nothing of them", asy
 
 const nodeKey = (at: ServiceNode, origin: string) => at.service.members.find((one) => one.origin === origin)?.key;
 
-/** `from` meets `to` as a node that has no statements yet. Returns all that it hears. */
+/** Connects `from` to `to` as if `from` had no statements yet, and returns everything that it receives. */
 const converse = async (from: ServiceNode, to: ServiceNode, knowsSites: boolean, reports: readonly NodeReport[]) => {
   const { membership, secret } = stateOf(from);
   const { statements: credentials, key } = introduce(membership, secret.key);

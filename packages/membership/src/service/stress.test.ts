@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { codeOf, expectEachOther, ServiceNetwork, type ServiceNode } from "../testing/service-network.js";
 
-/** `npm run test:long` runs 50. */
+/** The number of seeds. `npm run test:long` uses 50. */
 const ROUNDS = Number(process.env.CONCORDAT_STRESS_ROUNDS ?? 5);
 const ACTS = 40;
 const NODES = ["a", "b", "c", "d", "e", "f"];
@@ -9,7 +9,7 @@ const NODES = ["a", "b", "c", "d", "e", "f"];
 const isAdministrator = ({ service }: ServiceNode): boolean =>
   service.role === "administrator" && service.removal === undefined && !service.isInUseElsewhere;
 
-/** Operators at several machines, who know nothing of each other. */
+/** Simulates operators on several machines who act without coordinating. */
 class Operators {
   readonly network: ServiceNetwork;
   readonly nodes: readonly ServiceNode[];
@@ -23,7 +23,7 @@ class Operators {
     this.nodes = NODES.map((name) => this.network.node(name));
   }
 
-  /** Does one thing, which may be refused or cut off. */
+  /** Performs one random action, which may be rejected or interrupted. */
   async act(): Promise<unknown> {
     const { chance } = this.network;
     const [node, other] = [chance.pick(this.nodes), chance.pick(this.nodes)] as [ServiceNode, ServiceNode];
@@ -56,7 +56,7 @@ class Operators {
     for (let round = 0; round < 3; round += 1) for (const node of this.nodes) await node.service.exchange();
   }
 
-  /** What `status` names where a topology has no administrator. */
+  /** Follows the remedy that `status` gives for a cluster without an administrator. */
   async recover(): Promise<void> {
     const without = this.nodes.find(({ service }) => service.succession !== undefined);
     expect(without, "a node that says that there is no administrator").toBeDefined();
@@ -64,7 +64,7 @@ class Operators {
     for (const { service } of this.nodes) for (const name of service.recoveries) await service.approve(name);
   }
 
-  /** Types what the errors say. */
+  /** Joins a node, following the advice in any error. */
   async join(node: ServiceNode, inviter: ServiceNode): Promise<void> {
     const outcome = await codeOf(node.service.join((await inviter.service.invite()).token));
     if (outcome.startsWith("already_member")) {
@@ -76,7 +76,7 @@ class Operators {
 }
 
 it.each(Array.from({ length: ROUNDS }, (_, index) => index + 1))(
-  "six nodes found, join, leave and die at random moments, and end as a topology that all join: seed %i",
+  "six nodes that found, join, leave and crash at random can all join one cluster afterwards (seed %i)",
   async (seed) => {
     const operators = new Operators(seed);
     const { network, nodes } = operators;

@@ -7,12 +7,12 @@ import type { KeptMembership } from "./kept-membership.js";
 import type { MemberMeetings } from "./member-meetings.js";
 import type { MembershipHost } from "./membership-host.js";
 
-/** Changing a link costs more than meeting a member, so it happens once in so many rounds. */
+/** The number of rounds between link changes, because changing a link costs more than an exchange with a member. */
 const ROUNDS_PER_LINK = 6;
-/** After this time, a new member counts like any other, so that a first refresh that hangs shows. */
+/** After this time, a new member is treated like any other, so that a stuck first refresh becomes visible. */
 const FIRST_REFRESH_MS = 600_000;
 
-/** Chooses the members that this node pulls from and meets, in rounds. */
+/** Chooses the members that this node pulls from and exchanges statements with in each round. */
 export class SupplierChoice {
   readonly #host: MembershipHost;
   readonly #kept: KeptMembership;
@@ -31,22 +31,25 @@ export class SupplierChoice {
     this.#round += 1;
   }
 
-  /** The first refresh comes from the inviter. */
+  /** Records the inviter, from which the first refresh comes. */
   noteInviter(key: MemberKey): void {
     this.#inviterKey = key;
   }
 
-  /** A site has its copy, and needs no other node than the one that it follows. */
+  /** Records that the join is complete. From then on, a site needs only the node that it follows. */
   noteJoined(): void {
     if (this.#kept.self?.site) this.#inviterKey = undefined;
   }
 
-  /** A join ends once each of the two nodes has a change of the other, so this node pulls from those that it admits. */
+  /**
+   * Records an admitted member. This node must pull from it, because a join completes only when each node has a change
+   * from the other.
+   */
   noteAdmitted(key: MemberKey): void {
     this.#admittedAtMs.set(key, this.#host.nowMs());
   }
 
-  /** The members to pull from. */
+  /** Returns the members to pull from. */
   pulled(): readonly Member[] {
     if (this.#kept.self?.site) return this.#ofSite();
     const nowMs = this.#host.nowMs();
@@ -54,9 +57,9 @@ export class SupplierChoice {
     const regular = this.#inRound(Math.floor(this.#round / ROUNDS_PER_LINK)).map(({ key }) => key);
     const { members } = this.#kept.members;
     const calls = isCaller(members.find(({ key }) => key === this.#kept.key)?.origin);
-    // Their links wait until they call.
+    // The links to outbound-only members wait until those members connect.
     const callers = calls ? [] : members.filter(({ origin }) => isCaller(origin)).map(({ key }) => key);
-    // A caller takes another one in place of a node that is gone.
+    // An outbound-only node replaces an unresponsive inviter with another member.
     const isGone = calls && this.#inviterKey && this.#meetings.hasAnswered(this.#inviterKey) === false;
     const chosen = new Set([isGone ? undefined : this.#inviterKey, ...admitted, ...regular, ...callers]);
     let ownDomain: DomainUuid | undefined;
@@ -69,7 +72,7 @@ export class SupplierChoice {
     return members.filter((one) => chosen.has(one.key) && isReady(one));
   }
 
-  /** The members to meet in this round. */
+  /** Returns the members to exchange statements with in this round. */
   met(): readonly Member[] {
     if (!this.#kept.self?.site) return this.#inRound(this.#round);
     const own = this.#followed();
@@ -77,18 +80,19 @@ export class SupplierChoice {
     return this.#meetings.hasAnswered(own.key) === false ? [own, ...this.#inRound(this.#round)] : [own];
   }
 
-  /** Each of `members` in turn, one a round. */
+  /** Returns one of `members`, cycling through them from round to round. */
   inTurn(members: readonly Member[]): Member | undefined {
     return members[this.#round % members.length];
   }
 
   /**
-   * A site keeps the whole node whose copy it holds, because another one costs a new copy. While that one does not
-   * answer, the replica has one more to go to. Only a version that knows sites answers one.
+   * Returns the suppliers of a site. A site stays with the full node from which it has its copy, because switching
+   * requires a new copy. While that node is not responding, a second supplier is added. Only versions that support
+   * sites respond to a site.
    */
   #ofSite(): readonly Member[] {
     const suppliers = suppliersAfter(this.#kept.members.members, this.#kept.key as MemberKey);
-    // Until the replica is open, it may be any of them.
+    // Until the replica is open, the followed node could be any of the suppliers.
     if (this.#host.follows === undefined) return suppliers;
     const own = this.#followed();
     const answers = ({ key }: Member): boolean | undefined => this.#meetings.hasAnswered(key);
@@ -111,8 +115,9 @@ export class SupplierChoice {
   }
 
   /**
-   * A member that joined after this node, and reports another database, or nothing yet. One that refuses this node's
-   * database has a settled one: it is this node that lost its own.
+   * Returns whether a member is still in its first refresh: it joined after this node, and reports a different domain
+   * or has not reported yet. If the member reports a domain mismatch with this node, its own database is established,
+   * and it is this node that lost its database.
    */
   #isInFirstRefresh({ key, joinedAtMs, origin }: Member, isOwnDomain: (domain: DomainUuid) => boolean): boolean {
     const ownJoinedAtMs = this.#kept.members.members.find((member) => member.key === this.#kept.key)?.joinedAtMs ?? 0;
@@ -120,7 +125,7 @@ export class SupplierChoice {
     const report = this.#meetings.reportOf(key);
     if (report?.domainUuid !== undefined) {
       const { origin: own } = this.#host.whereabouts();
-      // A caller begins with links to several members.
+      // An outbound-only node starts with links to several members, so its mismatch proves nothing.
       const isSettled =
         !isCaller(origin) && report.links.some((link) => link.origin === own && link.state === "domain-mismatch");
       return !isOwnDomain(report.domainUuid) && !isSettled;

@@ -16,8 +16,8 @@ beforeEach(() => {
   [a, b] = [network.node("a"), network.node("b")];
 });
 
-describe("a join", () => {
-  it("makes both nodes members of one topology, in two steps", async () => {
+describe("joining a cluster", () => {
+  it("a join makes both nodes members of one cluster and reports two steps", async () => {
     const { token } = await a.service.invite();
     const steps: string[] = [];
     await b.service.join(token, { onStep: (step) => steps.push(step) });
@@ -28,14 +28,14 @@ describe("a join", () => {
       { origin: "repl://a:1", type: "mutual-pull", automaticRefresh: true },
     ]);
     const ofInviter = () => a.service.partners([]).members;
-    // The new node has its first refresh ahead of it.
+    // The new node has not done its first refresh yet.
     expect(ofInviter()).toMatchObject([{ origin: "repl://b:1", type: "allow-pull" }]);
     await b.service.exchange();
     expect(ofInviter()).toMatchObject([{ origin: "repl://b:1", type: "mutual-pull", automaticRefresh: false }]);
     expect(a.applied).toEqual(ofInviter());
   });
 
-  it("makes the inviter pull from the new node at their first meeting, also after a removal", async () => {
+  it("the inviter pulls from a new node after their first exchange, even after an earlier removal", async () => {
     for (const name of ["b", "c"]) {
       const node = network.node(name);
       await node.service.join((await a.service.invite()).token);
@@ -46,7 +46,7 @@ describe("a join", () => {
     }
   });
 
-  it("keeps other members from pulling until the first refresh is done, however long that takes", async () => {
+  it("members do not pull from a new node until its first refresh completes, however long that takes", async () => {
     [a.domainUuid, b.domainUuid] = [DOMAIN, OTHER_DOMAIN];
     await b.service.join((await a.service.invite()).token);
     await b.service.exchange();
@@ -59,7 +59,7 @@ describe("a join", () => {
     expect(a.applied).toMatchObject([{ origin: "repl://b:1", type: "mutual-pull" }]);
   });
 
-  it("has the inviter pull from a member again after the inviter lost its database", async () => {
+  it("an inviter that lost its database pulls from an existing member again", async () => {
     [a.domainUuid, b.domainUuid] = [DOMAIN, DOMAIN];
     await b.service.join((await a.service.invite()).token);
     a.domainUuid = OTHER_DOMAIN;
@@ -69,14 +69,14 @@ describe("a join", () => {
     expect(a.applied).toMatchObject([{ origin: b.origin, type: "mutual-pull" }]);
   });
 
-  it("lets the new node ask the inviter for a change that it can see arrive", async () => {
+  it("a new node can ask the inviter for an empty change to confirm replication", async () => {
     await b.service.join((await a.service.invite()).token);
     expect(await b.service.askForChange("repl://a:1")).toEqual({ server: SERVER, ts: network.nowMs });
     network.nodes.delete(a.origin);
     expect(await b.service.askForChange("repl://a:1")).toBeUndefined();
   });
 
-  it("is known to every member at once, and the second member can invite, too", async () => {
+  it("every member learns of a join immediately, and the second member can also invite", async () => {
     await b.service.join((await a.service.invite()).token);
     const c = network.node("c");
     await c.service.join((await b.service.invite()).token);
@@ -86,11 +86,11 @@ describe("a join", () => {
     await expect(c.service.invite()).rejects.toMatchObject({ code: "not_administrator" });
   });
 
-  it("continues when it is repeated", async () => {
+  it("a repeated join resumes where it stopped", async () => {
     const { token } = await a.service.invite();
     await b.service.join(token);
     await b.service.join(token);
-    // The last answer was lost.
+    // The last response was lost.
     b.kept = undefined;
     b.start();
     await b.service.join(token);
@@ -110,11 +110,11 @@ describe("a join", () => {
       },
     ],
     [
-      "join_refused: this token is unknown, used, revoked or expired",
+      "join_refused: This token is unknown, used, revoked or expired",
       (token) => encodeJoinToken({ ...readJoinToken(token), secret: new Uint8Array(32) }),
     ],
     [
-      "join_refused: this token is unknown, used, revoked or expired",
+      "join_refused: This token is unknown, used, revoked or expired",
       async (token) => {
         await network.node("c").service.join(token);
         return token;
@@ -122,7 +122,7 @@ describe("a join", () => {
     ],
     ["inviter_changed: ", (token) => encodeJoinToken({ ...readJoinToken(token), fingerprint: new Uint8Array(32) })],
     [
-      "join_refused: the clock of the new node is 600 s ahead",
+      "join_refused: The clock of the new node is 600 s ahead",
       (token) => {
         b.clockOffMs = 600_000;
         return token;
@@ -136,20 +136,20 @@ describe("a join", () => {
       },
     ],
     [
-      "join_refused: repl://a:1 cannot connect to repl://b:1: another node answers there",
+      "join_refused: repl://a:1 cannot connect to repl://b:1: a different node responds",
       (token) => {
         network.nodes.set(b.origin, network.node("other"));
         return token;
       },
     ],
     [
-      "join_refused: repl://a:1 is the node that invites",
+      "join_refused: repl://a:1 is the inviter's own origin",
       (token) => {
         b.origin = a.origin;
         return token;
       },
     ],
-  ])("changes nothing when it is refused: %s", async (expected, prepare) => {
+  ])("a rejected join changes nothing: %s", async (expected, prepare) => {
     const token = await prepare((await a.service.invite()).token);
     const before = a.origins;
     expect(await codeOf(b.service.join(token))).toContain(expected);
@@ -157,8 +157,9 @@ describe("a join", () => {
     expect(b.kept).toBeUndefined();
   });
 
-  it("is refused for a node that has other members already, until it leaves them", async () => {
-    const [c, d] = [network.node("c"), network.node("d")];
+  it("a node that belongs to another cluster cannot join until it leaves that cluster", async () => {
+    const c = network.node("c");
+    const d = network.node("d");
     await d.service.join((await c.service.invite()).token);
     const { token } = await a.service.invite();
     await expect(d.service.join(token)).rejects.toMatchObject({ code: "already_member" });
@@ -168,7 +169,7 @@ describe("a join", () => {
     expect(d.origins).toEqual(["repl://a:1", "repl://d:1"]);
   });
 
-  it("gives a copied node a certificate of its own, so that the others pull from it at once", async () => {
+  it("a cloned node gets its own certificate when it joins, so that the others pull from it immediately", async () => {
     await b.service.join((await a.service.invite()).token);
     const copy = network.node("copy");
     Object.assign(copy, { kept: b.kept, certificate: b.certificate });
@@ -182,7 +183,7 @@ describe("a join", () => {
     expect(a.applied).toContainEqual(expect.objectContaining({ origin: node.origin, type: "mutual-pull" }));
   });
 
-  it("waits for approval if the invitation requires it", async () => {
+  it("a join waits for approval if the invitation requires it", async () => {
     const { token } = await a.service.invite({ requiresApproval: true });
     expect(await b.service.join(token)).toMatchObject({ isWaiting: true });
     expect(a.service.waiting).toEqual(["repl://b:1"]);
@@ -192,7 +193,7 @@ describe("a join", () => {
     expect(a.origins).toEqual(b.origins);
   });
 });
-it("a new member pulls from its inviter, also in a ring, and if it reached it at another address", async () => {
+it("a new member pulls from its inviter, even in a ring and even if it used a different address", async () => {
   for (let count = 0; count < 9; count += 1) {
     const node = network.node(`n${count}`);
     network.nodes.set("repl://alias:1", a);
@@ -202,7 +203,7 @@ it("a new member pulls from its inviter, also in a ring, and if it reached it at
       expect.objectContaining({ origin: "repl://a:1", type: "mutual-pull" }),
     );
     await node.service.askForChange(a.origin);
-    // The join ends when a change of the new node has arrived there.
+    // The join completes when a change from the new node has reached the inviter.
     expect(a.applied).toContainEqual(expect.objectContaining({ origin: node.origin, type: "mutual-pull" }));
   }
 });

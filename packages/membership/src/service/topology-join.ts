@@ -26,7 +26,10 @@ export interface JoinedTopology {
   readonly isWaiting: boolean;
 }
 
-/** Whether the members know another node under this node's key: its disk was copied or put back. It must join again. */
+/**
+ * Returns whether the members know a different node under this node's key, because its disk was copied or rolled back.
+ * If so, this node must join again.
+ */
 export const isInUseElsewhere = (
   state: MembershipState | undefined,
   { origin, certificates }: Whereabouts,
@@ -44,14 +47,14 @@ export interface JoinServices {
   readonly ownOrigin: OwnOrigin;
 }
 
-/** Joins this node to a topology. An interrupted join can be repeated. */
+/** Joins this node to a cluster. An interrupted join can be repeated. */
 export class TopologyJoin {
   readonly #host: MembershipHost;
   readonly #kept: KeptMembership;
   readonly #suppliers: SupplierChoice;
   readonly #meetings: MemberMeetings;
   readonly #ownOrigin: OwnOrigin;
-  /** While a join waits for approval: the next attempt uses the same key. */
+  /** The key of a join that is waiting for approval, so that the next attempt uses the same key. */
   #waitingSecret: MemberSecret | undefined;
 
   constructor({ host, kept, suppliers, meetings, ownOrigin }: JoinServices) {
@@ -67,13 +70,13 @@ export class TopologyJoin {
     await this.#assertNoCopy();
     this.#assertFits(read);
     const known = this.#isMember ? this.#inviterBy(read) : undefined;
-    // An interrupted join may already have made this node a member. Only the inviter knows whether it still is one.
+    // An interrupted join may already have made this node a member. Only the inviter knows whether it still is.
     if (known !== undefined && (await this.#isMemberFor(known))) {
       this.#assertSame(read);
       return this.#pullFromInviter(known);
     }
     if (known === undefined) this.#assertFree();
-    // The members may have removed the last key, without this node's knowledge.
+    // Use a new key, because the members may have removed the previous key without this node's knowledge.
     const secret = this.#waitingSecret ?? memberSecret(this.#host.randomBytes(32));
     const { certificates, origin: own } = this.#host.whereabouts();
     const origin = isCaller(own) ? callerName(own, read) : own;
@@ -105,38 +108,44 @@ export class TopologyJoin {
     return this.#kept.noteJoined(nameOfToken(token));
   }
 
-  /** The inviter would take the original for this node, which would replace it. */
+  /**
+   * Rejects a clone that has the original's origin. The inviter would mistake the original for this node and replace
+   * it.
+   */
   async #assertNoCopy(): Promise<void> {
     await this.#ownOrigin.look();
     const { origin } = this.#host.whereabouts();
     if (this.#ownOrigin.original !== origin) return;
     throw new MembershipError(
       "join_refused",
-      `another machine answers at ${origin} with this node's certificate, so this one is a copy of it: stop this node, and join with a name of its own, \`concordat join TOKEN --origin repl://ITS-NAME:8444\``,
+      `This node is a copy of another machine, which responds at ${origin} with the same certificate. Stop this node, and join with its own origin: \`concordat join TOKEN --origin repl://ITS-NAME:8444\``,
     );
   }
 
-  /** The whole nodes would take the part that a site has for everything. */
+  /**
+   * Checks that the token matches the type of node. If a site joined as a full node, the others would mistake its
+   * partial data for all data.
+   */
   #assertFits({ isForSite }: JoinToken): void {
     const { origin } = this.#host.whereabouts();
     if (isForSite && !isCaller(origin)) {
-      const message = `this token is for a site, which has no open port, and this node has the origin ${origin}`;
-      throw new MembershipError("join_refused", `${message}: join in an empty directory, without an origin`);
+      const message = `This token is for a site, which is outbound-only, but this node has the origin ${origin}.`;
+      throw new MembershipError("join_refused", `${message} Join from an empty directory, without an origin.`);
     }
     const { key, members } = this.#kept;
     const isSite = this.#host.follows?.() !== undefined || (key !== undefined && members.sites?.has(key));
     if (isForSite || !isSite) return;
-    const message = "this node is a site, and the token is for a whole node";
-    throw new MembershipError("join_refused", `${message}: take a token for a site, or join in an empty directory`);
+    const message = "This node is a site, but the token is for a full node.";
+    throw new MembershipError("join_refused", `${message} Use a token for a site, or join from an empty directory.`);
   }
 
-  /** A token changes no rights of a member. */
+  /** Rejects a token that is for a different site, because a token cannot change an existing member's rights. */
   #assertSame({ isForSite, name }: JoinToken): void {
     const { origin, site } = this.#kept.self ?? {};
     if (!isForSite || (site !== undefined && (name ?? origin) === origin)) return;
     throw new MembershipError(
       "already_member",
-      `this node is the member ${origin} already: to join as another one, first run \`concordat members remove ${origin}\``,
+      `This node is already the member ${origin}. To join as a different member, first run \`concordat members remove ${origin}\`.`,
     );
   }
 
@@ -157,12 +166,15 @@ export class TopologyJoin {
     return this.#kept.role !== undefined && !this.#isInUseElsewhere;
   }
 
-  /** After a copy of the disk. A certificate belongs to one member, so that no member would pull from this one. */
+  /**
+   * Whether this node's certificate belongs to another member, as happens after a disk is copied. No member would then
+   * pull from this node.
+   */
   get #hasCertificateOfAnother(): boolean {
     return this.#kept.self?.certificates.length === 0;
   }
 
-  /** The member that shows the token's certificate, or else has the token's origin. */
+  /** Returns the member with the token's certificate, or else the member with the token's origin. */
   #inviterBy({ fingerprint, origin }: JoinToken): Member | undefined {
     const isShown = (der: Uint8Array): boolean => sameBytes(certificateFingerprint(der), fingerprint);
     const others = this.#kept.members.members.filter(({ key }) => key !== this.#kept.key);
@@ -173,7 +185,7 @@ export class TopologyJoin {
     if (inviter?.origin === undefined) {
       throw new MembershipError(
         "connection_ended",
-        "the node that made this token is no member any more: take a new one",
+        "The node that created this token is no longer a member. Get a new token.",
       );
     }
     this.#suppliers.noteInviter(inviter.key);
@@ -181,21 +193,21 @@ export class TopologyJoin {
     return { inviter: inviter.origin, isWaiting: false };
   }
 
-  /** A member with others in its topology must leave that first. */
+  /** Rejects the join if this node is in a cluster with other members. It must leave that cluster first. */
   #assertFree(): void {
     const { members } = this.#kept.members;
     if (!this.#isMember || members.length === 1) return;
     const { origin } = this.#host.whereabouts();
     throw new MembershipError(
       "already_member",
-      `this node belongs to a topology of ${members.length} nodes already: to leave it, run \`concordat members remove ${origin}\``,
+      `This node already belongs to a cluster of ${members.length} nodes. To leave it, run \`concordat members remove ${origin}\`.`,
     );
   }
 }
 
 /**
- * The name of the invitation, or else one that no other machine of this host name has: with another token, a copy gets
- * another one.
+ * Returns the name from the invitation, or else the host name with a suffix from the token. A clone that uses a
+ * different token therefore gets a different name.
  */
 const callerName = (own: string, { name, secret }: JoinToken): string =>
   name ?? `${own.replace(/-[0-9a-f]{6}$/, "")}-${Buffer.from(joinTokenId(secret)).toString("hex").slice(0, 6)}`;

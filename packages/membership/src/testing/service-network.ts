@@ -11,12 +11,15 @@ import { SeededChance } from "./seeded-chance.js";
 /** The author of every change that these nodes make. */
 export const SERVER = "11111111-1111-4111-8111-111111111111" as ServerUuid;
 
-/** Membership services in one process, without sockets. A node answers while `nodes` has it at its origin. */
+/**
+ * Connects membership services in one process, without sockets. A node is reachable while `nodes` maps its origin to
+ * it.
+ */
 export class ServiceNetwork {
   readonly nodes = new Map<string, ServiceNode>();
   readonly chance: SeededChance;
   nowMs = 1_800_000_000_000;
-  /** Passes before each message and each connection. */
+  /** Is awaited before each message and each connection. */
   delay: () => Promise<void> = async () => undefined;
 
   constructor(seed = 1) {
@@ -27,7 +30,7 @@ export class ServiceNetwork {
     return new ServiceNode(this, `repl://${name}:1`);
   }
 
-  /** A node without an open port. */
+  /** Creates an outbound-only node. */
   caller(hostName: string): ServiceNode {
     return new ServiceNode(this, hostName);
   }
@@ -63,12 +66,12 @@ export class ServiceNode {
   clockOffMs = 0;
   domainUuid: DomainUuid | undefined;
   links: readonly LinkReport[] = [];
-  /** False if a program gives the node its origin, as `serve` does. */
+  /** False if an application sets the node's origin, as `serve` does. */
   hasOwnOrigin = true;
   isDiskFull = false;
-  /** Of a site, as its replica would say. */
+  /** For a site, the origin that its replica would report as following. */
   follows: string | undefined;
-  /** The partners of the last `onChange`. */
+  /** The partners as of the last `onChange`. */
   applied: readonly unknown[] = [];
   #starts = 0;
 
@@ -81,7 +84,7 @@ export class ServiceNode {
     this.service = this.start();
   }
 
-  /** What still runs of an earlier start was killed. */
+  /** Starts a new service. Any work still running from the previous start fails as if the process had been killed. */
   start(): MembershipService {
     this.#starts += 1;
     const start = this.#starts;
@@ -139,7 +142,7 @@ export class ServiceNode {
     };
   }
 
-  /** Changes its origin in its own configuration. */
+  /** Changes the origin in the node's own configuration, and restarts the node. */
   async moveTo(origin: string): Promise<void> {
     this.network.nodes.delete(this.origin);
     this.origin = origin;
@@ -147,7 +150,7 @@ export class ServiceNode {
     await this.start().exchange();
   }
 
-  /** Starts again with an empty disk: another membership key, another certificate. */
+  /** Restarts with an empty disk, which means a new membership key and a new certificate. */
   loseDisk(): void {
     this.kept = undefined;
     this.certificate = this.network.chance.bytes(12);
@@ -155,7 +158,7 @@ export class ServiceNode {
   }
 }
 
-/** The nodes a to e, joined in that order: a and b are administrators. */
+/** Creates the nodes a to e and joins them in that order, so that a and b are administrators. */
 export const fiveMembers = async (): Promise<FiveMembers> => {
   const network = new ServiceNetwork();
   const node = (name: string): ServiceNode => network.node(name);
@@ -171,13 +174,13 @@ export interface FiveMembers {
   readonly nodes: readonly [ServiceNode, ServiceNode, ServiceNode, ServiceNode, ServiceNode];
 }
 
-/** Each of `nodes` knows all of them as members, and no other one. */
+/** Expects each node to know exactly the given nodes as members. */
 export const expectEachOther = (nodes: readonly ServiceNode[]): void => {
   const origins = new Set(nodes.map(({ origin }) => origin));
   for (const node of nodes) expect(new Set(node.origins), `members at ${node.origin}`).toEqual(origins);
 };
 
-/** How an attempt ended: "done", or the code and the message of its error. */
+/** Returns "done" if the attempt succeeds, and otherwise the code and message of its error. */
 export const codeOf = (attempt: Promise<unknown>): Promise<string> =>
   attempt.then(
     () => "done",

@@ -3,7 +3,7 @@ import type { SimulatedNode } from "./simulated-node.js";
 import { settle } from "./simulated-operators.js";
 import { SimulatedTopology } from "./simulated-topology.js";
 
-/** How often people do what, beside each other. */
+/** The relative frequency of each action. */
 const ACTS = {
   join: 4,
   write: 4,
@@ -29,12 +29,16 @@ export interface SimulationOptions {
   readonly nodeCount: number;
   readonly steps: number;
   readonly releasedCount: number;
-  /** Half way, all administrators are lost while the network is parted: each side recovers by itself. */
+  /**
+   * If true, all administrators are lost halfway through, during a network partition, and each side recovers
+   * independently.
+   */
   readonly losesAdministrators?: boolean;
 }
 
 /**
- * People and chance at work on a topology; then all is mended, and the promises are looked at. Returns what is broken.
+ * Applies random actions and faults to a cluster, repairs everything, and then checks the guarantees. Returns the
+ * violations.
  */
 export const simulate = (options: SimulationOptions): readonly string[] => problemsAtTheEnd(troubledTopology(options));
 
@@ -88,7 +92,7 @@ export const problemsAtTheEnd = (topology: SimulatedTopology): readonly string[]
     if (round < ROUNDS_TO_CALM / 2) settle(topology);
     const known = new Set(topology.up.filter(({ knowsMembership }) => knowsMembership).map(idsOf));
     const [all = ""] = known;
-    // Everyone knows the same, and neither operators nor a round of pulls have added to it.
+    // Stop once all nodes have the same statements and neither operators nor a round of pulls have added any.
     if (known.size === 1 && all === before) break;
     before = all;
   }
@@ -108,14 +112,16 @@ const problemsOf = (topology: SimulatedTopology, first: SimulatedNode): readonly
   return [
     ...members
       .filter((node) => idsOf(node) !== idsOf(first))
-      .map(({ disk }) => `${disk.origin} knows other statements`),
-    ...members.filter(({ key }) => removed.has(key)).map(({ disk }) => `${disk.origin} was removed and goes on`),
+      .map(({ disk }) => `${disk.origin} has different statements`),
+    ...members
+      .filter(({ key }) => removed.has(key))
+      .map(({ disk }) => `${disk.origin} was removed but still acts as a member`),
     ...members
       .filter(({ isInUseElsewhere }) => isInUseElsewhere)
       .map(({ disk }) => `${disk.origin} is known by another origin`),
     ...up
       .filter((node) => isLost(node, topology, removed))
-      .map(({ disk }) => `${disk.origin} is lost without a removal`),
+      .map(({ disk }) => `${disk.origin} lost its membership without being removed`),
     ...(members.some(({ isAdministrator }) => isAdministrator) ? [] : ["no member can invite"]),
     ...missingWrites(members),
   ];
@@ -135,6 +141,6 @@ const missingWrites = (members: readonly SimulatedNode[]): readonly string[] => 
   return members.flatMap((node) =>
     writers
       .filter(({ disk }) => !node.disk.writes.has(`last word of ${disk.origin}`))
-      .map((writer) => `${node.disk.origin} never hears of ${writer.disk.origin}`),
+      .map((writer) => `${node.disk.origin} never received the write from ${writer.disk.origin}`),
   );
 };

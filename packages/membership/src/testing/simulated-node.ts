@@ -10,7 +10,7 @@ import { pullPartners } from "../pull-partners.js";
 import type { Profile, Statement } from "../statement.js";
 import { readStatement } from "../statement-bytes.js";
 
-/** What a node has on its disk: a copy of it is another node. */
+/** The contents of a node's disk. Copying it creates a clone. */
 export interface Disk {
   readonly secret: MemberSecret;
   readonly membership: Membership;
@@ -22,7 +22,7 @@ export interface Disk {
 
 const isSame = (left: Uint8Array, right: Uint8Array): boolean => left === right || Buffer.compare(left, right) === 0;
 
-/** Read once for all nodes of a run: they travel as bytes all the same. */
+/** Caches decoded statements across all nodes of a run. Statements are still passed between nodes as bytes. */
 const statementsRead = new Map<string, Statement>();
 const read = (bytes: Uint8Array): Statement => {
   const key = Buffer.from(bytes.buffer, bytes.byteOffset + bytes.length - 72, 72).toString("latin1");
@@ -40,19 +40,22 @@ const viewOf = (membership: Membership): Members => {
 
 export class SimulatedNode {
   isUp = true;
-  /** When it last talked to a partner. */
+  /** When the node last contacted a partner. */
   contactMs = 0;
-  /** Nodes of one site reach each other, and other sites while the network is whole. */
+  /**
+   * The node's network segment. Nodes in one segment always reach each other, and reach other segments unless the
+   * network is partitioned.
+   */
   site = 0;
   #hasContradicted = false;
-  /** What follows from a disk, as long as nothing of that has changed. */
+  /** The cached partners, which are valid until the membership or the tables change. */
   #partners: { membership: Membership; tables: Disk["tables"]; all: readonly Partner[] } | undefined;
-  /** The keys of all removals that this disk has known. */
+  /** All removed keys that this disk has ever known. */
   readonly #knownRemoved = new Set<MemberKey>();
 
   constructor(
     public disk: Disk,
-    /** A node of the released version has tables alone. */
+    /** False for a node of the first release, which only has the partners in its `server.toml`. */
     readonly knowsMembership = true,
   ) {}
 
@@ -86,13 +89,13 @@ export class SimulatedNode {
     return all;
   }
 
-  /** Whether another node uses its key, so that the profile does not match. */
+  /** Whether another node uses this node's key, so that the profile does not match. */
   get isInUseElsewhere(): boolean {
     const profile = profileOf(this.disk.membership, this.key)?.content;
     return profile !== undefined && (profile.origin !== this.disk.origin || !this.#shows(profile));
   }
 
-  /** Another disk in the same machine. */
+  /** Replaces the machine's disk. */
   begin(disk: Disk): void {
     this.disk = disk;
     this.#knownRemoved.clear();
@@ -113,7 +116,7 @@ export class SimulatedNode {
     this.describeItself(nowMs);
   }
 
-  /** A new profile, if the last one does not match. */
+  /** Returns a new profile if the last one is out of date. */
   description(nowMs: number): Statement | undefined {
     const { membership, secret, origin, certificate } = this.disk;
     return describeMember(membership, secret, { origin, certificates: [certificate] }, nowMs);
@@ -128,11 +131,11 @@ export class SimulatedNode {
     this.#keep(withStatements(this.disk.membership, statements.map(read)));
   }
 
-  /** By an operator of this node. */
+  /** Recognises an administrator, as this node's operator would. */
   recognize(key: MemberKey): void {
     const { membership } = this.disk;
     if (membership.recognized.includes(key) || !mayRecognize(membership, key)) return;
-    // Of two that recovered and removed each other, one is a member again.
+    // If two recovered administrators have removed each other, one of them becomes a member again.
     this.#knownRemoved.clear();
     this.#keep(recognizeAdministrator(membership, key));
   }
@@ -141,7 +144,7 @@ export class SimulatedNode {
     return this.partners.find(({ certificates }) => certificates.some((der) => isSame(der, certificate)));
   }
 
-  /** Whom it pulls from now. */
+  /** Returns the partners that this node currently pulls from. */
   suppliers(canReach: (origin: string) => boolean, round: number): readonly Partner[] {
     const { partners } = this;
     const byTable = partners.filter(({ table, type }) => table !== undefined && type !== "allow-pull");
@@ -156,14 +159,14 @@ export class SimulatedNode {
   }
 
   /**
-   * All members in turn: a read-only one may be the only one that this node still reaches.
+   * Returns the next member in rotation, because a read-only member may be the only one that this node can still reach.
    */
   nextToMeet(round: number): Partner | undefined {
     const members = this.partners.filter(({ member }) => member !== undefined);
     return members[round % members.length];
   }
 
-  /** Compares notes with the node that answers at a partner's origin. */
+  /** Exchanges statements with the node that responds at a partner's origin. */
   meet(partner: Partner, other: SimulatedNode, nowMs: number): void {
     if (!this.knowsMembership || !other.knowsMembership) return;
     const isExpected = partner.certificates.some((der) => isSame(der, other.disk.certificate));
@@ -171,7 +174,7 @@ export class SimulatedNode {
     else this.#introduceItself(other, nowMs);
   }
 
-  /** One connection to the node that answers at a partner's origin. */
+  /** Pulls once from the node that responds at a partner's origin. */
   pullFrom(partner: Partner, supplier: SimulatedNode, nowMs: number): boolean {
     const known = supplier.accepts(this.disk.certificate);
     const isExpected = partner.certificates.some((der) => isSame(der, supplier.disk.certificate));
@@ -188,9 +191,13 @@ export class SimulatedNode {
     return false;
   }
 
-  /** Both ways, because no member pulls from a reader, or from a node whose new origin it does not know. */
+  /**
+   * Exchanges statements in both directions, because no member pulls from a reader or from a node whose new origin it
+   * does not know.
+   */
   #exchangeStatements(supplier: SimulatedNode): void {
-    const [ours, theirs] = [this.disk.membership, supplier.disk.membership];
+    const ours = this.disk.membership;
+    const theirs = supplier.disk.membership;
     if (ours.digest === theirs.digest) return;
     this.take(lackingStatements(theirs, announcedStatements(ours)));
     supplier.take(lackingStatements(ours, announcedStatements(theirs)));
@@ -203,7 +210,7 @@ export class SimulatedNode {
     if (answer.kind === "member" || answer.kind === "removed") this.take(answer.statements);
     if (answer.kind !== "outdated") return;
     this.take([answer.profile]);
-    // Once: the copy of a disk would go on contradicting the other.
+    // Replace the profile only once, because two copies of a disk would otherwise do so forever.
     if (!this.#hasContradicted) this.describeItself(nowMs);
     this.#hasContradicted = true;
   }
@@ -217,6 +224,7 @@ export class SimulatedNode {
     this.disk = { ...this.disk, membership };
     for (const key of this.view.removed.keys()) this.#knownRemoved.add(key);
     const returned = this.view.members.find(({ key }) => this.#knownRemoved.has(key));
-    if (returned !== undefined) throw new Error(`${returned.key.slice(0, 8)} came back at ${this.disk.origin}`);
+    if (returned !== undefined)
+      throw new Error(`The removed member ${returned.key.slice(0, 8)} reappeared on ${this.disk.origin}.`);
   }
 }

@@ -5,8 +5,8 @@ import type { SimulatedNode } from "./simulated-node.js";
 import type { SimulatedTopology } from "./simulated-topology.js";
 
 /**
- * What operators do while the network is whole: admit waiting nodes, approve recoveries, join copied and refused nodes
- * again, and correct the tables of nodes without membership.
+ * Performs the operators' repairs once the network is healthy. They admit waiting nodes, approve recoveries, rejoin
+ * cloned and rejected nodes, and correct the configuration of nodes without membership support.
  */
 export const settle = (topology: SimulatedTopology): void => {
   for (const administrator of topology.members.filter((node) => node.isAdministrator)) {
@@ -20,10 +20,10 @@ export const settle = (topology: SimulatedTopology): void => {
   for (const node of topology.members)
     if (!node.view.members.some(({ role }) => role === "administrator")) node.recognize(node.key);
   approveRecoveries(topology);
-  if (!topology.members.some((node) => node.isAdministrator)) foundAnew(topology);
+  if (!topology.members.some((node) => node.isAdministrator)) foundNewCluster(topology);
   const whole = largestPart(topology);
   for (const node of topology.up.filter(({ knowsMembership }) => knowsMembership)) {
-    // Also one that was removed, or admitted by a recovery that did not last, and cannot learn of that.
+    // This includes a node that cannot learn that it was removed, or that the recovery which admitted it did not last.
     const isCutOff = node.isMember ? !whole.has(node) || isUnknown(node, topology) : !topology.removed.has(node.key);
     if (node.isInUseElsewhere || isCutOff) topology.join("administrator", node, [...whole]);
   }
@@ -37,15 +37,17 @@ const approveRecoveries = (topology: SimulatedTopology): void => {
   for (const node of topology.up) for (const key of recognized) if (node.knowsMembership) node.recognize(key);
 };
 
-/** Whether most others refuse it: it may have been admitted by a recovery that the others cannot approve. */
+/**
+ * Returns whether most other members reject the node. It may have been admitted by a recovery that they cannot approve.
+ */
 const isUnknown = (node: SimulatedNode, topology: SimulatedTopology): boolean => {
   const others = topology.members.filter((other) => other !== node);
   const knowing = others.filter(({ view }) => view.members.some(({ key }) => key === node.key));
   return knowing.length < others.length / 2;
 };
 
-/** If no member can recover, one node begins a new membership, and the others join it. */
-const foundAnew = (topology: SimulatedTopology): void => {
+/** Founds a new cluster on one node when no member can recover. The other nodes join it afterwards. */
+const foundNewCluster = (topology: SimulatedTopology): void => {
   const node = topology.up.find(({ knowsMembership }) => knowsMembership);
   if (node === undefined) return;
   const secret = memberSecret(topology.chance.bytes(32));
@@ -53,13 +55,16 @@ const foundAnew = (topology: SimulatedTopology): void => {
   node.describeItself(topology.nowMs);
 };
 
-/** The most members that find each other. Two parts that have replaced all members that both knew do not. */
+/**
+ * Returns the largest connected group of members. Two groups are disconnected if they have replaced all members that
+ * both knew.
+ */
 const largestPart = (topology: SimulatedTopology): ReadonlySet<SimulatedNode> => {
   let largest: ReadonlySet<SimulatedNode> = new Set();
   for (const start of topology.members) {
     if (largest.has(start)) continue;
     const part = new Set([start]);
-    // A set gives what is added while it is walked.
+    // Iterating over a set also visits the elements that are added during the loop.
     for (const node of part)
       for (const other of topology.members) if (knows(node, other) || knows(other, node)) part.add(other);
     const isAble = [...part].some(({ isAdministrator }) => isAdministrator);
@@ -68,7 +73,7 @@ const largestPart = (topology: SimulatedTopology): ReadonlySet<SimulatedNode> =>
   return largest;
 };
 
-/** Whether `node` would find `other`, and both belong to one topology. */
+/** Returns whether `node` would connect to `other`, and both belong to the same cluster. */
 const knows = (node: SimulatedNode, other: SimulatedNode): boolean =>
   node.disk.membership.founder === other.disk.membership.founder &&
   node.partners.some(({ origin, type }) => origin === other.disk.origin && type !== "allow-pull");

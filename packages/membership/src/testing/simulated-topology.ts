@@ -10,7 +10,7 @@ const SITES = 3;
 
 const bytesOf = (statements: readonly Statement[]): readonly Uint8Array[] => statements.map(({ bytes }) => bytes);
 
-/** Nodes, the network between them, and what people do to both. */
+/** A simulated cluster: its nodes, the network between them, and the operators' actions. */
 export class SimulatedTopology {
   readonly nodes: SimulatedNode[] = [];
   nowMs = 1_800_000_000_000;
@@ -29,12 +29,12 @@ export class SimulatedTopology {
     return this.nodes.filter(({ isUp }) => isUp);
   }
 
-  /** Those that run and hold themselves to be members. */
+  /** The running nodes that consider themselves members. */
   get members(): readonly SimulatedNode[] {
     return this.up.filter((node) => node.knowsMembership && node.isMember);
   }
 
-  /** Whose removal has survived: one that only a lost disk, or a node that was removed itself, knew of has not. */
+  /** The keys whose removal has survived. A removal is lost if only a lost disk or a removed node knew about it. */
   get removed(): ReadonlySet<MemberKey> {
     const heard = this.nodes.filter(({ key, view }) => !view.removed.has(key));
     return new Set(heard.flatMap(({ view }) => [...view.removed.keys()]));
@@ -65,7 +65,7 @@ export class SimulatedTopology {
     for (const node of this.nodes) if (!node.isUp) node.start(this.nowMs);
   }
 
-  /** A new node, or one that begins anew, with a token of an administrator that it reaches. */
+  /** Joins a new or reset node with a token from an administrator that it can reach. */
   join(role: Role, node: SimulatedNode = this.#addNode(true), inviters = this.members): void {
     const able = inviters.filter((one) => one !== node && this.#reaches(one, node) && one.isAdministrator);
     const inviter = this.chance.pick(able);
@@ -96,7 +96,7 @@ export class SimulatedTopology {
     administrator.take(bytesOf(admitMember(membership, secret, { key, role: "administrator" }, this.nowMs)));
   }
 
-  /** An operator chooses among the members that one administrator knows. */
+  /** Removes a random member among those that one administrator knows. */
   remove(isWanted: (key: MemberKey) => boolean): void {
     const administrator = this.chance.pick(this.members.filter((node) => node.isAdministrator));
     const wanted = administrator?.view.members.filter(({ key }) => key !== administrator.key && isWanted(key));
@@ -119,7 +119,7 @@ export class SimulatedTopology {
     this.#change({ origin: this.#newOrigin() });
   }
 
-  /** Forever, with its disk. */
+  /** Destroys a random node permanently, together with its disk. */
   die(): void {
     const node = this.chance.pick(this.members);
     if (node !== undefined && this.members.length > 3) this.nodes.splice(this.nodes.indexOf(node), 1);
@@ -144,7 +144,7 @@ export class SimulatedTopology {
     if (node !== undefined) this.#backups.push({ node, disk: node.disk });
   }
 
-  /** A machine gets an earlier disk of its own back. */
+  /** Rolls a machine back to an earlier state of its own disk. */
   restore(): void {
     const backup = this.chance.pick(this.#backups);
     if (backup === undefined || !this.nodes.includes(backup.node)) return;
@@ -153,7 +153,7 @@ export class SimulatedTopology {
     backup.node.start(this.nowMs);
   }
 
-  /** Another machine gets a copy of a disk, and runs beside the first. */
+  /** Starts another machine from a copy of a disk, while the original keeps running. */
   copy(): void {
     const disk = this.chance.pick(this.#backups)?.disk;
     if (disk === undefined) return;
@@ -162,21 +162,22 @@ export class SimulatedTopology {
     copy.start(this.nowMs);
   }
 
-  /** An operator adds a table for a partner to one node's `server.toml`. */
+  /** Adds a partner section to one node's `server.toml`. */
   tabulate(): void {
-    const [node, other] = [this.chance.pick(this.members), this.chance.pick(this.members)];
+    const node = this.chance.pick(this.members);
+    const other = this.chance.pick(this.members);
     if (node === undefined || other === undefined || node === other) return;
     const type = this.chance.pick(["pull", "allow-pull", "mutual-pull"] as const) ?? "mutual-pull";
     node.addTable({ origin: other.disk.origin, certificates: [other.disk.certificate], type });
   }
 
-  /** A node of the released version, which knows tables alone; two members get one for it. */
+  /** Adds a node of the first release, which has no membership support, as a configured partner of two members. */
   addReleased(): void {
     const released = this.#addNode(false);
     this.connectByTables(released);
   }
 
-  /** Where a node reaches no administrator, its operator makes it one: maybe on several sides of a partition. */
+  /** Promotes a node that cannot reach any administrator. This may happen on several sides of a partition. */
   recover(): void {
     const isCutOff = (node: SimulatedNode): boolean =>
       !node.isAdministrator && !this.members.some((other) => other.isAdministrator && this.#reaches(node, other));
@@ -191,7 +192,7 @@ export class SimulatedTopology {
     for (let site = 0; site < SITES; site += 1) this.recover();
   }
 
-  /** Gives a node without membership two members as its partners, and is its partner there. */
+  /** Configures a node without membership support and two members as each other's partners. */
   connectByTables(released: SimulatedNode): void {
     released.begin({ ...released.disk, tables: [] });
     for (let count = 0; count < 2; count += 1) {
