@@ -26,8 +26,8 @@ import { statusJson } from "./status/status-json.js";
  *
  * @example
  * ```ts
- * import { createApi } from "@concordat/http-api";
  * import { memoryStorage, openReplica } from "concordat";
+ * import { createApi } from "concordat/http";
  *
  * const replica = await openReplica({ storage: memoryStorage() });
  * const api = createApi({ replica, version: "1.0.0" });

@@ -16,13 +16,6 @@ export const FILTER_DEPTH_MAX = 32;
  *
  * Operators and keywords are case-insensitive, but attribute names are case-sensitive. Operands are JSON values.
  *
- * @example
- * ```ts
- * import { parseFilter } from "@concordat/http-api/filter";
- *
- * const filter = parseFilter('title sw "he" and not (hits gt 3)');
- * ```
- *
  * @throws FilterError if the filter is invalid
  */
 export const parseFilter = (text: string): Filter => {
