@@ -2,10 +2,10 @@ import { parseArgs } from "node:util";
 import { pnpm } from "./pnpm.mjs";
 
 /**
- * Kills daemons at random moments while they write: docs/internals/testing.md, "Real processes".
+ * Kills daemons at random moments while they are writing. See docs/internals/testing.md.
  *
- *     npm run chaos -- --cycles 500      this many times; 3 by default
- *     npm run chaos -- --seed 7          with other random choices
+ *     npm run chaos -- --cycles 500      sets the number of cycles (the default is 3)
+ *     npm run chaos -- --seed 7          uses a different random seed
  */
 const { values } = parseArgs({
   options: { cycles: { type: "string" }, cuts: { type: "string" }, seed: { type: "string" } },

@@ -3,12 +3,12 @@ import { realpathSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
 /**
- * Finds the browser for the tests of `concordat ui`.
+ * Finds the browser for the web UI tests.
  *
- *     node scripts/chromium.mjs             prints its path, or the reason why there is none, and exits with 1
- *     node scripts/chromium.mjs --install   installs Debian's first if possible: as root, or through sudo with CI=true
+ *     node scripts/chromium.mjs             prints its path, or prints why there is none and exits with 1
+ *     node scripts/chromium.mjs --install   first installs Debian's package if needed (as root, or with sudo in CI)
  *
- * `CONCORDAT_CHROMIUM` names a browser at another path.
+ * Set `CONCORDAT_CHROMIUM` to use a browser at a different path.
  */
 const NAMES = [
   "chromium",
@@ -19,32 +19,32 @@ const NAMES = [
   "/Applications/Chromium.app/Contents/MacOS/Chromium",
 ];
 
-/** The path of a browser that starts, or `undefined`. */
+/** Returns the path of a working browser, or `undefined`. */
 export const findChromium = () => {
   const { CONCORDAT_CHROMIUM: named } = process.env;
   return (named ? [named] : NAMES).map(pathOf).find(starts);
 };
 
-/** The path of a command, as the shell finds it. */
+/** Returns the path of a command, as the shell would resolve it. */
 const pathOf = (name) => spawnSync("sh", ["-c", 'command -v "$1"', "sh", name], { encoding: "utf8" }).stdout?.trim();
 
 const starts = (path) => Boolean(path) && spawnSync(path, ["--version"], { stdio: "ignore" }).status === 0;
 
-/** @returns `{ path }`, or `{ reason }` if there is none */
+/** Returns `{ path }` for a working browser, or `{ reason }` if none is found. */
 const lookForChromium = () => {
   const path = findChromium();
   if (path !== undefined) return { path };
   const { CONCORDAT_CHROMIUM: named } = process.env;
-  return { reason: named ? `${named} does not start` : "there is none" };
+  return { reason: named ? `${named} does not start` : "it is not installed" };
 };
 
-/** Finds a browser or installs one. @returns `{ path }`, or `{ reason }` if there is none */
+/** Finds or installs a browser. Returns `{ path }`, or `{ reason }` if neither is possible. */
 export const findOrInstallChromium = () => {
   const found = lookForChromium();
   if (found.path || process.env.CONCORDAT_CHROMIUM) return found;
   const rights = rightsToInstall();
   if (rights === undefined)
-    return { reason: "there is none, and this user may not install one: apt-get install chromium" };
+    return { reason: "it is not installed, and this user cannot install it with apt-get install chromium" };
   for (const args of [
     ["update", "-q"],
     ["install", "-y", "-q", "--no-install-recommends", "chromium"],
@@ -54,10 +54,10 @@ export const findOrInstallChromium = () => {
     if (status !== 0) return { reason: `apt-get ${args[0]} failed: ${lastLine(stderr)}` };
   }
   const path = findChromium();
-  return path === undefined ? { reason: "the installed one does not start" } : { path };
+  return path === undefined ? { reason: "the installed browser does not start" } : { path };
 };
 
-/** The words before `apt-get` that give the rights to install; `undefined` if this user has none. */
+/** Returns the command prefix that lets this user run `apt-get`, or `undefined` if the user cannot. */
 const rightsToInstall = () => {
   if (spawnSync("apt-get", ["--version"], { stdio: "ignore" }).status !== 0) return undefined;
   if (process.getuid?.() === 0) return [];
@@ -72,6 +72,6 @@ const lastLine = (text = "") => text.trim().split("\n").at(-1);
 if (process.argv[1] && realpathSync(process.argv[1]) === fileURLToPath(import.meta.url)) {
   const outcome = process.argv.includes("--install") ? findOrInstallChromium() : lookForChromium();
   if (outcome.path) process.stdout.write(`${outcome.path}\n`);
-  else process.stderr.write(`no Chromium: ${outcome.reason}\n`);
+  else process.stderr.write(`Chromium is not available: ${outcome.reason}\n`);
   process.exitCode = outcome.path ? 0 : 1;
 }

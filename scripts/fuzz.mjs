@@ -2,10 +2,10 @@ import { parseArgs } from "node:util";
 import { pnpm } from "./pnpm.mjs";
 
 /**
- * Feeds damaged samples to the readers of untrusted input: docs/internals/security.md.
+ * Feeds mutated samples to the parsers of untrusted input. See docs/internals/security.md.
  *
- *     npm run fuzz -- --cases 10000000                   this many cases; 20,000 by default
- *     npm run fuzz -- --seed 7 --first 123 --cases 1     repeats one case
+ *     npm run fuzz -- --cases 10000000                   sets the number of cases (the default is 20,000)
+ *     npm run fuzz -- --seed 7 --first 123 --cases 1     replays one case
  */
 const { values } = parseArgs({
   options: { cases: { type: "string" }, seed: { type: "string" }, first: { type: "string" } },

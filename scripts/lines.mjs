@@ -1,17 +1,17 @@
 import { execFileSync } from "node:child_process";
 
 /**
- * Counts the lines of source by package, without tests and without the page of `apps/ui`.
+ * Counts the source lines per package, excluding tests and the web UI.
  *
- *     npm run lines               of the last commit
- *     npm run lines -- COMMIT     of another one, beside the last
+ *     npm run lines               counts the last commit
+ *     npm run lines -- COMMIT     compares another commit with the last one
  */
 const git = (args, input) => execFileSync("git", args, { input, maxBuffer: 2 ** 30 });
 
 const isSource = (path) =>
   /\.(ts|tsx|mjs|cjs)$/.test(path) && !/\.test\.ts$|(^|\/)(test|testing)\/|^apps\/ui\//.test(path);
 
-/** `packages/replica` of `packages/replica/src/index.ts`. */
+/** Returns a file's package, such as `packages/replica` for `packages/replica/src/index.ts`. */
 const packageOf = (path) =>
   path
     .split("/")

@@ -4,12 +4,12 @@ import { createVitest } from "vitest/node";
 import { mutants } from "./mutants/promises.mjs";
 
 /**
- * Proves that the tests of the promises can fail: each runs with a deliberate mistake in the code, and must find it.
- * The mistake is made while the module loads, so no file on disk changes.
+ * Runs mutation tests, which prove that the tests of the guarantees can fail. Each test runs against code with a
+ * deliberate bug and must detect it. The bug is injected while the module loads, so no file on disk changes.
  *
- *     npm run mutants              all mutants
- *     npm run mutants -- purge     those with this word in their promise, name, suite or test
- *     npm run mutants -- --stale   runs none, but checks that each still matches the code
+ *     npm run mutants              runs all mutants
+ *     npm run mutants -- purge     runs those with this word in their guarantee, name, suite or test
+ *     npm run mutants -- --stale   only checks that each mutant still matches the code
  */
 const root = new URL("..", import.meta.url);
 const path = (relative) => fileURLToPath(new URL(relative, root));
@@ -18,13 +18,14 @@ const say = (line) => process.stdout.write(`${line}\n`);
 
 const isStale = ({ name, file, find }) => {
   const places = readFileSync(path(file), "utf8").split(find).length - 1;
-  if (places !== 1) say(`stale, its text is ${places} times in ${file}, not once: ${name}`);
+  if (places !== 1)
+    say(`Stale mutant "${name}": its text occurs ${places} times in ${file}, but must occur exactly once.`);
   return places !== 1;
 };
 
 /**
- * Tests use the built code of other packages. For a mutant in another one they use sources of all of these, because
- * built code of one would load built code of the others.
+ * Aliases to the packages' sources. Tests normally import other packages as built, so a mutant in another package needs
+ * these aliases. All four are aliased together, because the built code of one would load the built code of the others.
  */
 const SOURCES = Object.fromEntries(
   ["crdt", "protocol", "storage", "replica"].map((name) => [
@@ -33,10 +34,10 @@ const SOURCES = Object.fromEntries(
   ]),
 );
 
-/** The simulator finds its mutants within so many seeds. */
+/** The simulator detects its mutants within this number of seeds. */
 const env = { CONCORDAT_SIMULATION_SEEDS: "60", CONCORDAT_FIRST_FAILURE: "true" };
 
-/** The assertion that failed with the mistake; `undefined` if the test lets it pass. */
+/** Returns the assertion that failed because of the mutant, or `undefined` if the test passed. */
 const failureWith = async ({ suite, test, file, find, replace }) => {
   const mistake = {
     name: "mistake",
@@ -54,9 +55,9 @@ const failureWith = async ({ suite, test, file, find, replace }) => {
     const { testModules } = await vitest.start([path(suite)]);
     const results = testModules.flatMap(({ children }) => [...children.allTests()].map((one) => one.result()));
     const ran = results.filter(({ state }) => state !== "skipped");
-    if (ran.length === 0) throw new Error(`${suite} does not load, or has no test "${test}"`);
+    if (ran.length === 0) throw new Error(`${suite} failed to load, or has no test named "${test}".`);
     const error = ran.find(({ state }) => state === "failed")?.errors[0];
-    // fast-check puts the assertion behind the counterexample.
+    // fast-check prints the assertion after the counterexample.
     return error && (/^\s*(?:Got )?(\w*Error: .*)$/m.exec(error.message)?.[1] ?? error.message.split("\n")[0]);
   } finally {
     await vitest.close();
@@ -75,6 +76,6 @@ else if (!process.argv.includes("--stale")) {
     say(`${why ? "killed  " : "SURVIVED"}  ${mutant.promise}: ${mutant.name}${why ? `\n          ${why}` : ""}`);
     if (!why) survivors += 1;
   }
-  // Vitest set the exit code of the failures that were wanted.
+  // Override the exit code that vitest set for the expected failures.
   process.exitCode = survivors > 0 ? 1 : 0;
 }

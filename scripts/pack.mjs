@@ -1,5 +1,6 @@
-// Builds and packs the npm packages: node scripts/pack.mjs [DIRECTORY] [--built]. Installs what it needs, unless
-// `--built` says that everything is built.
+// Builds and packs the npm packages. Usage: node scripts/pack.mjs [DIRECTORY] [--built]
+//
+// With `--built`, the script skips installing the dependencies and building.
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";

@@ -3,8 +3,8 @@ import { existsSync, readdirSync } from "node:fs";
 const root = new URL("..", import.meta.url);
 
 /**
- * The packages in these folders, such as `packages/crdt`. Leaves out what git does not remove of a former package: its
- * `dist` and `node_modules`.
+ * Returns the package folders under the given parents, such as `packages/crdt`. Skips the leftover `dist` and
+ * `node_modules` of removed packages, which git does not delete.
  */
 export const packageFolders = (...parents) =>
   parents

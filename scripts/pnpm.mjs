@@ -7,10 +7,13 @@ import { text } from "node:stream/consumers";
 const root = new URL("..", import.meta.url);
 const { packageManager } = JSON.parse(readFileSync(new URL("package.json", root), "utf8"));
 
-/** The environment at this moment, because callers set variables for what they run. */
+/**
+ * Returns the current environment. It is read on each call, because callers set variables for the commands that they
+ * run.
+ */
 const environment = () => ({ ...process.env, TURBO_TELEMETRY_DISABLED: "1" });
 
-/** The `node_modules` of the pinned pnpm, if its programs are in `path`. */
+/** Returns the `node_modules` folder of the pinned pnpm, if its binaries are on `path`. */
 const folderIn = (path) =>
   path
     .split(delimiter)
@@ -20,7 +23,7 @@ const folderIn = (path) =>
       return existsSync(manifest) && `pnpm@${JSON.parse(readFileSync(manifest, "utf8")).version}` === packageManager;
     });
 
-/** The path of a program that has the pinned pnpm. Downloads it if necessary. */
+/** Returns a PATH that includes the pinned pnpm, downloading pnpm if necessary. */
 const pathWithPnpm = () => {
   const { status, stdout, error } = spawnSync(
     "npx",
@@ -34,20 +37,22 @@ const pathWithPnpm = () => {
 
 let folder;
 
-/** Asks `npx` at most once, because it takes a second of processor time. */
+/**
+ * Returns the spawn arguments for a pnpm command. It runs `npx` at most once, because that takes a second of CPU time.
+ */
 const processOf = (args, stdio) => {
   folder ??= folderIn(process.env.PATH) ?? folderIn(pathWithPnpm()) ?? "";
   const env = environment();
-  // npx may find an installed pnpm in another way than by the path.
+  // npx may find an installed pnpm that is not on the PATH.
   if (folder === "")
     return ["npx", ["--yes", packageManager, ...args], { cwd: root, env, stdio, shell: process.platform === "win32" }];
-  // Turbo starts pnpm, too.
+  // Add pnpm to the PATH, because turbo also runs it.
   const path = Object.keys(env).find((name) => name.toUpperCase() === "PATH") ?? "PATH";
   env[path] = `${join(folder, ".bin")}${delimiter}${env[path]}`;
   return [process.execPath, [join(folder, "pnpm/bin/pnpm.cjs"), ...args], { cwd: root, env, stdio }];
 };
 
-/** Runs the pinned pnpm, which npm downloads if necessary. Exits this process if it fails. */
+/** Runs the pinned pnpm, downloading it if necessary. Exits this process if the command fails. */
 export const pnpm = (...args) => {
   const { status, error } = spawnSync(...processOf(args, "inherit"));
   if (error) throw error;
@@ -57,8 +62,8 @@ export const pnpm = (...args) => {
 };
 
 /**
- * Runs commands in this order, `atOnce` of them at a time, and prints the output of each when it ends. A command also
- * runs if one before it failed. Exits this process if a command failed.
+ * Runs commands in order, `atOnce` at a time, and prints each command's output when it finishes. All commands run even
+ * if one fails, and this process then exits with an error.
  */
 export const pnpmAll = async (commands, atOnce) => {
   const waiting = [...commands];

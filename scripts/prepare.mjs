@@ -1,10 +1,10 @@
-// Builds the package that `npm install` of this repository installs, from what npm or yarn installed for that. pnpm
-// installs for contributors, too, who build with turbo: its installations from a git URL build when they pack.
+// Builds the package when npm or Yarn installs this repository as a dependency. A pnpm install does not build, because
+// contributors use pnpm and build with turbo. When pnpm installs from a git URL, the build happens in its pack step.
 import { existsSync } from "node:fs";
 
 const isPacking = process.argv[2] === "pack";
 const { npm_config_user_agent: installer = "", npm_command: command = "" } = process.env;
-// npm takes `prepack` for what comes before the script `pack`, too, which installs and builds by itself.
+// npm also runs `prepack` before the script named `pack`, which does its own installing and building.
 const isScriptPack = command.startsWith("run");
 const isBuilt = existsSync(new URL("../packages/concordat/dist/third-party-notices.txt", import.meta.url));
 if (isPacking ? !isBuilt && !isScriptPack : !installer.startsWith("pnpm/"))

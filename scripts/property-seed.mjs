@@ -1,11 +1,11 @@
 import fc from "fast-check";
 
 /**
- * Random tests always draw the same cases, so a failure is due to the latest change. `FC_SEED=random` explores other
- * cases, and `FC_SEED=7` repeats those of one seed (`docs/internals/testing.md`).
+ * Property tests always generate the same cases, so that a new failure is caused by the latest change. `FC_SEED=random`
+ * explores other cases, and `FC_SEED=7` replays one seed (see `docs/internals/testing.md`).
  *
- * A property that sets no number of its own draws 100 cases, or `CONCORDAT_PROPERTY_RUNS`: `npm run test:long` draws
- * more.
+ * A property that does not set its own number of runs uses `CONCORDAT_PROPERTY_RUNS`, which defaults to 100. `npm run
+ * test:long` uses more.
  */
 const { FC_SEED = "1", CONCORDAT_PROPERTY_RUNS = "100", CONCORDAT_FIRST_FAILURE } = process.env;
 const seed = FC_SEED === "random" ? undefined : { seed: Number(FC_SEED) };
@@ -15,6 +15,6 @@ fc.configureGlobal({
   numRuns: Number(CONCORDAT_PROPERTY_RUNS),
   // Include the counterexample in the message, because reports omit the cause of an error.
   includeErrorInReport: true,
-  // Mutants only have to fail: no search for a small counterexample.
+  // A mutant only has to make the test fail, so skip shrinking the counterexample.
   endOnFailure: CONCORDAT_FIRST_FAILURE !== undefined,
 });

@@ -1,5 +1,5 @@
-// Installs the last commit in each way that the documentation names, from `git clone` on and in an empty home, because
-// a built checkout hides what is missing there: npm run test:install
+// `npm run test:install` installs the last commit in every documented way. It starts from `git clone` with an empty
+// home directory, because a built checkout would hide missing files.
 import { execFile, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,7 +14,7 @@ const { packageManager, engines } = JSON.parse(readFileSync(join(root, "package.
 const folder = mkdtempSync(join(tmpdir(), "concordat install "));
 process.on("exit", () => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }));
 
-/** What npm and pnpm tell the scripts that they run would reach the installations. */
+/** The variables that npm and pnpm set for scripts, which must not leak into the test installations. */
 const INHERITED = /^(npm_(?!config_registry$)|pnpm_|xdg_|turbo_|node_(env|path|options)$|init_cwd$)/i;
 const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !INHERITED.test(name)));
 env.HOME = join(folder, "home");
@@ -23,7 +23,7 @@ env.PATH = env.PATH.split(delimiter)
   .join(delimiter);
 mkdirSync(env.HOME);
 
-/** Runs a command to its end. Throws all that it printed if it fails. */
+/** Runs a command to completion. If it fails, throws an error with all of its output. */
 const follow = async (cwd, file, ...args) => {
   const { stdout } = await run(file, args, { cwd, env, maxBuffer: 2 ** 28 }).catch((error) => {
     throw new Error(`${file} ${args.join(" ")}\n${error.stdout ?? ""}\n${error.stderr ?? error}`);
@@ -31,7 +31,7 @@ const follow = async (cwd, file, ...args) => {
   return stdout;
 };
 
-/** A program in a folder of its own, with a space in its name. */
+/** Creates a test program in its own directory, whose path contains a space. */
 const newProgram = (name) => {
   const program = join(folder, name);
   mkdirSync(program);
@@ -66,7 +66,7 @@ const kinds = defineKinds({ product: { name: { type: "string", required: true },
 const shop = await openReplica({ storage: memoryStorage(), kinds });
 const id = await shop.kinds.product.create({ name: "Tea", stock: 3 });
 const name: string | undefined = (await shop.kinds.product.get(id))?.attributes.name;
-// @ts-expect-error: a text is no number
+// @ts-expect-error: a string is not a number
 const price: number | undefined = (await shop.kinds.product.get(id))?.attributes.name;
 console.log(name, price, serve, createApi, createIdentity, postgresStorage);
 `;
@@ -74,17 +74,18 @@ console.log(name, price, serve, createApi, createIdentity, postgresStorage);
 let port = 21_000 + (process.pid % 10_000);
 
 /**
- * Runs the library, `serve` and the command in the folder of a program.
+ * Runs the library, `serve` and the command in a program's directory.
  *
- * @param launch what the package manager wants before `node` and `concordat`
+ * @param launch The prefix that the package manager needs before `node` and `concordat`.
  */
 const tryOut = async (program, launch = []) => {
   const printed = await follow(program, ...launch, "node", "program.mjs", String(port++));
-  if (printed !== "hello string function function\n") throw new Error(`the program printed: ${printed}`);
+  if (printed !== "hello string function function\n")
+    throw new Error(`The program printed unexpected output: ${printed}`);
   const concordat = launch.length > 0 ? [...launch, "concordat"] : [join(program, "node_modules/.bin/concordat")];
   await follow(program, ...concordat, "init", "--origin", `repl://localhost:${port++}`);
   const [file, ...words] = concordat;
-  // In a group of its own, because the package manager's process may not pass signals on.
+  // Use a separate process group, because the package manager may not forward signals.
   const server = spawn(file, [...words, "server"], {
     cwd: program,
     env,
@@ -101,7 +102,7 @@ const tryOut = async (program, launch = []) => {
     isReady = true;
     await follow(program, ...concordat, "entry", "put", '{"title": "hello"}').finally(() => process.kill(-server.pid));
   }
-  if (!isReady) throw new Error(`concordat server ended: ${log}`);
+  if (!isReady) throw new Error(`concordat server exited before it was ready: ${log}`);
 };
 
 const startedAt = performance.now();
@@ -109,15 +110,18 @@ const seconds = (from) => `${Math.round((performance.now() - from) / 1_000)} s`;
 
 const clone = join(folder, "clone");
 await follow(folder, "git", "clone", "--quiet", pathToFileURL(root).href, clone);
-// Before anything is built in the clone: package managers clone it again, from an address without a space.
+// Make a bare copy before anything is built. Package managers clone it again, and need a URL without spaces.
 const repository = mkdtempSync(join(tmpdir(), "concordat-repository-"));
 process.on("exit", () => rmSync(repository, { recursive: true, force: true }));
 await follow(folder, "git", "clone", "--quiet", "--bare", clone, repository);
 const gitUrl = `git+${pathToFileURL(repository).href}`;
 
-/** Other versions of Node.js, as npm has them: the oldest that the package accepts, the one before it, a recent one. */
-const [OLDEST_NODE, OLDER_NODE, RECENT_NODE] = ["20.19.0", "20.18.3", "22"];
-if (!engines.node.startsWith(`^${OLDEST_NODE} `)) throw new Error(`the oldest Node.js is not ${OLDEST_NODE} any more`);
+/** The Node.js versions to fetch from npm: the oldest supported version, the version before it, and a recent one. */
+const OLDEST_NODE = "20.19.0";
+const OLDER_NODE = "20.18.3";
+const RECENT_NODE = "22";
+if (!engines.node.startsWith(`^${OLDEST_NODE} `))
+  throw new Error(`The oldest supported Node.js is no longer ${OLDEST_NODE}. Update OLDEST_NODE.`);
 const nodePackage = `npm:node-${process.platform}-${process.arch}`;
 
 const tools = newProgram("tools");
@@ -127,12 +131,12 @@ const TOOLS = [
 ];
 await follow(tools, "npm", "install", "--no-audit", "--no-fund", ...TOOLS);
 const yarn1 = ["node", join(tools, "node_modules/yarn-1/bin/yarn.js")];
-// Apart, as their commands have the same names.
+// Install the newest versions separately, because their commands have the same names as the older ones.
 const newest = newProgram("newest");
 await follow(newest, "npm", "install", "npm@latest", "pnpm@latest", "@yarnpkg/cli-dist@latest");
 const newestYarn = ["node", join(newest, "node_modules/@yarnpkg/cli-dist/bin/yarn.js")];
 
-/** Begins a command that finds this Node.js first, and the commands of `program`. */
+/** Returns a command prefix that puts this Node.js version and the binaries of `program` first on the PATH. */
 const onNode = (version, program) => {
   const folders = [join(tools, `node_modules/node-${version}/bin`), join(program, "node_modules/.bin")];
   return ["env", `PATH=${[...folders, env.PATH].join(delimiter)}`];
@@ -140,12 +144,12 @@ const onNode = (version, program) => {
 
 const packed = follow(clone, "npm", "run", "pack").then((text) => {
   const [, tarball] = /^npm install "?(.*?\.tgz)"?$/m.exec(text) ?? [];
-  if (!tarball) throw new Error(`npm run pack printed no line that installs: ${text}`);
+  if (!tarball) throw new Error(`npm run pack did not print an install command: ${text}`);
   return tarball;
 });
 
 const pnpm = (program, ...args) => {
-  // pnpm builds a git package with the pnpm on the path.
+  // pnpm builds a git package with the pnpm that is on the PATH.
   const pnpmFolder = join(tools, "node_modules/.bin");
   return follow(program, "env", `PATH=${pnpmFolder}${delimiter}${env.PATH}`, "pnpm", ...args);
 };
@@ -173,7 +177,7 @@ const WAYS = {
     await tryOut(program);
   },
   "the tarball, with the newest pnpm": async (program) => {
-    // As the page says.
+    // Use the options that the library guide gives.
     const [, options = ""] =
       /`pnpm add ((?:--\S+ )*)/.exec(readFileSync(join(root, "docs/getting-started/library.md"), "utf8")) ?? [];
     const command = join(newest, "node_modules/.bin/pnpm");
@@ -194,7 +198,7 @@ const WAYS = {
     await follow(program, "npm", "install", await packed);
     await tryOut(program, onNode(OLDEST_NODE, program));
   },
-  "the tarball, on the Node.js before that, which is refused in one line": async (program) => {
+  "the tarball, on an unsupported Node.js, which is rejected with a one-line error": async (program) => {
     await follow(program, "npm", "install", await packed);
     for (const command of [
       ["concordat", "server"],
@@ -204,7 +208,7 @@ const WAYS = {
       const { code, stderr } = await run(file, args, { cwd: program, env }).catch((error) => error);
       const word = /^(?:Error: )?concordat needs Node\.js 20\.19, 22\.12 or later, and .* is v20\.18\.3/m;
       const isClear = command[0] === "node" ? code === 1 : code === 78 && stderr.split("\n").length === 2;
-      if (!isClear || !word.test(stderr)) throw new Error(`${command.join(" ")} ended with ${code}: ${stderr}`);
+      if (!isClear || !word.test(stderr)) throw new Error(`${command.join(" ")} exited with ${code}: ${stderr}`);
     }
   },
   "the tarball, with the oldest TypeScript": async (program) => {
@@ -217,7 +221,7 @@ const WAYS = {
   },
 };
 
-/** `npm run test:install -- pnpm` runs those with this word. */
+/** An optional filter. For example, `npm run test:install -- pnpm` runs the methods whose names contain "pnpm". */
 const words = process.argv.slice(2);
 const waiting = Object.entries(WAYS).filter(([name]) => words.every((word) => name.includes(word)));
 const count = waiting.length;
@@ -237,6 +241,6 @@ const installNext = async () => {
 };
 await Promise.all([installNext(), packed.then(installNext, installNext)]);
 process.stdout.write(
-  `\n${count - failed.length} ways to install passed, ${failed.length} failed, in ${seconds(startedAt)}\n`,
+  `\n${count - failed.length} installation methods passed and ${failed.length} failed, in ${seconds(startedAt)}\n`,
 );
 process.exitCode = failed.length > 0 ? 1 : 0;

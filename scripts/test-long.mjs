@@ -5,10 +5,10 @@ import { packageFolders } from "./package-folders.mjs";
 import { pnpm } from "./pnpm.mjs";
 
 /**
- * Runs the tests that take too long for `npm test`: before a release, and before closing an issue.
+ * Runs the tests that are too slow for `npm test`. Run them before a release.
  *
- *     npm run test:long                          all of them
- *     npm run test:long -- mutants seeds=20000   some of them, with a number of repetitions
+ *     npm run test:long                          runs all parts
+ *     npm run test:long -- mutants seeds=20000   runs selected parts, optionally with a number of repetitions
  */
 const PARTS = {
   mutants: { run: () => pnpm("run", "mutants") },
@@ -16,7 +16,7 @@ const PARTS = {
   long: { run: () => pnpm("--filter", "./examples/*", "run", "--if-present", "test:long") },
   seeds: {
     times: 5_000,
-    // A fault class counts as tested if it takes effect in at least one of five seeds.
+    // A fault class counts as tested if it takes effect in at least one fifth of the seeds.
     run: (seeds) => simulate("--seeds", String(seeds), "--each-fault", String(Math.floor(seeds / 5))),
   },
   topologies: { times: 50, run: (rounds) => stressMembership(String(rounds)) },
@@ -29,14 +29,16 @@ const PARTS = {
 const simulate = (...options) =>
   pnpm("--filter", "@concordat/simulator", "exec", newestNode(), "dist/cli.js", ...options);
 
-/** Six nodes that join, leave and die at random moments, so many times. */
+/**
+ * Runs the membership stress test, in which six nodes join, leave and crash at random, for the given number of rounds.
+ */
 const stressMembership = (rounds) => {
   process.env.CONCORDAT_STRESS_ROUNDS = rounds;
   pnpm("--filter", "@concordat/membership", "exec", "vitest", "run", "--no-isolate", "src/service/stress.test.ts");
   delete process.env.CONCORDAT_STRESS_ROUNDS;
 };
 
-/** Runs the property tests with more cases than `npm test` draws (`property-seed.mjs`). */
+/** Runs the property tests with more cases than `npm test` does (see `property-seed.mjs`). */
 const testProperties = (cases) => {
   process.env.CONCORDAT_PROPERTY_RUNS = cases;
   pnpm("--filter", "./packages/*", "--workspace-concurrency=1", "exec", "vitest", ...PROPERTIES);
@@ -51,10 +53,10 @@ const testOnOtherNodes = () => {
   delete process.env.CONCORDAT_NODE_VERSIONS;
 };
 
-/** Runs the tests of the libraries and the daemon with another Node.js. */
+/** Runs the tests of the libraries and the daemon on another Node.js version. */
 const testOn = (node) => {
   const packages = packageFolders("packages");
-  // The tests of what users install take each Node.js by themselves.
+  // The installation tests in packages/concordat iterate over the Node.js versions themselves.
   for (const directory of [...packages.filter((name) => name !== "packages/concordat"), "apps/node"]) {
     const cwd = fileURLToPath(new URL(`../${directory}/`, import.meta.url));
     process.stdout.write(`${directory} on ${node}\n`);
@@ -67,7 +69,7 @@ const testOn = (node) => {
 const asked = process.argv.slice(2).map((argument) => argument.split("="));
 for (const [name] of asked) {
   if (name in PARTS) continue;
-  process.stderr.write(`there is no part ${name}; the parts are ${Object.keys(PARTS).join(", ")}\n`);
+  process.stderr.write(`Unknown part "${name}". Choose from: ${Object.keys(PARTS).join(", ")}\n`);
   process.exit(2);
 }
 

@@ -4,15 +4,18 @@ import { fileURLToPath } from "node:url";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 
-/** One unlucky test does not stop sound work; several point to a real mistake. */
+/**
+ * The number of tests that may need a retry. One unlucky test should not block correct work, but several indicate a
+ * real bug.
+ */
 const SECOND_ATTEMPTS_MAX = 3;
 
-/** Vitest's report on a package's tests; undefined if they did not run. */
+/** Reads vitest's report for a package. Returns `undefined` if the tests did not run. */
 export const reportOf = (file) => (existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : undefined);
 
 /**
- * @returns `{ text, isRefused }`: the tests that needed a second attempt, the failed ones, each with its errors, and
- * the totals; whether too many needed a second attempt
+ * Summarises the reports. `text` lists the retried and the failed tests with their errors, followed by the totals.
+ * `isRefused` is true if too many tests needed a retry.
  */
 export const summaryOf = (reports) => {
   const ran = reports.filter((report) => report !== undefined);
@@ -30,7 +33,9 @@ export const summaryOf = (reports) => {
   return { text: parts.map((text) => `\n${text}\n`).join(""), isRefused };
 };
 
-/** Vitest keeps the errors of earlier attempts. */
+/**
+ * Lists the tests that passed on a retry. They are recognisable because vitest keeps the errors of earlier attempts.
+ */
 const repeatedOf = ({ name, assertionResults }) =>
   assertionResults
     .filter(({ status, failureMessages }) => status === "passed" && failureMessages.length > 0)
@@ -49,7 +54,7 @@ const failuresOf = ({ name, message, assertionResults }) => {
   return message ? [...tests, `FAILED ${path}\n${message}`] : tests;
 };
 
-/** Removes stack lines of the test runner. */
+/** Removes the test runner's own lines from a stack trace. */
 const ownLines = (text) =>
   text
     .split("\n")

@@ -13,10 +13,12 @@ const reports = packages.map((directory) => new URL(REPORT, directory));
 for (const report of reports) rmSync(report, { force: true });
 
 const chromium = findOrInstallChromium();
-// Always end with the failed tests, because often only the end of a long output is kept.
+// Always print the failed tests last, because often only the end of a long log is kept.
 process.on("exit", () => {
   if (!chromium.path)
-    process.stdout.write(`\nNot run: the page of concordat ui in a browser (no Chromium: ${chromium.reason})\n`);
+    process.stdout.write(
+      `\nThe browser tests of the web UI were skipped, because Chromium is not available: ${chromium.reason}\n`,
+    );
   const { text, isRefused } = summaryOf(reports.map(reportOf));
   process.stdout.write(text);
   if (isRefused) process.exitCode ||= 1;
@@ -24,7 +26,7 @@ process.on("exit", () => {
 
 if (chromium.path) process.env.CONCORDAT_CHROMIUM = chromium.path;
 else if (process.env.CI === "true") {
-  process.stderr.write(`no Chromium for the tests of the page: ${chromium.reason}\n`);
+  process.stderr.write(`The web UI tests need Chromium, which is not available: ${chromium.reason}\n`);
   process.exit(1);
 }
 
@@ -38,13 +40,14 @@ await pnpmAll(
   2,
 );
 
-/** Runs the tests of the packages that `filters` select. Everything is built. */
+/** Returns the command that tests the packages selected by `filters`. It assumes that everything is built. */
 const tests = (...filters) => [
   ...["exec", "turbo", "run", "test", "--only", "--force", "--continue=always", "--concurrency=1"],
   ...["--output-logs=new-only", "--log-order=grouped", ...filters.map((filter) => `--filter=${filter}`)],
   ...["--", "--reporter=default", "--reporter=json", `--outputFile.json=${REPORT}`],
 ];
-// The longest start first, so that the others fill the end. More at once would take more processor time.
+// The slowest packages start first, so that the faster ones fill the remaining time. More parallelism would cost more
+// CPU time.
 const LONG = ["@concordat/node", "@concordat/replica", "@concordat/protocol", "@concordat/storage-lmdb"];
 const others = LONG.map((name) => `!${name}`);
 await pnpmAll(
@@ -53,11 +56,11 @@ await pnpmAll(
     tests("./packages/*", "!@concordat/concordat", ...others),
     tests("@concordat/concordat", "./apps/*", "./examples/*", ...others),
     ...LONG.slice(2).map((name) => tests(name)),
-    // A sample of the simulated seeds, the same in every run.
+    // Run a fixed sample of simulation seeds.
     ["--filter", "@concordat/simulator", "exec", newestNode(), "dist/cli.js", "--seeds", "40"],
   ],
   3,
 );
 process.stdout.write(
-  "\nMore cases, long tests, mutants, 5,000 seeds, kills, fuzzing, other Node.js versions and the speed: npm run test:long\n",
+  "\nRun npm run test:long for more property cases, mutants, 5,000 seeds, kill tests, fuzzing, other Node.js versions and benchmarks.\n",
 );

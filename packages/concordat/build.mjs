@@ -1,5 +1,5 @@
-// Bundles the packages of this repository into `dist/`: the command, its page, the library, and declarations. It reads
-// sources alone, so that it works in a clone in which only npm has run.
+// Bundles this repository's packages into `dist/`: the command, the web UI, the library and its type declarations. It
+// reads only source files, so that it works in a clone in which only `npm install` has run.
 import { cpSync, existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -16,7 +16,7 @@ const here = fileURLToPath(new URL(".", import.meta.url));
 const dist = join(here, "dist");
 const entryPoints = ["http", "index", "parts", "postgres"].map((name) => join(here, "src", `${name}.ts`));
 
-/** Writes the library. Returns the files that it was made of. */
+/** Bundles the library, and returns the source files that went into it. */
 const bundle = async () => {
   const { metafile } = await build({
     entryPoints,
@@ -34,8 +34,8 @@ const bundle = async () => {
   return Object.keys(metafile.inputs);
 };
 
-/** The page of `concordat ui`. */
-const layPage = async () => {
+/** Copies the web UI into `dist/`, building it first if necessary. */
+const copyWebUi = async () => {
   const page = join(root, "apps/ui/dist/static/ui");
   if (!existsSync(page)) {
     const ui = join(root, "apps/ui");
@@ -51,7 +51,7 @@ const layPage = async () => {
 };
 
 rmSync(dist, { recursive: true, force: true });
-await layPage();
+await copyWebUi();
 const ofLibrary = await bundle();
 declare(entryPoints, join(dist, "types"));
 const ofCommand = await buildCommand(dist);

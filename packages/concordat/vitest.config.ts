@@ -5,7 +5,7 @@ export default defineConfig({
   test: {
     ...TEST_DEFAULTS,
     globalSetup: ["test/testing/pack.ts"],
-    // One file after the other: each starts processes of its own.
+    // Run the files sequentially, because each starts its own processes.
     fileParallelism: false,
     testTimeout: 240_000,
     hookTimeout: 240_000,

@@ -1,6 +1,6 @@
 # Prometheus alerts for Concordat nodes. List this file under rule_files in prometheus.yml, and name the scrape job
 # "concordat".
-# docs/monitoring.md shows the scrape job. docs/errors/README.md explains each condition code.
+# docs/guides/monitoring.md shows the scrape job. docs/errors/README.md explains each condition code.
 groups:
   - name: concordat
     rules:

@@ -1,5 +1,5 @@
-// Bundles the command `concordat`, and stores the code that V8 compiles from it. This saves short commands most of
-// their time, and a daemon two fifths of its start.
+// Bundles the `concordat` command and stores a V8 code cache for it. This removes most of the run time of short
+// commands, and two fifths of the daemon's startup time.
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { writeFileSync } from "node:fs";
@@ -10,9 +10,7 @@ import { lazyBuiltins } from "./lazy-builtins.mjs";
 import { nodeCheck } from "./refuse-old-node.mjs";
 import { root, workspaceSources } from "./workspace-sources.mjs";
 
-/**
- * The first words of commands that people often type and wait for. Each group gets a small file, which loads faster.
- */
+/** The first words of frequently used commands. Each group gets its own small bundle, which loads faster. */
 const QUICK = [["--help", "-h", "status", "entry", "conflicts", "pause", "resume"], ["configtest"]];
 
 const COMMON = {
@@ -20,11 +18,11 @@ const COMMON = {
   platform: "node",
   target: "node20",
   logLevel: "warning",
-  // Code that was compiled during the build cannot `import()`, so LMDB is required.
+  // Code from the V8 cache cannot use `import()`, so LMDB is loaded with `require`.
   supported: { "dynamic-import": false },
 };
 
-/** Writes `cli.cjs` and the commands to `dist`. Returns the files that they were made of. */
+/** Writes `cli.cjs` and the command bundles to `dist`. Returns the source files that went into them. */
 export const buildCommand = async (dist) => {
   const all = await bundle(dist);
   const quick = {};
@@ -37,19 +35,20 @@ export const buildCommand = async (dist) => {
     entryPoints: [join(root, "apps/node/src/cli.ts")],
     outfile: join(dist, "cli.cjs"),
     format: "cjs",
-    // Debian 11 and Ubuntu 22.04 have Node.js 12, which is to read as far as the check.
+    // Debian 11 and Ubuntu 22.04 ship Node.js 12, which must be able to parse this file in order to reach the version
+    // check.
     target: "node12",
     banner: nodeCheck(true),
     define: { ALL_COMMANDS: JSON.stringify(all.name), QUICK_COMMANDS: JSON.stringify(quick) },
   });
-  // Scripts may call the command by its former place.
+  // Existing scripts may still call the command by its former path.
   writeFileSync(join(dist, "cli.js"), '#!/usr/bin/env node\nimport "./cli.cjs";\n', { mode: 0o755 });
   const compile = fileURLToPath(new URL("compile-command.mjs", import.meta.url));
   execFileSync(process.execPath, [compile, dist, all.name, JSON.stringify(quick)], { stdio: "ignore" });
   return all.inputs;
 };
 
-/** Writes a file with the commands that begin with one of `words`, or with all commands. */
+/** Writes a bundle with the commands that start with one of `words`, or with all commands if `words` is omitted. */
 const bundle = async (dist, words) => {
   const { outputFiles, metafile } = await build({
     ...COMMON,
@@ -62,23 +61,28 @@ const bundle = async (dist, words) => {
     plugins: [...(words ? [onlyCommands(words)] : []), withoutHttp2, lazyBuiltins, workspaceSources],
   });
   const text = `(function(exports,require,module){${asciiOf(outputFiles[0].text)}\n})`;
-  // V8 recognizes compiled code only by the length of its source, so put a hash in the name.
+  // V8 matches a code cache to its source only by length, so put a hash of the source in the file name.
   const name = `command-${createHash("sha256").update(text).digest("hex").slice(0, 12)}`;
   writeFileSync(join(dist, `${name}.cjs`), text);
   return { name, inputs: Object.keys(metafile.inputs) };
 };
 
 /**
- * V8 loads a program sooner that is read as Latin-1, as `apps/node/src/cli.ts` does. Only ASCII means the same there.
- * esbuild leaves other letters in patterns and comments, where their numbers may stand instead.
+ * Escapes all non-ASCII characters. `apps/node/src/cli.ts` reads the bundle as Latin-1, which V8 loads faster, and only
+ * ASCII is the same in both encodings. esbuild leaves non-ASCII characters in regular expressions and comments, where
+ * escapes are equivalent.
  */
 const asciiOf = (text) => {
   const [raw] = /(?:\\|String\.raw`[^`]*)[^\0-\x7f]/.exec(text) ?? [];
-  if (raw) throw new Error(`the command cannot be written in ASCII alone, because of ${raw}`);
+  if (raw)
+    throw new Error(`The command bundle cannot be converted to ASCII, because this text cannot be escaped: ${raw}`);
   return text.replace(/[^\0-\x7f]/g, (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, "0")}`);
 };
 
-/** The daemon speaks HTTP/1.1, but its HTTP library asks of each request whether it came over HTTP/2. */
+/**
+ * Replaces `node:http2` with an empty module. The daemon only speaks HTTP/1.1, but its HTTP library checks each request
+ * for HTTP/2.
+ */
 const withoutHttp2 = {
   name: "without-http2",
   setup: ({ onResolve, onLoad }) => {
@@ -89,7 +93,7 @@ const withoutHttp2 = {
   },
 };
 
-/** Leaves out the files of all other commands, which `program.ts` never loads for these words. */
+/** Returns a plugin that omits all other commands, which `program.ts` never loads for these words. */
 const onlyCommands = (words) => ({
   name: "only-commands",
   setup: ({ onResolve }) => {

@@ -1,5 +1,6 @@
-// Stores the code that V8 compiles from the bundled commands: node compile-command.mjs DIST ALL QUICK. Runs a temporary
-// node and short commands on it first, so that their functions are included.
+// Stores the V8 code cache for the command bundles. Usage: node compile-command.mjs DIST ALL QUICK
+//
+// It first runs a temporary node and some short commands, so that the cache includes their functions.
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
@@ -34,11 +35,11 @@ const run = (...words) => {
   return loaded.get(quick[words[0]] ?? all).run({ uiDirectory: directory });
 };
 
-// pnpm sets TMPDIR to a folder inside the package, whose path is too long for the node's socket.
+// pnpm sets TMPDIR to a directory inside the package, whose path is too long for the node's socket.
 const directory = mkdtempSync(join(process.platform === "win32" ? tmpdir() : "/tmp", "concordat-build-"));
 process.chdir(directory);
 writeFileSync("server.toml", 'db_path = "./data"\n');
-// The server ends its process itself.
+// Write the cache on exit, because the server exits the process itself.
 process.on("exit", () => {
   rmSync(directory, { recursive: true, force: true });
   for (const { file, script } of loaded.values()) {
@@ -52,7 +53,7 @@ void run("server").finally(() => {
   hasEnded = true;
 });
 while (!existsSync("data/concordat.sock")) {
-  // Where no node can run, the commands just start more slowly.
+  // If a node cannot run here, the cache is incomplete and the commands merely start more slowly.
   if (hasEnded) process.exit(0);
   await sleep(10);
 }

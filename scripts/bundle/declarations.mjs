@@ -6,16 +6,18 @@ import { root, sources } from "./workspace-sources.mjs";
 
 const packages = join(root, "packages");
 
-/** An import from an npm package, in the one line in which the compiler writes it. */
+/** Matches an import from an npm package, which the compiler always writes on one line. */
 const NPM_IMPORT = /^(?:import|export) .* from "(?!\.|node:)/gm;
 
 /**
- * Writes the declarations of all that `files` lead to into the folder `types`. They name each other by their places.
+ * Writes the type declarations for `files` and everything that they import into the `types` directory, with relative
+ * imports between them.
  */
 export const declare = (files, types) => {
   compile(files, types);
   const declarationOf = (source) => join(types, relative(packages, source)).replace(/\.ts$/, ".d.ts");
-  // The types of JSON answers are made of those of valibot, which a program need not have.
+  // Include valibot's types, because the JSON response types are derived from them and an application may not have
+  // valibot.
   const valibot = join(types, "valibot.d.ts");
   const bundled = createRequire(join(packages, "http-api/package.json")).resolve("valibot");
   cpSync(join(dirname(bundled), "index.d.mts"), valibot);
@@ -36,7 +38,10 @@ export const declare = (files, types) => {
       const path = relative(dirname(file), target).replace(/\.d\.ts$/, ".js");
       return `${before}"${path.startsWith(".") ? path : `./${path}`}"`;
     });
-    writeFileSync(file, text.replace(NPM_IMPORT, "// @ts-ignore: only a program that has this package needs it\n$&"));
+    writeFileSync(
+      file,
+      text.replace(NPM_IMPORT, "// @ts-ignore: only applications that use this package need its types\n$&"),
+    );
   };
   for (const file of files) keep(declarationOf(file));
   for (const file of readdirSync(types, { recursive: true, withFileTypes: true })) {

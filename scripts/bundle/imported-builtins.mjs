@@ -1,6 +1,6 @@
 import { isBuiltin } from "node:module";
 
-/** Lets bundled CommonJS packages `require` modules of Node.js in an ES module, which has no `require`. */
+/** Lets bundled CommonJS packages `require` Node.js built-ins from an ES module, which has no `require`. */
 export const importedBuiltins = {
   name: "imported-builtins",
   setup: ({ onResolve, onLoad }) => {

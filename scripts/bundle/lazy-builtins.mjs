@@ -2,11 +2,11 @@ import { createRequire } from "node:module";
 
 const require = createRequire(import.meta.url);
 
-/** Slow to load, and most commands never use them. */
+/** The built-in modules that are slow to load and that most commands never use. */
 const LAZY =
   /^(node:)?(child_process|crypto|dns|https?|net|readline|readline\/promises|stream\/consumers|timers\/promises|tls|zlib)$/;
 
-/** Makes esbuild load these modules of Node.js only when one of their exports is used, and only once. */
+/** Makes esbuild load these built-in modules only when one of their exports is first used. */
 export const lazyBuiltins = {
   name: "lazy-builtins",
   setup: ({ onResolve, onLoad }) => {

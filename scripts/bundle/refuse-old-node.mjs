@@ -3,9 +3,10 @@ import { join } from "node:path";
 import { root } from "./workspace-sources.mjs";
 
 /**
- * Runs before everything else, also where Node.js is so old that nothing else would load: its syntax is that of 2015.
+ * Rejects an unsupported Node.js version. This runs before everything else and uses only ES2015 syntax, so that it
+ * works on versions that could not load the rest.
  *
- * @param range as in `engines`, such as `^20.19.0 || >=22.12.0`
+ * @param range The supported versions as in `engines`, such as `^20.19.0 || >=22.12.0`.
  */
 const refuseOldNode = (range, isCommand) => {
   const [major, minor] = process.versions.node.split(".").map(Number);
@@ -20,11 +21,11 @@ const refuseOldNode = (range, isCommand) => {
   const message = `concordat needs Node.js ${wanted} or later, and ${process.execPath} is ${process.version}`;
   if (!isCommand) throw new Error(message);
   process.stderr.write(`${message}: https://nodejs.org/en/download\n`);
-  // As after an error of the configuration, so that no supervisor starts it again.
+  // Use the exit code for configuration errors, so that a supervisor does not restart the process.
   process.exit(78);
 };
 
 const { engines } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 
-/** The first lines of a program, or of a library, which throws. */
+/** Returns the version check as an esbuild banner. The command exits on failure, and the library throws. */
 export const nodeCheck = (isCommand) => ({ js: `(${refuseOldNode})(${JSON.stringify(engines.node)}, ${isCommand});` });

@@ -8,7 +8,10 @@ import { packageFolders } from "../package-folders.mjs";
 export const root = fileURLToPath(new URL("../../", import.meta.url));
 const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 
-/** The commit, so that nodes can tell apart what was built between two releases. A tarball has none. */
+/**
+ * Returns the commit as a version suffix, so that nodes can distinguish builds between two releases. It is empty
+ * outside a git checkout.
+ */
 const commit = () => {
   try {
     const stdio = ["ignore", "pipe", "ignore"];
@@ -30,18 +33,16 @@ export const sources = new Map(
 );
 
 /**
- * The npm packages that stay outside: LMDB is native code, and pg only tries to load its own. All others are bundled,
- * so that an installation brings nothing else along.
+ * The npm packages that are not bundled, because they contain native code. pg only loads pg-native on request. All
+ * other packages are bundled, so that an installation has no further dependencies.
  */
 const EXTERNAL = new Set(["lmdb", "pg-native"]);
 
-/**
- * Makes esbuild bundle the packages of this repository from their sources, so that nothing needs to be built before.
- */
+/** Makes esbuild bundle this repository's packages from their sources, so that they do not have to be built first. */
 export const workspaceSources = {
   name: "workspace-sources",
   setup: ({ onResolve, onLoad }) => {
-    // The bundle has no package.json beside it from which to read the version.
+    // Inline the version, because the bundle has no adjacent package.json to read it from.
     onLoad({ filter: /[\\/]packages[\\/][^\\/]+[\\/]src[\\/]version\.ts$/ }, ({ path }) => ({
       contents: readFileSync(path, "utf8").replace(
         /JSON\.parse\(readFileSync\(.*?\)\)\.version/,
@@ -52,7 +53,7 @@ export const workspaceSources = {
     onResolve({ filter: /^[^./]/ }, ({ path, kind }) => {
       if (kind === "entry-point") return undefined;
       if (sources.has(path)) return { path: sources.get(path), sideEffects: false };
-      // Data such as the protocol's vectors.
+      // Resolve data files, such as the protocol's test vectors.
       const [, file] = /^@concordat\/(.+\.json)$/.exec(path) ?? [];
       if (file) return { path: join(root, "packages", file) };
       return isBuiltin(path) || EXTERNAL.has(path) ? { path, external: true } : undefined;

@@ -1,6 +1,6 @@
 /**
- * Two deliberate mistakes for each promise of `docs/internals/guarantees.md` and the test that must find them. `find`
- * occurs exactly once in `file`.
+ * The mutants: deliberate bugs for each guarantee in `docs/internals/guarantees.md`, with the test that must detect
+ * each. The `find` text must occur exactly once in `file`.
  */
 
 const CRDT = "packages/crdt/src";
@@ -11,7 +11,7 @@ const SCENARIO = `${REPLICA}/scenario`;
 export const mutants = [
   {
     promise: "convergence",
-    name: "of two writes the first wins",
+    name: "the earlier of two writes wins",
     suite: CONVERGENCE,
     test: "commutative, associative and idempotent on states that histories reach",
     file: `${CRDT}/register-state.ts`,
@@ -20,7 +20,7 @@ export const mutants = [
   },
   {
     promise: "convergence",
-    name: "what comes takes the place of what is here",
+    name: "an incoming state replaces the local state instead of being merged",
     suite: `${SCENARIO}/convergence.property.test.ts`,
     test: "replicas converge over broken connections, have all that they claim, and revive no deleted entry",
     file: `${REPLICA}/replication/consumer/apply-entries.ts`,
@@ -29,7 +29,7 @@ export const mutants = [
   },
   {
     promise: "no write is lost",
-    name: "a later write takes the place of one that it did not know",
+    name: "a later write discards a concurrent write that it had not seen",
     suite: `${CRDT}/knowledge.property.test.ts`,
     test: "exactly the writes stay that no other writer knew of, on every replica, whatever the relays and clocks",
     file: `${CRDT}/register-state.ts`,
@@ -38,7 +38,7 @@ export const mutants = [
   },
   {
     promise: "no write is lost",
-    name: "only who is ahead shows a fork: lineages are not looked at",
+    name: "fork detection ignores lineages",
     suite: `${SCENARIO}/forks.property.test.ts`,
     test: "after disks went back in time, every acknowledged write that any node still has reaches all nodes",
     file: `${REPLICA}/history/own-history.ts`,
@@ -56,7 +56,7 @@ export const mutants = [
   },
   {
     promise: "no deleted entry returns",
-    name: "a consumer that lags is supplied all the same",
+    name: "a consumer that has missed a purge is supplied anyway",
     suite: `${SCENARIO}/purge.property.test.ts`,
     test: "a purge revives no deleted entry and loses no write, whichever nodes lag, and all converge by pulling",
     file: `${CRDT}/diff-ruv.ts`,
@@ -65,7 +65,7 @@ export const mutants = [
   },
   {
     promise: "a vector covers only what is there",
-    name: "the next change after what was seen is not sent",
+    name: "the changes just after the last seen change are not sent",
     suite: CONVERGENCE,
     test: "never claim what they lack: a claimed change is there, or something later stands in its place",
     file: `${CRDT}/ruv.ts`,
@@ -74,7 +74,7 @@ export const mutants = [
   },
   {
     promise: "a vector covers only what is there",
-    name: "the vector is claimed with the first chunk",
+    name: "the version vector advances with the first chunk",
     suite: `${SCENARIO}/convergence.property.test.ts`,
     test: "replicas converge over broken connections, have all that they claim, and revive no deleted entry",
     file: `${REPLICA}/replication/consumer/applied-stream.ts`,
@@ -83,7 +83,7 @@ export const mutants = [
   },
   {
     promise: "change ids rise",
-    name: "the next change follows the wall clock alone, not what was seen",
+    name: "change IDs follow only the wall clock and ignore the changes seen",
     suite: CONVERGENCE,
     test: "are equal, byte by byte, once everybody has pulled",
     file: `${CRDT}/change-id.ts`,
@@ -92,7 +92,7 @@ export const mutants = [
   },
   {
     promise: "change ids rise",
-    name: "after a start, change ids go on from the last that was seen",
+    name: "change IDs do not leap ahead after a restart",
     suite: `${SCENARIO}/forks.test.ts`,
     test: "does not reuse the ids of forgotten changes, though its clock is behind",
     file: `${REPLICA}/open-replica.ts`,
@@ -101,7 +101,7 @@ export const mutants = [
   },
   {
     promise: "a crash does no harm",
-    name: "a log that a crash cut off passes for a whole one",
+    name: "a log truncated by a crash is accepted as complete",
     suite: "packages/storage-lmdb/src/write-ahead-log.property.test.ts",
     test: "a damaged log has every acknowledged commit, or is store_corrupt",
     file: "packages/storage-lmdb/src/write-ahead-log.ts",
@@ -119,7 +119,7 @@ export const mutants = [
   },
   {
     promise: "equal states give equal views",
-    name: "who came first to a replica keeps a unique value there",
+    name: "a unique value goes to whichever entry reached the replica first",
     suite: `${SCENARIO}/views.property.test.ts`,
     test: "replicas with the same schema show the same entries, and their indexes match them",
     file: `${REPLICA}/schema/constraint/unique-index.ts`,
@@ -128,7 +128,7 @@ export const mutants = [
   },
   {
     promise: "equal states give equal views",
-    name: "a reference to what is deleted is shown",
+    name: "a reference to a deleted entry stays visible",
     suite: `${SCENARIO}/views.property.test.ts`,
     test: "replicas with the same schema show the same entries, and their indexes match them",
     file: `${REPLICA}/schema/constraint/ruled-values.ts`,

@@ -21,22 +21,46 @@ export { lmdbStorage } from "@concordat/storage-lmdb";
 export type { InspectedReplica, InspectOptions } from "@concordat/ui-server";
 
 /**
- * Connects `replica` to its partners as the daemon does: over TLS 1.3, with self-made certificates that partners pin
- * and that are renewed before they expire.
+ * Replicates `replica` with other nodes over the network, as the daemon does.
  *
- * @throws ReplicaError `invalid_argument`, also if it cannot listen; IdentityError
+ * Connections use mutual TLS 1.3 with self-signed certificates, which partners pin and which are renewed before they
+ * expire.
+ *
+ * @example
+ * ```ts
+ * import { lmdbStorage, openReplica, serve } from "concordat";
+ *
+ * const replica = await openReplica({ storage: lmdbStorage("./data") });
+ * const { members } = await serve(replica, { directory: "./data", origin: "repl://node-a.example:8444" });
+ *
+ * // Another node joins by passing this token to `members.join`.
+ * console.log(await members.invite());
+ * ```
+ *
+ * @throws ReplicaError `invalid_argument` if an option is invalid or the port cannot be opened.
+ * @throws IdentityError if the node's key or certificate cannot be used.
  */
 export const serve = async (replica: Replica, options: ServeOptions): Promise<ServedReplica> => {
-  // Certificates and TLS are most of the code, and many programs never connect.
+  // Load this lazily, because certificates and TLS make up most of the code, and many applications never connect.
   const cluster = await import("@concordat/cluster");
   return cluster.serve(replica, options);
 };
 
 /**
- * Shows the entries of `replica` in a browser of this machine, as `concordat ui` does, while you develop. The link in
- * `url` works once. Ends with the replica.
+ * Serves the web UI for `replica` on this machine, like `concordat ui`, for use during development.
  *
- * @throws ReplicaError `invalid_argument` if it cannot listen on the port
+ * The link in `url` works only once. The server stops when the replica is closed.
+ *
+ * @example
+ * ```ts
+ * import { inspect, memoryStorage, openReplica } from "concordat";
+ *
+ * const replica = await openReplica({ storage: memoryStorage() });
+ * const { url } = await inspect(replica);
+ * console.log(`Open ${url} in a browser.`);
+ * ```
+ *
+ * @throws ReplicaError `invalid_argument` if the port cannot be opened.
  */
 export const inspect = async (replica: Replica, options: InspectOptions = {}): Promise<InspectedReplica> => {
   const ui = await import("@concordat/ui-server");

@@ -10,19 +10,19 @@ import { buildImage, type ContainerImage } from "./testing/container-image.js";
 import { freePort } from "./testing/free-port.js";
 import { TARBALLS } from "./testing/pack.js";
 
-/** Process ids of their own, as in a container. */
+/** A command prefix that creates a separate PID namespace, as a container has. */
 const OWN_PROCESS_IDS = ["unshare", "--pid", "--fork", "--mount-proc", "--kill-child"];
 const isRoot = process.getuid?.() === 0;
 const canBeContainer =
   isRoot &&
   spawnSync("unshare", [...OWN_PROCESS_IDS.slice(1), "setpriv", "--reuid=1000", "tini", "--version"]).status === 0;
 if (!canBeContainer) {
-  const message = "the container's image is not tried: that takes root, unshare, setpriv and tini";
+  const message = "Cannot test the container image, which requires root, unshare, setpriv and tini.";
   if (process.env.CI === "true") throw new Error(message);
   process.stderr.write(`${message}\n`);
 }
 
-describe.runIf(canBeContainer)("the image of packaging/Containerfile", () => {
+describe.runIf(canBeContainer)("the container image", () => {
   let folder = "";
   let image: ContainerImage;
   const running = new Set<ChildProcess>();
@@ -32,7 +32,8 @@ describe.runIf(canBeContainer)("the image of packaging/Containerfile", () => {
     await chmod(folder, 0o755);
     const containerfile = await readFile(new URL("../../../packaging/Containerfile", import.meta.url), "utf8");
     image = buildImage(containerfile, { "tarballs/": TARBALLS }, folder);
-    const [port, origin] = [await freePort(), "repl://localhost"];
+    const port = await freePort();
+    const origin = "repl://localhost";
     const { status, stderr } = await run(
       "init",
       "-c",
@@ -47,7 +48,7 @@ describe.runIf(canBeContainer)("the image of packaging/Containerfile", () => {
     await rm(folder, { recursive: true, force: true });
   });
 
-  /** `docker run` */
+  /** Starts a container, like `docker run`. */
   const start = (...command: readonly string[]): ChildProcess => startIn([], ...command);
   const startIn = (mounted: readonly string[], ...command: readonly string[]): ChildProcess => {
     expect(image.user).toBe("node");
@@ -74,7 +75,7 @@ describe.runIf(canBeContainer)("the image of packaging/Containerfile", () => {
   };
   const isHealthy = (): boolean =>
     spawnSync("sh", ["-c", image.healthCheck], { env: environment(), uid: 1000, gid: 1000 }).status === 0;
-  /** Process 1 of a container, once it runs what the image says. */
+  /** Waits until the container's PID 1 runs the image's entry point, and returns its process ID on the host. */
   const firstProcess = (container: ChildProcess): Promise<number> =>
     vi.waitFor(
       () => {
@@ -84,12 +85,12 @@ describe.runIf(canBeContainer)("the image of packaging/Containerfile", () => {
       },
       { timeout: 10_000, interval: 5 },
     );
-  /** `docker stop` */
+  /** Stops a container, like `docker stop`. */
   const stop = async (container: ChildProcess): Promise<void> => {
     process.kill(await firstProcess(container), image.stopSignal as NodeJS.Signals);
   };
 
-  it("serves as a user without rights, is healthy, keeps a second container off its volume, and stops", async () => {
+  it("the container runs unprivileged, reports healthy, locks its volume against a second container, and stops cleanly", async () => {
     const container = start(...image.command);
     await vi.waitFor(() => expect(isHealthy()).toBe(true), { timeout: 60_000, interval: 100 });
     const second = await run(...image.command);
@@ -101,8 +102,9 @@ describe.runIf(canBeContainer)("the image of packaging/Containerfile", () => {
     expect(isHealthy()).toBe(false);
   });
 
-  it("serves from a read-only root, with the secrets that an engine mounts for everybody", async () => {
-    const [secrets, config] = [join(folder, "secrets"), image.here("/data/read-only.toml")];
+  it("the container runs with a read-only root file system and world-readable mounted secrets", async () => {
+    const secrets = join(folder, "secrets");
+    const config = image.here("/data/read-only.toml");
     await mkdir(secrets);
     const key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", "tls.key"];
     const names = ["-subj", "/CN=node", "-addext", "subjectAltName=DNS:localhost"];
@@ -114,7 +116,7 @@ describe.runIf(canBeContainer)("the image of packaging/Containerfile", () => {
     const api = `[api]\ntls_cert = "${secrets}/tls.crt"\ntls_key = "${secrets}/tls.key"\n`;
     await writeFile(config, `db_path = "./read-only"\nbindaddress = "127.0.0.1:0"\n${api}`);
 
-    // `docker run --read-only`, with the volume alone to write to
+    // Simulate `docker run --read-only`, where only the volume is writable.
     const mounts = `mount --bind "$0" "$0" && mount -o remount,bind,ro / && exec "$@"`;
     const readOnly = ["sh", "-c", mounts, image.volume];
     const container = startIn(readOnly, "server", "-c", config);
@@ -127,7 +129,7 @@ describe.runIf(canBeContainer)("the image of packaging/Containerfile", () => {
     expect((await ended)[0]).toBe(0);
   });
 
-  it("ends when it is stopped, at any moment of the start", async () => {
+  it("the container exits when it is stopped at any point during startup", async () => {
     for (let delayMs = 10; delayMs < 1_500; delayMs += 120) {
       const container = start(...image.command);
       const ended = once(container, "close").then(() => "ended");

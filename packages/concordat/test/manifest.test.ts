@@ -11,15 +11,16 @@ interface Manifest {
 
 const root = new URL("../../../", import.meta.url);
 const read = (path: string): Manifest => JSON.parse(readFileSync(new URL(path, root), "utf8"));
-const [installed, bundle] = [read("package.json"), read("packages/concordat/package.json")];
+const installed = read("package.json");
+const bundle = read("packages/concordat/package.json");
 
-it("what npm installs has the entry points and the version of the bundle", () => {
+it("the root package.json has the same entry points and version as the bundle", () => {
   const inRoot = JSON.parse(JSON.stringify(bundle.exports).replaceAll("./dist/", "./packages/concordat/dist/"));
   expect(installed.exports).toEqual(inRoot);
   expect(installed.version).toBe(bundle.version);
 });
 
-it("what npm installs depends on what the bundle leaves outside, and on nothing else", () => {
+it("the root package.json depends on exactly the packages that are not bundled", () => {
   const left = new Set<string>();
   const dist = new URL("packages/concordat/dist/", root);
   for (const file of readdirSync(dist).filter((name) => /\.c?js$/.test(name)))
@@ -28,11 +29,11 @@ it("what npm installs depends on what the bundle leaves outside, and on nothing 
       "utf8",
     ).matchAll(/^\s*(?:import|export)\b[^"'\n]*?"([^."\n][^"\n]*)"|\b(?:import|require)\("([^."\n][^"\n]*)"\)/gm))
       if (name !== "" && !isBuiltin(name)) left.add(/^(@[^/]+\/)?[^/]+/.exec(name)?.[0] ?? name);
-  // pg tries its native twin only when it is asked to.
+  // pg loads pg-native only on request.
   expect([...left].filter((name) => name !== "pg-native")).toEqual(Object.keys(installed.dependencies ?? {}));
 });
 
-it("an installation from a git URL finds all that is bundled, because the root names it", () => {
+it("the root package.json lists every bundled package, so that an installation from a git URL can build", () => {
   const inRoot = { ...installed.dependencies, ...installed.devDependencies };
   const bundled = Object.keys(bundle.dependencies ?? {}).concat("@concordat/config", "@concordat/membership");
   const needed = bundled.flatMap((name) =>

@@ -7,7 +7,7 @@ import { expect, it } from "vitest";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
-/** The errors of a program in a package with `declaration: true` and `exactOptionalPropertyTypes`. */
+/** Returns the compiler errors for a program that is built with `declaration` and `exactOptionalPropertyTypes`. */
 const errorsIn = (program: string, skipLibCheck = true): string[] => {
   const folder = mkdtempSync(join(tmpdir(), "concordat-types-"));
   try {
@@ -42,7 +42,7 @@ const functionsOf = (type: string, names: string): string =>
     .map((name) => `export const ${type}_${name} = (one: ${type}) => one.${name};`)
     .join("\n");
 
-it("whatever a replica takes and gives has a name that a program can import", () => {
+it("every parameter and result type of a replica can be imported by name", () => {
   const program = `import { connect, memoryStorage, openReplica, serve, type Replica, type ReplicaMembers, type Transaction } from "concordat";
 ${functionsOf("Replica", REPLICA)}
 ${functionsOf("ReplicaMembers", MEMBERS)}
@@ -54,13 +54,13 @@ export const found = async () => (await open()).query({ orderBy: "name" });`;
   expect(errorsIn(program)).toEqual([]);
 }, 60_000);
 
-it("a compiler that checks declarations, as it does by default, accepts all", () => {
+it("the type declarations compile without skipLibCheck", () => {
   const program = ["", "/http", "/parts", "/postgres"].map((name) => `import "concordat${name}";`).join("\n");
-  // Packages of others lack theirs here.
+  // Ignore errors in third-party packages, whose type dependencies are not installed here.
   expect(errorsIn(program, false).filter((line) => line.includes("/dist/types/"))).toEqual([]);
 }, 60_000);
 
-it("an option may be undefined", () => {
+it("options accept an explicit undefined", () => {
   const program = `import { memoryStorage, openReplica, serve, type Replica } from "concordat";
 export const use = async (replica: Replica, none: undefined) => {
   const { next } = await replica.list({ after: none, limit: none, filter: none });

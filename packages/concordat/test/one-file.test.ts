@@ -28,7 +28,7 @@ void run();
 let folder = "";
 
 beforeAll(async () => {
-  // Where no LMDB is in sight, neither for the bundler nor for the program.
+  // Use a directory in which neither the bundler nor the program can resolve LMDB.
   folder = await mkdtemp(join(tmpdir(), "concordat-one-file-"));
   await cp(fileURLToPath(new URL("../dist", import.meta.url)), join(folder, "library"), { recursive: true });
   await writeFile(join(folder, "program.js"), PROGRAM);
@@ -36,7 +36,7 @@ beforeAll(async () => {
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
 it.each<Format>(["esm", "cjs"])(
-  "a program becomes one %s file, and says what a store on disk needs",
+  "an application can be bundled into one %s file, and reports that disk storage needs the lmdb package",
   async (format) => {
     const outfile = join(folder, format === "esm" ? "one.mjs" : "one.cjs");
     const options = { bundle: true, platform: "node", format, outfile, logLevel: "silent" } as const;

@@ -11,7 +11,7 @@ import { codeBlocks } from "./testing/page.js";
 
 const pathOf = (path: string): string => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
 const browserPath = spawnSync(process.execPath, [pathOf("scripts/chromium.mjs")], { encoding: "utf8" }).stdout.trim();
-if (browserPath === "") process.stderr.write("examples/shared-list is not tried: there is no Chromium\n");
+if (browserPath === "") process.stderr.write("Cannot test examples/shared-list, because Chromium is not installed.\n");
 
 const titles = (page: Page): Promise<string[]> =>
   page
@@ -32,7 +32,7 @@ const rename = async (page: Page, title: string): Promise<void> => {
 };
 
 it.runIf(browserPath !== "")(
-  "three programs share a list, also while one is apart, and a conflict is settled in the browser",
+  "three instances of the shared-list example sync after a disconnection, and a conflict is resolved in the browser",
   async () => {
     const [install] = (await codeBlocks("getting-started/library.md")).filter(({ language }) => language === "sh");
     const folder = await installInto("shared-list", install?.code.trim() ?? "");

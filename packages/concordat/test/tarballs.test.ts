@@ -16,7 +16,7 @@ it("packs every package that is not private", () => {
 });
 
 describe.each(packages)("$name", ({ manifest, files, tarball }) => {
-  it("says what it is, and needs what it says", () => {
+  it("the package manifest has the required metadata and consistent dependencies", () => {
     expect(manifest).toMatchObject({
       license: "MIT",
       type: "module",
@@ -26,29 +26,29 @@ describe.each(packages)("$name", ({ manifest, files, tarball }) => {
     const { node } = manifest.engines ?? {};
     expect(satisfies(process.version, node ?? "")).toBe(true);
     for (const [name, range] of Object.entries(manifest.dependencies ?? {})) {
-      // What users install is what was tested: no ranges, and nothing of the workspace.
+      // Users must install the versions that were tested, so version ranges and workspace references are not allowed.
       expect([name, range]).toEqual([name, expect.stringMatching(/^\d+\.\d+\.\d+$/)]);
-      // Nor is a Node.js promised that a dependency excludes.
+      // The package must not claim support for a Node.js version that a dependency excludes.
       const needed = enginesOf(manifest.name, name);
       expect(subset(node ?? "", needed), `${name} needs Node.js ${needed}, and this says ${node}`).toBe(true);
     }
   });
 
-  it("holds its licence, its README and what was built, and no tests", () => {
+  it("the tarball contains the licence, the README and the build output, but no tests", () => {
     expect(files).toEqual(expect.arrayContaining(["LICENSE", "README.md", "package.json"]));
     expect(files.filter((path) => /\.test\.|^test\/|^src\/|tsconfig|\.turbo/.test(path))).toEqual([]);
   });
 
-  it("is clean to publint", async () => {
+  it("the tarball passes publint", async () => {
     const { messages } = await publint({ pack: { tarball: arrayBuffer(tarball) }, strict: true });
     expect(messages.map((message) => formatMessage(message, manifest))).toEqual([]);
   });
 
-  it("has types that are right for ES modules", async () => {
+  it("the tarball's types resolve correctly for ES modules", async () => {
     if (manifest.exports === undefined) return expect(files.filter((path) => path.endsWith(".d.ts"))).toEqual([]);
     const analysis = await checkPackage(createPackageFromTarballData(new Uint8Array(tarball)));
     expect(analysis.types).not.toBe(false);
-    // The packages are ES modules only: what a CommonJS resolver of old finds is not for them.
+    // The packages are ES modules only, so ignore problems with CommonJS resolution.
     const problems = ("problems" in analysis ? analysis.problems : []).filter(
       (problem) => !("resolutionKind" in problem && /^node10$|^node16-cjs$/.test(problem.resolutionKind)),
     );
@@ -56,7 +56,7 @@ describe.each(packages)("$name", ({ manifest, files, tarball }) => {
   });
 });
 
-/** The versions of Node.js that a dependency says it runs on. */
+/** Returns the Node.js versions that a dependency supports. */
 const enginesOf = (owner: string, name: string): string => {
   const folders: Readonly<Record<string, string>> = { concordat: ".", "@concordat/node": "apps/node" };
   const directory = folders[owner] ?? `packages/${owner.replace("@concordat/", "")}`;

@@ -7,9 +7,9 @@ interface Instruction {
   readonly text: string;
 }
 
-/** What `docker run` takes from an image, with paths of this machine. */
+/** The settings that `docker run` reads from an image, with paths mapped to this machine. */
 export interface ContainerImage {
-  /** The directory that stands for `/` of the container. */
+  /** The directory that represents the container's `/`. */
   readonly root: string;
   readonly entryPoint: readonly string[];
   readonly command: readonly string[];
@@ -17,16 +17,16 @@ export interface ContainerImage {
   readonly stopSignal: string;
   readonly user: string;
   readonly volume: string;
-  /** `text` with the paths that its root has here. */
+  /** Maps the container paths in `text` to their locations on this machine. */
   readonly here: (text: string) => string;
 }
 
-/** Absolute paths that the image makes; all others are those of its base. */
+/** Matches the absolute paths that the image creates. All other paths belong to the base image. */
 const OWN_PATHS = /(?<![\w.:-])\/(?:tarballs|opt\/concordat|usr\/local\/bin|data)(?![\w-])/g;
 
 /**
- * Follows a Containerfile without an engine: each stage is a directory, in which `COPY` copies and `RUN` runs. Does not
- * install Debian packages.
+ * Executes a Containerfile without a container engine. Each stage is a directory in which `COPY` and `RUN` are applied.
+ * Debian packages are not installed.
  */
 export const buildImage = (
   containerfile: string,
@@ -48,7 +48,7 @@ export const buildImage = (
     } else if (name === "COPY") {
       const [, stage, from = "", to = ""] = /^(?:--from=(\w+) )?(\S+) (\S+)$/.exec(text) ?? [];
       const source = stage === undefined ? context[from] : join(stages.get(stage) ?? "", from);
-      if (source === undefined) throw new Error(`the context has no ${from}`);
+      if (source === undefined) throw new Error(`The build context does not contain ${from}.`);
       cpSync(source, here(to), { recursive: true, verbatimSymlinks: true });
     } else if (name === "WORKDIR") {
       directory = here(text);

@@ -9,13 +9,13 @@ import { TARBALLS } from "./pack.js";
 const run = promisify(execFile);
 
 /**
- * Follows a page's `npm install` in a new, empty folder: packages from the tarballs, what they need from the registry.
- * Pages with the same line get copies of one installation.
+ * Runs a guide's `npm install` command in a new, empty directory, using the packed tarballs and fetching their
+ * dependencies from the registry. Guides with the same command get copies of one installation.
  */
 export const installInto = async (name: string, command: string): Promise<string> => {
   const folder = await mkdtemp(join(tmpdir(), `concordat-${name}-`));
   const line = command.replace("/path/to/concordat/tarballs", TARBALLS);
-  if (!/^npm install \S+$/.test(line)) throw new Error(`not a line that installs: ${line}`);
+  if (!/^npm install \S+$/.test(line)) throw new Error(`Expected an npm install command, but got: ${line}`);
   const installed = join(process.env.CONCORDAT_INSTALLED ?? folder, Buffer.from(command).toString("base64url"));
   if (!existsSync(installed)) {
     await mkdir(installed, { recursive: true });

@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 
 export interface NodeVersion {
   readonly name: string;
-  /** The folder of its `node`. */
+  /** The directory that contains the `node` binary. */
   readonly directory: string;
 }
 
@@ -16,7 +16,10 @@ const installed = (major: number): NodeVersion[] => {
   return existsSync(directory) ? [{ name: `Node ${major}`, directory }] : [];
 };
 
-/** The Node.js that runs the tests; for `npm run test:long`, also those that npm has binaries of for this platform. */
+/**
+ * The Node.js versions to test: the current one and, for `npm run test:long`, those installed from npm for this
+ * platform.
+ */
 export const NODE_VERSIONS: readonly NodeVersion[] = [
   { name: `Node ${process.versions.node.split(".")[0]}`, directory: dirname(process.execPath) },
   ...(process.env.CONCORDAT_NODE_VERSIONS === "all" ? [22, 24].flatMap(installed) : []),

@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-/** Where the packed packages are, for the tests and until the next run. */
+/** The directory with the packed tarballs, which are kept until the next run. */
 export const TARBALLS = fileURLToPath(new URL("../../node_modules/.cache/tarballs", import.meta.url));
 
-/** Packs every package that is published, as `npm run pack` does; what is packed was built before. */
+/** Packs every published package, as `npm run pack` does. The packages must already be built. */
 export const setup = (): (() => void) => {
   rmSync(TARBALLS, { recursive: true, force: true });
   mkdirSync(TARBALLS, { recursive: true });
@@ -18,7 +18,7 @@ export const setup = (): (() => void) => {
       stdio: ["ignore", "ignore", "inherit"],
     },
   );
-  // The tests keep what they install here.
+  // The tests cache their installations in this directory.
   const installed = mkdtempSync(join(tmpdir(), "concordat-installed-"));
   process.env.CONCORDAT_INSTALLED = installed;
   return () => rmSync(installed, { recursive: true, force: true });

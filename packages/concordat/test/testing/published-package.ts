@@ -17,16 +17,16 @@ export interface Manifest {
   readonly peerDependencies?: Readonly<Record<string, string>>;
 }
 
-/** A package as npm would get it. */
+/** A package as it would be published to npm. */
 export interface PublishedPackage {
   readonly name: string;
   readonly manifest: Manifest;
   readonly tarball: Buffer;
-  /** Paths inside the package. */
+  /** The paths of the files in the package. */
   readonly files: readonly string[];
 }
 
-/** All packages, packed. */
+/** Returns all packed packages. */
 export const publishedPackages = (): PublishedPackage[] => tarballFiles().map(readPackage);
 
 export const tarballFiles = (): string[] =>

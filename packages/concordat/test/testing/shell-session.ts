@@ -3,7 +3,7 @@ import { once } from "node:events";
 
 const BLOCK_TIMEOUT_MS = 60_000;
 
-/** One bash in which the blocks of a page are run, one after the other, as a reader pastes them. */
+/** A bash session that runs a guide's code blocks in order, as a reader would paste them. */
 export class ShellSession {
   readonly #shell: ChildProcess;
   readonly #closed: Promise<unknown>;
@@ -13,7 +13,7 @@ export class ShellSession {
   constructor(cwd: string, path: string) {
     this.#shell = spawn("bash", ["--noprofile", "--norc"], {
       cwd,
-      // A group of its own, so that what it leaves running can be ended with it.
+      // Use a separate process group, so that background processes can be stopped together with the shell.
       detached: true,
       env: { ...process.env, PATH: `${path}:${process.env.PATH}`, CONCORDAT_CONFIG: "" },
       stdio: ["pipe", "pipe", "pipe"],
@@ -27,7 +27,7 @@ export class ShellSession {
     this.#shell.stdin?.write("set -euo pipefail\n");
   }
 
-  /** Runs a block to its end. Rejects with all output when a command of it fails. */
+  /** Runs a block to completion. If one of its commands fails, rejects with all output so far. */
   async run(code: string): Promise<void> {
     this.#blocks += 1;
     const mark = `end of block ${this.#blocks}`;
@@ -37,11 +37,10 @@ export class ShellSession {
     while (!isOver() && performance.now() < until) {
       await Promise.race([this.#closed, new Promise((resolve) => setTimeout(resolve, 20))]);
     }
-    if (!this.#output.includes(mark))
-      throw new Error(`this block failed:\n${code}\n\nthe output so far:\n${this.#output}`);
+    if (!this.#output.includes(mark)) throw new Error(`This block failed:\n${code}\n\nOutput so far:\n${this.#output}`);
   }
 
-  /** Runs a block again and again until it succeeds. */
+  /** Runs a block repeatedly until it succeeds. */
   async eventually(code: string): Promise<void> {
     await this.run(`until (set -e\n${code}\n); do sleep 0.1; done`);
   }
@@ -52,7 +51,7 @@ export class ShellSession {
       try {
         process.kill(-this.#shell.pid, "SIGKILL");
       } catch {
-        // Everything in the group has ended already.
+        // All processes in the group have already exited.
       }
     }
     await this.#closed;
