@@ -36,7 +36,8 @@ export const withoutWithdrawn = (
   return left && left.kind !== entry.kind ? entry : left;
 };
 
-const keptChanges = (entry: EntryState, keep: (change: ChangeId) => boolean): EntryState | undefined => {
+/** Returns `entry` with only the changes that `keep` accepts, or `undefined` if it accepts none. */
+export const keptChanges = (entry: EntryState, keep: (change: ChangeId) => boolean): EntryState | undefined => {
   const kept = (register: RegisterState) => filteredRegister(register, ({ changeId }) => keep(changeId));
   const filter: AttributeFilter = {
     register: kept,

@@ -17,6 +17,8 @@ export const FEATURES = [
   "rules",
   /** Can be a site: it goes by the rights in the hello of a whole node. */
   "site",
+  /** Knows writer UUIDs, and sends its version vector if it differs for any writer of the consumer. */
+  "writers",
   VECTOR_PARTS_FEATURE,
   FOLLOW_FEATURE,
 ] as const;

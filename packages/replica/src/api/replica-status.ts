@@ -7,6 +7,11 @@ import type { SiteOptions, SiteStatus } from "./site.js";
 export interface ReplicaStatus {
   readonly domainUuid: DomainUuid;
   readonly serverUuid: ServerUuid;
+  /**
+   * The UUID in the change IDs of new local writes. It equals `serverUuid` at first, and changes when the node cannot
+   * rule out that its disk was rolled back or copied, as after a reboot.
+   */
+  readonly writerUuid?: ServerUuid;
   /** Whether local writes are refused. */
   readonly readOnly: boolean;
   readonly ruv: Ruv;
@@ -21,6 +26,34 @@ export interface ReplicaStatus {
   readonly indexProblem?: string;
   /** Set if this replica holds only a part of the data. */
   readonly site?: SiteStatus;
+  /** Set if this node has noticed since it started that its disk was rolled back or copied. */
+  readonly rollback?: Rollback;
+  /** Set once the version vector has reached a quarter of its maximum size. */
+  readonly serverLimit?: ServerLimit;
+}
+
+/** A rollback of this node's disk, as revealed by a partner. Times are in microseconds since the Unix epoch. */
+export interface Rollback {
+  readonly noticedAtMicros: number;
+  /** The partner that revealed the rollback. */
+  readonly origin: string;
+  /** The time of the newest write that this node had made and that its disk no longer had. */
+  readonly lostUntilMicros: number;
+  /** The number of entries for which partners have returned lost writes so far. */
+  readonly recoveredEntries: number;
+  readonly message: string;
+}
+
+/** How close the version vector is to its maximum size. It has one row for each writer UUID that was ever used. */
+export interface ServerLimit {
+  /** The number of rows. */
+  readonly servers: number;
+  /** The number of rows that this node and all of its partners support. */
+  readonly serversMax: number;
+  /** Whether this node has stopped taking new writer UUIDs. Replication continues, without rollback protection. */
+  readonly isReached: boolean;
+  readonly message: string;
+  readonly remedy: string;
 }
 
 /** Changes that partners refuse until their time has come. */

@@ -11,7 +11,7 @@ export const ownChangeIn = ({ builder, database }: WriteBatch): (() => ChangeId)
   return () => {
     const latestMicros = Math.max(builder.clockMicros, database.writesAfterMicros);
     if (last === undefined || last.ts < latestMicros) {
-      last = { ts: nextTimestamp(0, latestMicros), server: database.writer() };
+      last = { ts: nextTimestamp(0, latestMicros), server: database.writerUuid };
       builder.addChange(last.server, last.ts);
     }
     return last;

@@ -11,6 +11,7 @@ import {
 import type { ConnectionPeer } from "../../api/certificate-exchange.js";
 import type { PartnerOptions } from "../../api/partner.js";
 import type { ClocksContext } from "../../history/partner-clocks.js";
+import type { Rollbacks } from "../../history/rollbacks.js";
 import { onAbort } from "../../runtime/on-abort.js";
 import { sha256Of } from "../../runtime/sha256-of.js";
 import { receivingLimits } from "./chunk-limits.js";
@@ -23,6 +24,7 @@ export interface SessionContext extends ClocksContext {
   readonly onHello: (peer: ConnectionPeer, hello: Hello, dialled: boolean) => void;
   /** Of what a partner sends now. */
   readonly entryLimits: () => EntryLimits;
+  readonly rollbacks: Rollbacks;
 }
 
 /** A consumer's conversation, after both hellos. */

@@ -1,0 +1,97 @@
+import {
+  type ChangeId,
+  DuplicateChangeError,
+  type EntryState,
+  isUnseen,
+  keptChanges,
+  mergeEntry,
+  newestChangeOfEntry,
+  type Ruv,
+  seenIn,
+  type Uuid,
+  withoutElsewhere,
+} from "@concordat/crdt";
+import { WriteBatch } from "../content/write/write-batch.js";
+import type { Database } from "../database/database.js";
+import { ALL_ENTRIES } from "../database/key-space.js";
+import { pagesIn } from "../database/snapshot-reads.js";
+import { readStates, stateOf } from "../database/stored-state.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+
+/** A database that is about to replace the current one. */
+export interface Replacing {
+  readonly into: Database;
+  /** The version vector of the partner or backup that `into` was copied from. */
+  readonly theirs: Ruv;
+  /** Whether `into` holds only the areas of a site. */
+  readonly isPartial: boolean;
+}
+
+/**
+ * Finds the entries of `from` with changes that the replacement lacks although its version vector covers them.
+ *
+ * Such changes result from a fork that nobody detected. Comparing version vectors cannot reveal them, so this function
+ * reads every entry of `from` once. Call it before local changes are merged into the replacement.
+ */
+export const findMissingChanges = async (
+  from: Database,
+  { into, theirs, isPartial }: Replacing,
+): Promise<Set<Uuid>> => {
+  const missing = new Set<Uuid>();
+  if (from.domainUuid !== into.domainUuid) return missing;
+  // An older change may have been removed on purpose, by a deletion that has been purged since.
+  let purgedMicros = 0;
+  for (const { purged } of theirs.values()) purgedMicros = Math.max(purgedMicros, purged);
+  const seen = seenIn(theirs);
+  const isExpected = (change: ChangeId): boolean => change.ts > purgedMicros && !isUnseen(change, seen);
+  // A site's copy also lacks the entries that have left its areas, which only a reported fork tells apart.
+  const isEntryExpected = ({ createdAt, kind }: EntryState): boolean =>
+    kind === "live" && isExpected(createdAt) && (!isPartial || from.withdrawnServers.has(createdAt.server));
+  for await (const rows of pagesIn(from.store, ALL_ENTRIES)) {
+    const states = rows
+      .map(({ value }) => stateOf(from, value))
+      .filter((state) => !from.site || state.attributes.size > 0)
+      .map(withoutElsewhere)
+      .filter((state) => newestChangeOfEntry(state).ts > purgedMicros);
+    const replacement = new WriteBatch(into);
+    await replacement.loadFor(states);
+    for (const state of states) {
+      const held = replacement.held(state);
+      if (held ? lacksAny(held, keptChanges(state, isExpected)) : isEntryExpected(state)) missing.add(state.uuid);
+    }
+  }
+  return missing;
+};
+
+/** Reads the entries that `findMissingChanges` has found, in pages. */
+async function* entriesAmong(database: Database, uuids: Iterable<Uuid>): AsyncGenerator<readonly EntryState[]> {
+  const all = [...uuids];
+  for (let start = 0; start < all.length; start += REPLICA_LIMITS.entriesReadMax) {
+    const states = await readStates(database, all.slice(start, start + REPLICA_LIMITS.entriesReadMax));
+    yield states.flatMap((state) => (state ? [withoutElsewhere(state)] : []));
+  }
+}
+
+/** Yields the pages of `lost`, followed by the entries in `missing` that those pages did not contain. */
+export async function* withMissing(
+  lost: AsyncIterable<readonly EntryState[]>,
+  database: Database,
+  missing: ReadonlySet<Uuid>,
+): AsyncGenerator<readonly EntryState[]> {
+  const remaining = new Set(missing);
+  for await (const states of lost) {
+    for (const { uuid } of states) remaining.delete(uuid);
+    yield states;
+  }
+  yield* entriesAmong(database, remaining);
+}
+
+const lacksAny = (held: EntryState, expected: EntryState | undefined): boolean => {
+  try {
+    return expected !== undefined && mergeEntry(held, expected) !== held;
+  } catch (error) {
+    // The other history has used the same change ID for another value.
+    if (error instanceof DuplicateChangeError) return true;
+    throw error;
+  }
+};
