@@ -13,25 +13,40 @@ const number = { type: "integer" };
 const properties = { id: text, title: { type: "string" }, votes: number, counted: number };
 const schema = { version: 0, primaryKey: "id", type: "object", properties };
 
+/** Emits `{ title, reason }` for each edit that a node has rejected. The edit is undone in this browser. */
+export const rejections = new Subject();
+const rejectedIds = new Set();
+
 /**
  * Resolves a conflict. Keeps the local changes made since the node's state was read, and takes everything else from the
  * node.
  */
 const resolve = ({ assumedMasterState: seen, newDocumentState: own, realMasterState: node }) => {
+  if (rejectedIds.delete(own.id) || node._deleted) return node;
   const { title } = own.title === seen?.title ? node : own;
   return { ...node, title, votes: node.votes + own.counted - node.counted, counted: own.counted };
 };
 const conflictHandler = { ...defaultConflictHandler, resolve };
 export const { ideas } = await database.addCollections({ ideas: { schema, conflictHandler } });
 
+/** The statuses with which a node rejects a write permanently. Sending the write again would block all later writes. */
+const REJECTED = [400, 404, 409, 413, 422];
+
 const ask = async (path, method = "GET", body = undefined) => {
   const answer = await fetch(`/v1/${path}`, { method, body: JSON.stringify(body) });
   if (answer.ok || answer.status === 410 || answer.status === 412) return answer;
+  if (path.startsWith("entries/") && REJECTED.includes(answer.status)) return answer;
   throw new Error(`${path}: ${answer.status}`); // RxDB retries the request
 };
 const attributesOf = ({ title }) => ({ kind: "idea", title });
 const ideaOf = ({ uuid, attributes: { title, votes = 0 } }, counted = 0) => {
   return { id: uuid, title, votes, counted, _deleted: false };
+};
+
+/** Returns the node's current version of an idea, which is a deleted one if the node has none. */
+const currentOf = async (own, seen) => {
+  const answer = await ask(`entries/${own.id}`);
+  return answer.ok ? ideaOf(await answer.json(), seen?.counted) : { ...own, _deleted: true };
 };
 
 /** Sends an idea along with the values last read from the node. Returns the node's current version if it differs. */
@@ -42,7 +57,13 @@ const send = async ({ newDocumentState: own, assumedMasterState: seen }) => {
   const body = { attributes: { ...attributesOf(own), ...votes }, seen: seen ? attributesOf(seen) : {} };
   const answer = await ask(path, "PUT", body);
   if (answer.status === 410) return { ...own, _deleted: true };
-  if (answer.status === 412) return ideaOf(await (await ask(path)).json(), seen?.counted);
+  if (answer.status === 412) return currentOf(own, seen);
+  if (!answer.ok) {
+    const current = await currentOf(own, seen);
+    rejectedIds.add(own.id);
+    rejections.next({ title: own.title, reason: (await answer.json().catch(() => ({}))).detail ?? answer.status });
+    return current;
+  }
   const node = ideaOf(await answer.json(), own.counted);
   return node.title === own.title && node.votes === own.votes ? undefined : node;
 };

@@ -1,4 +1,4 @@
-import { ideas } from "./ideas.js";
+import { ideas, rejections } from "./ideas.js";
 
 const element = (name, properties, ...children) => {
   const made = Object.assign(document.createElement(name), properties);
@@ -15,6 +15,10 @@ ideas.find({ sort: [{ id: "asc" }] }).$.subscribe((all) => {
     return element("li", {}, title, element("button", { textContent: `+${idea.votes}`, onclick: vote }), remove);
   });
   document.querySelector("ul").replaceChildren(...rows);
+});
+
+rejections.subscribe(({ title, reason }) => {
+  document.querySelector("[role=alert]").textContent = `"${title}" was not saved: ${reason}`;
 });
 
 document.querySelector("form").onsubmit = (event) => {

@@ -37,7 +37,8 @@ const startNodes = async (): Promise<readonly [TestNode, TestNode]> => {
   for (const node of pair) {
     const apiPort = await freePort();
     await node.editConfig(
-      (text) => `bindaddress = "127.0.0.1:${apiPort}"\n${text}\n[attributes.votes]\nmerge = "counter"\n`,
+      (text) =>
+        `bindaddress = "127.0.0.1:${apiPort}"\n${text}\n[attributes.votes]\nmerge = "counter"\n[attributes.title]\nunique = true\n`,
     );
     const { stdout } = await node.run("token", "create", "page", "--scope", "write");
     nodes.push({ url: `http://127.0.0.1:${apiPort}`, token: stdout.trim() });
@@ -140,6 +141,22 @@ it.runIf(hasChromium)(
     await converge(a, b);
     await has(a, { title: "green tea", votes: 12, owner: "Bob" });
     await shows(page, "cocoa +0", "green tea +12");
+
+    // A write that the node rejects is undone and reported, and does not hold up later writes.
+    await add(page, "cocoa");
+    await page.getByRole("alert").filter({ hasText: '"cocoa" was not saved' }).waitFor();
+    await shows(page, "cocoa +0", "green tea +12");
+    const titles = await page.evaluate<string[]>(
+      `[...document.querySelectorAll("li input")].map(({ value }) => value)`,
+    );
+    const greenTea = page.getByRole("listitem").nth(titles.indexOf("green tea"));
+    await greenTea.getByLabel("Title").fill("cocoa");
+    await page.evaluate(`document.querySelector("[role=alert]").textContent = ""`);
+    await greenTea.getByLabel("Title").press("Enter");
+    await page.getByRole("alert").filter({ hasText: '"cocoa" was not saved' }).waitFor();
+    await shows(page, "cocoa +0", "green tea +12");
+    await greenTea.getByRole("button", { name: "+" }).click();
+    await has(b, { title: "green tea", votes: 13, owner: "Bob" });
 
     await a.remove(uuid);
     await shows(page, "cocoa +0");
