@@ -1,3 +1,3 @@
 #!/usr/bin/env node
-// There before anything is built, so that an installation can link it.
+// This file exists before anything is built, so that the package manager can link the command during installation.
 import "../dist/cli.js";

@@ -27,13 +27,14 @@ const young = defineKinds({
   customer: { name: { type: "string", required: true } },
 });
 
-/** Created on several nodes at once. */
+/** The UUIDs of entries that several nodes create concurrently. */
 const shared = Array.from({ length: 6 }, (_, at) => `00000000-0000-4000-8000-00000000000${at}` as Uuid);
 
-/** Writes as the version of the program that runs on the node. */
+/** A workload that writes like the application version that is running on the node. */
 const sell: Workload = async ({ writer, kinds, random, turn }) => {
   await writer.transact(async (transaction) => {
-    const [before, after] = [transaction as KindTransaction<typeof old>, transaction as KindTransaction<typeof young>];
+    const before = transaction as KindTransaction<typeof old>;
+    const after = transaction as KindTransaction<typeof young>;
     const isOld = kinds === old;
     const { entries } = await before.kinds.product.query({ limit: 8 });
     const found = entries.length === 0 ? undefined : random.pick(entries).uuid;
@@ -57,7 +58,7 @@ const sell: Workload = async ({ writer, kinds, random, turn }) => {
 };
 
 test.each(Array.from({ length: 20 }, (_, at) => at + 1))(
-  "two versions of a program with kinds run in one mesh, with the faults of seed %i",
+  "two versions of an application's kinds converge in one cluster, with the faults of seed %i",
   async (seed) => {
     const outcome = await simulate({ seed, steps: 600, kinds: [old, young], workload: sell });
     expect(outcome.kind === "violation" ? `${outcome.checker}: ${outcome.message}` : "converged").toBe("converged");

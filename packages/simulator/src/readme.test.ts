@@ -4,10 +4,10 @@ import { simulate } from "./index.js";
 
 const AsyncFunction = (async () => undefined).constructor as new (...code: string[]) => (...args: unknown[]) => unknown;
 
-test("runs the README's example without a violation", async () => {
+test("the simulator README's example runs without a violation", async () => {
   const readme = readFileSync(new URL("../README.md", import.meta.url), "utf8");
   const example = /```ts\n(?<code>.*?)```/s.exec(readme)?.groups?.code ?? "";
   const log = vi.fn();
   await new AsyncFunction("simulate", "console", example.replace(/^import .*$/m, ""))(simulate, { log });
-  expect(log).toHaveBeenCalledWith(expect.stringMatching(/changes, equal after \d+ rounds/));
+  expect(log).toHaveBeenCalledWith(expect.stringMatching(/changes, converged after \d+ rounds/));
 }, 240_000);

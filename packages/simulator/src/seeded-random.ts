@@ -1,6 +1,6 @@
 import type { Random } from "@concordat/replica";
 
-/** Pseudo-random numbers that depend only on the seed (mulberry32). */
+/** A pseudo-random number generator (mulberry32) whose output depends only on the seed. */
 export class SeededRandom implements Random {
   #state: number;
 
@@ -8,7 +8,7 @@ export class SeededRandom implements Random {
     this.#state = seed | 0;
   }
 
-  /** A generator for one purpose, independent of all others. */
+  /** Returns a generator for a combination of seeds. Different combinations give independent generators. */
   static of(...seeds: readonly number[]): SeededRandom {
     return new SeededRandom(mixed(seeds));
   }
@@ -25,12 +25,12 @@ export class SeededRandom implements Random {
     return this.word() / 2 ** 32;
   }
 
-  /** An integer from 0 up to, but not including, `bound`. */
+  /** Returns an integer from 0 up to, but not including, `bound`. */
   below(bound: number): number {
     return Math.floor(this.fraction() * bound);
   }
 
-  /** An integer from `least` to `most`, both included. */
+  /** Returns an integer from `least` to `most`, inclusive. */
   between(least: number, most: number): number {
     return least + this.below(most - least + 1);
   }
@@ -40,7 +40,7 @@ export class SeededRandom implements Random {
   }
 
   pick<T>(from: readonly T[]): T {
-    if (from.length === 0) throw new RangeError("there is nothing to pick from");
+    if (from.length === 0) throw new RangeError("Cannot pick from an empty array.");
     return from[this.below(from.length)] as T;
   }
 

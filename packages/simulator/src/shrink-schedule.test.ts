@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { type SimulationOptions, shrinkSchedule, simulate } from "./index.js";
 
-/** A check that fails on every entry without a title. */
+/** Options with a check that fails if any entry has no title. */
 const INTOLERANT: SimulationOptions = {
   seed: 2,
   steps: 100,
@@ -12,12 +12,12 @@ const INTOLERANT: SimulationOptions = {
   },
 };
 
-test("finds a short schedule that still breaks the promise, also when replayed", async () => {
+test("shrinks a failing schedule to a short one that still fails when it is replayed", async () => {
   const outcome = await simulate(INTOLERANT);
   if (outcome.kind !== "violation") throw new Error("nothing was broken");
   const shortest = await shrinkSchedule(INTOLERANT, outcome);
   expect(shortest).toMatchObject({ checker: "check", message: "no title" });
-  // One action creates and one removes. Others keep the random draws the same.
+  // One action creates the entry and one removes its title. Any other actions keep the random draws the same.
   expect(shortest.actions.length).toBeLessThanOrEqual(5);
   expect(outcome.actions.length).toBeGreaterThan(10);
   const replayed = await simulate({ ...INTOLERANT, actions: shortest.actions });

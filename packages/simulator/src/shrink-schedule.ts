@@ -4,15 +4,26 @@ import { type SimulationOptions, type SimulationOutcome, simulate } from "./simu
 type Violated = Extract<SimulationOutcome, { kind: "violation" }>;
 
 export interface ShrinkOptions {
-  /** The most runs to spend; 400 by default. */
+  /** The maximum number of simulation runs. The default is 400. */
   readonly runsMax?: number;
   readonly onProgress?: (progress: { readonly runs: number; readonly actions: number }) => void;
 }
 
 /**
- * Looks for the shortest schedule that breaks the same promise as `violated`, the outcome of `options`. Leaves out half
- * of the actions at a time, then smaller parts, as long as the same checker fails (Zeller and Hildebrandt, "Simplifying
- * and isolating failure-inducing input", 2002). Returns `violated` itself if no action can be left out.
+ * Searches for the shortest schedule that fails the same check as `violated`, which is the outcome of simulating
+ * `options`. Returns `violated` itself if no action can be left out.
+ *
+ * The search leaves out half of the actions at a time, and then smaller parts, for as long as the same check fails
+ * (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input", 2002).
+ *
+ * @example
+ * ```ts
+ * import { shrinkSchedule, simulate } from "@concordat/simulator";
+ *
+ * const options = { seed: 42 };
+ * const outcome = await simulate(options);
+ * if (outcome.kind === "violation") console.log((await shrinkSchedule(options, outcome)).actions);
+ * ```
  */
 export const shrinkSchedule = async (
   options: SimulationOptions,
@@ -35,7 +46,7 @@ export const shrinkSchedule = async (
     let isShorter = false;
     for (let start = 0; start < best.actions.length && runs < runsMax; ) {
       const rest = best.actions.toSpliced(start, size);
-      // Do not advance: the next part has moved to this index.
+      // If the shorter schedule fails, `start` stays the same, because the next part has moved to this index.
       if (await fails(rest)) isShorter = true;
       else start += size;
     }

@@ -3,33 +3,31 @@ import { type SimulationOptions, simulate } from "./index.js";
 
 const run = async (options: SimulationOptions) => {
   const outcome = await simulate(options);
-  expect(outcome.kind === "violation" ? `${outcome.checker}: ${outcome.message}` : "every promise was kept").toBe(
-    "every promise was kept",
-  );
+  expect(outcome.kind === "violation" ? `${outcome.checker}: ${outcome.message}` : "converged").toBe("converged");
   return outcome;
 };
 
-test("repeats a seed to the last byte, and differs between seeds", async () => {
+test("the same seed produces the same trace, and a different seed produces a different trace", async () => {
   const hashes = [];
   for (const seed of [7, 7, 8]) hashes.push((await run({ seed, steps: 300 })).traceHash);
   expect(hashes[0]).toBe(hashes[1]);
   expect(hashes[2]).not.toBe(hashes[0]);
 });
 
-test("replays the schedule that a run returns", async () => {
+test("the schedule that a run returns can be replayed", async () => {
   const first = await run({ seed: 21, steps: 300 });
   const again = await run({ seed: 21, actions: first.actions });
   expect(again.changes).toBe(first.changes);
   expect((await run({ seed: 21, actions: [] })).changes).toBe(0);
 });
 
-test("makes changes and counts no faults when none are simulated", async () => {
+test("a run without faults makes changes and counts no faults", async () => {
   const { faults, changes } = await run({ seed: 3, nodes: 4, steps: 400, faults: "none" });
   expect(faults).toEqual({});
   expect(changes).toBeGreaterThan(0);
 });
 
-test("runs twelve nodes", async () => {
+test("a cluster of twelve nodes converges", async () => {
   const { plan } = await run({ seed: 5, nodes: 12, steps: 800 });
   expect(plan.nodes).toBe(12);
 }, 240_000);

@@ -10,25 +10,31 @@ import {
 import type { RecordedWriter } from "./model/recording-replica.js";
 import type { SeededRandom } from "./seeded-random.js";
 
-/** What a workload may use in one call. */
+/** The context that a workload receives in each call. */
 export interface WorkloadContext {
-  /** Write with this. The independent model checks these writes. */
+  /** Use this for writes. The simulator checks these writes against an independent model. */
   readonly writer: RecordedWriter;
-  /** Read with this. Writes through it are replicated and compared, but the model does not check them. */
+  /**
+   * Use this for reads. Writes made through it are replicated and compared between nodes, but the model does not check
+   * them.
+   */
   readonly replica: Replica;
-  /** Those of the version that runs on the node, if the simulation has any. */
+  /** The kinds of the application version that is running on the node, if the simulation has the `kinds` option. */
   readonly kinds?: Kinds | undefined;
-  /** The only permitted source of randomness: two runs of one seed must do the same. */
+  /** The only source of randomness that a workload may use, so that two runs of one seed behave identically. */
   readonly random: SeededRandom;
   readonly node: number;
-  /** Unique for each call. */
+  /** A number that is unique for each call of the workload. */
   readonly turn: number;
 }
 
-/** Makes one write at one node. A `ReplicaError` means that no write was possible; any other error is a violation. */
+/**
+ * Makes one write on one node. Throwing a `ReplicaError` means that no write was possible. Any other error is a
+ * violation.
+ */
 export type Workload = (context: WorkloadContext) => Promise<void>;
 
-/** Every merge kind and every constraint. */
+/** The default schema, which uses every built-in merge type, a unique attribute and references. */
 export const DEFAULT_SCHEMA: Schema = {
   title: { merge: "register" },
   tags: { merge: "set", index: true },
@@ -41,7 +47,7 @@ export const DEFAULT_SCHEMA: Schema = {
   visits: { merge: "register" },
 };
 
-/** The schema that nodes change to during a run, with other merge kinds and constraints. */
+/** The schema that nodes switch to during a run. It has different merge types and constraints. */
 export const NEXT_SCHEMA: Schema = {
   ...DEFAULT_SCHEMA,
   mixed: { merge: "set" },
@@ -56,7 +62,9 @@ const uuidOf = (index: number): Uuid => `00000000-0000-4000-8000-0000000000${(in
 /** The entries that the workload writes to repeatedly. Each is absent at first and sometimes deleted. */
 export const WORKLOAD_UUIDS: readonly Uuid[] = Array.from({ length: ENTRIES }, (_, index) => uuidOf(index));
 
-/** Creates, changes and deletes a few entries repeatedly, so that concurrent writes meet. */
+/**
+ * The default workload. It repeatedly creates, changes and deletes a few entries, so that concurrent writes collide.
+ */
 export const defaultWorkload: Workload = async ({ writer, random, turn }) => {
   await writer.transact(async (transaction) => {
     for (let left = random.chance(0.7) ? 1 : random.between(2, 4); left > 0; left -= 1)
@@ -82,7 +90,7 @@ const writeOnce = async (transaction: Transaction, random: SeededRandom, turn: n
   }
 };
 
-/** Under its uuid, so that references to it hold. */
+/** Recreates a deleted entry under its old UUID, so that references to it stay valid. */
 export const bringBack = (transaction: Transaction, uuid: Uuid, turn: number): Promise<Uuid> =>
   transaction.create({ title: `t${turn}`, tags: ["new"], hits: turn % 7, born: turn }, { uuid, again: true });
 
@@ -115,6 +123,6 @@ const drawChanges = (random: SeededRandom, turn: number): AttributeChanges => {
   }
 };
 
-/** Whether a workload's error is expected, such as a refused write. */
+/** Returns whether an error from a workload is expected, such as a rejected write. */
 export const isNothingToDo = (error: unknown): boolean =>
   error instanceof ReplicaError && error.code !== "database_corrupt";

@@ -1,12 +1,12 @@
 import type { VirtualTime } from "../world/virtual-time.js";
 
-/** Every simulation begins at this time. */
+/** The wall-clock time at which every simulation begins. */
 export const EPOCH_MICROS = 1_700_000_000_000_000;
 
 /** A machine's wall clock, which may be wrong, jump or stop. */
 export class NodeClock {
   #offsetMicros = 0;
-  /** Seconds shown for each second that passes. */
+  /** The number of seconds that this clock advances for each simulated second. */
   #rate = 1;
   #sinceMs = 0;
   #baseMicros = EPOCH_MICROS;
@@ -21,7 +21,7 @@ export class NodeClock {
     return Math.floor(this.#baseMicros + this.#offsetMicros + passedMicros);
   }
 
-  /** How far this clock is ahead of simulated time, in milliseconds. */
+  /** The number of milliseconds by which this clock is ahead of simulated time. */
   get aheadMs(): number {
     return (this.wallMicros() - EPOCH_MICROS) / 1_000 - this.#time.nowMs;
   }
@@ -30,7 +30,7 @@ export class NodeClock {
     this.#offsetMicros += Math.round(ms * 1_000);
   }
 
-  /** A rate of 0 stops the clock. */
+  /** Sets the speed of the clock. A rate of 0 stops the clock. */
   runAt(rate: number): void {
     const shown = this.wallMicros();
     this.#offsetMicros = 0;

@@ -3,7 +3,7 @@ import { never, type Power } from "../node/power.js";
 import type { VirtualTime } from "../world/virtual-time.js";
 import type { NodeClock } from "./node-clock.js";
 
-/** The clocks of one node's process. Sleepers never wake after the process ends. */
+/** The clocks of one node's process. A pending `sleep` never resolves once the process has ended. */
 export class ProcessClock implements Clock {
   sleepers = 0;
 

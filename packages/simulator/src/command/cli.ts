@@ -8,30 +8,43 @@ import { runSeeds } from "./run-seeds.js";
 import { showScale } from "./show-scale.js";
 
 const program = new Command("simulate")
-  .description("Runs many replicas on simulated networks, disks and clocks, and tells whether every promise was kept.")
-  .option("--seed <number>", "one seed, with its trace", wholeNumber(0, Number.MAX_SAFE_INTEGER))
-  .option("--seeds <number>", "how many seeds", wholeNumber(1, 1e9), 100)
-  .option("--from <number>", "the first of them", wholeNumber(0, Number.MAX_SAFE_INTEGER), 1)
-  .option("--minutes <number>", "seed after seed for so long", wholeNumber(1, 1e6))
-  .option("--seconds-max <number>", "no seed after so long, and faults in proportion", wholeNumber(1, 1e8))
-  .option("--steps <number>", "events of each run before everything is put right", wholeNumber(1, 1e7), 1_000)
-  .option("--nodes <number>", "so many nodes, where each seed draws its own otherwise", wholeNumber(2, 2_000))
-  .option("--with <class>", "a class of faults that every seed has; may be given again", faultKinds, [])
-  .option("--only <class>", "no other class of faults; may be given again", faultKinds, [])
-  .option("--failures-max <number>", "no seed after so many that failed", wholeNumber(1, 1e9), 10)
-  .option("--sites", "sites in every seed, and not only in every tenth")
-  .option("--each-fault <number>", "fail where a class of faults took effect less often", wholeNumber(0, 1e9), 0)
-  .option("--figures <file>", "write the figures so far to it, as JSON, every half minute")
-  .option("--workers <number>", "processes", wholeNumber(1, 256), availableParallelism())
+  .description("Run many replicas on simulated networks, disks and clocks, and check that every guarantee holds.")
+  .option("--seed <number>", "Run a single seed, and print its trace.", wholeNumber(0, Number.MAX_SAFE_INTEGER))
+  .option("--seeds <number>", "Number of seeds to run.", wholeNumber(1, 1e9), 100)
+  .option("--from <number>", "First seed to run.", wholeNumber(0, Number.MAX_SAFE_INTEGER), 1)
+  .option("--minutes <number>", "Keep running seeds for this many minutes.", wholeNumber(1, 1e6))
   .option(
-    "--scenario <file>",
-    "a module that exports `scenario`: options of its own, such as schema, workload and check",
+    "--seconds-max <number>",
+    "Start no new seed after this many seconds. --each-fault is reduced in proportion.",
+    wholeNumber(1, 1e8),
   )
-  .option("--scale", "the same few writes in topologies of up to 1,000 nodes, as a table", false)
-  .option("--plot <file>", "with --scale: draw rounds and bytes per node as an SVG")
-  .option("--no-shrink", "leave a failing schedule as it is")
-  .option("--json", "the result as JSON on stdout", false)
-  .addHelpText("after", "\nExit codes: 0 every promise was kept · 1 one was not · 2 usage · 130 interrupted")
+  .option("--steps <number>", "Number of events in each run before all faults end.", wholeNumber(1, 1e7), 1_000)
+  .option(
+    "--nodes <number>",
+    "Number of nodes. By default, each seed chooses a number at random.",
+    wholeNumber(2, 2_000),
+  )
+  .option("--with <class>", "Add this fault class to every seed. Can be repeated.", faultKinds, [])
+  .option("--only <class>", "Use only this fault class. Can be repeated.", faultKinds, [])
+  .option("--failures-max <number>", "Stop after this many seeds have failed.", wholeNumber(1, 1e9), 10)
+  .option("--sites", "Use sites (partial replicas) in every seed, instead of in every tenth seed.")
+  .option(
+    "--each-fault <number>",
+    "Fail if any fault class took effect fewer than this many times.",
+    wholeNumber(0, 1e9),
+    0,
+  )
+  .option("--figures <file>", "Write the statistics to this file as JSON, every 30 seconds.")
+  .option("--workers <number>", "Number of worker processes.", wholeNumber(1, 256), availableParallelism())
+  .option("--scenario <file>", "Load options such as schema, workload and check from a module that exports `scenario`.")
+  .option("--scale", "Run the same few writes on clusters of up to 1,000 nodes, and print a table.", false)
+  .option("--plot <file>", "With --scale, plot the rounds and the bytes per node as an SVG file.")
+  .option("--no-shrink", "Do not shrink a failing schedule.")
+  .option("--json", "Print the result as JSON.", false)
+  .addHelpText(
+    "after",
+    "\nExit codes: 0 all guarantees held · 1 a guarantee was violated · 2 usage error · 130 interrupted",
+  )
   .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2))
   .parse();
 

@@ -2,20 +2,20 @@ import { pathToFileURL } from "node:url";
 import type { SimulationOptions, SimulationOutcome } from "../simulate.js";
 import type { CommandOptions } from "./options.js";
 
-/** One seed, with the options that say how to run it. */
+/** A seed together with the options for running it. */
 export type Job = Pick<CommandOptions, "steps" | "nodes" | "scenario" | "with" | "only" | "sites"> & {
   readonly seed: number;
 };
 
-/** About five faults in a run. */
+/** The probability of each fault class given with `--only`. It yields about five faults per run. */
 const ALONE_PROBABILITY = 0.05;
 
 export type JobResult =
   | { readonly kind: "outcome"; readonly outcome: JobOutcome }
-  /** The worker's process failed. */
+  /** The worker process failed. */
   | { readonly kind: "broken"; readonly seed: number; readonly message: string };
 
-/** Without the schedule, which the seed reproduces. */
+/** The outcome of a job, with its duration. */
 export type JobOutcome = SimulationOutcome & { readonly elapsedMs: number };
 
 export const optionsOf = async ({
@@ -39,5 +39,5 @@ export const optionsOf = async ({
 const loadScenario = async (path: string): Promise<Partial<SimulationOptions>> => {
   const module = (await import(pathToFileURL(path).href)) as { readonly scenario?: Partial<SimulationOptions> };
   if (typeof module.scenario === "object") return module.scenario;
-  throw new TypeError(`${path} exports no object that is named scenario`);
+  throw new TypeError(`${path} does not export an object named "scenario".`);
 };

@@ -8,23 +8,23 @@ export interface CommandOptions {
   readonly steps: number;
   readonly nodes?: number;
   readonly minutes?: number;
-  /** Start no seed after this many seconds. */
+  /** No new seed is started after this many seconds. */
   readonly secondsMax?: number;
-  /** Fail the run if any fault class took effect less often. */
+  /** The run fails if any fault class took effect fewer than this many times. */
   readonly eachFault: number;
-  /** A file that receives the figures during the run. */
+  /** The file to which the statistics are written during the run. */
   readonly figures?: string;
   readonly workers: number;
-  /** Fault classes added to every seed. */
+  /** The fault classes that are added to every seed. */
   readonly with: readonly FaultKind[];
-  /** The only fault classes to use; empty for all. */
+  /** The only fault classes to use. An empty list means all classes. */
   readonly only: readonly FaultKind[];
-  /** Gives every seed sites. */
+  /** Whether every seed uses sites (partial replicas). */
   readonly sites?: boolean | undefined;
   readonly failuresMax: number;
   readonly scenario?: string;
   readonly scale: boolean;
-  /** The SVG that `scale` writes. */
+  /** The path of the SVG file that `--scale` writes. */
   readonly plot?: string;
   readonly shrink: boolean;
   readonly json: boolean;
@@ -32,7 +32,7 @@ export interface CommandOptions {
 
 export const faultKinds = (text: string, before: readonly FaultKind[]): readonly FaultKind[] => {
   const kind = ALL_KINDS.find((each) => each === text);
-  if (kind === undefined) throw new InvalidArgumentError(`It is one of ${ALL_KINDS.join(", ")}.`);
+  if (kind === undefined) throw new InvalidArgumentError(`Expected one of: ${ALL_KINDS.join(", ")}.`);
   return [...before, kind];
 };
 
@@ -41,5 +41,5 @@ export const wholeNumber =
   (text: string): number => {
     const number = Number(text);
     if (Number.isInteger(number) && number >= least && number <= most) return number;
-    throw new InvalidArgumentError(`It is a whole number from ${least} to ${most}.`);
+    throw new InvalidArgumentError(`Expected an integer from ${least} to ${most}.`);
   };

@@ -3,7 +3,9 @@ import { type SimulationOutcome, simulate } from "../simulate.js";
 import { optionsOf } from "./job.js";
 import type { CommandOptions } from "./options.js";
 
-/** If the seed fails, looks for the shortest schedule that still fails. Returns the exit code. */
+/**
+ * Runs a single seed and returns the exit code. If the seed fails, searches for the shortest schedule that still fails.
+ */
 export const replaySeed = async (options: CommandOptions, seed: number, signal: AbortSignal): Promise<number> => {
   const { shrink, json } = options;
   const simulation = await optionsOf({ ...options, seed });
@@ -11,18 +13,18 @@ export const replaySeed = async (options: CommandOptions, seed: number, signal: 
   const failed = outcome.kind === "violation" ? outcome : undefined;
   const say = (line: string): boolean => process.stdout.write(`${line}\n`);
   if (failed === undefined || json) {
-    say(json ? JSON.stringify(outcome) : `seed ${seed}: every promise was kept; trace ${outcome.traceHash}`);
+    say(json ? JSON.stringify(outcome) : `Seed ${seed}: all guarantees held (trace ${outcome.traceHash}).`);
     return failed ? 1 : 0;
   }
   sayFailure(failed, options, say);
   if (!shrink || signal.aborted) return 1;
-  process.stderr.write("looking for the shortest schedule that fails…\n");
+  process.stderr.write("Searching for the shortest failing schedule…\n");
   const shortest = await shrinkSchedule(simulation, failed);
   say(
-    `\nthe shortest schedule found, ${shortest.actions.length} of ${failed.actions.length} actions: ${shortest.message}`,
+    `\nThe shortest failing schedule has ${shortest.actions.length} of the ${failed.actions.length} actions: ${shortest.message}`,
   );
   for (const action of shortest.actions) say(`  ${JSON.stringify(action)}`);
-  say("\nwhat it leads to:");
+  say("\nTrace of this schedule:");
   for (const line of shortest.trace) say(`  ${line}`);
   return 1;
 };
@@ -33,11 +35,11 @@ const sayFailure = (
   say: (line: string) => void,
 ): void => {
   const faults = Object.entries(plan.faults).filter(([, probability]) => probability > 0);
-  say(`seed ${seed}: ${checker} does not hold: ${message}`);
+  say(`Seed ${seed} failed the "${checker}" check: ${message}`);
   say(
     `  ${plan.nodes} nodes; faults: ${faults.map(([kind, probability]) => `${kind} ${probability.toFixed(3)}`).join(", ")}`,
   );
-  say(`  trace ${traceHash}; the last that happened:`);
+  say(`  Last events of trace ${traceHash}:`);
   for (const line of trace.slice(-30)) say(`  ${line}`);
   const flags = [
     `--seed ${seed}`,
@@ -48,5 +50,5 @@ const sayFailure = (
     ...(sites ? ["--sites"] : []),
     ...(scenario === undefined ? [] : [`--scenario ${scenario}`]),
   ];
-  say(`replay: npm run simulate -- ${flags.join(" ")}`);
+  say(`To replay: npm run simulate -- ${flags.join(" ")}`);
 };

@@ -7,12 +7,12 @@ import { replaySeed } from "./replay-seed.js";
 import { Totals } from "./totals.js";
 import { runJobs } from "./worker-pool.js";
 
-/** How often to log progress and write the figures. */
+/** The interval at which progress is logged and the statistics are written. */
 const PROGRESS_MS = 30_000;
-/** Run one seed in this many again in another process. Both traces must be equal. */
+/** One in this many seeds is run a second time in another process, to check that both traces are equal. */
 const REPEATED_ONE_IN = 50;
 
-/** Returns the exit code. */
+/** Runs many seeds in worker processes, prints a report, and returns the exit code. */
 export const runSeeds = async (options: CommandOptions, signal: AbortSignal): Promise<number> => {
   const startedAt = performance.now();
   const totals = new Totals();
@@ -60,7 +60,11 @@ const repeatSome = async (options: CommandOptions, totals: Totals, signal: Abort
       if (result.kind === "broken") return;
       const { seed, traceHash } = result.outcome;
       if (traceHash === totals.hashes.get(seed)) return;
-      totals.failures.push({ seed, checker: "determinism", message: "two runs of the seed did not do the same" });
+      totals.failures.push({
+        seed,
+        checker: "determinism",
+        message: "two runs of this seed produced different traces",
+      });
     },
     signal,
   );
@@ -79,7 +83,7 @@ const progressOn = (totals: Totals, { minutes, seeds }: CommandOptions, startedA
   };
 };
 
-/** Keeps the figures of an interrupted run. */
+/** Returns a function that saves the statistics periodically, so that they survive if the run is interrupted. */
 const figuresKeeper = (totals: Totals, { figures, workers }: CommandOptions, startedAt: number): (() => void) => {
   if (figures === undefined) return () => undefined;
   let keptAt = startedAt;
@@ -91,12 +95,17 @@ const figuresKeeper = (totals: Totals, { figures, workers }: CommandOptions, sta
   };
 };
 
-/** An act takes several actions, so it is drawn this many times less often than a fault. */
+/**
+ * An act (an operator's procedure) consists of several actions, so it is drawn this many times less often than a fault.
+ */
 const ACTS_RARER = 10;
 
 const isAct = (fault: string): boolean => ALL_ACTS.some((kind) => kind === fault);
 
-/** If time cut the run short, requires only half of the share, because counts vary more over few seeds. */
+/**
+ * Returns the fault classes that took effect too rarely. If the time limit ended the run early, only half of the
+ * proportional count is required, because counts vary more over a few seeds.
+ */
 const rareFaults = (options: CommandOptions, { faults, seeds }: Totals): readonly string[] => {
   const { eachFault, secondsMax } = options;
   const isWhole = secondsMax === undefined || seeds >= options.seeds;
@@ -115,14 +124,14 @@ const report = (options: CommandOptions, totals: Totals, seconds: number): void 
   const { seeds, steps, changes, bytes, virtualMs, roundsMax, nodesMax, faults, failures } = figures;
   const lines = [
     `${seeds} seeds, ${steps} steps, ${changes} acknowledged changes, ${Math.round(bytes / 2 ** 20)} MiB over the network, ${(virtualMs / 3_600_000).toFixed(1)} simulated hours`,
-    `${(seconds / 60).toFixed(1)} minutes in ${workers} processes; up to ${nodesMax} nodes; ${roundsMax} rounds to be equal at the most`,
+    `${(seconds / 60).toFixed(1)} minutes in ${workers} processes; up to ${nodesMax} nodes; at most ${roundsMax} rounds to converge`,
     ...Object.entries(faults).map(([fault, count]) => `  ${fault.padEnd(24)}${String(count).padStart(9)}`),
-    ...failures.map(({ seed, checker, message }) => `seed ${seed} failed, ${checker}: ${message}`),
+    ...failures.map(({ seed, checker, message }) => `Seed ${seed} failed the "${checker}" check: ${message}`),
     ...rareFaults(options, totals).map(
       (fault) =>
-        `${fault} took effect too rarely: of all ${options.seeds} seeds ${isAct(fault) ? eachFault / ACTS_RARER : eachFault} times at least`,
+        `The fault ${fault} took effect too rarely: expected at least ${isAct(fault) ? eachFault / ACTS_RARER : eachFault} times in ${options.seeds} seeds.`,
     ),
-    failures.length === 0 ? "every promise was kept" : `${failures.length} seeds failed`,
+    failures.length === 0 ? "All guarantees held." : `${failures.length} seeds failed.`,
   ];
   process.stdout.write(`${lines.join("\n")}\n`);
 };

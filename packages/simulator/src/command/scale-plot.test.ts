@@ -12,7 +12,7 @@ const figuresOf = (nodes: number, rounds: number, bytesPerNode: number): ScaleFi
   elapsedMs: 1,
 });
 
-test("draws every size in both panels, with larger figures higher", () => {
+test("plots every cluster size in both panels, with larger values higher up", () => {
   const plot = scalePlot([figuresOf(2, 1, 2_833), figuresOf(50, 2, 10_486), figuresOf(1_000, 3, 10_137)]);
   const points = [...plot.matchAll(/cx="([\d.]+)" cy="([\d.]+)"/g)].map(([, x, y]) => [Number(x), Number(y)] as const);
   expect(points).toHaveLength(6);
@@ -28,6 +28,6 @@ test("draws every size in both panels, with larger figures higher", () => {
   expect(plot).not.toContain("NaN");
 });
 
-test("draws a single size", () => {
+test("plots a single cluster size without invalid coordinates", () => {
   expect(scalePlot([figuresOf(2, 0, 0)])).not.toContain("NaN");
 });

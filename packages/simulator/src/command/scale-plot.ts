@@ -10,16 +10,16 @@ interface Panel {
 }
 
 const PANELS: readonly Panel[] = [
-  { title: "rounds until all are equal", of: ({ rounds }) => rounds },
+  { title: "rounds until convergence", of: ({ rounds }) => rounds },
   { title: "bytes received per node", of: ({ bytesPerNode }) => bytesPerNode },
 ];
 
-/** An SVG with the rounds and bytes over the number of nodes, on a logarithmic axis. */
+/** Returns an SVG plot of the rounds and bytes against the number of nodes, which is on a logarithmic axis. */
 export const scalePlot = (figures: readonly ScaleFigures[]): string => {
   const height = PANELS.length * PANEL_HEIGHT;
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" font-family="sans-serif" font-size="12">`,
-    "<title>Rounds until all are equal, and bytes per node, by number of nodes</title>",
+    "<title>Rounds until convergence, and bytes per node, by number of nodes</title>",
     `<rect width="${WIDTH}" height="${height}" fill="#fff"/>`,
     ...PANELS.flatMap((panel, index) => panelLines(panel, figures, index * PANEL_HEIGHT)),
     "</svg>",
@@ -29,7 +29,8 @@ export const scalePlot = (figures: readonly ScaleFigures[]): string => {
 
 const panelLines = ({ title, of }: Panel, figures: readonly ScaleFigures[], topPx: number): readonly string[] => {
   const most = ceiling(Math.max(...figures.map(of)));
-  const [bottom, top] = [topPx + PANEL_HEIGHT - MARGIN.bottom, topPx + MARGIN.top];
+  const bottom = topPx + PANEL_HEIGHT - MARGIN.bottom;
+  const top = topPx + MARGIN.top;
   const x = xOf(figures.map(({ nodes }) => nodes));
   const y = (value: number): number => bottom - (value / most) * (bottom - top);
   const points = figures.map((each) => `${px(x(each.nodes))},${px(y(of(each)))}`);
@@ -47,13 +48,15 @@ const panelLines = ({ title, of }: Panel, figures: readonly ScaleFigures[], topP
 };
 
 const xOf = (nodes: readonly number[]): ((count: number) => number) => {
-  const [least, most] = [Math.log(Math.min(...nodes)), Math.log(Math.max(...nodes))];
-  const [from, to] = [MARGIN.left + 24, WIDTH - MARGIN.right - 24];
+  const least = Math.log(Math.min(...nodes));
+  const most = Math.log(Math.max(...nodes));
+  const from = MARGIN.left + 24;
+  const to = WIDTH - MARGIN.right - 24;
   return (count) =>
     most === least ? (from + to) / 2 : from + ((Math.log(count) - least) / (most - least)) * (to - from);
 };
 
-/** The next round number for an axis, at least 1. */
+/** Rounds `value` up to a convenient maximum for an axis. The result is at least 1. */
 const ceiling = (value: number): number => {
   const unit = 10 ** Math.max(0, Math.floor(Math.log10(Math.max(1, value))));
   return [1, 2, 3, 4, 5, 6, 8, 10].map((times) => times * unit).find((mark) => mark >= value) ?? value;

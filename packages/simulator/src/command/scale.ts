@@ -6,7 +6,7 @@ export interface ScaleFigures {
   readonly nodes: number;
   readonly links: number;
   readonly changes: number;
-  /** Time from the last write until all replicas were equal. */
+  /** The time from the last write until all replicas had converged. */
   readonly equalAfterMs: number;
   readonly rounds: number;
   readonly bytesPerNode: number;
@@ -16,7 +16,7 @@ export interface ScaleFigures {
 const WRITES = 10;
 const SPACING_MS = 100;
 
-/** Makes the same few writes in a topology of each size, without faults. Throws if a promise is broken. */
+/** Runs the same few writes on a cluster of each size, without faults. Throws if a guarantee is violated. */
 export async function* scaleFigures(sizes: readonly number[], seed: number): AsyncGenerator<ScaleFigures> {
   for (const nodes of sizes) {
     const startedAt = performance.now();

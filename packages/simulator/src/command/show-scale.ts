@@ -5,11 +5,14 @@ import { scalePlot } from "./scale-plot.js";
 
 const SIZES = [2, 5, 10, 20, 50, 100, 200, 500, 1_000];
 
-/** Returns the exit code. */
+/** Runs the scale experiment, prints its table, and returns the exit code. */
 export const showScale = async ({ seed = 1, nodes, json, plot }: CommandOptions): Promise<number> => {
   const sizes = nodes === undefined ? SIZES : [nodes];
   if (!json)
-    say("| nodes | links | equal after, ms | rounds | bytes per node | run, s |", "|---:|---:|---:|---:|---:|---:|");
+    say(
+      "| nodes | links | time to converge (ms) | rounds | bytes per node | run time (s) |",
+      "|---:|---:|---:|---:|---:|---:|",
+    );
   const all: ScaleFigures[] = [];
   for await (const figures of scaleFigures(sizes, seed)) {
     all.push(figures);

@@ -3,18 +3,21 @@ import { fileURLToPath } from "node:url";
 import type { Job, JobResult } from "./job.js";
 
 const WORKER_FLAGS = [
-  // Most allocations die young. A larger nursery saves a fifth of the time.
+  // Most objects are short-lived. A larger young generation saves a fifth of the run time.
   "--max-semi-space-size=32",
-  // Each step runs much code, little of it twice. Inlining less keeps the code in the processor's caches.
+  // Each step executes a lot of code, and little of it twice. Less inlining keeps that code in the CPU caches.
   "--max-inlined-bytecode-size=100",
   "--max-inlined-bytecode-size-cumulative=200",
-  // The next seed may need code that this one does not.
+  // Keep unused bytecode, because the next seed may need code that the current seed does not.
   "--no-flush-bytecode",
-  // Every other core runs a worker.
+  // All other cores are busy with workers, so parallel garbage collection would not help.
   "--single-threaded-gc",
 ];
 
-/** Runs jobs in `workers` processes until `nextJob` returns none or `signal` aborts. Replaces a process that fails. */
+/**
+ * Runs jobs in `workers` processes until `nextJob` returns `undefined` or `signal` aborts. A process that fails is
+ * replaced.
+ */
 export const runJobs = async (
   workers: number,
   nextJob: () => Job | undefined,
@@ -57,7 +60,7 @@ const resultOf = (child: ChildProcess, job: Job, signal: AbortSignal): Promise<J
     };
     const onMessage = (result: JobResult): void => settle(result);
     const onExit = (code: number | null): void =>
-      settle({ kind: "broken", seed: job.seed, message: `the worker ended with ${code ?? "a signal"}` });
+      settle({ kind: "broken", seed: job.seed, message: `the worker process exited with ${code ?? "a signal"}` });
     const onAbort = (): void => settle(undefined);
     child.on("message", onMessage);
     child.on("exit", onExit);

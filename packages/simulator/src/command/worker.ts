@@ -1,7 +1,7 @@
 import { simulate } from "../simulate.js";
 import { type Job, type JobResult, optionsOf } from "./job.js";
 
-// Collecting the stacks of thousands of simulated errors would take much time.
+// Capturing stack traces for thousands of simulated errors would be slow.
 Error.stackTraceLimit = 0;
 
 let seed = -1;
@@ -10,7 +10,7 @@ const answer = (result: JobResult): void => {
   process.send?.(result);
 };
 
-/** Report an unhandled rejection, which would end a real process. */
+/** Reports an unhandled error or rejection, which would terminate a real node's process. */
 const broken = (error: unknown): void => {
   answer({ kind: "broken", seed, message: error instanceof Error ? `${error.name}: ${error.message}` : String(error) });
 };

@@ -2,9 +2,9 @@ import { StorageError } from "@concordat/storage";
 
 export class DiskFaults {
   isFull = false;
-  /** Fail this many of the next reads. */
+  /** The number of upcoming reads that will fail. */
   readsFailing = 0;
-  /** Fail the next commit and all later ones until the storage is opened again. */
+  /** If true, the next commit fails, and so do all later commits until the storage is reopened. */
   nextCommitFails = false;
 
   heal(): void {
@@ -15,10 +15,10 @@ export class DiskFaults {
 }
 
 export const diskFull = (): StorageError =>
-  new StorageError("store_full", "the simulated disk is full: nothing was applied; make room");
+  new StorageError("store_full", "The simulated disk is full, so nothing was written. Free some disk space.");
 
 export const diskFailed = (what: string): StorageError =>
-  new StorageError("store_io", `the simulated disk could not ${what}: open the storage again`);
+  new StorageError("store_io", `The simulated disk could not ${what}. Reopen the storage.`);
 
-/** Whether `verify` says that rows wait for room on the disk. */
+/** Returns whether a problem reported by `verify` is that rows could not be built for lack of disk space. */
 export const isForRoom = (problem: string): boolean => problem.includes("free space");

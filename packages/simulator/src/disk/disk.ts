@@ -1,6 +1,6 @@
 import { OrderedTree } from "@concordat/storage";
 
-/** Images are cheap, because trees share unchanged parts. */
+/** A snapshot of a disk. Images are cheap, because the trees share their unchanged parts. */
 export interface DiskImage {
   readonly databases: ReadonlyMap<string, OrderedTree>;
   readonly current: string | undefined;

@@ -3,14 +3,17 @@ import { readEntry } from "@concordat/protocol";
 import type { OrderedTree } from "@concordat/storage";
 import type { Disk } from "./disk.js";
 
-/** First bytes of database keys; backups use the same ones (docs/internals/design/refresh-and-backup.md). */
+/** The prefix bytes of database keys. Backups use the same prefixes (docs/internals/design/refresh-and-backup.md). */
 const ENTRY = "e".charCodeAt(0);
 const AGREED = "a".charCodeAt(0);
 const VECTOR_ROW = "r".charCodeAt(0);
-/** The size of the number before an entry's record, and of the one in a version vector row's key. */
+/**
+ * The size of the number that precedes an entry's record. The number in the key of a version vector row has the same
+ * size.
+ */
 const NUMBER_BYTES = 8;
 
-/** All states that this replica could send to a partner, including tombstones. */
+/** Returns all entry states that this replica could send to a partner, including tombstones. */
 export const storedStates = (disk: Disk): EntryState[] => {
   const tree = currentTree(disk);
   const servers = serversIn(tree);
@@ -22,7 +25,10 @@ export const storedStates = (disk: Disk): EntryState[] => {
   return states;
 };
 
-/** Up to when the disk says that any partner had the changes of `server`, its own, in microseconds. */
+/**
+ * Returns the latest time, in microseconds, up to which any partner had confirmed the changes of `server`, according to
+ * the disk. `server` is the disk's own server UUID.
+ */
 export const storedAgreement = (disk: Disk, server: ServerUuid): number => {
   let micros = 0;
   currentTree(disk).scan(spaceOf(AGREED), (key, value) => {
@@ -35,7 +41,7 @@ export const storedAgreement = (disk: Disk, server: ServerUuid): number => {
 
 const currentTree = (disk: Disk): OrderedTree => disk.tree(disk.current ?? "");
 
-/** Records refer to a server by its index among the version vector's rows. */
+/** Returns the server UUIDs by index. Records refer to a server by its index among the rows of the version vector. */
 const serversIn = (tree: OrderedTree): ServerUuid[] => {
   const servers: ServerUuid[] = [];
   tree.scan(spaceOf(VECTOR_ROW), (key, value) => {

@@ -2,8 +2,8 @@ import type { Entry, Schema } from "@concordat/replica";
 import { valueName } from "./value-name.js";
 
 /**
- * Checks invariant 7 on all visible `entries`: no two entries show the same unique value, and each reference names one
- * of them.
+ * Checks invariant 7 on all visible `entries`: no two entries have the same unique value, and every reference points to
+ * one of the entries.
  */
 export const constraintProblems = (entries: readonly Entry[], schema: Schema): string[] => {
   const problems: string[] = [];
@@ -15,10 +15,10 @@ export const constraintProblems = (entries: readonly Entry[], schema: Schema): s
       if (value === undefined) continue;
       const values = Array.isArray(value) ? value : [value];
       if (reference && values.some((target) => !there.has(String(target))))
-        problems.push(`entry ${uuid} shows in ${attribute} a reference to what is not there`);
+        problems.push(`entry ${uuid} has a reference in ${attribute} to an entry that does not exist`);
       if (!unique) continue;
       const name = valueName(value);
-      if (shown.has(name)) problems.push(`${attribute} ${name} is unique, and shown twice`);
+      if (shown.has(name)) problems.push(`${attribute} must be unique, but two entries have the value ${name}`);
       shown.add(name);
     }
   }

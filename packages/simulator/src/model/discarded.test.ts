@@ -11,7 +11,7 @@ const creation = { uuid, ts: 1, server };
 const change = { ts: 7, server };
 const write = (effect: Effect): RecordedOperation => ({ kind: "attribute", creation, attribute: "tags", effect });
 
-/** An entry that shows `attributes` and whose state has a title written at `ts`. */
+/** Returns a discarded entry with the visible `attributes`, whose state has a title that was written at `ts`. */
 const entry = (attributes: DiscardedEntry["attributes"], ts = 2): DiscardedEntry => {
   const register = { changeId: { ts, server }, value: encodeValue("a"), context: new Map(), siblings: [] };
   const state: EntryState = {
@@ -37,7 +37,7 @@ const entry = (attributes: DiscardedEntry["attributes"], ts = 2): DiscardedEntry
   };
 };
 
-test("finds an exported value only in its own attribute", () => {
+test("a value counts as exported only if it appears in the attribute that it was written to", () => {
   const added = write({ kind: "set", present: ["a"], absent: [] });
   expect(isExported(change, added, [entry({ tags: ["a", "b"] })])).toBe(true);
   expect(isExported(change, added, [entry({ tags: ["b"] })])).toBe(false);
@@ -45,19 +45,19 @@ test("finds an exported value only in its own attribute", () => {
   expect(isExported(change, added, [])).toBe(false);
 });
 
-test("finds a value that lost a merge by the change id in the state", () => {
+test("a value that lost a merge counts as exported if its change ID is in the exported state", () => {
   const lost = write({ kind: "register", value: "a" });
   expect(isExported(change, lost, [entry({}, change.ts)])).toBe(true);
   expect(isExported(change, lost, [entry({})])).toBe(false);
 });
 
-test("needs no value to export a removal, and only the entry to export a deletion", () => {
+test("a removal or a deletion counts as exported if the entry was exported", () => {
   expect(isExported(change, write({ kind: "register", value: undefined }), [entry({})])).toBe(true);
   expect(isExported(change, { kind: "delete", creation }, [entry({})])).toBe(true);
   expect(isExported(change, { kind: "delete", creation }, [])).toBe(false);
 });
 
-test("keeps an increment while its server's total includes it", () => {
+test("an increment is not lost while its server's total includes it", () => {
   const adding: RecordedChange = { ...change, node: 0, operations: [], status: "acknowledged", mayBeMissing: false };
   const of: CreationHistory = { creation, creates: [], deletes: [], attributes: new Map() };
   const countedAt = (ts: number): EntryState => {
@@ -70,7 +70,7 @@ test("keeps an increment while its server's total includes it", () => {
   expect(isGone(adding, added, of, countedAt(5))).toBe(true);
 });
 
-test("reports a removal as lost only while the removed value is present", () => {
+test("a removal counts as lost only if the removed value is present", () => {
   const removing: RecordedChange = { ...change, node: 0, operations: [], status: "acknowledged", mayBeMissing: false };
   const of: CreationHistory = { creation, creates: [], deletes: [], attributes: new Map() };
   const holding = (elements: readonly (readonly [name: string, ts: number, present: boolean])[]): EntryState => {
@@ -87,7 +87,7 @@ test("reports a removal as lost only while the removed value is present", () => 
   expect(isGoneFrom(["a", 2, true])).toBe(true);
 });
 
-test("does not miss what the same change wrote and deleted", () => {
+test("a value does not count as lost if the change that wrote it also deleted the entry", () => {
   const both: RecordedChange = { ...change, node: 0, operations: [], status: "acknowledged", mayBeMissing: false };
   const written = write({ kind: "register", value: "a" });
   const of = (deletes: RecordedChange[]): CreationHistory => ({

@@ -13,13 +13,14 @@ import { COUNTER_PLACE, type PlaceWrite, writesOf } from "./places.js";
 import { changesIn, marksOf, type StoredMark } from "./stored-marks.js";
 import { valueName } from "./value-name.js";
 
-/** Entries exported before their content was replaced, by the uuid under which each was created. */
+/** The entries that a node exported before its content was replaced, keyed by the UUID under which each was created. */
 export type Exported = ReadonlyMap<string, readonly DiscardedEntry[]>;
 
 /**
- * Whether no trace of `operation` remains in `state`, all that a replica stores of the entry. A deletion is lost where
- * the entry lives. A write is not lost if a deletion knew it, also one of the same change; if the deletion did not, the
- * two are a conflict.
+ * Returns whether `operation` has left no trace in `state`, which is everything that a replica stores about the entry.
+ *
+ * A deletion is lost if the entry is live. A write is not lost if the entry was deleted by the same change, or by a
+ * change that had seen the write. If the deletion had not seen the write, the two are a conflict.
  */
 export const isGone = (
   change: RecordedChange,
@@ -33,7 +34,7 @@ export const isGone = (
   const { attribute, effect } = operation;
   if (!changesAnything(effect)) return false;
   const marks = [...(state ? marksOf(state) : [])].filter((mark) => mark.attribute === attribute);
-  // With several kinds, the removal of all elements is a version of the register beside them.
+  // If the attribute has several merge types, removing all elements is stored as a version of the attribute's register.
   if (marks.some((mark) => isSame(mark.changeId, change))) return false;
   // A later write may repeat a removal, so a removal is lost only while the removed value is present.
   const writes = writesOf(effect) ?? [];
@@ -49,7 +50,10 @@ export const isGone = (
 const isSame = (left: Pick<RecordedChange, "ts" | "server">, right: Pick<RecordedChange, "ts" | "server">): boolean =>
   left.ts === right.ts && left.server === right.server;
 
-/** Whether `entries`, exported under the operation's uuid, contain what it wrote. A removal needs only the entry. */
+/**
+ * Returns whether `entries`, which were exported under the operation's UUID, contain the values that the operation
+ * wrote. For a removal, it is enough that the entry was exported.
+ */
 export const isExported = (
   change: Pick<RecordedChange, "ts" | "server">,
   operation: RecordedOperation,
@@ -67,7 +71,8 @@ export const isExported = (
 };
 
 /**
- * Decodes the base64 state of a discarded entry: format, number of servers, their uuids, and a record as on the wire.
+ * Decodes the base64 state of a discarded entry. The state consists of a format byte, the number of servers, their
+ * UUIDs, and a record in the wire format.
  */
 const stateOfText = (text: string): EntryState => {
   const bytes = Uint8Array.from(atob(text), (character) => character.charCodeAt(0));

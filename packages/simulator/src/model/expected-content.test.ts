@@ -12,33 +12,33 @@ const claimed = { isCertain, isPurged: () => false };
 const title = (value: string | undefined): Effect => ({ kind: "register", value });
 
 describe("a register", () => {
-  test("shows the newest write and no older one", () => {
+  test("a register must have the value of the newest write, not of an older write", () => {
     const writes = [at(1, title("a")), at(2, title("b"))];
     expect(whyNotShown("b", writes, claimed)).toBeUndefined();
-    expect(whyNotShown("a", writes, claimed)).toContain("shows");
-    expect(whyNotShown("c", writes, claimed)).toContain("shows");
+    expect(whyNotShown("a", writes, claimed)).toContain("the newest write was");
+    expect(whyNotShown("c", writes, claimed)).toContain("the newest write was");
   });
 
-  test("may show a newer write that is not certain", () => {
+  test("a register may have the value of a newer write whose outcome is uncertain", () => {
     const writes = [at(1, title("a")), at(2, title(undefined), true)];
     expect(whyNotShown("a", writes, claimed)).toBeUndefined();
     expect(whyNotShown(undefined, writes, claimed)).toBeUndefined();
   });
 });
 
-test("a purged removal hides only the writes that it knew", () => {
+test("a purged removal hides only the writes that its writer had seen", () => {
   const purged = { isCertain, isPurged: () => true };
   const removal = at(3, title(undefined));
   const known = { ruv: new Map([["server-1" as ServerUuid, { seen: 1, purged: 0, lineage: NO_LINEAGE }]]) };
   const knowing = { ...removal, change: { ...removal.change, before: { ...known, early: new Set<string>() } } };
   const writes = [at(1, title("a")), at(2, title("b")), knowing];
   expect(whyNotShown("b", writes, purged)).toBeUndefined();
-  expect(whyNotShown("b", writes, claimed)).toContain("shows");
-  expect(whyNotShown("a", writes, purged)).toContain("shows");
+  expect(whyNotShown("b", writes, claimed)).toContain("the newest write was");
+  expect(whyNotShown("a", writes, purged)).toContain("the newest write was");
   expect(whyNotShown(undefined, writes, purged)).toBeUndefined();
 });
 
-test("judges each element of a set on its own", () => {
+test("each element of a set is checked separately", () => {
   const writes = [
     at(1, { kind: "set", present: ["x", "y"], absent: [] }),
     at(2, { kind: "set", present: [], absent: ["x"] }),
@@ -49,7 +49,7 @@ test("judges each element of a set on its own", () => {
   expect(whyNotShown(["y", "z"], writes, claimed)).toContain("nobody added");
 });
 
-test("judges each key of a map on its own", () => {
+test("each key of a map is checked separately", () => {
   const writes = [
     at(1, { kind: "map", values: { k: 1 }, removed: [] }),
     at(3, { kind: "map", values: {}, removed: ["k"] }),
@@ -58,7 +58,7 @@ test("judges each key of a map on its own", () => {
   expect(whyNotShown({ k: 1 }, writes, claimed)).toContain("key k");
 });
 
-test("a counter shows the sum of all certain increments and any of the uncertain ones", () => {
+test("a counter must equal the sum of all certain increments and any subset of the uncertain increments", () => {
   const writes = [
     at(1, { kind: "counter", amount: 5 }),
     at(2, { kind: "counter", amount: -2 }),
@@ -66,10 +66,10 @@ test("a counter shows the sum of all certain increments and any of the uncertain
   ];
   expect(whyNotShown(3, writes, claimed)).toBeUndefined();
   expect(whyNotShown(10, writes, claimed)).toBeUndefined();
-  expect(whyNotShown(5, writes, claimed)).toContain("adds up to 3");
+  expect(whyNotShown(5, writes, claimed)).toContain("add up to 3");
 });
 
-test("accepts any value under two merge kinds, and refuses a value that was never written", () => {
+test("any value is accepted for an attribute with two merge types, but no value for an attribute that was never written", () => {
   expect(whyNotShown("a", [at(1, title("b")), at(2, { kind: "counter", amount: 1 })], claimed)).toBeUndefined();
   expect(whyNotShown("a", [], claimed)).toContain("nobody wrote");
 });

@@ -10,24 +10,29 @@ import {
 import { valueName } from "./value-name.js";
 
 export interface Claimed {
-  /** Whether the replica must have the change; otherwise it may. */
+  /** Returns whether the replica must have the change. If not, the replica may or may not have it. */
   readonly isCertain: (change: RecordedChange) => boolean;
-  /** Whether the replica has purged the change. A purged removal no longer hides writes that it did not know. */
+  /**
+   * Returns whether the replica has purged the change. A purged removal no longer hides writes that its writer had not
+   * seen.
+   */
   readonly isPurged: (change: RecordedChange) => boolean;
   /**
-   * Whether the operations are of several creations of one uuid. A removal hides only what its writer knew, in its own
-   * creation: this model cannot decide what shows instead.
+   * Whether the operations belong to several creations of one UUID. A removal then hides only the values that its
+   * writer had seen in the same creation, and this model cannot decide which value is visible instead.
    */
   readonly hasSeveral?: boolean;
 }
 
-/** Stop checking a counter with more possible sums than this. */
+/** A counter is not checked if it has more possible sums than this. */
 const SUMS_MAX = 20_000;
 
 /**
- * Why `shown` cannot be the value of an attribute after `operations`; `undefined` if it can, or if this model cannot
- * decide. The replica has seen all certain operations and perhaps others. The model is deliberately simple: the newest
- * write wins for a register, an element and a key, and a counter is a sum.
+ * Returns why `shown` cannot be the value of an attribute after `operations`. Returns `undefined` if the value is
+ * possible, or if this model cannot decide.
+ *
+ * The replica has seen all certain operations, and perhaps others. The model is deliberately simple: the newest write
+ * wins for a register, a set element and a map key, and a counter is a sum.
  */
 export const whyNotShown = (
   shown: Value | undefined,
@@ -36,7 +41,8 @@ export const whyNotShown = (
 ): string | undefined => {
   const kinds = kindsWritten(operations);
   const [kind] = kinds;
-  if (kinds.size === 0) return shown === undefined ? undefined : `shows ${valueName(shown)}, which nobody wrote`;
+  if (kinds.size === 0)
+    return shown === undefined ? undefined : `has the value ${valueName(shown)}, which nobody wrote`;
   if (kinds.size > 1) return whyNotCarriedOn(shown, operations, claimed);
   switch (kind) {
     case "register": {
@@ -55,8 +61,9 @@ export const whyNotShown = (
 };
 
 /**
- * Checks an attribute that was a register and became a set or a counter, which starts from the register's value.
- * Decides only if every change is certain, and each addition knew that value and repeats none of its elements.
+ * Checks an attribute that changed from a register to a set or a counter, which starts with the register's value. The
+ * check applies only if every change is certain, and every addition had seen that value and repeats none of its
+ * elements.
  */
 const whyNotCarriedOn = (
   shown: Value | undefined,
@@ -102,14 +109,14 @@ const newestCertain = <T>(writes: readonly Write<T>[], { isCertain }: Claimed): 
   writes
     .filter(({ change }) => isCertain(change))
     .reduce<Write<T> | undefined>(
-      // Of the writes in one change, the last one counts.
+      // If one change writes several times, its last write wins.
       (newest, write) => (!newest || !isLater(newest.change, write.change) ? write : newest),
       undefined,
     );
 
 /**
- * For each purged removal that may have been the last write, the writes that it did not know: the purge shows them
- * again. A crash may have left open whether it was made.
+ * For each purged removal that may have been the last write, returns the writes that the removal had not seen. The
+ * purge makes those writes visible again. After a crash, it may be unknown whether a removal was committed.
  */
 const leftByPurges = <T>(removed: T, writes: readonly Write<T>[], claimed: Claimed): Write<T>[][] => {
   const newest = newestCertain(writes, claimed);
@@ -119,7 +126,7 @@ const leftByPurges = <T>(removed: T, writes: readonly Write<T>[], claimed: Claim
     .map(({ change: removal }) => writes.filter(({ change }) => change !== removal && !isKnownTo(removal, change)));
 };
 
-/** Whether a removal, certain or not, may have hidden the `newest` write in one of several creations. */
+/** Returns whether a removal, certain or not, may have hidden the `newest` write in one of several creations. */
 const mayBeRemoved = <T>(
   removed: T,
   writes: readonly Write<T>[],
@@ -129,7 +136,10 @@ const mayBeRemoved = <T>(
   hasSeveral === true &&
   writes.some(({ change, value }) => value === removed && !(newest && isLater(newest.change, change)));
 
-/** A node whose schema has a set there shows the elements of all lists that nobody replaced. */
+/**
+ * Returns whether `shown` is a valid result on a node whose schema declares the attribute as a set. Such a node returns
+ * the elements of all arrays that nobody has replaced.
+ */
 const isShownAsSet = (
   shown: Value | undefined,
   writes: readonly Write<Value | undefined>[],
@@ -138,7 +148,7 @@ const isShownAsSet = (
   const elementsOf = (value: Value | undefined): string[] => (Array.isArray(value) ? value.map(valueName) : []);
   const elements = elementsOf(shown);
   const newest = newestCertain(writes, claimed);
-  // A later write, of which a crash has left open whether it was made, may have replaced it.
+  // The newest certain write may have been replaced by a later write whose outcome is unknown because of a crash.
   const later = writes.filter(
     ({ change }) => newest && isLater(change, newest.change) && isKnownTo(change, newest.change),
   );
@@ -149,7 +159,7 @@ const isShownAsSet = (
   );
 };
 
-/** The visible value must come from the newest certain write or a later one. */
+/** Checks that the visible value comes from the newest certain write or from a later write. */
 const whyNotNewest = (
   shown: Value | undefined,
   writes: readonly Write<Value | undefined>[],
@@ -165,7 +175,7 @@ const whyNotNewest = (
   if (couldWin) return undefined;
   if (mayBeRemoved(undefined, writes, newest, claimed)) return undefined;
   if (leftByPurges(undefined, writes, claimed).some((left) => !whyNotNewest(shown, left, claimed))) return undefined;
-  return `shows ${name}, and the newest write was ${newest ? `${valueName(newest.value)} at ${newest.change.ts}` : "none"}`;
+  return `has the value ${name}, but the newest write was ${newest ? `${valueName(newest.value)} at ${newest.change.ts}` : "none"}`;
 };
 
 const whyNotElements = (
@@ -173,7 +183,7 @@ const whyNotElements = (
   operations: readonly AttributeOperation[],
   claimed: Claimed,
 ): string | undefined => {
-  if (shown !== undefined && !Array.isArray(shown)) return `shows ${valueName(shown)}, and is a set`;
+  if (shown !== undefined && !Array.isArray(shown)) return `has the value ${valueName(shown)}, but is a set`;
   const has = new Set((shown ?? []).map(valueName));
   const writes = new Map<string, Write<Value | undefined>[]>();
   const note = (element: Value, change: RecordedChange, isPresent: boolean): void => {
@@ -187,7 +197,7 @@ const whyNotElements = (
     for (const element of effect.absent) note(element, change, false);
     for (const element of effect.present) note(element, change, true);
   }
-  for (const name of has) if (!writes.has(name)) return `shows element ${name}, which nobody added`;
+  for (const name of has) if (!writes.has(name)) return `has the element ${name}, which nobody added`;
   for (const [name, all] of writes) {
     const why = whyNotPresence(has.has(name), all, claimed);
     if (why) return `element ${name} ${why}`;
@@ -209,7 +219,7 @@ const whyNotPresence = (
   if (couldWin) return undefined;
   if (mayBeRemoved(false, writes, newest, claimed)) return undefined;
   if (leftByPurges(false, writes, claimed).some((left) => !whyNotPresence(isShown, left, claimed))) return undefined;
-  return `is ${isShown ? "shown" : "not shown"}, and was ${newest?.value ? "added" : "removed"} at ${newest?.change.ts} last`;
+  return `is ${isShown ? "present" : "absent"}, but was last ${newest?.value ? "added" : "removed"} at ${newest?.change.ts}`;
 };
 
 const whyNotKeys = (
@@ -218,7 +228,7 @@ const whyNotKeys = (
   claimed: Claimed,
 ): string | undefined => {
   if (shown !== undefined && (typeof shown !== "object" || Array.isArray(shown)))
-    return `shows ${valueName(shown)}, and is a map`;
+    return `has the value ${valueName(shown)}, but is a map`;
   const has = (shown ?? {}) as Readonly<Record<string, Value>>;
   const writes = new Map<string, Write<Value | undefined>[]>();
   const note = (key: string, change: RecordedChange, value: Value | undefined): void => {
@@ -229,7 +239,7 @@ const whyNotKeys = (
     for (const key of effect.removed) note(key, change, undefined);
     for (const [key, value] of Object.entries(effect.values)) note(key, change, value);
   }
-  for (const key of Object.keys(has)) if (!writes.has(key)) return `shows key ${key}, which nobody wrote`;
+  for (const key of Object.keys(has)) if (!writes.has(key)) return `has the key ${key}, which nobody wrote`;
   for (const [key, all] of writes) {
     const why = whyNotNewest(Object.hasOwn(has, key) ? has[key] : undefined, all, claimed);
     if (why) return `key ${key} ${why}`;
@@ -237,7 +247,7 @@ const whyNotKeys = (
   return undefined;
 };
 
-/** The value must be the sum of all certain increments and any of the others. */
+/** Checks that a counter equals the sum of all certain increments and any subset of the other increments. */
 const whyNotSum = (
   shown: Value | undefined,
   operations: readonly AttributeOperation[],
@@ -264,9 +274,9 @@ const whyNotSum = (
     } else if (effect.amount !== 0) sums = new Set([...sums, ...[...sums].map((sum) => sum + effect.amount)]);
     if (sums.size > SUMS_MAX) return undefined;
   }
-  if (shown === undefined) return isThere ? `shows nothing, and adds up to ${certain}` : undefined;
-  if (typeof shown !== "number") return `shows ${valueName(shown)}, and is a counter`;
+  if (shown === undefined) return isThere ? `has no value, but its increments add up to ${certain}` : undefined;
+  if (typeof shown !== "number") return `has the value ${valueName(shown)}, but is a counter`;
   return sums.has(shown - certain)
     ? undefined
-    : `shows ${shown}, and adds up to ${certain} and any of ${sums.size} sums`;
+    : `has the value ${shown}, but its increments add up to ${certain}, plus one of ${sums.size} sums of uncertain increments`;
 };

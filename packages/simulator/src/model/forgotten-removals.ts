@@ -3,15 +3,18 @@ import { type History, isKnownTo, nameOfCreation, type RecordedChange } from "./
 
 export interface HealedFork {
   readonly server: ServerUuid;
-  /** Up to when the node knew that a partner had its changes: by its disk, or by what the witness showed. */
+  /**
+   * The time up to which the node knew that a partner had its changes, either from its own disk or from the witness.
+   */
   readonly knownMicros: number;
-  /** Of the partner that showed the fork. */
+  /** The version vector of the witness, which is the partner that revealed the fork. */
   readonly witness: Ruv;
 }
 
 /**
- * The changes that a healed fork may undo. The witness has purged them, with what they had removed, and the node
- * cannot tell that from what only it has (docs/internals/guarantees.md, "Known limitations").
+ * Returns the removals that healing a fork may undo. The witness has purged these removals together with the removed
+ * data, so the node cannot distinguish that data from changes that only it has (docs/internals/guarantees.md, "Known
+ * limitations").
  */
 export const forgottenRemovals = (history: History, { server, knownMicros, witness }: HealedFork): RecordedChange[] => {
   const unconfirmed = history.changes.filter(
@@ -23,7 +26,10 @@ export const forgottenRemovals = (history: History, { server, knownMicros, witne
   );
 };
 
-/** Whether `later` deletes an entry that `change` has created, or writes where `change` has, in knowledge of it. */
+/**
+ * Returns whether `later` had seen `change`, and either deletes an entry that `change` created or overwrites an
+ * attribute that `change` wrote.
+ */
 const removesOf = (later: RecordedChange, change: RecordedChange): boolean =>
   isKnownTo(later, change) &&
   later.operations.some((removal) =>

@@ -15,13 +15,13 @@ const write = (history: History, ...times: readonly number[]): void => {
     history.add({ ts, server, node: 0, operations: [], status: "acknowledged", mayBeMissing: false });
 };
 
-test("a disk that went back in time may lose only later changes", () => {
+test("a disk that was rolled back may lose only the changes made after its image", () => {
   const history = historyOf(10, 20, 30);
   history.fork(server, 20);
   expect(history.changes.map(({ mayBeMissing }) => mayBeMissing)).toEqual([false, false, true]);
 });
 
-test("a disk that went back in time has one history until the next write", () => {
+test("a disk that was rolled back has a single history until the next write", () => {
   const history = historyOf(10, 20);
   history.fork(server, 20);
   expect(history.hasTwoHistories).toBe(false);
@@ -29,7 +29,7 @@ test("a disk that went back in time has one history until the next write", () =>
   expect(history.hasTwoHistories).toBe(true);
 });
 
-test("reports interleaved histories once the newer one reuses times of the older", () => {
+test("two histories count as interleaved once the newer history reuses timestamps of the older one", () => {
   const history = historyOf(10, 20, 30);
   history.fork(server, 10);
   write(history, 31);

@@ -3,13 +3,13 @@ import { type AttributeOperation, type History, nameOfCreation, type RecordedCha
 import { REGISTER_PLACE } from "./places.js";
 import { changesIn, marksOf } from "./stored-marks.js";
 
-/** A node that moved to another domain with its content. */
+/** A node that moved to another domain and kept its content. */
 export interface JoinedNode {
   readonly node: number;
   /** The servers that wrote in the old domain, and the version vector that the node had there. */
   readonly servers: ReadonlySet<ServerUuid>;
   readonly ruv: Ruv;
-  /** What the node stores since it joined. */
+  /** The entry states that the node stores after joining. */
   readonly states: readonly EntryState[];
 }
 
@@ -17,15 +17,15 @@ export interface JoinedNode {
 export const joinDomains = (history: History, joined: JoinedNode): boolean => {
   const { servers, states } = joined;
   const kept = states.filter((state) => [...changesIn(state)].some(({ server }) => servers.has(server)));
-  for (const state of kept) noteWrittenAnew(history, state, joined);
+  for (const state of kept) noteRepeatedWrites(history, state, joined);
   return kept.length > 0;
 };
 
 /**
- * Records writes that the joining node repeats. If another entry of the new domain has a unique value, the node writes
- * its own again, so that it is the later one. Such a write knows only the old domain.
+ * Records the writes that the joining node repeats. If an entry of the new domain has the same unique value, the node
+ * writes its own value again, so that its write is the later one. Such a write has seen only the old domain.
  */
-const noteWrittenAnew = (history: History, state: EntryState, { node, ruv, servers }: JoinedNode): void => {
+const noteRepeatedWrites = (history: History, state: EntryState, { node, ruv, servers }: JoinedNode): void => {
   const of = history.creations.get(nameOfCreation({ uuid: state.conflictOf ?? state.uuid, ...state.createdAt }));
   for (const { attribute, place, changeId, isPresent } of marksOf(state)) {
     const operations = of?.attributes.get(attribute) ?? [];

@@ -11,7 +11,7 @@ const isCertain = ({ mayBeMissing }: RecordedChange): boolean => !mayBeMissing;
 const title = (value: string): Effect => ({ kind: "register", value });
 const tags = (present: readonly string[], absent: readonly string[] = []): Effect => ({ kind: "set", present, absent });
 
-test("a later certain write of the same kind overwrites a register", () => {
+test("a register write is overwritten only by a later certain write of the same merge type", () => {
   const first = at(1, title("a"));
   expect(isOvertaken(first, [first, at(2, title("b"))], isCertain)).toBe(true);
   expect(isOvertaken(first, [first, at(2, title("b"), true)], isCertain)).toBe(false);
@@ -20,19 +20,19 @@ test("a later certain write of the same kind overwrites a register", () => {
   expect(isOvertaken(at(2, title("b")), [first, at(2, title("b"))], isCertain)).toBe(false);
 });
 
-test("an array is overwritten once all its elements are, under a kind that shows it as a set", () => {
+test("an array that later becomes a set is overwritten once all of its elements are overwritten", () => {
   const first = at(1, { kind: "register", value: ["x", "y"] });
   expect(isOvertaken(first, [first, at(2, tags([], ["x"]))], isCertain)).toBe(false);
   expect(isOvertaken(first, [first, at(2, tags([], ["x", "y"]))], isCertain)).toBe(true);
 });
 
-test("a set write is overwritten once all its elements are", () => {
+test("a set write is overwritten once all of its elements are overwritten", () => {
   const first = at(1, tags(["x"], ["y"]));
   expect(isOvertaken(first, [first, at(2, tags([], ["x"]))], isCertain)).toBe(false);
   expect(isOvertaken(first, [first, at(2, tags([], ["x"])), at(3, tags(["y"]))], isCertain)).toBe(true);
 });
 
-test("a map write is overwritten once all its keys are", () => {
+test("a map write is overwritten once all of its keys are overwritten", () => {
   const first = at(1, { kind: "map", values: { k: 1 }, removed: ["l"] });
   expect(isOvertaken(first, [first, at(2, { kind: "map", values: { k: 1 }, removed: [] })], isCertain)).toBe(false);
   expect(isOvertaken(first, [first, at(2, { kind: "map", values: { l: 1 }, removed: ["k"] })], isCertain)).toBe(true);

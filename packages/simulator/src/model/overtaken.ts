@@ -4,8 +4,8 @@ import { elementPlace, writesOf } from "./places.js";
 import { valueName } from "./value-name.js";
 
 /**
- * Whether later certain changes overwrote everything that one operation wrote, so that no replica with those changes
- * lacks it. Never true for a counter, which adds every increment.
+ * Returns whether later certain changes overwrote everything that an operation wrote, so that a replica with those
+ * changes is not missing anything. The result is never true for a counter, to which every increment contributes.
  */
 export const isOvertaken = (
   { change, effect }: AttributeOperation,
@@ -21,12 +21,12 @@ export const isOvertaken = (
   return places.every(isWritten) || (elements.length > 0 && elements.every(isWritten));
 };
 
-/** The places of an array's elements, once another merge kind shows it as a set. */
+/** Returns the places that an array's elements occupy once the attribute's merge type changes to a set. */
 const elementsOf = (effect: Effect): readonly string[] =>
   effect.kind === "register" && Array.isArray(effect.value)
     ? effect.value.map((element) => elementPlace(valueName(element)))
     : [];
 
-/** The places that `effect` overwrites; `undefined` for a counter or an unknown effect. */
+/** Returns the places that `effect` overwrites, or `undefined` for a counter or an unknown effect. */
 const placesOf = (effect: Effect): readonly string[] | undefined =>
   effect.kind === "counter" ? undefined : writesOf(effect)?.map(({ place }) => place);

@@ -4,9 +4,11 @@ import { valueName } from "./value-name.js";
 
 /** One write to one place of an attribute: the register, an element of a set, or a key of a map. */
 export interface PlaceWrite {
-  /** Unique across merge kinds, because an attribute can hold several. */
+  /**
+   * The name of the place. Names are unique across merge types, because an attribute can hold values of several types.
+   */
   readonly place: string;
-  /** Whether the write leaves a value there. */
+  /** Whether the write stores a value, as opposed to removing one. */
   readonly isPresent: boolean;
 }
 
@@ -15,7 +17,7 @@ export const COUNTER_PLACE = "counter";
 export const elementPlace = (name: string): string => `element ${name}`;
 export const keyPlace = (key: string): string => `key ${key}`;
 
-/** What `effect` writes; `undefined` if the history does not know. */
+/** Returns the places that `effect` writes to, or `undefined` if the effect is unknown. */
 export const writesOf = (effect: Effect): readonly PlaceWrite[] | undefined => {
   switch (effect.kind) {
     case "register":
@@ -37,7 +39,10 @@ export const writesOf = (effect: Effect): readonly PlaceWrite[] | undefined => {
   }
 };
 
-/** The names of all values that `effect` writes; `undefined` if the history does not know. An array may be a set. */
+/**
+ * Returns the names of all values that `effect` writes, or `undefined` if the effect is unknown. The elements of an
+ * array are included, because the attribute may become a set.
+ */
 export const valuesWrittenBy = (effect: Effect): readonly string[] | undefined => {
   switch (effect.kind) {
     case "register":

@@ -4,8 +4,9 @@ import { DEFAULT_SCHEMA, NEXT_SCHEMA } from "../workload.js";
 import { type Effect, type History, nameOfCreation, type RecordedChange, type RecordedOperation } from "./history.js";
 
 /**
- * The changes that recovering `discarded` may bring back if the entry was deleted since: the same ones under other
- * servers. An entry that was not deleted gets its old changes back, which the history already has.
+ * Returns the changes that recovering `discarded` may create if the entry has been deleted since. They are the entry's
+ * old changes under different server UUIDs. If the entry was not deleted, recovery restores its old changes, which the
+ * history already has.
  */
 export const possibleRecovery = ({ uuid, createdAt }: DiscardedEntry, history: History): readonly RecordedChange[] => {
   const name = nameOfCreation({ uuid, ...createdAt });
@@ -24,7 +25,7 @@ export const possibleRecovery = ({ uuid, createdAt }: DiscardedEntry, history: H
     }));
 };
 
-/** The change that copies `discarded` into a new entry, or deletes what it had deleted. */
+/** Returns the change that copies `discarded` into a new entry, or that repeats its deletion. */
 export const possibleCopy = (
   discarded: DiscardedEntry,
   changeId: ChangeId,
@@ -50,7 +51,7 @@ export const possibleCopy = (
   };
 };
 
-/** One effect for each merge kind that the attribute may have had. */
+/** Returns one effect for each merge type that the attribute may have had. */
 const effectsOf = (attribute: string, value: Value): readonly Effect[] => {
   const kinds = new Set([DEFAULT_SCHEMA, NEXT_SCHEMA].map((schema) => mergeKindOf(schema, attribute)));
   return [...kinds].flatMap((kind): readonly Effect[] => {

@@ -37,16 +37,18 @@ export interface RecordedWriter {
 
 export interface RecordedNode {
   readonly index: number;
-  /** Visible or not. */
+  /** Returns the stored state of a creation, whether or not it is visible. */
   stateOf(creation: Creation): EntryState | undefined;
-  /** The live ones of `uuid`. */
+  /** Returns the live creations of `uuid`. */
   creationsOf(uuid: Uuid): readonly Creation[];
 }
 
 /**
- * Records every change that a workload makes through `replica` at `node`, with what the writer had seen.
- * @param read an entry as its writer read it. The writer leaves alone what this entry does not show; a transaction also
- * reads hidden values.
+ * Returns a writer that records every change made through `replica` at `node`, together with the changes that the
+ * writer had seen.
+ *
+ * @param read An entry as the writer read it. The writer does not touch values that were hidden in this entry, whereas
+ * a transaction also reads hidden values.
  */
 export const recordingWriter = (
   replica: Replica,
@@ -91,7 +93,7 @@ export const recordingWriter = (
   },
 });
 
-/** Changes in the written entries that the node's version vector does not cover. */
+/** Returns the changes in the written entries that the node's version vector does not cover. */
 const earlyIn = (operations: readonly RecordedOperation[], node: RecordedNode, ruv: Ruv): ReadonlySet<string> => {
   const early = new Set<string>();
   const creations = new Map(operations.map(({ creation }) => [nameOfCreation(creation), creation]));
@@ -152,7 +154,8 @@ export class RecordingTransaction implements Transaction {
     const outcome = await this.inner.put(uuid, attributes, options);
     if (before === undefined) this.#noteCreation(uuid, attributes, options?.again);
     else {
-      // Values hidden by the schema stay. Take them from the entry that the writer read, otherwise from the outcome.
+      // A put keeps values that the schema hides. Find them from the entry that the writer read, or else from the
+      // result.
       const left = this.read ? {} : ((await this.inner.get(uuid))?.attributes ?? {});
       const gone = Object.keys(this.#readOf(before).attributes).filter((name) => !Object.hasOwn(attributes, name));
       this.#noteChanges(before, { ...attributes, ...left }, true);
@@ -174,7 +177,7 @@ export class RecordingTransaction implements Transaction {
       this.operations.push({ kind: "delete", creation });
   }
 
-  /** As in a program with kinds. The model knows which attributes they write, and not what they show then. */
+  /** The typed API for kinds. The model records which attributes these calls write, but not the resulting values. */
   get kinds(): KindTransaction<Kinds>["kinds"] {
     const { kinds } = this.inner as KindTransaction<Kinds>;
     return Object.fromEntries(Object.entries(kinds).map(([name, kind]) => [name, this.#recordingKind(kind)]));
@@ -196,7 +199,7 @@ export class RecordingTransaction implements Transaction {
       await noteKind(uuid, before);
       return result;
     };
-    // The simulator calls no others.
+    // The simulator calls only these methods.
     const recording: Partial<typeof kind> = {
       get: (uuid) => kind.get(uuid),
       query: (options) => kind.query(options),
@@ -232,7 +235,7 @@ export class RecordingTransaction implements Transaction {
       const held = before.attributes[name];
       const effect = this.#effectOf({ held, read: attributes[name] }, name, change, isReplacement);
       this.#note(creation, name, effect);
-      // What is new goes into the first creation, and replaces what the others have.
+      // A new value goes into the first creation, and replaces the values of the other creations.
       for (const other of this.#othersOf(before)) this.#note(other, name, effect && replacingEffect(effect));
     }
   }
@@ -250,7 +253,9 @@ export class RecordingTransaction implements Transaction {
     if (effect) this.operations.push({ kind: "attribute", creation, attribute, effect });
   }
 
-  /** The effect of `change` on an attribute that holds `held` and showed its writer `read`. */
+  /**
+   * Returns the effect of `change` on an attribute whose stored value is `held`, and which the writer saw as `read`.
+   */
   #effectOf(
     { held, read }: { readonly held: Value | undefined; readonly read: Value | undefined },
     name: string,
@@ -271,7 +276,7 @@ export class RecordingTransaction implements Transaction {
       case "counter":
         return counterEffect(held, change);
       default:
-        // Only the program that defined the kind knows its effect.
+        // Only the application that defined a custom merge type knows its effect.
         return UNTOLD;
     }
   }
@@ -281,7 +286,7 @@ const UNTOLD: Effect = { kind: "untold" };
 
 const creationOf = ({ uuid, createdAt }: Entry): Creation => ({ uuid, ...createdAt });
 
-/** What a write to one creation of a uuid removes from the others. */
+/** Returns what a write to one creation of a UUID removes from the other creations. */
 const replacingEffect = (effect: Effect): Effect | undefined => {
   switch (effect.kind) {
     case "register":

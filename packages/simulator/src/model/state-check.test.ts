@@ -18,7 +18,7 @@ const right = "22222222-0000-4000-8000-000000000000" as ServerUuid;
 const creation = { uuid, ts: 1, server: left };
 const title = (value: string): Effect => ({ kind: "register", value });
 
-/** A version vector with the newest change of each server. */
+/** Returns a version vector with the given newest change for each server. */
 const claiming = (seen: Readonly<Record<string, number>>): Ruv =>
   new Map(
     Object.entries(seen).map(([server, ts]) => [
@@ -49,7 +49,7 @@ const historyOf = (...writes: readonly Written[]): History => {
   return history;
 };
 
-/** An entry with these versions of its title, newest first. */
+/** Returns an entry state with these versions of its title, newest first. */
 const stored = (...versions: readonly (readonly [ts: number, server: ServerUuid, value?: string])[]): EntryState => {
   const [newest, ...siblings] = versions.map(([ts, server, value]) => ({
     changeId: { ts, server },
@@ -63,7 +63,7 @@ const stored = (...versions: readonly (readonly [ts: number, server: ServerUuid,
 const problemsOf = (history: History, ...states: readonly EntryState[]): string =>
   stateProblems({ states, ruv: everything }, history).join("; ");
 
-test("a cut pull may have brought a change of two entries to one of them", () => {
+test("allows for an interrupted pull that delivered a change to only one of its two entries", () => {
   const change = { ts: 5, server: right };
   const elsewhere = { ...creation, uuid: "00000000-0000-4000-8000-0000000000ff" as Uuid };
   const knowing = (where: Creation): History =>
@@ -80,13 +80,13 @@ test("a cut pull may have brought a change of two entries to one of them", () =>
   expect(problemsOf(knowing(creation), stored([6, left, "b"], [5, right, "a"]))).toContain("replaced");
 });
 
-test("keeps both of two concurrent writes", () => {
+test("requires both of two concurrent writes to be stored", () => {
   const history = historyOf({ ts: 5, server: left, effect: title("a") }, { ts: 6, server: right, effect: title("b") });
   expect(problemsOf(history, stored([6, right, "b"], [5, left, "a"]))).toBe("");
-  expect(problemsOf(history, stored([6, right, "b"]))).toContain("nobody replaced who knew of it");
+  expect(problemsOf(history, stored([6, right, "b"]))).toContain("no later write had seen and replaced it");
 });
 
-test("drops a write that a later one knew and replaced", () => {
+test("requires a write to be dropped once a later write has seen and replaced it", () => {
   const knew = claiming({ [left]: 5 });
   const history = historyOf(
     { ts: 5, server: left, effect: title("a") },
@@ -96,10 +96,10 @@ test("drops a write that a later one knew and replaced", () => {
   expect(problemsOf(history, stored([6, right, "b"], [5, left, "a"]))).toContain("replaced");
 });
 
-test("reports values and entries that were never written", () => {
+test("reports stored values and entries that were never written", () => {
   const history = historyOf({ ts: 5, server: left, effect: title("a") });
-  expect(problemsOf(history, stored([7, right, "x"], [5, left, "a"]))).toContain("wrote nothing there");
-  expect(problemsOf(new History(), stored())).toContain("nobody made it");
+  expect(problemsOf(history, stored([7, right, "x"], [5, left, "a"]))).toContain("did not write this attribute");
+  expect(problemsOf(new History(), stored())).toContain("nobody created it");
 });
 
 test("accepts the absence of a change that the version vector does not cover", () => {
@@ -107,10 +107,10 @@ test("accepts the absence of a change that the version vector does not cover", (
   expect(problemsOf(history, stored())).toBe("");
 });
 
-test("accepts a removal that a recovery wrote again, also under another merge kind", () => {
+test("accepts a removal that a recovery wrote again, even under another merge type", () => {
   const array: Effect = { kind: "register", value: ["m"] };
   const emptied: Effect = { kind: "set", present: [], absent: ["m"] };
   const history = historyOf({ ts: 5, server: left, effect: array }, { ts: 6, server: right, effect: emptied });
   expect(problemsOf(history, stored([7, left]))).toBe("");
-  expect(problemsOf(history, stored([7, left, "x"]))).toContain("wrote nothing there");
+  expect(problemsOf(history, stored([7, left, "x"]))).toContain("did not write this attribute");
 });

@@ -28,13 +28,15 @@ export interface StoredContent {
 }
 
 type IsCertain = (change: RecordedChange) => boolean;
-/** Whether a refresh or a rejoin made the change: they write removals anew, and values that came too late. */
+/** Returns whether a refresh or a rejoin made the change. Both rewrite removals, and values that arrived too late. */
 type IsRenewed = (changeId: ChangeId) => boolean;
 
 /**
- * Checks merged states against the history alone. Every stored value was written there, and no certain write that knew
- * it replaced it. Every write that `ruv` covers is stored, visible or not, until a write that knew it replaces or
- * deletes it. So each conflict is between writes that did not know each other, and no such conflict is missing.
+ * Checks the merged states against the history alone.
+ *
+ * Every stored value must have been written to that place, and must not have been replaced by a certain write that had
+ * seen it. Every write that `ruv` covers must be stored, visible or not, until a write that has seen it replaces or
+ * deletes it. It follows that every conflict is between concurrent writes, and that no such conflict is missing.
  */
 export const stateProblems = ({ states, ruv }: StoredContent, history: History): string[] => {
   const isCertain: IsCertain = (change) => !change.mayBeMissing && claims(ruv, change);
@@ -52,7 +54,7 @@ export const stateProblems = ({ states, ruv }: StoredContent, history: History):
     stored.set(name, state);
     const of = history.creations.get(name);
     if (of === undefined && history.untoldCopies > 0) continue;
-    if (of === undefined || of.creates.length === 0) problems.push(`creation ${name} is stored, and nobody made it`);
+    if (of === undefined || of.creates.length === 0) problems.push(`creation ${name} is stored, but nobody created it`);
     else problems.push(...unexplained(state, of, told).map((what) => `creation ${name} ${what}`));
   }
   for (const [name, of] of history.creations) {
@@ -64,28 +66,36 @@ export const stateProblems = ({ states, ruv }: StoredContent, history: History):
 
 interface Told {
   readonly isCertain: IsCertain;
-  /** A purged removal no longer hides what its writer did not know. */
+  /** Returns whether the change was purged. A purged removal no longer hides values that its writer had not seen. */
   readonly isPurged: IsCertain;
   readonly isRenewed: IsRenewed;
-  /** Whether a uuid was created more than once: a write then reaches only what its writer knew of each creation. */
+  /**
+   * Returns whether a UUID was created more than once. A write then affects only the values that its writer had seen in
+   * each creation.
+   */
   readonly isOneOfSeveral: (uuid: string) => boolean;
 }
 
-/** Stored values that were never written there, or that a write replaced knowingly. */
+/**
+ * Returns a problem for each stored value that was never written to its place, or that a later write had seen and
+ * replaced.
+ */
 const unexplained = (state: EntryState, of: CreationHistory, told: Told): string[] => {
   const problems: string[] = [];
   const deletions = state.kind === "tombstone" ? versionsOf(state.deletion) : [];
   for (const { changeId } of deletions)
     if (!of.deletes.some((change) => isOf(change, changeId) || told.isRenewed(changeId)))
-      problems.push(`is deleted at ${nameOfChange(changeId)}, which deleted nothing there`);
-  // A deletion that was purged before a late update came is written again, over everything that was left of the entry.
+      problems.push(`is deleted by change ${nameOfChange(changeId)}, which did not delete this entry`);
+  // If an update arrives after the deletion was purged, the deletion is written again and covers all that remains of
+  // the entry.
   if (deletions.some(({ changeId }) => told.isRenewed(changeId))) return problems;
   for (const mark of marksOf(state)) {
-    // What a deletion had seen shows nowhere, and the node may have missed what replaced it.
+    // Values that a deletion had seen are never visible, and the node may have missed the writes that replaced them.
     if (deletions.some((deletion) => isKnownToDeletion(deletion, mark.changeId))) continue;
     const isKnownOnly = told.isOneOfSeveral(of.creation.uuid);
     const why = whyUnexplained(mark, of, { ...told, isKnownOnly });
-    if (why) problems.push(`has ${mark.attribute}, ${mark.place}, of ${nameOfChange(mark.changeId)}, ${why}`);
+    if (why)
+      problems.push(`stores ${mark.attribute} (${mark.place}) from change ${nameOfChange(mark.changeId)}, ${why}`);
   }
   return problems;
 };
@@ -108,17 +118,17 @@ const whyUnexplained = (
     );
   if (isRenewed(changeId) && (isPresent ? isWritten() : isRemoved())) return undefined;
   const own = operations.filter(({ change }) => isOf(change, changeId));
-  if (own.length === 0) return "which wrote nothing there";
-  // A register travels whole, with removals that others have purged and no longer know.
+  if (own.length === 0) return "which did not write this attribute";
+  // A register is replicated as a whole, including removals that other nodes have purged and forgotten.
   if (!isPresent && own.some(({ change }) => isPurged(change))) return undefined;
   if (hasSeveralKinds || own.some(({ effect }) => effect.kind === "untold")) return undefined;
-  if (!own.some(({ effect }) => writesTo(effect, place) !== undefined)) return "which wrote elsewhere";
+  if (!own.some(({ effect }) => writesTo(effect, place) !== undefined)) return "which wrote to a different place";
   if (place === COUNTER_PLACE) return undefined;
-  // Who removes an element and adds it again at once changes nothing in the other creations.
+  // A writer that removes an element and immediately adds it again changes nothing in the other creations.
   if (isKnownOnly && isPresent && own.some(({ effect }) => effect.kind === "set")) return undefined;
   const replacing = operations.find(
     ({ change, effect }) =>
-      // What is gone is not removed again.
+      // A value that is already removed is not removed again.
       (isPresent || writesTo(effect, place)?.isPresent) &&
       writesTo(effect, place) &&
       isCertain(change) &&
@@ -130,7 +140,10 @@ const whyUnexplained = (
   return replacing && `which ${nameOfChange(replacing.change)} replaced`;
 };
 
-/** Writes that `ruv` covers but that are neither stored nor knowingly replaced or deleted. */
+/**
+ * Returns a problem for each write that `ruv` covers, but that is neither stored nor replaced or deleted by a change
+ * that had seen it.
+ */
 const notKept = (state: EntryState | undefined, of: CreationHistory, { isCertain, isRenewed }: Told): string[] => {
   const problems: string[] = [];
   if (!of.creates.some(isCertain)) return problems;
@@ -155,7 +168,7 @@ const notKept = (state: EntryState | undefined, of: CreationHistory, { isCertain
         );
         if (!isThere && !isReplaced)
           problems.push(
-            `lacks ${attribute}, ${place}, of ${nameOfChange(change)}, which nobody replaced who knew of it`,
+            `lacks ${attribute} (${place}) from change ${nameOfChange(change)}, although no later write had seen and replaced it`,
           );
       }
     }
@@ -166,11 +179,16 @@ const notKept = (state: EntryState | undefined, of: CreationHistory, { isCertain
 const mayReplace = (later: RecordedChange, earlier: RecordedChange): boolean =>
   later === earlier || isKnownTo(later, earlier);
 
-/** For an element the later change wins; elsewhere only a change that knew the other replaces it. */
+/**
+ * Returns whether `later` replaces `earlier`. For a set element, the later change always wins. Elsewhere, a change
+ * replaces only the changes that it has seen.
+ */
 const isReplacedBy = (place: string, earlier: ChangeId, later: RecordedChange, creation: Creation): boolean =>
   isElement(place) ? isLater(later, earlier) : isKnownTo(later, earlier, creation);
 
-/** Several writers can add the same element. */
+/**
+ * Returns whether the place is a set element. Unlike other values, the same element can be added by several writers.
+ */
 const isElement = (place: string): boolean => place.startsWith("element");
 
 const writesTo = (effect: AttributeOperation["effect"], place: string): PlaceWrite | undefined =>

@@ -13,7 +13,7 @@ export interface StoredMark {
   readonly value?: string;
 }
 
-/** Every change in the attributes of `state`, visible or not, except those of custom merge kinds. */
+/** Yields every change in the attributes of `state`, visible or not, except for attributes with a custom merge type. */
 export function* marksOf({ attributes }: EntryState): Generator<StoredMark> {
   for (const [attribute, { register, set, map, counter }] of attributes) {
     if (register) yield* versionMarks(attribute, REGISTER_PLACE, register);

@@ -1,6 +1,6 @@
 import type { Value } from "@concordat/crdt";
 
-/** A text that is equal for equal values only. */
+/** Returns a string that identifies `value`. Two values get the same string only if they are equal. */
 export const valueName = (value: Value | undefined): string => {
   if (value === undefined) return "nothing";
   if (typeof value === "bigint" || (typeof value === "number" && Number.isInteger(value))) return `i${value}`;

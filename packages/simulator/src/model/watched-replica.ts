@@ -4,22 +4,23 @@ import { attributesToJson, type Json } from "@concordat/json";
 import type { Lookup, Replica, Transaction } from "@concordat/replica";
 import type { RecordedWriter, RecordingTransaction } from "./recording-replica.js";
 
-/** What one write has changed at a place of an entry: a value, an element of a set, or a key of a map. */
+/** Describes how one write changed one place in an entry: a value, a set element or a map key. */
 export interface ChangedPlace {
   readonly uuid: Uuid;
   readonly name: string;
   readonly place: string;
   readonly before: Json | undefined;
   readonly after: Json | undefined;
-  /** What the node had of the entry before. */
+  /** The state of the entry on the node before the write. */
   readonly found: Lookup["kind"];
 }
 
 const WRITES: ReadonlySet<unknown> = new Set(["put", "modify", "delete"]);
 
 /**
- * `replica` for the code of imports: the history records its writes, and `onChange` sees each of them. That code needs
- * the replica's own transaction for its notes, so only the writes take the way through the recording one.
+ * Wraps `replica` for the import code, so that the history records its writes and `onChange` sees each of them. The
+ * import code needs the replica's own transaction to store its notes, so only the writes go through the recording
+ * transaction.
  */
 export const watchedReplica = (
   replica: Replica,
@@ -49,7 +50,7 @@ export const watchedReplica = (
   return withMembers(replica, (name) => (name === "transact" ? transact : undefined));
 };
 
-/** `object` with some other members. Its own methods run on itself. */
+/** Returns a proxy for `object` with some members replaced. The other methods stay bound to `object`. */
 const withMembers = <T extends object>(object: T, memberOf: (name: string | symbol) => unknown): T =>
   new Proxy(object, {
     get: (_, name) => {

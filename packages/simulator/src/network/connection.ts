@@ -10,7 +10,7 @@ export class Connection {
   readonly #onEnded: (connection: Connection) => void;
   readonly #directions: Readonly<Record<Way, Direction>>;
 
-  /** @param isCall whether `to` pulls over the connection */
+  /** @param isCall Whether `to` pulls over the connection, although `from` opened it. */
   constructor(network: Wire, from: Endpoint, to: Endpoint, isCall: boolean, onEnded: (connection: Connection) => void) {
     this.#onEnded = onEnded;
     const request = new Direction(network, from, to, "request", isCall, () => this.#fail());
@@ -30,7 +30,7 @@ export class Connection {
     this.#directions.reply.releaseHeld();
   }
 
-  /** Lost bytes stay lost, so the connection times out. */
+  /** Delivers the bytes that a partition held back. Lost bytes stay lost, so such a connection still times out. */
   heal(): void {
     this.releaseHeld();
   }

@@ -14,13 +14,16 @@ export class Direction {
   readonly #from: Endpoint;
   readonly #to: Endpoint;
   readonly #way: Way;
-  /** The messages that travel here. On a call, the node that connected gets the requests. */
+  /**
+   * The type of message that travels in this direction. If an outbound-only node opened the connection for its partner
+   * to pull, the outbound-only node receives the requests.
+   */
   readonly #carries: Way;
   readonly #onCut: () => void;
   readonly #held: Parcel[] = [];
   #lastAtMs = 0;
   #isStalled = false;
-  /** How many more bytes arrive before the connection breaks or stalls. */
+  /** A pending fault, with the number of bytes that still arrive before the connection breaks or stalls. */
   #fate: { readonly kind: "cut" | "stall"; left: number } | undefined;
   readonly reader = new FrameReader({ frameBytesMax: DEFAULT_LIMITS.replyFrameBytesMax });
 
@@ -54,7 +57,7 @@ export class Direction {
     for (const parcel of this.#held.splice(0)) this.#deliver(parcel);
   }
 
-  /** Applies a waiting ambush to this frame. */
+  /** Applies a pending fault (an ambush), if there is one, to this frame. */
   #ambushed(frame: Uint8Array): Uint8Array {
     const [from, to] = this.#way === "request" ? [this.#from, this.#to] : [this.#to, this.#from];
     const ambush = this.#network.takeAmbush(from.index, to.index, this.#way);
@@ -81,7 +84,8 @@ export class Direction {
   #deliver(parcel: Parcel): void {
     if (this.#isStalled || this.receiver === undefined || this.receiver.isClosed) return;
     if (parcel.kind === "end") this.receiver.finish();
-    else if (parcel.kind === "reset") this.receiver.break(lost("connection_lost", "the other end is gone"));
+    else if (parcel.kind === "reset")
+      this.receiver.break(lost("connection_lost", "the other end reset the connection"));
     else this.#deliverBytes(this.receiver, parcel.bytes);
   }
 

@@ -10,9 +10,9 @@ import {
 import { SeededRandom } from "../seeded-random.js";
 import type { Way } from "./way.js";
 
-/** The frame that a hostile partner sends instead of the real one. Every receiver must refuse it. */
+/** The frame that a hostile partner sends instead of the real one. Every receiver must reject it. */
 export interface HostileFrame {
-  /** `invented`: a valid message of the wrong role. */
+  /** How the frame is damaged. `invented` is a valid message that the receiver should never get in its role. */
   readonly form: "mutated" | "truncated" | "invented" | "random" | "oversized";
   readonly seed: number;
 }
@@ -56,7 +56,7 @@ const isReadable = (payload: Uint8Array, way: Way): boolean => {
   }
 };
 
-/** A message that the receiver never gets in its role. */
+/** Returns a valid message that the receiver never gets in its role. */
 const inventedMessage = (way: Way): Message => (way === "request" ? { type: "pong" } : { type: "subscribe" });
 
 const framed = (payload: Uint8Array): Uint8Array => joinedBytes([frameHeader(payload.length), payload]);

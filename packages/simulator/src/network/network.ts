@@ -5,25 +5,32 @@ import { Connection } from "./connection.js";
 import type { Way } from "./way.js";
 import { type Ambush, type Endpoint, lost, type NetworkContext, type Wire } from "./wire.js";
 
-/** TCP between all nodes. Bytes arrive in order and complete, or the connection breaks; a partition delays them. */
+/**
+ * Simulates TCP between all nodes. Bytes arrive complete and in order, or the connection breaks. A partition delays
+ * them.
+ */
 export class Network implements Wire {
   readonly context: NetworkContext;
   readonly connections = new Set<Connection>();
   readonly #ambushes = new Map<number, Ambush[]>();
   readonly #slow = new Map<number, number>();
   readonly #noise = new Map<number, SeededRandom>();
-  /** Blocked directions between two nodes, with the number of partitions that block each. */
+  /** The blocked directions between pairs of nodes, with the number of partitions that block each direction. */
   readonly #blocked = new Map<number, number>();
-  /** Identifies the partitions since the last `heal`. */
+  /** A token that `heal` replaces, so that a partition's timer can tell whether the partition has already ended. */
   partitions = {};
-  /** The most frames that waited at once in one direction of a connection. */
+  /** The largest number of frames that were ever queued in one direction of a connection. */
   framesWaitingMax = 0;
 
   constructor(context: NetworkContext) {
     this.context = context;
   }
 
-  /** Rejects as a real connection attempt does. @param calls whether `to` pulls over the connection */
+  /**
+   * Opens a connection. Rejects with the same errors as a real connection attempt.
+   *
+   * @param calls Whether `to` pulls over the connection.
+   */
   async connect(from: Endpoint, to: number, toOrigin: string, signal: AbortSignal, calls = false): Promise<Channel> {
     if (!from.power.mayAct()) return never();
     const { time, deadlines } = this.context;
@@ -34,7 +41,8 @@ export class Network implements Wire {
         arrival.cancel();
         if (from.power.isOn) act();
       };
-      const give = (): void => settle(() => reject(lost("closed", `the connection to ${toOrigin} was given up`)));
+      const give = (): void =>
+        settle(() => reject(lost("closed", `the connection attempt to ${toOrigin} was aborted`)));
       const timeout = time.after(deadlines.handshakeMs, () =>
         settle(() => reject(lost("timeout", `${toOrigin} did not answer within ${deadlines.handshakeMs} ms`))),
       );
@@ -43,7 +51,7 @@ export class Network implements Wire {
           return this.context.onFault("partitioned");
         const listener = this.context.listenerAt(to);
         settle(() => {
-          if (!listener?.power.isOn) return reject(lost("connection_refused", `nothing listens at ${toOrigin}`));
+          if (!listener?.power.isOn) return reject(lost("connection_refused", `nothing is listening at ${toOrigin}`));
           const connection = new Connection(this, from, listener, calls, (ended) => this.connections.delete(ended));
           this.connections.add(connection);
           if (calls) listener.onCall(connection.far);
@@ -55,7 +63,7 @@ export class Network implements Wire {
     });
   }
 
-  /** In milliseconds. */
+  /** Returns the latency of one frame in milliseconds. */
   latency(from: number, to: number): number {
     const [least, most] = this.context.latencyMs;
     return least + this.noise(from, to).fraction() * (most - least) + (this.#slow.get(pairOf(from, to)) ?? 0);
@@ -112,7 +120,7 @@ export class Network implements Wire {
     this.framesWaitingMax = Math.max(this.framesWaitingMax, frames);
   }
 
-  /** Ends every partition, delay and ambush. */
+  /** Ends every partition and delay, and cancels all pending faults. */
   heal(): void {
     this.#ambushes.clear();
     this.#slow.clear();
@@ -121,7 +129,7 @@ export class Network implements Wire {
     for (const connection of this.connections) connection.heal();
   }
 
-  /** Partners receive a reset, or nothing if the process ended silently. */
+  /** Ends the connections of a process. Its partners receive a reset, or nothing if the process ended silently. */
   endOf(endpoint: Endpoint, isSilent: boolean): void {
     for (const connection of [...this.connections]) connection.processEnded(endpoint, isSilent);
   }

@@ -13,7 +13,7 @@ interface Waiting<T> {
   readonly deadline: TimedEvent;
 }
 
-/** One end of a connection, with real deadlines. */
+/** One end of a simulated connection. It enforces the same deadlines as a real connection. */
 export class SimulatedChannel implements Channel, Receiver {
   readonly owner: Endpoint;
   readonly partner: string;
@@ -23,7 +23,7 @@ export class SimulatedChannel implements Channel, Receiver {
   readonly #frames: Uint8Array[] = [];
   #bytesSent = 0;
   #bytesReceived = 0;
-  /** Frames that the partner has not read yet. */
+  /** The number of frames that the partner has not read yet. */
   #onTheWay = 0;
   #reader: Waiting<Uint8Array | undefined> | undefined;
   #writer: Waiting<void> | undefined;
@@ -70,7 +70,7 @@ export class SimulatedChannel implements Channel, Receiver {
     return this.#wait("reader", options?.idle ? idleMs : frameMs);
   }
 
-  /** Overwrites released bytes, so that a later read of them fails. */
+  /** Overwrites the released bytes, so that code that still reads them fails. */
   release(bytes: Uint8Array): void {
     new Uint8Array(bytes.buffer).fill(0xc1);
   }
@@ -94,7 +94,7 @@ export class SimulatedChannel implements Channel, Receiver {
     }
   }
 
-  /** The partner closed the connection. Received frames can still be read. */
+  /** Handles the partner closing the connection. Frames that have already arrived can still be read. */
   finish(): void {
     if (this.isClosed || !this.owner.power.isOn) return;
     this.#hasEnded = true;
@@ -119,7 +119,10 @@ export class SimulatedChannel implements Channel, Receiver {
     this.#settle("writer", ({ resolve }) => resolve());
   }
 
-  /** The next frame is hostile. Report a violation if this end does not close the connection within its deadlines. */
+  /**
+   * Announces that the next frame is hostile. A violation is reported if this end does not close the connection within
+   * its deadlines.
+   */
   expectRefusal(): void {
     const { time, deadlines, onUnrefused } = this.#network.context;
     this.#refusalDue ??= time.after(deadlines.idleMs * 2, () => {
@@ -141,7 +144,7 @@ export class SimulatedChannel implements Channel, Receiver {
     return new Promise<T>((resolve, reject) => {
       const deadline = this.#network.context.time.after(deadlineMs, () => {
         this.#outgoing.carry({ kind: "reset" });
-        this.break(lost("timeout", `${this.partner} was silent for ${deadlineMs} ms`));
+        this.break(lost("timeout", `${this.partner} did not respond for ${deadlineMs} ms`));
       });
       const waiting = { resolve: resolve as (value: unknown) => void, reject, deadline };
       if (who === "reader") this.#reader = waiting;

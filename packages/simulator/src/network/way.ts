@@ -1,2 +1,2 @@
-/** The direction of bytes, as seen by the node that connected. */
+/** The direction in which bytes travel, as seen by the node that opened the connection. */
 export type Way = "request" | "reply";

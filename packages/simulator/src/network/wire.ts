@@ -20,7 +20,7 @@ export interface Endpoint {
 
 export interface Listener extends Endpoint {
   readonly accept: (channel: Channel) => void;
-  /** Takes a connection on which this node pulls, and which the partner has opened. */
+  /** Accepts a connection that the partner has opened so that this node can pull. */
   readonly onCall: (channel: Channel) => void;
 }
 
@@ -28,14 +28,14 @@ export interface NetworkContext {
   readonly time: VirtualTime;
   readonly trace: Trace;
   readonly seed: number;
-  /** Minimum and maximum, in one direction. */
+  /** The minimum and maximum one-way latency. */
   readonly latencyMs: readonly [number, number];
   readonly deadlines: NetworkDeadlines;
-  /** The process that runs at a node now. */
+  /** Returns the process that is currently running on a node. */
   readonly listenerAt: (index: number) => Listener | undefined;
   readonly onFault: (fault: NetworkFault) => void;
   readonly onFrame: (to: number, bytes: number) => void;
-  /** A node accepted a hostile frame. */
+  /** Called when a node has accepted a hostile frame. */
   readonly onUnrefused: (at: number, partner: string) => void;
 }
 
@@ -48,11 +48,11 @@ export interface NetworkDeadlines {
 /** The network as the two ends of a connection see it. */
 export interface Wire {
   readonly context: NetworkContext;
-  /** The latency of one frame in milliseconds. */
+  /** Returns the latency of one frame in milliseconds. */
   latency(from: number, to: number): number;
   isSlow(from: number, to: number): boolean;
   isBlocked(from: number, to: number): boolean;
-  /** Removes and returns the next ambush in this direction. */
+  /** Removes and returns the next pending fault for this direction. */
   takeAmbush(from: number, to: number, way: Way): Ambush | undefined;
   noteFramesWaiting(frames: number): void;
 }
@@ -62,9 +62,9 @@ export interface Receiver {
   arrive(bytes: Uint8Array, reader: FrameReader): void;
   finish(): void;
   break(error: Error): void;
-  /** The next frame is hostile: this end must refuse it. */
+  /** Announces that the next frame is hostile, and that this end must reject it. */
   expectRefusal(): void;
-  /** The partner read a frame that this end had sent. */
+  /** Called when the partner has read a frame that this end sent. */
   taken(): void;
 }
 

@@ -1,4 +1,6 @@
-/** After its end, a process has no more effect on disk or network. */
+/**
+ * The power supply of a process. Once the power is off, the process has no further effect on the disk or the network.
+ */
 export class Power {
   #isOn = true;
   #effectsLeft = Number.POSITIVE_INFINITY;
@@ -13,7 +15,9 @@ export class Power {
     this.#isOn = false;
   }
 
-  /** Ends the process at its `effects`-th effect from now on disk or network, or at its `effects`-th commit. */
+  /**
+   * Schedules the end of the process after `effects` more disk or network operations, or after `effects` more commits.
+   */
   cutAfter(effects: number, counted: "middle" | "commit", onEnd: () => void): void {
     this.#counted = counted;
     this.#effectsLeft = effects;
@@ -32,5 +36,5 @@ export class Power {
   }
 }
 
-/** The result of every wait in a process that has ended. */
+/** Returns a promise that never resolves. Every wait in a process that has ended returns such a promise. */
 export const never = <T>(): Promise<T> => new Promise<T>(() => undefined);

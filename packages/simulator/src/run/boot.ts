@@ -10,7 +10,7 @@ export const boot = async (world: World): Promise<void> => {
   const joined = new Set([0]);
   while (joined.size < world.nodes.length) {
     const next = nextToJoin(world, joined);
-    if (next === undefined) throw new Violation("stuck", "the topology is not connected");
+    if (next === undefined) throw new Violation("stuck", "the cluster is not connected");
     const [node, from] = next;
     await join(world, node, from);
     joined.add(node.index);
@@ -32,7 +32,7 @@ const nextToJoin = (world: World, joined: ReadonlySet<number>): readonly [Simula
 const startNode = async (world: World, node: SimulatedNode): Promise<void> => {
   node.start();
   await world.settle();
-  while (node.replica === undefined) if (!(await world.step())) throw new Violation("stuck", "a node does not start");
+  while (node.replica === undefined) if (!(await world.step())) throw new Violation("stuck", "a node failed to start");
 };
 
 const join = async (world: World, node: SimulatedNode, from: SimulatedNode): Promise<void> => {

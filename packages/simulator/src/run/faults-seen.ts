@@ -1,8 +1,8 @@
 import { ALL_KINDS } from "../schedule/fault-profile.js";
 
 /**
- * Every fault that is counted when it takes effect. All kinds of connection cuts count as one, and so do all kinds of
- * crashes.
+ * The names under which faults are counted when they take effect. Broken connections are counted as `cut`, and `crash`
+ * counts crashes of every type.
  */
 export const FAULTS_SEEN: readonly string[] = [
   ...ALL_KINDS.filter((kind) => kind !== "connection-cut"),

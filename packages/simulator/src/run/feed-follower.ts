@@ -1,17 +1,20 @@
 import type { Attributes, Entry, Replica } from "@concordat/replica";
 
 /**
- * A program that copies all entries of a node and follows its changes. It continues from the last handled position, and
- * reads everything again after a reset.
+ * An application that copies all entries of a node and then follows its change feed. It resumes from the last position
+ * that it handled, and reads everything again after a reset.
  */
 export class FeedFollower {
-  /** By uuid. */
+  /** The attributes of the copied entries, keyed by UUID. */
   readonly copy = new Map<string, Attributes>();
   isAway = false;
   #position: string | undefined;
   #stop: AbortController | undefined;
 
-  /** Follows `replica` until `stop` or the end of its feed, and stops following any other. Rejects if the feed does. */
+  /**
+   * Follows `replica` until `stop` is called or the feed ends. Stops following any previous replica. Rejects if the
+   * feed fails.
+   */
   async follow(replica: Replica): Promise<void> {
     this.stop();
     this.#stop = new AbortController();

@@ -3,12 +3,12 @@ import type { SimulatedNode } from "../node/simulated-node.js";
 import { Violation } from "../violation.js";
 import type { World } from "./world.js";
 
-/** All nodes whose content must become equal. */
+/** Returns all nodes whose content must converge. */
 export const members = (world: World): readonly SimulatedNode[] =>
   world.nodes.filter(({ index }) => index !== world.plan.supplyOnly && !world.isSite(index));
 
 export const replicaOf = ({ replica, index }: SimulatedNode): Replica => {
-  if (replica === undefined) throw new Violation("crash-recovery", `node ${index} does not run at the end`);
+  if (replica === undefined) throw new Violation("crash-recovery", `node ${index} is not running at the end`);
   return replica;
 };
 
@@ -18,15 +18,15 @@ export const entriesOf = async (replica: Replica): Promise<Entry[]> => {
   return entries;
 };
 
-/** The uuid under which an entry was created. */
+/** Returns the UUID under which an entry was created. */
 export const rootUuid = ({ uuid, conflictOf }: Entry): string => conflictOf ?? uuid;
 
-/** The entries that any member shows; empty without a fork. */
+/** Returns the entries that are visible on any member. Returns an empty set if the run has no fork. */
 export const heldByAnybody = async (world: World): Promise<ReadonlySet<string>> => {
   const held = new Set<string>();
   if (!world.history.hasForks) return held;
   for (const node of members(world)) {
-    const entries = await world.until(entriesOf(replicaOf(node)), `the entries of node ${node.index}`);
+    const entries = await world.until(entriesOf(replicaOf(node)), `reading the entries of node ${node.index}`);
     for (const entry of entries) held.add(rootUuid(entry));
   }
   return held;

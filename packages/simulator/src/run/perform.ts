@@ -2,7 +2,7 @@ import type { SimulatedNode } from "../node/simulated-node.js";
 import type { ActionKind, ActionOf } from "../schedule/action.js";
 import { clone, fillDisk, restore, rollBack } from "./actions/disks.js";
 import { follow, leaveFeed } from "./actions/followers.js";
-import { importExport, importList, takeImportBack } from "./actions/imports.js";
+import { importExport, importList, undoRandomImport } from "./actions/imports.js";
 import { addPartner, duplicate, partition, removePartner, renew, slow } from "./actions/links.js";
 import { changeSchema, compare, crash, outage, refresh, restart, verify, watched, write } from "./actions/nodes.js";
 import {
@@ -78,7 +78,7 @@ const ACTIONS: { readonly [Kind in ActionKind["kind"]]: Perform<Kind> } = {
   settle,
   "import-list": importList,
   "import-export": importExport,
-  "undo-import": takeImportBack,
+  "undo-import": undoRandomImport,
   follow,
   "leave-feed": leaveFeed,
   "write-back": writeBack,

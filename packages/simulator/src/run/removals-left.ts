@@ -3,8 +3,9 @@ import { storedStates } from "../disk/stored-states.js";
 import type { SimulatedNode } from "../node/simulated-node.js";
 
 /**
- * The merged states without what hides nothing and is never purged, so that some nodes may lack it: a removal that lost
- * to a newer value or removal, and what lies below a deletion that no version vector covers any more.
+ * Serializes the merged states without the data that only some nodes may have. Such data hides nothing and is never
+ * purged: a removal that lost to a newer value or removal, and the values under a deletion that no version vector
+ * covers any more.
  */
 export const lastingText = ({ disk }: SimulatedNode): string =>
   textOf(
@@ -13,7 +14,10 @@ export const lastingText = ({ disk }: SimulatedNode): string =>
     ),
   );
 
-/** The entries in which only some of `nodes` keep such a removal. Call it where `lastingText` is the same for all. */
+/**
+ * Returns the entries in which only some of `nodes` keep a removal that lost a merge. Call it only if `lastingText` is
+ * the same for all nodes.
+ */
 export const entriesWithRemovalsLeft = (nodes: readonly SimulatedNode[]): ReadonlySet<string> => {
   const live = nodes.flatMap(({ disk }) => storedStates(disk).filter(({ kind }) => kind === "live"));
   const texts = new Map<string, string>();

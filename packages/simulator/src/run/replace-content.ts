@@ -3,8 +3,10 @@ import type { KeptBackup, SimulatedNode } from "../node/simulated-node.js";
 import { isOfDisk, type World } from "./world.js";
 
 /**
- * Refreshes `node` from its partner `from`, as an operator. With `isAgreed`, discards changes that only `node` has;
- * otherwise refreshes only if none are lost. Returns whether the refresh happened; the trace records why it did not.
+ * Refreshes `node` from its partner `from`, as an operator would. If `isAgreed` is true, discards the changes that only
+ * `node` has. Otherwise, refreshes only if no changes would be lost.
+ *
+ * Returns whether the refresh happened. If it failed with an error, the trace records why.
  */
 export const refreshNode = (world: World, node: SimulatedNode, from: string, isAgreed = true): Promise<boolean> =>
   replaceContent(world, node, isAgreed, async (replica) => {

@@ -3,18 +3,18 @@ import type { ActionKind } from "./action.js";
 import type { ActKind } from "./fault-profile.js";
 import type { Plan } from "./plan.js";
 
-/** An action, in milliseconds after the beginning of its act. */
+/** An action, with its delay in milliseconds after the start of its act. */
 export interface LaterAction {
   readonly afterMs: number;
   readonly action: ActionKind;
 }
 
-/** Runs are too short for a longer absence. */
+/** The longest time for which an act keeps a node offline. Runs are too short for more. */
 const AWAY_MS_MAX = 30_000;
 
 const DAY_MS = 86_400_000;
 
-/** The actions of one act, in order of time. Other actions may happen in between. */
+/** Draws the actions of one act, in time order. Other actions may happen between them. */
 export const drawAct = (kind: ActKind, plan: Plan, random: SeededRandom): readonly LaterAction[] => {
   const node = random.below(plan.nodes);
   switch (kind) {
@@ -54,8 +54,10 @@ export const drawAct = (kind: ActKind, plan: Plan, random: SeededRandom): readon
 };
 
 /**
- * Cuts off a node while it and others change and delete entries. It returns before or after its deletions are purged.
- * @param actions what the operator does after its return
+ * Disconnects a node while it and another node change and delete entries. The node reconnects either before or after
+ * its deletions are purged.
+ *
+ * @param actions What the operator does after the node has reconnected.
  */
 const drawAway = (
   node: number,
@@ -84,7 +86,7 @@ const drawAway = (
   ];
 };
 
-/** Cuts the next connections of the partners, so that they receive nothing before `node` asks. */
+/** Breaks the partners' next connections, so that they receive nothing before `node` checks for local changes. */
 const untold = (node: number, { edges }: Plan, random: SeededRandom): readonly ActionKind[] =>
   edges.flatMap((edge): ActionKind[] => {
     if (edge.from !== node && edge.to !== node) return [];
@@ -92,7 +94,10 @@ const untold = (node: number, { edges }: Plan, random: SeededRandom): readonly A
     return [{ kind: "cut", from: partner, to: node, way: "reply", afterBytes: random.between(0, 60) }];
   });
 
-/** Discards changes that only one node had, and recovers them there or elsewhere, sometimes at two nodes at once. */
+/**
+ * Discards changes that only one node had, and recovers them on that node or another one, sometimes on two nodes at
+ * once.
+ */
 const drawRecovered = (node: number, plan: Plan, random: SeededRandom): readonly LaterAction[] => {
   const replace: ActionKind = random.chance(0.6)
     ? { kind: "refresh", node, from: supplierOf(node, plan, random) }
@@ -109,9 +114,10 @@ const drawRecovered = (node: number, plan: Plan, random: SeededRandom): readonly
   return [...away, ...writes, ...recoveries.toSorted((left, right) => left.afterMs - right.afterMs)];
 };
 
-/** An entry is deleted, and comes back at some moment, often on two nodes at once. */
+/** Deletes an entry, and later restores a deleted entry, often on two nodes at once. */
 const drawBroughtBack = (node: number, plan: Plan, random: SeededRandom): readonly LaterAction[] => {
-  const [afterMs, entry] = [random.between(1, 5_000), random.below(8)];
+  const afterMs = random.between(1, 5_000);
+  const entry = random.below(8);
   const nodes = random.chance(0.7) ? [node, random.below(plan.nodes)] : [random.below(plan.nodes)];
   return [
     { afterMs: 0, action: { kind: "delete", node, entry: random.below(8) } },
@@ -119,7 +125,7 @@ const drawBroughtBack = (node: number, plan: Plan, random: SeededRandom): readon
   ];
 };
 
-/** A node that `node` pulls from, or any node if there is none. */
+/** Returns a node that `node` pulls from, or a random node if it pulls from no node. */
 const supplierOf = (node: number, { edges, nodes }: Plan, random: SeededRandom): number => {
   const suppliers = edges.flatMap(({ from, to, pulls }) => {
     if (from === node && pulls !== "to") return [to];
@@ -129,8 +135,8 @@ const supplierOf = (node: number, { edges, nodes }: Plan, random: SeededRandom):
 };
 
 /**
- * A program follows the changes and stops for a while, sometimes for longer than `changelog_max_age`. Entries are
- * deleted meanwhile.
+ * Draws an act in which an application follows the change feed and then pauses, sometimes for longer than
+ * `changelog_max_age`. An entry is deleted during the pause.
  */
 const drawFollowed = (node: number, plan: Plan, random: SeededRandom): readonly LaterAction[] => {
   const keptMs = Math.min(plan.changelogMaxAgeMs, AWAY_MS_MAX);
@@ -147,9 +153,13 @@ const drawFollowed = (node: number, plan: Plan, random: SeededRandom): readonly 
   ];
 };
 
-/** Two nodes change an attribute's merge kind one after the other, and both add to the attribute before and after. */
+/**
+ * Draws an act in which two nodes change an attribute's merge type one after the other. Both nodes add to the attribute
+ * before and after the change.
+ */
 const drawKindChange = (node: number, plan: Plan, random: SeededRandom): readonly LaterAction[] => {
-  const [other, entry] = [random.below(plan.nodes), random.below(4)];
+  const other = random.below(plan.nodes);
+  const entry = random.below(4);
   const add = (afterMs: number, at: number): LaterAction => ({
     afterMs,
     action: { kind: "add", node: at, entry, seed: random.word() },
@@ -163,7 +173,7 @@ const drawKindChange = (node: number, plan: Plan, random: SeededRandom): readonl
   return [add(0, node), add(1, node), add(2, other), schema(adoptedMs, node), schema(adoptedMs + 1, other), ...later];
 };
 
-/** The clock runs months ahead during one write, and is then corrected. */
+/** Draws an act in which a clock is months ahead during one write, and is then corrected. */
 const drawWrongClock = (node: number, random: SeededRandom): readonly LaterAction[] => {
   const ms = random.between(30, 400) * DAY_MS;
   const write = (afterMs: number): LaterAction => ({ afterMs, action: { kind: "write", node, seed: random.word() } });
@@ -175,9 +185,13 @@ const drawWrongClock = (node: number, random: SeededRandom): readonly LaterActio
   ];
 };
 
-/** Two separated nodes fill one entry beyond its size limit. Once they have met, one of them makes it smaller. */
+/**
+ * Draws an act in which two disconnected nodes together fill an entry beyond its size limit. After they reconnect, one
+ * of them shrinks the entry.
+ */
 const drawOutgrown = (node: number, { nodes }: Plan, random: SeededRandom): readonly LaterAction[] => {
-  const [other, entry] = [(node + 1) % nodes, random.below(4)];
+  const other = (node + 1) % nodes;
+  const entry = random.below(4);
   const apartMs = random.between(200, 2_000);
   const shrink = { kind: "shrink", node: other, isDeletion: random.chance(0.5) } as const;
   return [
@@ -189,7 +203,10 @@ const drawOutgrown = (node: number, { nodes }: Plan, random: SeededRandom): read
   ];
 };
 
-/** A new node takes writes before it has partners. Its operator then joins it to the others with its content. */
+/**
+ * Draws an act in which a node with an empty disk accepts writes while it is disconnected. An operator then joins the
+ * node to the others and keeps its content.
+ */
 const drawMerged = (node: number, plan: Plan, random: SeededRandom): readonly LaterAction[] => {
   const downMs = random.between(5, 200);
   const apartMs = downMs + random.between(500, 3_000);
@@ -204,7 +221,7 @@ const drawMerged = (node: number, plan: Plan, random: SeededRandom): readonly La
   ];
 };
 
-/** Files are imported and taken back, mostly at one node, while others write. */
+/** Draws an act in which files are imported and imports are undone, mostly on one node, while other writes continue. */
 const drawImports = (node: number, { nodes }: Plan, random: SeededRandom): readonly LaterAction[] => {
   let afterMs = 0;
   return Array.from({ length: random.between(4, 10) }, (): LaterAction => {
@@ -221,16 +238,20 @@ const drawImports = (node: number, { nodes }: Plan, random: SeededRandom): reado
   });
 };
 
-/** Two people settle conflicts at the same time, often the same one, alike or not. */
+/**
+ * Draws an act in which two users resolve conflicts at the same time. They often pick the same conflict, with the same
+ * resolution or different ones.
+ */
 const drawSettled = (node: number, { nodes }: Plan, random: SeededRandom): readonly LaterAction[] => {
-  const [seed, other] = [random.word(), random.word()];
+  const seed = random.word();
+  const other = random.word();
   return [
     { afterMs: 0, action: { kind: "settle", node, seed } },
     { afterMs: 1, action: { kind: "settle", node: random.below(nodes), seed: random.chance(0.5) ? seed : other } },
   ];
 };
 
-/** The empty node takes writes before its operator notices the loss. */
+/** Draws an act in which a node loses its disk, and accepts writes before its operator notices. */
 const drawEmptied = (node: number, random: SeededRandom): readonly LaterAction[] => {
   const downMs = random.between(5, 2_000);
   const writes = Array.from({ length: random.between(0, 3) }, (_, index): LaterAction => {

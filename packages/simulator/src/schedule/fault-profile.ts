@@ -1,8 +1,8 @@
 import type { SeededRandom } from "../seeded-random.js";
 
 /**
- * Faults of networks, disks and clocks, and what operators do about them. For each class the share of seeds that have
- * it, and its weight among the classes of such a seed.
+ * The fault classes for networks, disks and clocks, and for the ways that operators respond. Each row has the name, the
+ * fraction of seeds that include the class, and its weight among the classes of such a seed.
  */
 const FAULTS = [
   ["frame-lost", 0.4, 1.2],
@@ -35,8 +35,9 @@ const FAULTS = [
 ] as const;
 
 /**
- * What operators and programs do, each as a series of actions (`draw-acts.ts`). For each class the share of seeds that
- * have it, and its probability there. Acts replace ordinary work, never other faults.
+ * The acts: procedures of operators and applications that consist of several actions (`draw-acts.ts`). Each row has the
+ * name, the fraction of seeds that include the act, and its probability in such a seed. Acts replace ordinary work,
+ * never other faults.
  */
 const ACTS = [
   ["written-while-away", 0.25, 0.01],
@@ -52,13 +53,13 @@ const ACTS = [
   ["discarded-recovered", 0.2, 0.01],
 ] as const;
 
-/** Those that `ACT_KINDS` lacks, whose type is released. */
+/** Acts that were added later. They are not in `ACT_KINDS`, because its type is part of the released API. */
 const LATER_ACTS = [
   ["conflicts-settled", 0.25, 0.02],
   ["brought-back", 0.25, 0.015],
 ] as const;
 
-/** Drawn from a generator of its own. */
+/** The import act, which is drawn from a separate random generator. */
 const IMPORTED = ["imported", 0.15, 0.02] as const;
 
 type KindsOf<Table extends readonly (readonly [string, ...number[]])[]> = {
@@ -71,16 +72,22 @@ export const ACT_KINDS = ACTS.map(([kind]) => kind) as unknown as KindsOf<typeof
 export type TroubleKind = (typeof FAULT_KINDS)[number];
 export type ActKind = (typeof ACT_KINDS)[number] | (typeof LATER_ACTS)[number][0] | (typeof IMPORTED)[0];
 
-/** A class of faults, with a probability of its own. */
+/** The name of a fault class. Each class has its own probability. */
 export type FaultKind = TroubleKind | ActKind;
 
 export const ALL_ACTS: readonly ActKind[] = [...ACT_KINDS, ...[...LATER_ACTS, IMPORTED].map(([kind]) => kind)];
 export const ALL_KINDS: readonly FaultKind[] = [...FAULT_KINDS, ...ALL_ACTS];
 
-/** The probability that an action belongs to each class. The sum is below 1; all other actions are ordinary work. */
+/**
+ * The probability that an action belongs to each fault class. The sum is below 1, and all other actions are ordinary
+ * work.
+ */
 export type FaultProbabilities = Readonly<Record<TroubleKind, number>> & Readonly<Partial<Record<ActKind, number>>>;
 
-/** Draws the fault classes of a seed. Most seeds lack most classes, so each class meets both few and many others. */
+/**
+ * Draws the fault classes of a seed. Each class is absent from about half of the seeds or more, so it is tested both
+ * with few and with many other classes.
+ */
 export const drawProbabilities = (random: SeededRandom, ofImports: SeededRandom): FaultProbabilities => {
   const weights = FAULTS.map(([, seeds, weight]) => {
     const drawn = weight * (0.3 + random.fraction());

@@ -1,6 +1,6 @@
 import type { SeededRandom } from "../seeded-random.js";
 
-/** Two partners, and which of them pulls. */
+/** A link between two partners, which says which of them pulls. */
 export interface Edge {
   readonly from: number;
   readonly to: number;
@@ -16,7 +16,7 @@ export interface Topology {
 type Shape = "mesh" | "ring" | "line" | "star" | "tree";
 
 /**
- * Draws a topology in which changes travel from every node to every other, except to a supply-only node and from a
+ * Draws links over which changes travel from every node to every other node, except to a supply-only node and from a
  * pull-only node.
  */
 export const drawTopology = (nodes: number, random: SeededRandom): Topology => {
@@ -33,7 +33,8 @@ export const drawTopology = (nodes: number, random: SeededRandom): Topology => {
   });
   const chords = nodes > 4 && shape !== "mesh" ? random.between(0, Math.floor(nodes / 3)) : 0;
   for (let chord = 0; chord < chords; chord += 1) {
-    const [from, to] = [random.pick(members), random.pick(members)];
+    const from = random.pick(members);
+    const to = random.pick(members);
     const isNew = from !== to && !edges.some((edge) => isBetween(edge, from, to));
     if (isNew) edges.push({ from, to, pulls: random.pick(["both", "from"] as const) });
   }
@@ -46,7 +47,7 @@ export const drawTopology = (nodes: number, random: SeededRandom): Topology => {
   return { edges, supplyOnly, pullOnly };
 };
 
-/** In half of the runs, some nodes that are no partners of each other. */
+/** Draws the outbound-only nodes, no two of which are partners. At least half of the runs have no such nodes. */
 export const drawCallers = (nodes: number, edges: readonly Edge[], random: SeededRandom): readonly number[] => {
   const callers: number[] = [];
   if (random.chance(0.5)) return callers;

@@ -1,2 +1,5 @@
-/** Resolves once all ready promises have run. What is still pending then waits for a simulated event. */
+/**
+ * Resolves once all ready promise callbacks have run. Anything that is still pending is then waiting for a simulated
+ * event.
+ */
 export const quiescence = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));

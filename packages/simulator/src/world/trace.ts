@@ -1,6 +1,6 @@
 const LINES_KEPT = 80;
 
-/** A hash over all events of a run, and the last events as text. */
+/** Keeps a hash of all events in a run, and the most recent events as text. */
 export class Trace {
   #high = 0x811c9dc5;
   #low = 0x01000193;
@@ -32,7 +32,7 @@ export class Trace {
     if (this.#lines.length > LINES_KEPT) this.#lines.shift();
   }
 
-  /** 16 hexadecimal digits. */
+  /** The hash of all events, as 16 hexadecimal digits. */
   get hash(): string {
     const hex = (word: number): string => (word >>> 0).toString(16).padStart(8, "0");
     return hex(this.#high) + hex(this.#low);

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { SeededRandom } from "../seeded-random.js";
 import { VirtualTime } from "./virtual-time.js";
 
-test("runs events by time, then by order of scheduling, and never runs cancelled ones", () => {
+test("virtual time runs events in time order, breaks ties by scheduling order, and skips cancelled events", () => {
   const time = new VirtualTime();
   const random = new SeededRandom(5);
   const happened: { readonly atMs: number; readonly order: number }[] = [];

@@ -6,19 +6,19 @@ import { FeedFollower } from "../feed-follower.js";
 import { entriesOf, replicaOf } from "../members.js";
 import type { World } from "../world.js";
 
-/** The delay before a program follows the feed again after an error. */
+/** The delay before an application resumes following the change feed after an error. */
 const TRY_AGAIN_MS = 200;
-/** The time that the feed needs to deliver every change. */
+/** The time that the change feed needs to deliver all changes. */
 const TOLD_MS = 2_000;
 
-/** Starts a program that follows the changes of `node`, or continues it. */
+/** Starts or resumes an application that follows the change feed of `node`. */
 export const follow = (world: World, node: SimulatedNode): void => {
   world.followers.set(node, world.followers.get(node) ?? new FeedFollower());
   world.onStarted.set(node, () => keepFollowing(world, node));
   keepFollowing(world, node);
 };
 
-/** Stops the program and starts it again after `ms`. */
+/** Stops the application that follows the change feed, and restarts it after `ms`. */
 export const leaveFeed = (world: World, node: SimulatedNode, { ms }: ActionOf<"leave-feed">): boolean => {
   const follower = world.followers.get(node);
   if (follower === undefined) return false;
@@ -37,12 +37,12 @@ const keepFollowing = (world: World, node: SimulatedNode): void => {
   const follower = world.followers.get(node);
   if (follower === undefined || follower.isAway || replica === undefined) return;
   follower.follow(replica).catch((error: unknown) => {
-    world.say(`the program that follows node ${node.index} tries again: ${String(error)}`);
+    world.say(`the follower of node ${node.index} retries after an error: ${String(error)}`);
     world.time.after(TRY_AGAIN_MS, () => keepFollowing(world, node));
   });
 };
 
-/** Checks that each program's copy equals the entries of the node that it follows. */
+/** Checks that each follower's copy equals the entries of the node that it follows. */
 export const expectFollowed = async (world: World): Promise<void> => {
   if (world.followers.size === 0) return;
   for (const [node, follower] of world.followers) {
@@ -52,23 +52,23 @@ export const expectFollowed = async (world: World): Promise<void> => {
   await world.settle();
   await world.pass(TOLD_MS);
   for (const [node, { copy }] of world.followers) {
-    const entries = await world.until(entriesOf(replicaOf(node)), `the entries of node ${node.index}`);
+    const entries = await world.until(entriesOf(replicaOf(node)), `reading the entries of node ${node.index}`);
     const shown = new Set(entries.map(({ uuid }) => uuid as string));
     const tooMany = [...copy.keys()].find((uuid) => !shown.has(uuid));
-    if (tooMany) world.fail("feed", `a program that follows node ${node.index} still has entry ${tooMany}`);
+    if (tooMany) world.fail("feed", `the follower of node ${node.index} still has entry ${tooMany}`);
     const told = (attributes: Attributes | undefined): string => toldOf(attributes, world.schemas);
     const wrong = entries.find(({ uuid, attributes }) => told(copy.get(uuid)) !== told(attributes));
     if (wrong)
       world.fail(
         "feed",
-        `a program that follows node ${node.index} shows ${told(copy.get(wrong.uuid))} in entry ${wrong.uuid}, and the node ${told(wrong.attributes)}`,
+        `the follower of node ${node.index} has ${told(copy.get(wrong.uuid))} in entry ${wrong.uuid}, but the node has ${told(wrong.attributes)}`,
       );
   }
 };
 
 /**
- * The attributes that the feed keeps up to date. It does not report attributes that appear or disappear because another
- * entry or the schema changed.
+ * Returns, as a string, the attributes that the change feed keeps up to date. The feed does not report attributes that
+ * appear or disappear because another entry or the schema changed.
  */
 const toldOf = (attributes: Attributes | undefined, schemas: readonly Schema[]): string => {
   const isTold = (name: string): boolean => {

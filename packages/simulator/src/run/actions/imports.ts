@@ -22,32 +22,35 @@ import { defaultWorkload, isNothingToDo, WORKLOAD_UUIDS } from "../../workload.j
 import { entriesOf } from "../members.js";
 import { isOfDisk, type World } from "../world.js";
 
-/** The files of a run. */
+/** The state of the simulated import files in one run. */
 interface Files {
-  /** The rows of the list, which changes from import to import. */
+  /** The rows of the file, which changes between imports. */
   readonly list: Record<string, Json>[];
-  /** By import: its values, each with its place. */
+  /** For each import, the values in its file, each combined with its place. */
   readonly values: Map<Uuid, ReadonlySet<string>>;
-  /** The imports that somebody has begun to take back. */
-  readonly takenBack: Set<Uuid>;
-  /** The entries that this has changed or removed. */
+  /** The imports that an operator has started to undo. */
+  readonly undone: Set<Uuid>;
+  /** The entries that undoing an import has changed or removed. */
   readonly restored: Set<Uuid>;
-  /** The replicas at which an operator is at work. */
+  /** The replicas on which an operator is currently working. */
   readonly busy: Set<Replica>;
 }
 
 const filesOf = new WeakMap<World, Files>();
 
-/** What an operator has at one node. */
+/** The context of an operator who works on one node. */
 interface Desk {
   readonly files: Files;
   readonly random: SeededRandom;
   readonly replica: Replica;
-  /** The replica, on which a write is a violation unless `isAllowed`. */
+  /** Returns a view of the replica on which every write is a violation unless `isAllowed` accepts it. */
   allowing(what: string, isAllowed: (change: ChangedPlace) => boolean): Replica;
 }
 
-/** Changes some cells of the list, and imports it. It writes only what its rows have, and nothing a second time. */
+/**
+ * Changes some cells of the file and imports it. The import may write only the values in its rows, and importing the
+ * same file again must not write them a second time.
+ */
 export const importList = (world: World, node: SimulatedNode, { seed }: ActionOf<"import-list">): boolean =>
   atDesk(world, node, seed, async (desk) => {
     const { files, random } = desk;
@@ -56,18 +59,24 @@ export const importList = (world: World, node: SimulatedNode, { seed }: ActionOf
       .filter(() => random.chance(0.8))
       .map((row): ImportRow => ({ uuid: drawUuid(random), attributes: { ...row }, isDerived: true, isPart: true }));
     const request = { rows, key: "name", replaces: random.chance(0.2) };
-    const first = await send(desk, request, "a list", ({ name, place, after }, values) =>
+    const first = await send(desk, request, "importing a file", ({ name, place, after }, values) =>
       after === undefined || name === "hits"
         ? rows.some(({ attributes }) => name in attributes)
         : values.has(valueAt(place, after)),
     );
     world.count("imported");
     if (first.contested.length > 0) return;
-    await send(desk, { ...request, replaces: false }, "the same list again", ({ uuid }) => !first.uuids.includes(uuid));
+    await send(
+      desk,
+      { ...request, replaces: false },
+      "importing the same file again",
+      ({ uuid }) => !first.uuids.includes(uuid),
+    );
   });
 
 /**
- * Exports a table, edits one cell, and imports it later. Only that cell changes, and only if nobody else changed it.
+ * Exports the entries, edits one cell, and imports the file later. Only that cell may change, and only if nobody else
+ * has changed it.
  */
 export const importExport = (world: World, node: SimulatedNode, { seed }: ActionOf<"import-export">): boolean =>
   atDesk(world, node, seed, async (desk) => {
@@ -83,25 +92,24 @@ export const importExport = (world: World, node: SimulatedNode, { seed }: Action
     });
     await new Promise<void>((resolve) => world.time.after(random.between(1, 1_000), resolve));
     if (node.replica !== replica) return;
-    await send(desk, { rows }, "an edited export", ({ uuid, name, before, found }) => {
+    await send(desk, { rows }, "importing an edited export", ({ uuid, name, before, found }) => {
       const isEdit = uuid === edited.uuid && name === "title";
-      // An entry whose deletion is purged, or whose import was taken back, is as if it had never been there.
+      // An entry counts as new if its deletion was purged or its import was undone.
       const isNew = found === "absent" || (found === "tombstone" && files.restored.has(uuid));
       return isNew || (isEdit && (before === undefined || before === edited.attributes.title));
     });
     world.count("export-imported");
   });
 
-/** Takes back any import of the node. That replaces no value but those of imports that were taken back. */
-export const takeImportBack = (world: World, node: SimulatedNode, { seed }: ActionOf<"undo-import">): boolean =>
+/** Undoes a random import on the node. The undo may replace only values that come from undone imports. */
+export const undoRandomImport = (world: World, node: SimulatedNode, { seed }: ActionOf<"undo-import">): boolean =>
   atDesk(world, node, seed, async ({ files, random, replica, allowing }) => {
     const open = (await listImports(replica)).filter(({ undoneAt }) => undoneAt === undefined);
     if (open.length === 0) return;
     const { id } = random.pick(open);
-    files.takenBack.add(id);
-    const isImported = (value: string): boolean =>
-      [...files.takenBack].some((run) => files.values.get(run)?.has(value));
-    const undoing = allowing("taking an import back", ({ uuid, name, place, before }) => {
+    files.undone.add(id);
+    const isImported = (value: string): boolean => [...files.undone].some((run) => files.values.get(run)?.has(value));
+    const undoing = allowing("undoing an import", ({ uuid, name, place, before }) => {
       files.restored.add(uuid);
       return before === undefined || name === "hits" || isImported(valueAt(place, before));
     });
@@ -128,7 +136,7 @@ const valueAt = (place: string, json: Json): string => `${place} ${textOf(json)}
 
 const drawUuid = (random: SeededRandom): Uuid => randomUuid(random.bytes(16));
 
-/** Values that the workload never writes, but for references and counts. */
+/** Draws a cell. Except for references and counts, its value is one that the workload never writes. */
 const drawCell = (random: SeededRandom): JsonObject => {
   const text = `i${random.below(1_000)}`;
   return random.pick<JsonObject>([
@@ -141,7 +149,10 @@ const drawCell = (random: SeededRandom): JsonObject => {
   ]);
 };
 
-/** Runs `work` if no other operator is at the node. The files fit the entries of the default workload alone. */
+/**
+ * Runs `work` unless another operator is working on the node. Imports run only with the default workload, because the
+ * files match only its entries.
+ */
 const atDesk = (world: World, node: SimulatedNode, seed: number, work: (desk: Desk) => Promise<void>): boolean => {
   const { replica, process, index } = node;
   const files = filesOf.get(world) ?? newFiles();
@@ -162,16 +173,19 @@ const atDesk = (world: World, node: SimulatedNode, seed: number, work: (desk: De
   return true;
 };
 
-/** The workload gives the first three of these names to its entries. */
+/** Returns the initial files. The workload also gives the first three of these names to its own entries. */
 const newFiles = (): Files => ({
   list: Array.from({ length: 5 }, (_, at) => ({ name: `n${at}` })),
   values: new Map(),
-  takenBack: new Set(),
+  undone: new Set(),
   restored: new Set(),
   busy: new Set(),
 });
 
-/** Nodes that are apart may give one name to two entries. */
+/**
+ * Returns whether an import was rejected for an expected reason. For example, disconnected nodes may have given the
+ * same name to two entries.
+ */
 const isRefusal = (error: unknown): boolean => {
   const { code, cause = error } = Object(error) as { code?: string; cause?: unknown };
   return code === "invalid_body" || isNothingToDo(cause) || isOfDisk(cause);

@@ -34,7 +34,7 @@ export const slow = (world: World, _: SimulatedNode, { from, to, extraMs, ms }: 
   });
 };
 
-/** Opens a second connection beside the link, so that both pull at once. */
+/** Opens a second connection alongside the link, so that both pull at the same time. */
 export const duplicate = (world: World, node: SimulatedNode, { from, to }: ActionOf<"duplicate">): boolean => {
   const { process, replica } = node;
   const partner = node.partners.get(to);
@@ -53,7 +53,7 @@ const mayEndPull = (error: unknown): boolean =>
   (error instanceof ReplicaError && error.code === "closed") ||
   isDuplicateChange(error);
 
-/** Two histories of one server met. The pull reports this and applies nothing. */
+/** Returns whether the error means that two histories of one server met. The pull reports this and applies nothing. */
 const isDuplicateChange = (error: unknown): boolean => error instanceof Error && error.name === "DuplicateChangeError";
 
 export const removePartner = (
@@ -89,8 +89,8 @@ export const addPartner = (world: World, _: SimulatedNode, { from, to }: ActionO
 };
 
 /**
- * Reconnects, as a daemon does after a certificate change. Partners accept the old certificate until they have the new
- * one.
+ * Reconnects to all partners, as a daemon does after a certificate change. Partners accept the old certificate until
+ * they have the new one.
  */
 export const renew = (world: World, { replica, partners }: SimulatedNode): boolean => {
   if (replica === undefined || partners.size === 0) return false;
@@ -99,7 +99,7 @@ export const renew = (world: World, { replica, partners }: SimulatedNode): boole
   return true;
 };
 
-/** Pairs of nodes that may become partners. */
+/** Returns the pairs of nodes that are not partners yet, but may become partners. */
 const strangers = (world: World): readonly (readonly [number, number])[] => {
   const { plan, nodes, edges } = world;
   const plain = nodes.map(({ index }) => index).filter((index) => index !== plan.supplyOnly && index !== plan.pullOnly);

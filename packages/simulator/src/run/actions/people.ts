@@ -32,13 +32,16 @@ export const restoreOld = (
   });
 };
 
-/** Empties only one disk at a time, and never the last one with the domain's content. */
+/**
+ * Replaces a node's disk with an empty one. Only one disk is empty at a time, so the last copy of the domain's content
+ * is never lost.
+ */
 export const emptyDisk = (world: World, node: SimulatedNode, { downMs }: ActionOf<"empty-disk">): boolean => {
   const { index, process } = node;
   const isNeeded = index === world.plan.supplyOnly || world.nodes.some((other) => !world.isInDomain(other));
   if (process === undefined || node.domain === undefined || isNeeded || world.history.hasForks) return false;
   world.count("disk-emptied");
-  world.say(`the disk of node ${index} is lost, and it starts with an empty one`);
+  world.say(`the disk of node ${index} is lost, and the node starts with an empty disk`);
   const had = process.replica?.ruv() ?? node.ruv;
   node.end({ unsynced: "lost", isSilent: false, downMs });
   world.observer.lose(node, had, new Map(), undefined);
@@ -46,7 +49,10 @@ export const emptyDisk = (world: World, node: SimulatedNode, { downMs }: ActionO
   return true;
 };
 
-/** Joins a node with a new domain to the others again, and keeps what was written to it since. */
+/**
+ * Joins a node that has started a new domain back to the other nodes, and keeps the entries written to it in the
+ * meantime.
+ */
 export const mergeDomains = (
   world: World,
   node: SimulatedNode,
@@ -72,7 +78,7 @@ export const deleteEntry = (world: World, node: SimulatedNode, { entry: at }: Ac
 export const bringEntryBack = (world: World, node: SimulatedNode, { entry: at }: ActionOf<"bring-back">): boolean => {
   world.turns += 1;
   const turn = world.turns;
-  return written(world, node, "return", async () => ({
+  return written(world, node, "restore of a deleted entry", async () => ({
     write: async (transaction) => {
       const found = await Promise.all(WORKLOAD_UUIDS.map((uuid) => transaction.lookup(uuid)));
       const deleted = WORKLOAD_UUIDS.filter((_, index) => found[index]?.kind === "tombstone");
@@ -85,8 +91,8 @@ export const bringEntryBack = (world: World, node: SimulatedNode, { entry: at }:
 };
 
 /**
- * Simulates a program that reads an entry and writes it back with one attribute changed or one list element added.
- * Nothing else may change, not even values that were hidden from the program.
+ * Simulates an application that reads an entry and writes it back with one attribute changed or one array element
+ * added. Nothing else may change, not even values that were hidden from the application.
  */
 export const writeBack = (world: World, node: SimulatedNode, { seed }: ActionOf<"write-back">): boolean => {
   const random = SeededRandom.of(seed);
@@ -111,8 +117,9 @@ export const writeBack = (world: World, node: SimulatedNode, { seed }: ActionOf<
 export const addOrWrite = (world: World, node: SimulatedNode, { entry: at, seed }: ActionOf<"add">): boolean => {
   const random = SeededRandom.of(seed);
   const isCounter = random.chance(0.5);
-  const [element, amount] = [`a${random.below(6)}`, random.between(1, 9)];
-  return written(world, node, "addition", async (entries) => {
+  const element = `a${random.below(6)}`;
+  const amount = random.between(1, 9);
+  return written(world, node, "write that adds a value", async (entries) => {
     const entry = entries[at % entries.length];
     if (entry === undefined) return undefined;
     if (node.schema === NEXT_SCHEMA) world.count("kind-changed");
@@ -124,7 +131,7 @@ export const addOrWrite = (world: World, node: SimulatedNode, { entry: at, seed 
 };
 
 interface IntendedWrite {
-  /** The entry as the writer read it. Values that it does not show must stay. */
+  /** The entry as the writer read it. The write must keep any values that were hidden in it. */
   readonly entry?: Entry;
   readonly write: (transaction: Transaction) => Promise<unknown>;
 }

@@ -7,10 +7,10 @@ import type { ActionOf } from "../../schedule/action.js";
 import { isNothingToDo } from "../../workload.js";
 import type { World } from "../world.js";
 
-/** The most discarded entries that one recovery goes through. */
+/** The maximum number of discarded entries that one recovery processes. */
 const RECOVERED_MAX = 12;
 
-/** Recovers at `node` what refreshes and restores discarded. No entry may then exist twice. */
+/** Recovers, on `node`, the entries that refreshes and restores have discarded. No entry may exist twice afterwards. */
 export const recover = (world: World, node: SimulatedNode, { times }: ActionOf<"recover">): boolean => {
   const { replica, process, index } = node;
   const isPlain = index !== world.plan.pullOnly && world.isInDomain(node) && !world.history.hasForks;
@@ -42,7 +42,7 @@ const recoverOne = async (
     if (node.process !== undefined) world.history.untoldCopies -= 1;
   });
   if (changeId === undefined) return;
-  // An entry stamped ahead of this node's clock returns as a new entry.
+  // An entry whose timestamp is ahead of this node's clock is recovered as a new entry.
   const copy = storedStates(node.disk).find(({ createdAt }) => isSame(createdAt, changeId));
   world.history.allow(possibleCopy(discarded, changeId, node.index, copy?.uuid));
 };

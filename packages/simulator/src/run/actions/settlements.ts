@@ -6,8 +6,8 @@ import { isNothingToDo } from "../../workload.js";
 import type { World } from "../world.js";
 
 /**
- * Settles one of the conflicts, or all of its cause, in one of the ways that it offers. The history does not know what
- * the entries hold then; `settling.property.test.ts` of the replica checks that.
+ * Resolves a random conflict, or all conflicts with the same cause, using one of the resolutions that it offers. The
+ * history does not know the resulting content. The replica's `settling.property.test.ts` checks that.
  */
 export const settle = (world: World, node: SimulatedNode, { seed }: ActionOf<"settle">): boolean => {
   const { replica, process, index } = node;
@@ -36,6 +36,6 @@ export const settle = (world: World, node: SimulatedNode, { seed }: ActionOf<"se
   const done = settling().finally(() => {
     process.writes -= 1;
   });
-  world.watch(`settling a conflict at node ${index}`, done, isNothingToDo);
+  world.watch(`resolving a conflict at node ${index}`, done, isNothingToDo);
   return true;
 };

@@ -7,12 +7,15 @@ import { isNothingToDo, WORKLOAD_UUIDS } from "../../workload.js";
 import type { World } from "../world.js";
 import { written } from "./people.js";
 
-/** The size of one element. One node's elements nearly fill an entry; those of two nodes exceed its limit. */
+/**
+ * The size of one element. The elements from one node fit in an entry, but the elements from two nodes exceed the size
+ * limit.
+ */
 const ELEMENT_BYTES = Math.floor(SMALL_ENTRY_BYTES / 5);
 const ELEMENTS = 3;
 
 export const fill = (world: World, node: SimulatedNode, { entry: at, seed }: ActionOf<"fill">): boolean =>
-  written(world, node, "filling", async (entries) => {
+  written(world, node, "write that fills an entry", async (entries) => {
     const entry = entries.find(({ uuid }) => uuid === WORKLOAD_UUIDS[at]) ?? entries[0];
     if (entry === undefined) return undefined;
     const add = Array.from({ length: ELEMENTS }, (_, index) => `${seed} ${index} `.padEnd(ELEMENT_BYTES, "-"));
@@ -26,7 +29,7 @@ export const shrink = (world: World, node: SimulatedNode, { isDeletion }: Action
   written(
     world,
     node,
-    "write that leaves less",
+    "write that shrinks an entry",
     async (entries) => {
       const [entry] = entries.toSorted((left, right) => largeOf(right).length - largeOf(left).length);
       const large = entry ? largeOf(entry) : [];
