@@ -151,7 +151,7 @@ describe("the shared schema", () => {
     await reader.json("join", (await hub.json<{ token: string }>("invite", "--read-only")).token);
     for (const node of [reader, await startShop(hub, "shop-7")]) {
       for (const words of ["set product.barcode required", "unset product.barcode"])
-        expect(await node.run("rules", ...words.split(" "), "--json")).toMatchObject(rejection('"read_only"'));
+        expect(await node.run("schema", ...words.split(" "), "--json")).toMatchObject(rejection('"read_only"'));
       expect(await node.ask("GET", "/v1/admin/rules")).not.toContainEqual(
         expect.objectContaining({ name: "product.barcode" }),
       );
@@ -160,11 +160,12 @@ describe("the shared schema", () => {
 
   it("takes uniqueWith, belongs and initial on the command line", async () => {
     const hub = await startHub();
-    await hub.json("rules", "set", "order.area", "type=string", "initial=all");
-    await hub.json("rules", "set", "order.year", "type=integer");
-    await hub.json("rules", "set", "order.number", "uniqueWith=area,year");
-    await hub.json("rules", "set", "line.order", "reference=order", "belongs=cascade");
-    expect((await hub.run("rules")).stdout).toContain("uniqueWith=area,year");
+    await hub.json("invite", "--reads", "all");
+    await hub.json("schema", "set", "order.area", "type=string", "initial=all");
+    await hub.json("schema", "set", "order.year", "type=integer");
+    await hub.json("schema", "set", "order.number", "uniqueWith=area,year");
+    await hub.json("schema", "set", "line.order", "reference=order", "belongs=cascade");
+    expect((await hub.run("schema")).stdout).toContain("uniqueWith=area,year");
 
     const order = await hub.put({ kind: "order", year: 2026, number: 1 });
     await hub.put({ kind: "order", year: 2027, number: 1 });
@@ -199,8 +200,16 @@ describe("a backup with the node's identity", () => {
     const restored = await hub.run("restore", "hq.backup", "--with-identity");
     expect(restored).toMatchObject({ exitCode: 0, stderr: expect.stringContaining("remove them again") });
     await hub.start();
-    for (const uuid of [before, product, order, laterOrder])
+    for (const uuid of [before, order, laterOrder])
       await eventually(() => hub.has(uuid), Boolean, MEMBERSHIP_DEADLINE_MS);
+    // The shops only read the product's area, so a person has to accept what they hand back there.
+    await eventually(
+      () => hub.ask<{ conflicts: { kind: string }[] }>("GET", "/v1/conflicts"),
+      ({ conflicts }) => conflicts.some(({ kind }) => kind === "waiting"),
+    );
+    const accepted = await hub.run("conflicts", "resolve", "--kind", "waiting", "--keep", "loser");
+    expect(accepted.exitCode, accepted.stderr).toBe(0);
+    expect(await hub.has(product)).toBe(true);
     await holdsItsPart(shop, hub);
     expect((await hub.run("token", "list")).stdout).toContain("till");
   });
