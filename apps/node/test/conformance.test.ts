@@ -66,7 +66,7 @@ describe("concordat conformance", () => {
     expect(report).toMatchObject({ failed: 0, cleanUp: { left: 0 } });
     await laptop.stop();
     const { exitCode, stdout } = await node.run("conformance", "laptop", "--wait", "0", "--only", "call.waits");
-    expect([exitCode, stdout]).toEqual([7, expect.stringContaining("opened no connection with concordat-supply/1")]);
+    expect([exitCode, stdout]).toEqual([7, expect.stringContaining("did not open a concordat-supply/1 connection")]);
   });
 
   it("acts as a malicious site, and confirms that it cannot write or read outside its areas", async () => {
@@ -90,7 +90,7 @@ describe("concordat conformance", () => {
     await node.start();
     const { exitCode, stdout } = await scratch.run("conformance", node.origin, "--only", "frames", "consumer.applies");
     expect(exitCode).toBe(0);
-    expect(stdout).toContain("ok  frames.empty: refuses a frame of length 0 as `frame`  (protocol 2. Frames)");
+    expect(stdout).toContain("ok  frames.empty: rejects a frame of length 0 with `frame`  (protocol 2. Frames)");
     expect(stdout).toContain("not tested  consumer.applies");
     expect(stdout).toContain("4 ok, 0 failed, 1 not tested");
   });
@@ -103,7 +103,7 @@ describe("concordat conformance", () => {
     await scratch.addPartner(node);
     const nobody = await scratch.run("conformance", node.origin, "--wait", "0", "--only", "transport", "merge");
     expect(nobody.exitCode).toBe(7);
-    expect(nobody.stdout).toContain("cannot be reached");
+    expect(nobody.stdout).toContain("cannot reach");
     expect((await scratch.run("conformance", node.origin, "--only", "nothing")).exitCode).toBe(2);
   });
 });

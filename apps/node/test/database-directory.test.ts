@@ -38,7 +38,7 @@ describe("a database written by a newer version", () => {
   });
 
   it("the node and doctor report a database from a newer version instead of calling it damaged", async () => {
-    await expect(node.start()).rejects.toThrow("a newer version has written");
+    await expect(node.start()).rejects.toThrow("written by a newer version");
     const found = await findings();
     expect(found.map(({ code }) => code)).toContain("database-newer");
     expect(found.map(({ code }) => code)).not.toContain("database-damaged");

@@ -219,10 +219,10 @@ describe("a trusted partner that sends invalid data", () => {
     [
       "to have purged changes that it has not seen",
       "protocol-error",
-      "contradictory data",
+      "inconsistent data",
       () => ({ rows: [rowOf({ purged: 6 })] }),
     ],
-    ["the wrong stream type", "protocol-error", "contradictory data", () => ({ kind: "refresh" as const })],
+    ["the wrong stream type", "protocol-error", "inconsistent data", () => ({ kind: "refresh" as const })],
     [
       "changes dated next year",
       "clock-skew",

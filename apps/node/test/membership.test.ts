@@ -308,7 +308,7 @@ describe("a rejected join", () => {
     await refused(node, await joinWith(token, a.origin), /host and port with --origin|listen/);
     // Not even the target directory is left behind.
     const elsewhere = await node.run("join", token, "--origin", "repl://name.invalid:1", "-c", "new/server.toml");
-    await refused(node, elsewhere, /does not resolve/);
+    await refused(node, elsewhere, /Cannot resolve the host name/);
     const { id } = (await a.ask<{ invitations: { id: string }[] }>("GET", "/v1/admin/invitations")).invitations[0] ?? {
       id: "",
     };

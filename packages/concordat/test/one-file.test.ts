@@ -43,6 +43,6 @@ it.each<Format>(["esm", "cjs"])(
     const { errors } = await build({ ...options, entryPoints: [join(folder, "program.js")] });
     expect(errors).toEqual([]);
     const { stdout } = await run(process.execPath, [outfile], { cwd: folder });
-    expect(stdout).toMatch(/^hello\nstorage_unavailable .*cannot load LMDB.*install the npm package lmdb/);
+    expect(stdout).toMatch(/^hello\nstorage_unavailable .*Cannot load LMDB.*Install the npm package lmdb/);
   },
 );

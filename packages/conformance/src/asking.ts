@@ -21,7 +21,7 @@ import type { Connection } from "./wire.js";
 
 export type AskingOptions = Partial<Pick<OwnHello, "domain" | "features" | "replyFrameBytesMax" | "more">>;
 
-/** A connection on which the runner is the consumer and the peer the supplier. */
+/** A connection on which the runner is the consumer and the peer under test is the supplier. */
 export class Asking {
   readonly hello: ReceivedHello;
   readonly connection: Connection;
@@ -72,7 +72,7 @@ export class Asking {
     return this.rest(await this.ask(request));
   }
 
-  /** The stream that begins with `first`. */
+  /** Reads the rest of the stream that begins with the message `first`. */
   rest(first: ReceivedMessage | undefined): Promise<Stream> {
     const { made, refused } = this.#runner;
     const keep = (uuid: string): boolean => made.has(uuid) || refused.has(uuid);
@@ -80,13 +80,13 @@ export class Asking {
     return readStream(first, () => this.receive(), this.hello.server, keep, hash);
   }
 
-  /** Expects the peer to close the connection. An `Error` before that must have one of `codes`. */
+  /** Expects the peer to close the connection. If it sends an `Error` first, the code must be one of `codes`. */
   async expectRefusal(what: string, ...codes: readonly string[]): Promise<void> {
     for (;;) {
       const said = await this.receive();
       if (said === undefined) return;
       const { code } = errorOf(expectType(said, TYPE.error, what));
-      if (!codes.includes(code)) violation(`${what}: refused as ${code}, not as ${codes.join(" or ")}`);
+      if (!codes.includes(code)) violation(`${what}: expected the error code ${codes.join(" or ")}, but got ${code}`);
     }
   }
 }

@@ -3,9 +3,9 @@ import { rowAt } from "./message.js";
 import type { Trial } from "./trial.js";
 
 export interface CleanUp {
-  /** Deleted now, or earlier by a requirement. */
+  /** The number of test entries that are deleted, either by the cleanup or earlier by a requirement. */
   readonly deleted: number;
-  /** Still live, or unknown because the peer did not answer. */
+  /** The number of test entries that are still live, or whose state is unknown because the peer did not reply. */
   readonly left: number;
 }
 
@@ -21,7 +21,7 @@ export const cleanUp = async (trial: Trial): Promise<CleanUp> => {
   try {
     const live = await ours();
     const changes = live.flatMap((record) => [...changesOf(record)]);
-    // The deletion must be later than all changes, some of which may have future times.
+    // The deletion must be later than all changes, and some changes may have future timestamps.
     const ts = Math.max(runner.nextMicros(), ...changes.map((change) => timeOf(change) + 1));
     const servers = [...new Set([runner.server, ...changes.map(serverOf)])];
     const change = `${runner.server}@${ts}`;
@@ -38,7 +38,7 @@ export const cleanUp = async (trial: Trial): Promise<CleanUp> => {
   }
 };
 
-/** The newest change in the entry of each server but `own`. */
+/** Returns the newest change to the entry by each server other than `own`. */
 const othersIn = (record: DescribedRecord, own: string): string[] => {
   const newest = new Map<string, number>();
   for (const change of changesOf(record))

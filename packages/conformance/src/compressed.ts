@@ -8,7 +8,7 @@ export const compressed = (payload: Uint8Array): Uint8Array =>
 
 const BLOCK_BYTES_MAX = 0xffff;
 
-/** DEFLATE with blocks that are stored as they are (RFC 1951, 3.2.4). */
+/** Encodes bytes as DEFLATE using only uncompressed blocks (RFC 1951, section 3.2.4). */
 const deflated = (bytes: Uint8Array): Uint8Array => {
   const blocks: Uint8Array[] = [];
   for (let at = 0; at < bytes.length; at += BLOCK_BYTES_MAX) {

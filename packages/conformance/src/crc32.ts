@@ -8,7 +8,7 @@ const TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {
   return value;
 });
 
-/** An incremental CRC-32 as in gzip and PNG (RFC 1952, 8), with the interface of `@noble/hashes`. */
+/** Computes the CRC-32 of gzip and PNG (RFC 1952, section 8) incrementally, with the interface of `@noble/hashes`. */
 export class Crc32 {
   readonly outputLen = 4;
   #value = 0xffff_ffff;
@@ -18,7 +18,7 @@ export class Crc32 {
     return this;
   }
 
-  /** Big-endian. */
+  /** Returns the checksum as four big-endian bytes. */
   digest(): Uint8Array {
     const digest = new Uint8Array(this.outputLen);
     new DataView(digest.buffer).setUint32(0, ~this.#value >>> 0);

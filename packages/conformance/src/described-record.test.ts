@@ -8,12 +8,15 @@ import { Violation } from "./violation.js";
 const servers = entries.servers.map((server) => server.replaceAll("-", ""));
 const described = (hex: string) => describeRecord(decoded(hexToBytes(hex)), servers);
 
-test.each(entries.vectors.filter(({ error }) => error === undefined))("takes $name: $meaning", ({ hex, entry }) => {
-  expect(described(hex)).toMatchObject({ uuid: entry?.uuid.replaceAll("-", "") });
-});
+test.each(entries.vectors.filter(({ error }) => error === undefined))(
+  "accepts the entry vector $name: $meaning",
+  ({ hex, entry }) => {
+    expect(described(hex)).toMatchObject({ uuid: entry?.uuid.replaceAll("-", "") });
+  },
+);
 
-/** Leave out times in the future: only a receiver with a clock refuses them. */
+/** Skip the vectors with future timestamps, because only a receiver with a clock can reject them. */
 const wrong = entries.vectors.filter(({ error }) => error === "shape");
-test.each(wrong)("does not take $name: $meaning", ({ hex }) => {
+test.each(wrong)("rejects the entry vector $name: $meaning", ({ hex }) => {
   expect(() => described(hex)).toThrow(Violation);
 });

@@ -2,18 +2,18 @@ import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
 import { booleanOf, Encoded, elementsOf, encoded, hexOfLength, type Item, integerOf } from "./message-pack.js";
 import { must, violation } from "./violation.js";
 
-/** The content of a record without its server table: servers as uuids, values as the hex of their bytes. */
+/** The content of a record, independent of its server table. Servers are UUIDs, and values are hexadecimal strings. */
 export interface DescribedRecord {
   readonly uuid: string;
   readonly created: ChangeText;
   readonly conflictOf: string | null;
-  /** `null` for a live entry. */
+  /** The versions of the deletion, or `null` for a live entry. */
   readonly deletion: readonly VersionText[] | null;
-  /** State by merge kind by attribute. */
+  /** The states, indexed by attribute name and then by merge type. */
   readonly attributes: Readonly<Record<string, Readonly<Record<string, State>>>>;
 }
 
-/** `server@ts` */
+/** A change ID in the form `server@ts`. */
 export type ChangeText = string;
 
 interface VersionText {
@@ -22,7 +22,7 @@ interface VersionText {
   readonly context: readonly ChangeText[];
 }
 
-/** Of a register or a user's kind, a map, a set and a counter. */
+/** The state of a register or custom merge type, of a map, or of a set or counter. */
 type State = readonly VersionText[] | Readonly<Record<string, readonly VersionText[]>> | readonly Part[];
 
 /** An element of a set, or a row of a counter. */
@@ -36,7 +36,7 @@ interface Part {
 export const serverOf = (change: ChangeText): string => change.slice(0, change.indexOf("@"));
 export const timeOf = (change: ChangeText): number => Number(change.slice(change.indexOf("@") + 1));
 
-/** Every change id in the record, except those in contexts. */
+/** Returns every change ID in the record, except those in causal contexts. */
 export const changesOf = ({ created, deletion, attributes }: DescribedRecord): Set<ChangeText> => {
   const found = new Set<ChangeText>([created]);
   JSON.stringify([deletion, attributes], (key, value) => {
@@ -46,7 +46,7 @@ export const changesOf = ({ created, deletion, attributes }: DescribedRecord): S
   return found;
 };
 
-/** The record that section 5 of the protocol gives to this content. */
+/** Builds the canonical record for this content, as specified in section 5 of the protocol. */
 export const recordOf = (
   { uuid, created, conflictOf, deletion, attributes }: DescribedRecord,
   servers: readonly string[],
@@ -84,32 +84,33 @@ export const recordOf = (
   ];
 };
 
-/** One of each key, in the order of the keys. */
+/** Sorts items by key, keeping one item per key. */
 const ascending = <T>(all: readonly T[], keyOf: (one: T) => string): T[] =>
   [...new Map(all.map((one) => [keyOf(one), one]))]
     .sort(([left], [right]) => (left < right ? -1 : 1))
     .map(([, one]) => one);
 
-/** A map with its keys in ascending order of their UTF-8 bytes. */
+/** Builds a map whose keys are sorted by their UTF-8 bytes. */
 const byKey = <T>(values: Readonly<Record<string, T>>, itemOf: (value: T, key: string) => Item): Map<string, Item> =>
   new Map(ascending(Object.entries(values), ([key]) => utf8Of(key)).map(([key, value]) => [key, itemOf(value, key)]));
 
 const utf8Of = (text: string): string => bytesToHex(new TextEncoder().encode(text));
 
 /**
- * Describes a record of section 5 of the protocol.
+ * Parses a record according to section 5 of the protocol.
  *
- * @throws Violation if the record is invalid, or not what `recordOf` makes of the description
+ * @throws Violation if the record is invalid or is not in the canonical form that `recordOf` produces.
  */
 export const describeRecord = (item: Item, servers: readonly string[]): DescribedRecord => {
   const [uuid, created, conflictOf, fourth, fifth] = elementsOf(item, 4, "a record");
   const changeOf = (change: Item | undefined): ChangeText => {
-    const [server, ts] = elementsOf(change, 2, "a change id");
+    const [server, ts] = elementsOf(change, 2, "a change ID");
     return changeBy(server, ts);
   };
   const changeBy = (server: Item | undefined, ts: Item | undefined): ChangeText => {
     const index = integerOf(server, "a server's index");
-    const uuidOf = servers[index] ?? violation(`server ${index} of a table of ${servers.length}`);
+    const uuidOf =
+      servers[index] ?? violation(`server index ${index} is outside the server table of length ${servers.length}`);
     return `${uuidOf}@${integerOf(ts, "a time")}`;
   };
   const versionOf = (version: Item | undefined): VersionText => {
@@ -120,20 +121,23 @@ export const describeRecord = (item: Item, servers: readonly string[]): Describe
       context: elementsOf(context, 0, "a context").map(changeOf),
     };
     for (const known of told.context) {
-      must(serverOf(known) !== serverOf(told.change), "a context with the server of its own change");
-      must(timeOf(known) < timeOf(told.change), "a context that does not lie before its change");
+      must(serverOf(known) !== serverOf(told.change), "a causal context includes the server that wrote the change");
+      must(
+        timeOf(known) < timeOf(told.change),
+        "a causal context includes a timestamp that is not earlier than the change",
+      );
     }
     return told;
   };
   const registerOf = (register: Item | undefined): readonly VersionText[] => {
-    const others = elementsOf(elementsOf(register, 1, "a register")[3] ?? [], 0, "the other versions of a register");
+    const others = elementsOf(elementsOf(register, 1, "a register")[3] ?? [], 0, "the sibling list of a register");
     const versions = [versionOf(register), ...others.map(versionOf)];
     const isKnown = versions.some((one) => versions.some((other) => other !== one && knows(other, one.change)));
-    must(!isKnown, "a version that another knows");
+    must(!isKnown, "a register contains a version that another version supersedes");
     return versions;
   };
   const partOf = (kind: string, part: Item): Part => {
-    const [first, second, ...others] = elementsOf(part, kind === "set" ? 3 : 4, `a part of a ${kind}`);
+    const [first, second, ...others] = elementsOf(part, kind === "set" ? 3 : 4, `an element of a ${kind}`);
     if (kind === "counter")
       return {
         change: changeBy(first, second),
@@ -142,30 +146,33 @@ export const describeRecord = (item: Item, servers: readonly string[]): Describe
     return {
       change: changeOf(first),
       present: booleanOf(second, "present"),
-      element: valueHex(others[0] as Item) ?? violation("nil in a set"),
+      element: valueHex(others[0] as Item) ?? violation("a set contains nil"),
     };
   };
   const stateOf = (state: Item, kind: string): State => {
     if (kind === "map") return someOf(describedMap(state, "a map", registerOf), "a map");
     if (kind === "set" || kind === "counter")
       return elementsOf(state, 1, `a ${kind}`).map((part) => partOf(kind, part));
-    must(kind === "register" || USERS_KIND.test(kind), `an unknown kind, ${kind}, which is not a user's either`);
+    must(
+      kind === "register" || USERS_KIND.test(kind),
+      `${kind} is neither a built-in merge type nor a valid custom type name`,
+    );
     return registerOf(state);
   };
   const deletionOf = (deletion: Item): readonly VersionText[] => {
     const isChangeId = typeof elementsOf(deletion, 1, "a deletion")[0] === "number";
     const versions = isChangeId ? [versionOf([deletion])] : registerOf(deletion);
     const hasValue = versions.some(({ value }) => value !== null);
-    must(!hasValue, "a deletion with a value");
+    must(!hasValue, "a deletion has a value");
     return versions;
   };
   const attributeOf = (states: Item, name: string): DescribedRecord["attributes"][string] => {
-    must(name !== "", "an attribute without a name");
-    return someOf(describedMap(states, `the states of ${name}`, stateOf), name);
+    must(name !== "", "an attribute name is empty");
+    return someOf(describedMap(states, `the state of ${name}`, stateOf), name);
   };
   const isLive = fourth instanceof Map;
   const described: DescribedRecord = {
-    uuid: hexOfLength(uuid, 16, "a record's uuid"),
+    uuid: hexOfLength(uuid, 16, "a record's UUID"),
     created: changeOf(created),
     conflictOf: conflictOf === null ? null : hexOfLength(conflictOf, 16, "conflictOf"),
     deletion: isLive ? null : deletionOf(fourth as Item),
@@ -180,15 +187,15 @@ const expectSame = (found: Uint8Array, expected: Uint8Array): void => {
   const [is, wanted] = [found, expected].map((bytes) => bytesToHex(bytes.subarray(at, at + 20)));
   must(
     at < 0 && found.length === expected.length,
-    `a record that is not in its one encoding: at byte ${at} it has ${is}, in place of ${wanted}`,
+    `a record is not canonically encoded: expected ${wanted} at byte ${at}, but got ${is}`,
   );
 };
 
-/** The name of a custom merge kind: a namespace and a name, at most 100 bytes. */
+/** Matches the name of a custom merge type, which has a namespace and a name and is at most 100 bytes long. */
 const USERS_KIND = /^(?=.{1,100}$)[a-z0-9-]+(?:\.[a-z0-9-]+)+\/[a-z0-9._-]+$/;
 
 const describedMap = <T>(item: Item, what: string, describe: (value: Item, key: string) => T): Record<string, T> => {
-  must(item instanceof Map, `${what}: not a map`);
+  must(item instanceof Map, `${what} is not a map`);
   return Object.fromEntries([...item].map(([key, value]) => [key, describe(value, key)]));
 };
 
@@ -199,21 +206,21 @@ const someOf = <T extends object>(described: T, what: string): T => {
 
 const DEPTH_MAX = 16;
 
-/** The hex of a value's bytes; `null` for nil. */
+/** Returns a value's bytes in hexadecimal, or `null` for nil. */
 const valueHex = (item: Item): string | null => {
   if (item !== null) expectValue(item, 0);
   return item === null ? null : bytesToHex(encoded(item));
 };
 
 const expectValue = (item: Item, depth: number): void => {
-  must(item !== null, "nil inside a value");
+  must(item !== null, "a value contains nil");
   const isMap = item instanceof Map;
   if (!isMap && !Array.isArray(item)) return;
-  must(depth < DEPTH_MAX, `a value that is nested deeper than ${DEPTH_MAX}`);
+  must(depth < DEPTH_MAX, `a value is nested deeper than ${DEPTH_MAX} levels`);
   const keys = isMap ? [...item.keys()].map(utf8Of) : [];
   must(
     keys.every((key, at) => at === 0 || (keys[at - 1] as string) < key),
-    "the keys of a map in a value do not ascend",
+    "the keys of a map in a value are not in ascending order",
   );
   for (const one of isMap ? item.values() : item) expectValue(one, depth + 1);
 };

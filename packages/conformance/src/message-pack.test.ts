@@ -6,28 +6,31 @@ import { describeRecord } from "./described-record.js";
 import { decoded } from "./message-pack.js";
 import { Violation } from "./violation.js";
 
-/* The reader of this package must accept every valid vector and refuse every invalid one. */
+/* This package's decoder must accept every valid test vector and reject every invalid one. */
 
-test.each(values.vectors.filter(({ error }) => error === undefined))("takes $name: $meaning", ({ hex }) => {
-  expect(decoded(hexToBytes(hex))).toBeDefined();
-});
+test.each(values.vectors.filter(({ error }) => error === undefined))(
+  "decodes the value vector $name: $meaning",
+  ({ hex }) => {
+    expect(decoded(hexToBytes(hex))).toBeDefined();
+  },
+);
 
 test.each(messages.vectors.filter(({ error, decodeOnly }) => error === undefined && !decodeOnly))(
-  "takes $name: $meaning",
+  "decodes the message vector $name: $meaning",
   ({ hex }) => {
     expect(decoded(hexToBytes(hex))).toBeInstanceOf(Array);
   },
 );
 
-/** A record with this value, because some mistakes show only in a record. */
+/** Wraps a value in a record, because some errors are only detected when a record is parsed. */
 const inRecord = (hex: string): Uint8Array =>
   hexToBytes(`94c41011111111111111111111111111111111920001c081a16181a87265676973746572${"92920001"}${hex}`);
 
-describe("does not take, as a value of a record,", () => {
+describe("invalid values in a record", () => {
   const wrong = values.vectors.filter(
     ({ error, name }) => error !== undefined && !["empty", "left-over"].includes(name),
   );
-  test.each(wrong)("$name: $meaning", ({ hex }) => {
+  test.each(wrong)("rejects the value vector $name: $meaning", ({ hex }) => {
     expect(() => describeRecord(decoded(inRecord(hex)), ["00"])).toThrow(Violation);
   });
 });

@@ -1,12 +1,11 @@
 import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
 import { must, violation } from "./violation.js";
 
-/* This package has its own codec, because the peer may use this project's, whose mistakes the tests would otherwise
-   share. */
-
-/**
- * A MessagePack item. Integers beyond 2^53 - 1 are bigints; other numbers that are no safe integers are floating point.
+/*
+ * This package has its own codec. The peer may use `@concordat/protocol`, and sharing that codec would hide its bugs.
  */
+
+/** A MessagePack item. Integers outside the safe range are bigints. A number that is not a safe integer is a float. */
 export type Item =
   | null
   | boolean
@@ -18,7 +17,7 @@ export type Item =
   | readonly Item[]
   | ReadonlyMap<string, Item>;
 
-/** An item as the bytes that it is sent in. */
+/** An item that is already encoded, and is sent verbatim. */
 export class Encoded {
   constructor(readonly bytes: Uint8Array) {}
 }
@@ -33,11 +32,11 @@ export const joined = (parts: readonly Uint8Array[]): Uint8Array => {
   return bytes;
 };
 
-/** A frame around `payload`. A different `length` makes an invalid frame. */
+/** Wraps `payload` in a frame. Pass a different `length` to create an invalid frame. */
 export const framed = (payload: Uint8Array, length = payload.length): Uint8Array =>
   joined([Uint8Array.of(length >>> 24, length >> 16, length >> 8, length), payload]);
 
-/** Writes numbers and lengths in their shortest form, and maps in the given order. */
+/** Encodes an item, with numbers and lengths in their shortest form and map keys in the given order. */
 export const encoded = (item: Item): Uint8Array => {
   if (item === null) return Uint8Array.of(0xc0);
   if (typeof item === "boolean") return Uint8Array.of(item ? 0xc3 : 0xc2);
@@ -63,7 +62,7 @@ const header = (count: number, fixed: number, fixedBelow: number, token16: numbe
 
 const integer = (value: bigint): Uint8Array => {
   if (value >= -0x20n && value < 0x80n) return Uint8Array.of(Number(value));
-  // Signed forms have room for one bit less.
+  // Signed encodings have one bit fewer for the magnitude.
   const bits = value < 0n ? [7n, 15n, 31n] : [8n, 16n, 32n];
   const power = bits.filter((room) => (value < 0n ? ~value : value) >> room > 0n).length;
   const digits = BigInt.asUintN(8 * 2 ** power, value).toString(16);
@@ -76,15 +75,15 @@ const float = (value: number): Uint8Array => {
   return bytes;
 };
 
-/** @throws Violation unless `bytes` are one item that follows section 3 of the protocol */
+/** Decodes one item. Throws a `Violation` unless `bytes` follow section 3 of the protocol. */
 export const decoded = (bytes: Uint8Array): Item => {
   const reader = new Reader(bytes);
   const item = reader.item(0);
-  must(reader.at === bytes.length, `${bytes.length - reader.at} bytes left over after the message`);
+  must(reader.at === bytes.length, `the message is followed by ${bytes.length - reader.at} trailing bytes`);
   const shortest = encoded(item);
   must(
     shortest.length === bytes.length && shortest.every((byte, at) => byte === bytes[at]),
-    "a number or length that is not in its shortest form, or a key that is there twice",
+    "a number or length is not in its shortest form, or a map key is duplicated",
   );
   return item;
 };
@@ -93,7 +92,7 @@ const DEPTH_MAX = 64;
 
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** Accepts numbers and lengths in any form. */
+/** A lenient reader that also accepts numbers and lengths that are not in their shortest form. */
 class Reader {
   at = 0;
   readonly #bytes: Uint8Array;
@@ -103,7 +102,7 @@ class Reader {
   }
 
   item(depth: number): Item {
-    must(depth < DEPTH_MAX, "nesting beyond any message");
+    must(depth < DEPTH_MAX, "the data is nested deeper than any valid message");
     const token = this.#length(1);
     if (token < 0x80) return token;
     if (token < 0x90) return this.#map(token & 0x0f, depth);
@@ -122,11 +121,11 @@ class Reader {
     if (token >= 0xd9 && token <= 0xdb) return this.#text(this.#length(2 ** (token - 0xd9)));
     if (token === 0xdc || token === 0xdd) return this.#array(this.#length(2 ** (token - 0xdb)), depth);
     if (token === 0xde || token === 0xdf) return this.#map(this.#length(2 ** (token - 0xdd)), depth);
-    return violation(`0x${token.toString(16)}: an extension type, the unused code, or floating point of 32 bits`);
+    return violation(`the type code 0x${token.toString(16)} is not allowed (extension, reserved code or 32-bit float)`);
   }
 
   #take(length: number): Uint8Array {
-    must(length <= this.#bytes.length - this.at, "an item that is cut off");
+    must(length <= this.#bytes.length - this.at, "an item is truncated");
     this.at += length;
     return this.#bytes.subarray(this.at - length, this.at);
   }
@@ -142,7 +141,7 @@ class Reader {
   #float(): number {
     const bytes = this.#take(8);
     const value = new DataView(bytes.buffer, bytes.byteOffset).getFloat64(0);
-    must(Number.isFinite(value), `${value} in floating point`);
+    must(Number.isFinite(value), `the floating-point number ${value} is not finite`);
     return value;
   }
 
@@ -151,12 +150,12 @@ class Reader {
     try {
       return utf8.decode(bytes);
     } catch {
-      return violation("a text that is not UTF-8");
+      return violation("a string is not valid UTF-8");
     }
   }
 
   #array(count: number, depth: number): Item[] {
-    must(count <= this.#bytes.length - this.at, `a count of ${count}, beyond the end`);
+    must(count <= this.#bytes.length - this.at, `an element count of ${count} exceeds the remaining data`);
     return Array.from({ length: count }, () => this.item(depth + 1));
   }
 
@@ -169,10 +168,10 @@ class Reader {
 const numberOf = (value: bigint): number | bigint =>
   Number.isSafeInteger(Number(value)) && BigInt(Number(value)) === value ? Number(value) : value;
 
-/** The elements of an array with at least `least` elements. */
+/** Returns the elements of an array. Throws a `Violation` unless it has at least `least` elements. */
 export const elementsOf = (item: Item | undefined, least: number, what: string): readonly Item[] => {
   must(Array.isArray(item), `${what} is not an array`);
-  must(item.length >= least, `${what} has ${item.length} elements, not ${least}`);
+  must(item.length >= least, `${what} has ${item.length} elements, but needs at least ${least}`);
   return item;
 };
 
@@ -182,15 +181,15 @@ export const integerOf = (item: Item | undefined, what: string): number => {
 };
 
 export const textOf = (item: Item | undefined, what: string, bytesMax = Number.POSITIVE_INFINITY): string => {
-  must(typeof item === "string", `${what} is not a text`);
+  must(typeof item === "string", `${what} is not a string`);
   must(new TextEncoder().encode(item).length <= bytesMax, `${what} has more than ${bytesMax} bytes`);
   return item;
 };
 
-/** The hex of binary with exactly `length` bytes. */
+/** Returns binary data in hexadecimal. Throws a `Violation` unless it has exactly `length` bytes. */
 export const hexOfLength = (item: Item | undefined, length: number, what: string): string => {
   must(item instanceof Uint8Array, `${what} is not binary`);
-  must(item.length === length, `${what} has ${item.length} bytes, not ${length}`);
+  must(item.length === length, `${what} has ${item.length} bytes instead of ${length}`);
   return bytesToHex(item);
 };
 

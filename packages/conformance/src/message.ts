@@ -2,9 +2,11 @@ import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
 import { booleanOf, decoded, elementsOf, encoded, hexOfLength, type Item, integerOf, textOf } from "./message-pack.js";
 import { must, violation } from "./violation.js";
 
-/* Messages of the peer and of the runner. Uuids, commits, hashes and digests are hex. */
+/*
+ * Encodes the runner's messages and parses the peer's. UUIDs, commit IDs, hashes and digests are hexadecimal strings.
+ */
 
-/** Message types. Protocol, section 6. */
+/** The message type numbers from section 6 of the protocol. */
 export const TYPE = {
   hello: 0,
   ping: 1,
@@ -25,7 +27,7 @@ export const TYPE = {
   error: 31,
 } as const;
 
-/** Features that a `Hello` announces. Protocol, section 12. */
+/** The features that a `Hello` can announce, from section 12 of the protocol. */
 export const FEATURE = { ahead: "ahead", crc32: "crc32", deflate: "deflate", follow: "follow", site: "site" } as const;
 
 export interface ReceivedMessage {
@@ -36,25 +38,26 @@ export interface ReceivedMessage {
 
 export const message = (type: number, ...fields: readonly Item[]): Uint8Array => encoded([type, ...fields]);
 
-/** @throws Violation if `payload` is not a message */
+/** Parses a received payload. Throws a `Violation` if it is not a message. */
 export const readReceived = (payload: Uint8Array): ReceivedMessage => {
   const [type, ...fields] = elementsOf(decoded(payload), 1, "a message");
   return { type: integerOf(type, "a message's type"), fields, payload };
 };
 
-/** The fields, of which there must be at least `least`. */
+/** Returns a message's fields. Throws a `Violation` unless there are at least `least`. */
 export const fieldsOf = ({ type, fields }: ReceivedMessage, least: number): readonly Item[] =>
   elementsOf(fields, least, nameOfType(type));
 
 export const nameOfType = (type: number): string =>
   Object.entries(TYPE).find(([, number]) => number === type)?.[0] ?? `type ${type}`;
 
-/** @throws Violation unless `said` has the expected type */
+/** Returns `said`. Throws a `Violation` unless it has the expected type. */
 export const expectType = (said: ReceivedMessage | undefined, type: number, after: string): ReceivedMessage => {
-  if (said === undefined) return violation(`${after}: the connection ended in place of ${nameOfType(type)}`);
+  if (said === undefined)
+    return violation(`${after}: expected ${nameOfType(type)}, but the peer closed the connection`);
   if (said.type === type) return said;
   const told = said.type === TYPE.error ? ` (${errorOf(said).code}: ${errorOf(said).message})` : "";
-  return violation(`${after}: ${nameOfType(said.type)}${told} in place of ${nameOfType(type)}`);
+  return violation(`${after}: expected ${nameOfType(type)}, but got ${nameOfType(said.type)}${told}`);
 };
 
 export interface ReceivedHello {
@@ -62,7 +65,7 @@ export interface ReceivedHello {
   readonly server: string;
   readonly features: readonly string[];
   readonly requestFrameBytesMax: number;
-  /** What the peer says to a site of its rights; nil for all others. */
+  /** The rights that the peer announces to a site (a partial replica). It is nil for any other node. */
   readonly site: Item;
 }
 
@@ -72,7 +75,7 @@ export const helloOf = (said: ReceivedMessage): ReceivedHello => {
   textOf(software, "hello.software", 255);
   integerOf(clock, "hello.clock");
   const announced = elementsOf(features, 0, "hello.features").map((item) => textOf(item, "a feature", 255));
-  must(announced.length <= 64, `${announced.length} features, of which 64 are the most`);
+  must(announced.length <= 64, `the peer announced ${announced.length} features, but the limit is 64`);
   const [requestFrameBytesMax = 0] = elementsOf(limits, 3, "hello.limits").map((item) => integerOf(item, "a limit"));
   return {
     domain: hexOfLength(domain, 16, "hello.domain"),
@@ -89,7 +92,7 @@ export interface OwnHello {
   readonly clockMicros: number;
   readonly features?: readonly string[];
   readonly replyFrameBytesMax?: number;
-  /** As in a later protocol version. */
+  /** Extra fields to append, as a later protocol version might. */
   readonly more?: readonly Item[];
 }
 
@@ -107,7 +110,7 @@ export interface VectorRow {
   readonly hash: string;
 }
 
-/** A version vector, by server. */
+/** A version vector, indexed by server UUID. */
 export type Vector = ReadonlyMap<string, VectorRow>;
 
 export const vectorOf = (item: Item | undefined, what: string): Map<string, VectorRow> => {
@@ -116,7 +119,7 @@ export const vectorOf = (item: Item | undefined, what: string): Map<string, Vect
     const [server, seen, purged, lineage] = elementsOf(row, 4, `a row of ${what}`);
     const [at, hash] = elementsOf(lineage, 2, "a lineage");
     const uuid = hexOfLength(server, 16, `a server of ${what}`);
-    must(!rows.has(uuid), `a server twice in ${what}`);
+    must(!rows.has(uuid), `a server is listed twice in ${what}`);
     rows.set(uuid, {
       seen: integerOf(seen, "seen"),
       purged: integerOf(purged, "purged"),
@@ -130,7 +133,9 @@ export const vectorOf = (item: Item | undefined, what: string): Map<string, Vect
 export const vectorItem = (vector: Vector): Item =>
   [...vector].map(([server, { seen, purged, at, hash }]) => [hexToBytes(server), seen, purged, [at, hexToBytes(hash)]]);
 
-/** The row of a server that has purged nothing. Its lineage hash is random, because peers do not interpret it. */
+/**
+ * Builds the row of a server that has purged nothing. The lineage hash is random, because peers do not interpret it.
+ */
 export const rowAt = (ts: number, randomBytes: (length: number) => Uint8Array): VectorRow => ({
   seen: ts,
   purged: 0,
@@ -153,11 +158,11 @@ export const cursorOf = (item: Item | undefined, what: string): Cursor => {
     commit: hexOfLength(commit, 8, `${what}: its commit`),
   };
   if (scan === null) return cursor;
-  must(cursor.sequence === 0, `${what} has a scan beside a feed number`);
+  must(cursor.sequence === 0, `${what} has both a scan position and a feed sequence number`);
   const [number, uuid] = elementsOf(scan, 2, `${what}: its scan`);
   return {
     ...cursor,
-    scan: { sequence: integerOf(number, "a scan's sequence"), uuid: hexOfLength(uuid, 16, "a scan's uuid") },
+    scan: { sequence: integerOf(number, "a scan's sequence"), uuid: hexOfLength(uuid, 16, "a scan's UUID") },
   };
 };
 
@@ -169,7 +174,7 @@ export const cursorItem = (cursor: Cursor | undefined): Item => {
 };
 
 export interface OwnPull {
-  /** `TYPE.incremental` by default. */
+  /** The message type. Defaults to `TYPE.incremental`. */
   readonly type?: number;
   readonly domain: string;
   readonly digest?: string;
@@ -177,7 +182,7 @@ export interface OwnPull {
   readonly cursor?: Cursor;
 }
 
-/** An `Incremental`, or a `Follow`. */
+/** Encodes an `Incremental` or `Follow` request. */
 export const pullMessage = ({ type = TYPE.incremental, domain, digest, rows, cursor }: OwnPull): Uint8Array =>
   message(type, hexToBytes(domain), digest ? hexToBytes(digest) : null, vectorItem(rows), cursorItem(cursor));
 

@@ -31,12 +31,12 @@ import { type Connection, Silence } from "./wire.js";
 
 export interface PullRequest {
   readonly kind: "incremental" | "refresh";
-  /** Whether it is a `Follow`, which may be answered later. */
+  /** Whether the request is a `Follow`, whose reply may be delayed. */
   readonly isWaiting?: boolean;
-  /** Whether it is the first one on its connection. */
+  /** Whether this is the first request on its connection. */
   readonly isFirst: boolean;
   readonly hasDigest: boolean;
-  /** What is wrong with the digest or the rows that it stands for. */
+  /** Describes the problem with the request's version vector digest, if there is one. */
   readonly vectorProblem: string | undefined;
   /** The complete version vector. */
   readonly vector: Vector;
@@ -49,32 +49,34 @@ export interface OwnStream {
   /** The server table of the records. */
   readonly servers?: readonly string[];
   readonly records?: readonly Item[];
-  /** Rows that the peer may claim after `End`, in addition to those of earlier streams. */
+  /** The rows that the peer may add to its version vector after `End`, in addition to those of earlier streams. */
   readonly claims?: Vector;
-  /** Close the connection after the chunk. */
+  /** Closes the connection after the chunk, without sending `End`. */
   readonly cut?: boolean;
-  /** Send `NoChanges` in place of `End`. */
+  /** Cancels the stream by sending `NoChanges` instead of `End`. */
   readonly takenBack?: boolean;
-  /** Compresses each message, which the peer must have announced to read. */
+  /** Compresses each message. The peer must have announced the `deflate` feature. */
   readonly compressed?: boolean;
-  /** Deliberate mistakes. */
+  /** Deliberate errors to include in the stream. */
   readonly lie?: {
     readonly count?: number;
     readonly digest?: Uint8Array;
     readonly endSequence?: number;
     readonly chunkCursor?: Cursor;
-    /** Send the chunk twice. */
+    /** Sends the chunk twice. */
     readonly repeated?: boolean;
     /** Payloads to send instead of the stream. */
     readonly payloads?: readonly Uint8Array[];
   };
-  /** Elements of a later protocol version, appended to each message and to arrays inside. */
+  /**
+   * Extra elements, as a later protocol version might add. They are appended to each message and to its size estimate.
+   */
   readonly later?: readonly Item[];
 }
 
 const HELLO_MS = 2_000;
 
-/** The peer as consumer. The runner supplies it over each connection that the peer opens. */
+/** Tests the peer as a consumer. The runner acts as the supplier on each connection that the peer opens. */
 export class MetConsumer {
   readonly #runner: Runner;
   #connection: Connection | undefined;
@@ -88,14 +90,14 @@ export class MetConsumer {
   #features: readonly string[] = [];
   /** The `Error` with which the peer closed its last connection. */
   lastError: ReceivedError | undefined;
-  /** Whether the peer sent its first `Hello` before it received one; `undefined` until it connects. */
+  /** Whether the peer sent its first `Hello` before it received one. It is `undefined` until the peer connects. */
   saidHelloFirst: boolean | undefined;
 
   constructor(runner: Runner) {
     this.#runner = runner;
   }
 
-  /** Reconnects with `features` announced. @returns the peer's features */
+  /** Makes the peer reconnect, announces `features` to it, and returns the peer's features. */
   async meet(...features: readonly string[]): Promise<readonly string[]> {
     this.#features = features;
     await this.drop();
@@ -103,7 +105,10 @@ export class MetConsumer {
     return this.#hello?.features ?? [];
   }
 
-  /** The peer's next pull. Answers its other messages until then. @throws NotTested if the peer never connects */
+  /**
+   * Waits for the peer's next pull, and replies to its other messages meanwhile. Throws `NotTested` if the peer never
+   * connects.
+   */
   async request(): Promise<PullRequest> {
     for (;;) {
       const connection = await this.#connected();
@@ -123,12 +128,12 @@ export class MetConsumer {
         case TYPE.follow:
           return this.#incremental(said);
         default:
-          violation(`a consumer said ${nameOfType(said.type)}`);
+          violation(`the peer sent ${nameOfType(said.type)}, which a consumer must not send`);
       }
     }
   }
 
-  /** Answers a request with a stream. @returns the cursor of its chunk */
+  /** Replies to a request with a stream, and returns the cursor of its chunk. */
   async supply(request: PullRequest, stream: OwnStream = {}): Promise<Cursor> {
     const { records = [], servers = [], claims = new Map(), lie = {}, later = [] } = stream;
     this.#sequence += 1;
@@ -180,8 +185,8 @@ export class MetConsumer {
   }
 
   /**
-   * Supplies a stream that the peer must refuse. It either closes the connection, with an `Error` of one of `codes` or
-   * none, or claims nothing of the stream in its next request.
+   * Supplies a stream that the peer must reject. The peer may close the connection, optionally after an `Error` with
+   * one of `codes`. Otherwise, the version vector in its next request must not cover the stream.
    */
   async refuses(stream: OwnStream, what: string, ...codes: readonly string[]): Promise<void> {
     const before = await this.request();
@@ -193,13 +198,16 @@ export class MetConsumer {
     await this.answerNothing(after);
     const { lastError } = this as { lastError: ReceivedError | undefined };
     if (lastError && !codes.includes(lastError.code)) {
-      violation(`${what}: refused as ${lastError.code}, not as ${codes.join(" or ")}`);
+      violation(`${what}: expected the error code ${codes.join(" or ")}, but got ${lastError.code}`);
     }
     if (!isSameConnection) return;
     for (const [server, { seen }] of stream.claims ?? []) {
-      must(seen > (after.vector.get(server)?.seen ?? 0), `${what}: taken for good, and claimed`);
+      must(
+        seen > (after.vector.get(server)?.seen ?? 0),
+        `${what}: the peer accepted the stream and advanced its version vector`,
+      );
     }
-    must((stream.claims?.size ?? 0) > 0, `${what}: taken for good`);
+    must((stream.claims?.size ?? 0) > 0, `${what}: the peer accepted the stream`);
   }
 
   async nextMessage(): Promise<ReceivedMessage | undefined> {
@@ -222,7 +230,7 @@ export class MetConsumer {
       if (connection === undefined) {
         const waited = `within ${Math.round(this.#runner.waitMs / 1_000)} s`;
         if (this.#hello === undefined) throw new NotTested(`the peer did not connect as a consumer ${waited}`);
-        return violation(`the peer did not connect again ${waited}`);
+        return violation(`the peer did not reconnect ${waited}`);
       }
       if (await this.#exchangesHello(connection)) this.#connection = connection;
       else await connection.end();
@@ -231,7 +239,8 @@ export class MetConsumer {
   }
 
   /**
-   * Exchanges `Hello`. Returns whether the runner announced the peer's domain, which it learns from the first `Hello`.
+   * Exchanges `Hello` messages, and returns whether the runner announced the peer's domain. The runner learns that
+   * domain from the peer's first `Hello`.
    */
   async #exchangesHello(connection: Connection): Promise<boolean> {
     const { server } = this.#runner;
@@ -254,7 +263,7 @@ export class MetConsumer {
     return this.#hello.domain === domain;
   }
 
-  /** The peer's next message; `undefined` after the end of the connection. */
+  /** Returns the peer's next message, or `undefined` once the connection has closed. */
   async #next(connection: Connection): Promise<ReceivedMessage | undefined> {
     const payload = await connection.receive(this.#runner.waitMs);
     const said = payload && readReceived(payload);
@@ -267,14 +276,14 @@ export class MetConsumer {
   #incremental(said: ReceivedMessage): PullRequest {
     const [domain, digest = null, rows, cursor] = fieldsOf(said, 4);
     const isSameDomain = hexOfLength(domain, 16, "incremental.domain") === this.#hello?.domain;
-    must(isSameDomain, "a request of another domain than Hello's");
+    must(isSameDomain, "the domain in the request differs from the domain in Hello");
     const hasDigest = digest !== null;
     const vector = new Map([...(hasDigest ? (this.#vector ?? []) : []), ...vectorOf(rows, "incremental.rows")]);
     let vectorProblem: string | undefined;
     if (hasDigest && this.#isFirst)
-      vectorProblem = "the first request of a connection has a digest in place of the whole vector";
+      vectorProblem = "the first request on a connection has a digest instead of the whole version vector";
     if (hasDigest && hexOfLength(digest, 32, "frozenDigest") !== vectorDigest(vector))
-      vectorProblem = "the digest is not that of the vector that the rows make of the one before";
+      vectorProblem = "the digest does not match the previous version vector updated with the sent rows";
     const isWaiting = said.type === TYPE.follow;
     const asked = { vector, vectorProblem, hasDigest, cursor: optionalCursor(cursor) };
     return this.#noted({ kind: "incremental", isWaiting, ...asked });
@@ -299,7 +308,7 @@ const NO_VECTOR = {
 const optionalCursor = (item: Item | undefined): Cursor | undefined =>
   item === null ? undefined : cursorOf(item, "the cursor of a request");
 
-/** Protocol, section 9. */
+/** Returns the digest of a version vector, as specified in section 9 of the protocol. */
 export const vectorDigest = (rows: Vector): string => {
   const said = [...rows].filter(([, { seen, purged }]) => seen > 0 || purged > 0);
   const ascending = said.sort(([left], [right]) => (left < right ? -1 : 1));

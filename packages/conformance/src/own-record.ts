@@ -1,7 +1,7 @@
 import { hexToBytes } from "@noble/hashes/utils.js";
 import type { Item } from "./message-pack.js";
 
-/** A live entry with one attribute, written by the first server of the table. */
+/** Builds the record of a live entry with one attribute, written by the first server in the table. */
 export const liveRecord = (
   uuid: string,
   ts: number,
@@ -15,10 +15,10 @@ export const liveRecord = (
   new Map([[name, new Map(Object.entries(states))]]),
 ];
 
-/** A live entry with one register. */
+/** Builds the record of a live entry with one register. */
 export const registerRecord = (uuid: string, ts: number, name: string, value: Item, conflictOf?: string): Item =>
   liveRecord(uuid, ts, name, { register: [[0, ts], value] }, conflictOf);
 
-/** A live entry whose title says where it comes from. */
+/** Builds the record of a live entry whose title says that the conformance runner created it. */
 export const markerRecord = (uuid: string, ts: number): Item =>
   registerRecord(uuid, ts, "title", "made by concordat conformance, which deletes it");

@@ -1,7 +1,7 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 
-test("runs the README's example, which returns what it promises", async () => {
+test("runs the README's example and gets the documented results", async () => {
   const readme = await readFile(new URL("../README.md", import.meta.url), "utf8");
   const [, example = ""] = /```ts\n([\s\S]*?)```/.exec(readme) ?? [];
   const directory = new URL("../node_modules/.cache/", import.meta.url);

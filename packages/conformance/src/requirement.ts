@@ -1,23 +1,23 @@
 import type { Trial } from "./trial.js";
 
 export interface Requirement {
-  /** Stable, because scripts may use it. */
+  /** A stable identifier that scripts can rely on. */
   readonly id: string;
   readonly role: "supplier" | "consumer" | "both";
-  /** What the peer does, as a sentence without a subject. */
+  /** The behavior required of the peer, as a sentence without a subject. */
   readonly sentence: string;
-  /** The section of `docs/internals/protocol.md` that states it. */
+  /** The section of `docs/internals/protocol.md` that states the requirement. */
   readonly section: string;
   /**
-   * Takes the trial that `runConformance` makes. @throws Violation if the peer breaks the requirement, NotTested if the
-   * test cannot run
+   * Tests the requirement, using the trial that `runConformance` creates. Throws a `Violation` if the peer breaks the
+   * requirement, and `NotTested` if the test cannot run.
    */
   readonly run: (trial: object) => Promise<void>;
 }
 
 export type Test = (trial: Trial) => Promise<void>;
 
-/** Makes requirements that one section of `docs/internals/protocol.md` states, of a peer in one role. */
+/** Returns a function that defines requirements for one role and one section of `docs/internals/protocol.md`. */
 export const requirementsOf =
   (role: Requirement["role"], section: string) =>
   (id: string, sentence: string, run: Test): Requirement => ({

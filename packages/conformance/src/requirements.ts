@@ -11,7 +11,7 @@ import { messageRequirements } from "./supplier/message-requirements.js";
 import { streamRequirements } from "./supplier/stream-requirements.js";
 import { transportRequirements } from "./supplier/transport-requirements.js";
 
-/** All requirements in test order. Tests of the peer's content come after those that give it some. */
+/** All requirements in test order. Those that inspect the peer's entries come after those that supply entries to it. */
 export const requirements: readonly Requirement[] = [
   ...transportRequirements,
   ...callRequirements,

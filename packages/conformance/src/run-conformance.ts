@@ -7,7 +7,10 @@ import { Trial } from "./trial.js";
 import { NotTested } from "./violation.js";
 
 export interface ConformanceOptions extends RunnerOptions {
-  /** Requirements to test: ids, or their beginnings up to a dot. By default all but those of `site`. */
+  /**
+   * The requirements to test, as IDs or ID prefixes such as `merge`. By default, all are tested except those under
+   * `site`.
+   */
   readonly only?: readonly string[];
   readonly signal?: AbortSignal;
   /** Receives each result as soon as it is known. */
@@ -22,11 +25,12 @@ export interface ConformanceReport {
 }
 
 /**
- * Tests one peer against all requirements in order. After `signal` aborts, the rest is `not tested`, and the runner
- * still deletes its entries.
+ * Tests one peer against the requirements, in order. If `signal` aborts, the remaining requirements are reported as
+ * `not tested`, and the runner still deletes its entries.
  *
- * The peer is not harmed. It receives new entries with new uuids, which the runner deletes at the end, and keeps about
- * four new rows in its version vector. The runner never sends rows that make the peer doubt its own history.
+ * The run does not damage the peer's data. The peer receives entries with new UUIDs, which the runner deletes at the
+ * end, and keeps about four new rows in its version vector. The runner never sends rows that would make the peer
+ * suspect a rollback of its own history.
  */
 export const runConformance = async (options: ConformanceOptions): Promise<ConformanceReport> => {
   const { only, signal, onResult } = options;

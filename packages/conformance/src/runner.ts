@@ -3,25 +3,25 @@ import type { Wire } from "./wire.js";
 
 export interface RunnerOptions {
   readonly wire: Wire;
-  /** The wall clock in microseconds since the Unix epoch. */
+  /** Returns the current time in microseconds since the Unix epoch. */
   readonly clockMicros: () => number;
   readonly randomBytes: (length: number) => Uint8Array;
   /** How long to wait for the peer to connect as a consumer, in milliseconds. */
   readonly waitMs: number;
 }
 
-/** The replica that the peer sees, as consumer and as supplier. Each run has a new server uuid. */
+/** The simulated replica that the peer talks to, as both consumer and supplier. Each run uses a new server UUID. */
 export class Runner {
   readonly wire: Wire;
   readonly waitMs: number;
   readonly randomBytes: (length: number) => Uint8Array;
-  /** It ends with the tag of the site that the runner plays, if any. */
+  /** The runner's server UUID. If the runner acts as a site, the UUID ends with the site's tag. */
   server: string;
   /** The peer's domain, from its last `Hello`. */
   domain: string | undefined;
-  /** Entries that the runner created and deletes at the end. */
+  /** The UUIDs of the entries that the runner has created and will delete at the end. */
   readonly made = new Set<string>();
-  /** Entries that the peer had to refuse. */
+  /** The UUIDs of the entries that the peer must have rejected. */
   readonly refused = new Set<string>();
   readonly #clockMicros: () => number;
   #lastMicros = 0;
@@ -34,7 +34,7 @@ export class Runner {
     this.server = this.uuid();
   }
 
-  /** A random uuid (version 4) in hex. */
+  /** Returns a random version 4 UUID in hexadecimal. */
   uuid(): string {
     const bytes = this.randomBytes(16);
     bytes[6] = ((bytes[6] as number) & 0x0f) | 0x40;
@@ -42,14 +42,14 @@ export class Runner {
     return bytesToHex(bytes);
   }
 
-  /** The runner deletes this entry at the end. */
+  /** Returns a new UUID for an entry that the runner will delete at the end. */
   madeUuid(): string {
     const uuid = this.uuid();
     this.made.add(uuid);
     return uuid;
   }
 
-  /** The peer must refuse this entry. */
+  /** Returns a new UUID for an entry that the peer must reject. */
   refusedUuid(): string {
     const uuid = this.uuid();
     this.refused.add(uuid);
@@ -60,7 +60,7 @@ export class Runner {
     return this.#clockMicros();
   }
 
-  /** A time for a change, later than all earlier ones. */
+  /** Returns a timestamp for a change that is later than all previous ones. */
   nextMicros(): number {
     this.#lastMicros = Math.max(this.#clockMicros(), this.#lastMicros + 1);
     return this.#lastMicros;

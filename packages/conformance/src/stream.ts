@@ -15,14 +15,17 @@ import {
 import { elementsOf, encoded, hexOfLength, integerOf, textOf } from "./message-pack.js";
 import { must, Violation, violation } from "./violation.js";
 
-/** A stream from the peer. `problems` holds the first problem of each kind; each kind has its own requirement. */
+/**
+ * A stream received from the peer. `problems` holds the first problem of each type, and each type has its own
+ * requirement.
+ */
 export interface Stream {
   readonly kind: string;
   readonly domain: string;
   readonly servers: readonly string[];
   readonly rows: Vector;
   readonly head: number;
-  /** One for each chunk. */
+  /** The cursor of each chunk. */
   readonly cursors: readonly Cursor[];
   readonly end: Cursor;
   readonly count: number;
@@ -43,8 +46,8 @@ export type StreamHash = Crc32 | ReturnType<typeof sha256.create>;
 /**
  * Reads the rest of a stream that began with `first`.
  *
- * @param keep selects the records to return; all others are only checked
- * @param hash computes the digest to compare with that of `End`
+ * @param keep Selects the records to return. All other records are only checked.
+ * @param hash Computes the digest to compare with the one in `End`.
  */
 export const readStream = async (
   first: ReceivedMessage | undefined,
@@ -62,28 +65,30 @@ export const readStream = async (
   let reached = { sequence: 0, scanned: "" };
   for (;;) {
     const said = await receive();
-    if (said === undefined) return violation("the connection ended in the middle of a stream");
+    if (said === undefined) return violation("the peer closed the connection in the middle of a stream");
     frameBytesMax = Math.max(frameBytesMax, said.payload.length);
     if (said.type !== TYPE.chunk) {
       const [at, total, digest] = fieldsOf(expectType(said, TYPE.end, "a chunk"), 3);
       const cursor = cursorOf(at, "the cursor of End");
       const told = { count: integerOf(total, "end.count"), digest: hexOfLength(digest, hash.outputLen, "end.digest") };
-      if (cursor.server !== supplier) problems.end ??= "the cursor of End is of another server";
-      if (cursor.sequence !== begin.head || cursor.scan) problems.end ??= "the cursor of End is not at the head";
-      if (told.count !== count) problems.count ??= `End says ${told.count} records, of ${count}`;
-      if (told.digest !== bytesToHex(hash.digest())) problems.digest ??= "the digest of End is not that of the records";
+      if (cursor.server !== supplier) problems.end ??= "the cursor in End belongs to another server";
+      if (cursor.sequence !== begin.head || cursor.scan)
+        problems.end ??= "the cursor in End is not at the head of the stream";
+      if (told.count !== count) problems.count ??= `End reports ${told.count} records, but the stream had ${count}`;
+      if (told.digest !== bytesToHex(hash.digest())) problems.digest ??= "the digest in End does not match the records";
       return { ...begin, cursors, end: cursor, count, frameBytesMax, records, problems };
     }
     const [reachedBy, items] = fieldsOf(said, 2);
     const cursor = cursorOf(reachedBy, "the cursor of a chunk");
     cursors.push(cursor);
-    if (cursor.server !== supplier) problems.cursor ??= "the cursor of a chunk is of another server than Hello says";
+    if (cursor.server !== supplier) problems.cursor ??= "a chunk's cursor names a different server than Hello";
     const place = placeOf(cursor);
     if (place.sequence > begin.head)
-      problems.cursor ??= `a chunk reaches ${place.sequence}, beyond the head ${begin.head}`;
-    if (comparePlaces(reached, place) >= 0) problems.cursor ??= "a chunk's cursor is not beyond that of the one before";
+      problems.cursor ??= `a chunk's cursor is at ${place.sequence}, beyond the head at ${begin.head}`;
+    if (comparePlaces(reached, place) >= 0)
+      problems.cursor ??= "a chunk's cursor does not advance beyond the previous one";
     reached = place;
-    for (const item of elementsOf(items, 0, "the records of a chunk")) {
+    for (const item of elementsOf(items, 0, "the record list of a chunk")) {
       hash.update(encoded(item));
       count += 1;
       try {
@@ -100,7 +105,7 @@ export const readStream = async (
 const beginOf = (said: ReceivedMessage) => {
   const [kind, domain, servers, rows, head, estimate] = fieldsOf(said, 6);
   const table = elementsOf(servers, 0, "begin.servers").map((item) => hexOfLength(item, 16, "a server"));
-  must(new Set(table).size === table.length, "a server twice in begin.servers");
+  must(new Set(table).size === table.length, "a server is listed twice in begin.servers");
   for (const item of elementsOf(estimate, 2, "begin.estimate").slice(0, 2)) integerOf(item, "an estimate");
   return {
     kind: textOf(kind, "begin.kind", 255),
@@ -111,7 +116,7 @@ const beginOf = (said: ReceivedMessage) => {
   };
 };
 
-/** Orders cursors by sequence, then by the uuid of a scan. A cursor without a scan comes last. */
+/** Returns a cursor's sort key: its sequence number, then its scan UUID. A cursor without a scan sorts last. */
 const placeOf = ({ sequence, scan }: Cursor) =>
   scan ? { sequence: scan.sequence, scanned: scan.uuid } : { sequence, scanned: "g" };
 

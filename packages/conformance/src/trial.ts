@@ -5,11 +5,11 @@ import type { Stream } from "./stream.js";
 import { NotTested } from "./violation.js";
 import { type Connection, type ConnectOptions, Unreachable } from "./wire.js";
 
-/** One run against one peer, with what it has learned. */
+/** The state of one conformance run against one peer. */
 export class Trial {
   readonly runner: Runner;
   readonly consumer: MetConsumer;
-  /** An entry with changes of several servers. The change of `server` is not the newest. */
+  /** An entry with changes from several servers, in which the change by `server` is not the newest. */
   olderChange: { readonly uuid: string; readonly server: string } | undefined;
   #refreshed: Promise<Stream> | undefined;
 
@@ -18,34 +18,39 @@ export class Trial {
     this.consumer = new MetConsumer(this.runner);
   }
 
-  /** Resolves before any message. @throws NotTested if the peer is unreachable */
+  /** Connects without sending any message. Throws `NotTested` if the peer is unreachable. */
   connect(options?: ConnectOptions): Promise<Connection> {
     return reaching(() => this.runner.wire.connect(options));
   }
 
-  /** Connects to the peer as supplier and exchanges `Hello`. @throws NotTested as `connect` */
+  /** Connects to the peer as its consumer and exchanges `Hello`. Throws `NotTested` if the peer is unreachable. */
   ask(options: AskingOptions = {}): Promise<Asking> {
     return reaching(() => Asking.open(this.runner, options));
   }
 
-  /** All content of the peer as one stream, cached until `forget`. @throws NotTested if there is no complete stream */
+  /**
+   * Returns all of the peer's data as one stream, which is cached until `forget`. Throws `NotTested` if the stream
+   * fails.
+   */
   refreshed(): Promise<Stream> {
     this.#refreshed ??= withAsking(this, (asking) =>
       asking.refresh().catch((cause) => {
         const reason = cause instanceof Error ? cause.message : String(cause);
-        throw new NotTested(`there is no whole stream to look at: ${reason}`, { cause });
+        throw new NotTested(`the peer did not send a complete stream to inspect: ${reason}`, { cause });
       }),
     );
     return this.#refreshed;
   }
 
-  /** Drops the cached stream after the peer's content changed. */
+  /** Discards the cached stream. Call this after the peer's data has changed. */
   forget(): void {
     this.#refreshed = undefined;
   }
 }
 
-/** Runs `use` with a connection without any message yet. @throws NotTested if the peer is unreachable */
+/**
+ * Runs `use` with a new connection on which no message has been sent. Throws `NotTested` if the peer is unreachable.
+ */
 export const withConnection = async <T>(
   trial: Trial,
   options: ConnectOptions,
@@ -55,7 +60,9 @@ export const withConnection = async <T>(
   return use(connection).finally(() => connection.end());
 };
 
-/** Runs `use` with a connection to the peer as supplier, after `Hello`. @throws NotTested as `withConnection` */
+/**
+ * Runs `use` with a connection to the peer as supplier, after `Hello`. Throws `NotTested` if the peer is unreachable.
+ */
 export const withAsking = async <T>(
   trial: Trial,
   use: (asking: Asking) => Promise<T>,
@@ -65,7 +72,7 @@ export const withAsking = async <T>(
   return use(asking).finally(() => asking.connection.end());
 };
 
-/** Sends `bytes`, and expects the peer to close the connection, perhaps after an `Error` of one of `codes`. */
+/** Sends `bytes` and expects the peer to close the connection, optionally after an `Error` with one of `codes`. */
 export const expectRefused = (
   trial: Trial,
   bytes: Uint8Array,

@@ -1,9 +1,9 @@
-/** The peer broke a rule. The message says what it did. */
+/** Thrown when the peer violates the protocol. The message describes the violation. */
 export class Violation extends Error {
   override readonly name = "Violation";
 }
 
-/** A requirement cannot be tested here. The message says why. */
+/** Thrown when a requirement cannot be tested against this peer. The message gives the reason. */
 export class NotTested extends Error {
   override readonly name = "NotTested";
 }

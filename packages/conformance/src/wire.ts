@@ -1,20 +1,27 @@
-/** How the runner connects to the peer. `@concordat/conformance/tls` implements this port. */
+/** The transport that connects the runner to the peer. `@concordat/conformance/tls` provides an implementation. */
 export interface Wire {
-  /** Which of the two has no open port, and opens the connections of both directions. */
+  /** The side that is outbound-only, if any. That side opens the connections for both directions. */
   readonly caller?: "runner" | "peer" | undefined;
   /**
-   * A new connection on which the peer is the supplier. @throws Unreachable if TCP fails, or a caller does not call or
-   * would have to accept `options`; HandshakeRefused if TLS fails
+   * Returns a new connection on which the peer is the supplier.
+   *
+   * @throws Unreachable if TCP fails, or if an outbound-only peer does not connect or `options` are given for it.
+   * @throws HandshakeRefused if the TLS handshake fails.
    */
   connect(options?: ConnectOptions): Promise<Connection>;
-  /** The next connection on which the peer is the consumer; `undefined` after the timeout, or if there can be none. */
+  /**
+   * Returns the next connection on which the peer is the consumer, or `undefined` on timeout or if none is possible.
+   */
   accept(timeoutMs: number): Promise<Connection | undefined>;
 }
 
 export interface ConnectOptions {
-  /** Default: the identity that the peer pins. */
+  /**
+   * Connects without a certificate or with an unpinned one. By default, the runner uses the identity that the peer
+   * pins.
+   */
   readonly as?: "nobody" | "stranger";
-  /** Default: `concordat/1`. Empty for none. */
+  /** The ALPN protocols to offer. Defaults to `concordat/1`, and an empty list offers none. */
   readonly protocols?: readonly string[];
   /** The ticket of an earlier session. */
   readonly ticket?: Uint8Array;
@@ -22,7 +29,7 @@ export interface ConnectOptions {
   readonly oldTls?: boolean;
 }
 
-/** The runner may send anything. */
+/** A connection to the peer on which the runner can send arbitrary bytes. */
 export interface Connection {
   readonly certificate: PeerCertificate;
   /** The application protocol that both sides agreed on. */
@@ -31,11 +38,11 @@ export interface Connection {
   readonly ticket: Uint8Array | undefined;
   /** Whether the peer accepted a ticket instead of a certificate. */
   readonly isResumed: boolean;
-  /** Without a frame. */
+  /** Writes raw bytes, without adding a frame header. */
   write(bytes: Uint8Array): Promise<void>;
   /**
-   * The payload of the next frame; `undefined` after the connection ended, cleanly or not. @throws Silence after
-   * `timeoutMs`
+   * Returns the payload of the next frame, or `undefined` once the connection has closed. Throws `Silence` after
+   * `timeoutMs`.
    */
   receive(timeoutMs?: number): Promise<Uint8Array | undefined>;
   /** Resolves once the connection is closed. */
@@ -51,17 +58,17 @@ export interface PeerCertificate {
   readonly hasAlternativeName: boolean;
 }
 
-/** No TCP connection to the peer is possible. */
+/** Thrown when a TCP connection to the peer cannot be established. */
 export class Unreachable extends Error {
   override readonly name = "Unreachable";
 }
 
-/** The peer ended the TLS handshake. */
+/** Thrown when the peer aborts the TLS handshake. */
 export class HandshakeRefused extends Error {
   override readonly name = "HandshakeRefused";
 }
 
-/** The peer sent nothing in time. */
+/** Thrown when the peer sends nothing within the timeout. */
 export class Silence extends Error {
   override readonly name = "Silence";
 }

@@ -19,12 +19,12 @@ afterEach(async () => {
 
 const stored = () => new AcknowledgedEndFile(join(directory, "end")).read();
 
-test("says where the last record ends", async () => {
+test("records the offset at which the last log record ends", async () => {
   for (let bytes = 1; bytes <= 100; bytes += 1) file.write({ after: 7, bytes });
   await vi.waitFor(async () => expect(await stored()).toEqual({ after: 7, bytes: 100 }));
 });
 
-test("is written while commits follow each other without a pause", async () => {
+test("writes the acknowledged end of the log even while commits arrive without a pause", async () => {
   let bytes = 0;
   while ((await stored()) === undefined) {
     bytes += 1;
@@ -33,7 +33,7 @@ test("is written while commits follow each other without a pause", async () => {
   expect((await stored())?.bytes).toBeLessThanOrEqual(bytes);
 });
 
-test("says it when it is closed, without waiting for that", async () => {
+test("writes the pending end of the log immediately when it is closed", async () => {
   file.write({ after: 7, bytes: 5 });
   await file.close();
   expect(await stored()).toEqual({ after: 7, bytes: 5 });

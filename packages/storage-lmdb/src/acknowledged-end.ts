@@ -3,13 +3,13 @@ import { type FileHandle, open, readFile, rm } from "node:fs/promises";
 import zlib from "node:zlib";
 import { IdleTimer } from "./idle-timer.js";
 
-/** Where acknowledged records end in a log file: those that follow LMDB transaction `after`. */
+/** The offset at which the acknowledged records end, in the log file whose records follow LMDB transaction `after`. */
 export interface AcknowledgedEnd {
   readonly after: number;
   readonly bytes: number;
 }
 
-/** Commits of this time share one write, which takes this thread as long as that of a small record. */
+/** All commits within this delay share one write, which costs the main thread as much as writing a small record. */
 const DELAY_MS = 10;
 
 const END_BYTES = 24;
@@ -30,11 +30,11 @@ const decodeEnd = (end: Buffer): AcknowledgedEnd | undefined => {
 };
 
 /**
- * Records where the log ended at the last acknowledged commit. Recovery needs it to tell a damaged last record from one
- * that was cut off before it was acknowledged.
+ * Records where the log ended at the last acknowledged commit. Recovery uses it to distinguish a corrupt last record
+ * from a torn write that was never acknowledged.
  *
- * The file is written soon after a record, not with it, and never synced, because either would delay commits. So it may
- * say too little, never too much, and recovery works without it.
+ * To avoid delaying commits, the file is written shortly after each record and is never synced. The stored offset may
+ * therefore be too low, but never too high. Recovery also works without this file.
  */
 export class AcknowledgedEndFile {
   #handle: Promise<FileHandle> | undefined;
@@ -48,13 +48,13 @@ export class AcknowledgedEndFile {
     return decodeEnd(await readFile(this.path).catch(() => Buffer.alloc(0)));
   }
 
-  /** Returns at once; write errors are ignored. */
+  /** Schedules a write and returns immediately. Write errors are ignored. */
   write(end: AcknowledgedEnd): void {
     if (this.#latest === undefined) this.#timer.restart();
     this.#latest = end;
   }
 
-  /** Waits for pending writes. */
+  /** Writes any pending offset and closes the file. */
   async close(): Promise<void> {
     this.#timer.cancel();
     await this.#flush();
@@ -85,7 +85,7 @@ export class AcknowledgedEndFile {
         await handle.write(end, 0, END_BYTES, 0);
       }
     } catch {
-      // Commits are durable without this file.
+      // The error can be ignored, because commits are durable without this file.
     }
   }
 }

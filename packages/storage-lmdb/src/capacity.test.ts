@@ -40,7 +40,7 @@ const fill = async (): Promise<number> => {
 };
 
 describe("mapBytesMax", () => {
-  it("refuses a commit that could exceed it, applies nothing of it, and still reads", async () => {
+  it("rejects a commit that could exceed mapBytesMax without applying any of it, and still serves reads", async () => {
     const rows = await fill();
     expect(rows).toBeGreaterThan(400);
     const found = await store.getMany(Array.from({ length: rows + 10 }, (_, n) => key(n)));
@@ -48,14 +48,14 @@ describe("mapBytesMax", () => {
     expect((await stat(join(directory, "main.mdb"))).size).toBeLessThan(2 * MAP_BYTES_MAX);
   });
 
-  it("accepts deletions when full, and then further commits", async () => {
+  it("accepts deletions when the database is full, and then accepts new rows again", async () => {
     const rows = await fill();
     await store.commit({ operations: Array.from({ length: rows / 2 }, (_, n) => ({ key: key(n), value: undefined })) });
     await store.commit({ operations: Array.from({ length: rows / 4 }, (_, n) => put(n)) });
     expect(await store.getMany([key(0), key(rows - 1)])).not.toContain(undefined);
   });
 
-  it("rejects only the commits of a group that are too large", async () => {
+  it("rejects only the oversized commits in a commit group", async () => {
     const results = await Promise.allSettled([
       store.commit({ operations: [put(1)] }),
       store.commit({ operations: [put(2, 5 << 20)] }),
@@ -73,19 +73,19 @@ describe("mapBytesMax", () => {
   });
 });
 
-/** Part of util-linux; changes a limit of a running process. */
+/** `prlimit`, from util-linux, changes the resource limits of a running process. */
 const hasPrlimit = spawnSync("prlimit", ["--version"]).status === 0;
 
 it.runIf(hasPrlimit).each([
   ["between two pages", 2 << 20],
   ["in the middle of a page and a write", (2 << 20) + 1_234],
 ])(
-  "reports store_full when the disk fills up %s, still reads, and commits again once there is room",
+  "reports store_full when the disk fills up %s, still serves reads, and recovers once space is freed",
   async (_where, bytes) => {
     const args = [`--fsize=${bytes}:unlimited`, process.execPath, "test/full-disk.mjs", join(directory, "small")];
     const child = spawn("prlimit", args, {
       cwd: new URL("..", import.meta.url),
-      // lmdb-js reports the full disk there.
+      // lmdb-js reports the full disk on stderr.
       stdio: ["ignore", "pipe", "ignore"],
     });
     const outcome = JSON.parse(await text(child.stdout));

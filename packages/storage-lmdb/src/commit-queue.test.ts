@@ -52,18 +52,18 @@ const transactions = (): number => lastTransactionOf(environment);
 
 const inFile = (name: string): number | undefined => environment.getBinary(Buffer.from(name))?.length;
 
-/** Keys that are not in the LMDB file yet. */
+/** Returns the keys that are in the log but not yet in the LMDB file. */
 const logged = ({ memtable } = queue): string[] =>
   Array.from(memtable.over([], { from: new Uint8Array(0) }), ({ key }) => Buffer.from(key).toString());
 
 describe("commit groups", () => {
-  it("write waiting commits in one transaction, so that they share one sync", async () => {
+  it("writes waiting commits in one transaction, so that they share one sync", async () => {
     const first = transactions();
     await Promise.all(Array.from({ length: 100 }, (_, n) => commit(`key ${n}`, LARGE_BYTES)));
     expect(transactions()).toBe(first + 1);
   });
 
-  it("end at 16 MiB", async () => {
+  it("starts a new commit group after 16 MiB", async () => {
     const first = transactions();
     await Promise.all(Array.from({ length: 9 }, (_, n) => commit(`key ${n}`, 4 << 20)));
     expect(transactions()).toBe(first + 3);
@@ -73,7 +73,7 @@ describe("commit groups", () => {
 describe("the write-ahead log", () => {
   beforeEach(() => commit("first", 10));
 
-  it("keeps small commits until a large one, which first moves them to the file", async () => {
+  it("keeps small commits in the log until a large commit moves them to the LMDB file", async () => {
     const first = transactions();
     await commit("a", 10);
     await Promise.all([commit("b", 10), commit("c", 10)]);
@@ -85,7 +85,7 @@ describe("the write-ahead log", () => {
     expect(["a", "b", "c", "large"].map(inFile)).toEqual([10, 10, 10, LARGE_BYTES]);
   });
 
-  it("takes large commits, too, once the database is current", async () => {
+  it("also writes large commits to the log once the database is current", async () => {
     isCurrent = true;
     const first = transactions();
     await commit("large", LARGE_BYTES);
@@ -93,17 +93,20 @@ describe("the write-ahead log", () => {
     expect(logged()).toEqual(["large"]);
   });
 
-  it.each([SMALL_BYTES, LARGE_BYTES])("is checkpointed only after commits of %i bytes stop coming", async (bytes) => {
-    isCurrent = true;
-    const first = transactions();
-    for (const name of ["a", "b", "c"]) await commit(name, bytes);
-    expect(queue.memtable.older).toBeUndefined();
-    expect(transactions()).toBe(first);
-    await vi.waitFor(() => expect(queue.memtable.isEmpty).toBe(true));
-    expect(["a", "b", "c"].map(inFile)).toEqual([bytes, bytes, bytes]);
-  });
+  it.each([SMALL_BYTES, LARGE_BYTES])(
+    "delays the checkpoint until commits of %i bytes stop arriving",
+    async (bytes) => {
+      isCurrent = true;
+      const first = transactions();
+      for (const name of ["a", "b", "c"]) await commit(name, bytes);
+      expect(queue.memtable.older).toBeUndefined();
+      expect(transactions()).toBe(first);
+      await vi.waitFor(() => expect(queue.memtable.isEmpty).toBe(true));
+      expect(["a", "b", "c"].map(inFile)).toEqual([bytes, bytes, bytes]);
+    },
+  );
 
-  it("is checkpointed at once when it is full, and earlier when commits are small", async () => {
+  it("checkpoints immediately when the log is full, with a lower threshold for small commits", async () => {
     isCurrent = true;
     await commit("a", 3 << 20);
     expect(queue.memtable.older).toBeUndefined();
@@ -116,7 +119,7 @@ describe("the write-ahead log", () => {
     expect(queue.memtable.older).toBeDefined();
   });
 
-  it("is read again after a crash, and void after LMDB's next transaction", async () => {
+  it("replays the log after a crash, and ignores it after the next LMDB transaction", async () => {
     await commit("a", 10);
     await commit("b", 10);
     const next = await openQueue();
@@ -127,14 +130,14 @@ describe("the write-ahead log", () => {
     expect(logged(await openQueue())).toEqual(["c"]);
   });
 
-  it("stays readable after an LMDB transaction that changed nothing and got no number", async () => {
+  it("keeps the log readable after an LMDB transaction that changed nothing", async () => {
     await queue.commit(deletions(...Array.from({ length: 100 }, (_, n) => `${n}`.padEnd(1_000))));
     await commit("a", 10);
     await commit("b", 10);
     expect(logged(await openQueue())).toEqual(["a", "b"]);
   });
 
-  it("is void after a checkpoint that changed nothing", async () => {
+  it("invalidates the log after a checkpoint that changed nothing", async () => {
     const first = transactions();
     await queue.commit(deletions("missing"));
     await commit("large", LARGE_BYTES);
@@ -143,7 +146,7 @@ describe("the write-ahead log", () => {
     expect(logged(await openQueue())).toEqual([]);
   });
 
-  it("leaves commits to LMDB when it cannot be written", async () => {
+  it("writes commits directly to LMDB when the log cannot be written", async () => {
     queue = await openQueue(environment, withoutRoom);
     await commit("a", 10);
     expect(inFile("a")).toBe(10);
@@ -151,7 +154,7 @@ describe("the write-ahead log", () => {
     expect(inFile("b")).toBe(10);
   });
 
-  it("refuses further commits when it may hold one that LMDB refused", async () => {
+  it("rejects all further commits if the log may contain a commit that LMDB rejected", async () => {
     const full = Object.assign(new Error("No space left on device"), { code: constants.errno.ENOSPC });
     queue = await openQueue(failingTimes(1, full), withoutRoom);
     await expect(commit("a", 10)).rejects.toMatchObject({ code: "store_io", isFinal: true });
@@ -159,7 +162,7 @@ describe("the write-ahead log", () => {
   });
 });
 
-/** An LMDB environment whose transactions wait for `gate`. */
+/** Returns an LMDB environment whose transactions wait for `gate`. */
 const behind = (gate: Promise<void>): Environment =>
   Object.create(environment, {
     batch: { value: (work: () => void) => gate.then(() => environment.batch(work)) },
@@ -170,7 +173,7 @@ const deletions = (...names: string[]) =>
   packBatch({ operations: names.map((name) => ({ key: Buffer.from(name), value: undefined })) });
 
 describe("during a checkpoint", () => {
-  /** Enough small commits to begin a checkpoint. */
+  /** This many small commits trigger a checkpoint. */
   const DUE_COMMITS = 18;
   const fill = async (from: number, count: number): Promise<string[]> => {
     const names = Array.from({ length: count }, (_, n) => `key ${String(from + n).padStart(3, "0")}`);
@@ -188,7 +191,7 @@ describe("during a checkpoint", () => {
     queue = await openQueue(behind(gate));
   });
 
-  it("commits go on, and survive a crash before or after the checkpoint's transaction ends", async () => {
+  it("accepts commits during a checkpoint, and keeps them through a crash before or after it ends", async () => {
     const first = transactions();
     const names = await fill(0, 20);
     expect(transactions()).toBe(first);
@@ -207,14 +210,14 @@ describe("during a checkpoint", () => {
     );
   });
 
-  it("later commits are checkpointed next, even if no other commit follows", async () => {
+  it("checkpoints the commits made during a checkpoint, even if no other commit follows", async () => {
     const names = await fill(0, DUE_COMMITS + 5);
     openGate();
     await vi.waitFor(() => expect(queue.memtable.isEmpty).toBe(true));
     expect(names.map(inFile)).toEqual(names.map(() => SMALL_BYTES));
   });
 
-  it("a crash leaves commits that reach the file in order", async () => {
+  it("applies logged commits in order after a crash during a checkpoint", async () => {
     await fill(0, DUE_COMMITS);
     await commit("key 000", 1);
     queue = await openQueue();
@@ -226,7 +229,7 @@ describe("during a checkpoint", () => {
     openGate();
   });
 
-  it("a log whose older file is missing is refused", async () => {
+  it("rejects a log whose older file is missing", async () => {
     await fill(0, 20);
     const [older, newer] = [join(directory, "main.journal"), join(directory, "main.2.journal")];
     await rm(older);
@@ -237,7 +240,7 @@ describe("during a checkpoint", () => {
     openGate();
   });
 
-  it("a record that is being appended is not lost to the next checkpoint", async () => {
+  it("does not lose a record that is being appended when the next checkpoint starts", async () => {
     let endLateAppend = (): void => undefined;
     const lateLogged = new Promise<void>((resolve) => {
       endLateAppend = resolve;
@@ -267,7 +270,7 @@ describe("during a checkpoint", () => {
     expect(afterCrash.includes("late") || inFile("late") === 1).toBe(true);
   });
 
-  it("a commit waits if the log is full", async () => {
+  it("makes a commit wait if the log fills up during a checkpoint", async () => {
     await fill(0, DUE_COMMITS);
     Object.defineProperty(opened.at(-1), "bytes", { value: 4 << 20 });
     const waiting = commit("late", 1).then(() => inFile("key 000"));
@@ -276,7 +279,7 @@ describe("during a checkpoint", () => {
     expect(await waiting).toBe(SMALL_BYTES);
   });
 
-  it("commits go on without room for the checkpoint, until the log is full as well", async () => {
+  it("accepts commits while there is no disk space for the checkpoint, until the log is full too", async () => {
     const full = Object.assign(new Error("No space left on device"), { code: constants.errno.ENOSPC });
     queue = await openQueue(failingTimes(Number.POSITIVE_INFINITY, full));
     await expect(fill(0, 200)).rejects.toMatchObject({ code: "store_full", isFinal: false });
@@ -285,7 +288,7 @@ describe("during a checkpoint", () => {
     expect(logged(await openQueue())).toHaveLength(written);
   });
 
-  it("a failure refuses the next commit and loses nothing", async () => {
+  it("rejects the next commit after a failed checkpoint, without losing earlier commits", async () => {
     queue = await openQueue(failingTimes(Number.POSITIVE_INFINITY, cutOff()));
     const names = await fill(0, DUE_COMMITS);
     await vi.waitFor(() => expect(commit("late", 10)).rejects.toMatchObject({ code: "store_io", isFinal: true }));
@@ -293,7 +296,7 @@ describe("during a checkpoint", () => {
   });
 });
 
-/** A log whose failed writes may have reached the disk. */
+/** Returns a log whose appends fail, but may have reached the disk. */
 const withoutRoom = (log: WriteAheadLog): WriteAheadLog =>
   Object.create(log, {
     append: { value: async () => undefined },
@@ -301,7 +304,7 @@ const withoutRoom = (log: WriteAheadLog): WriteAheadLog =>
     follow: { value: () => undefined },
   });
 
-/** An LMDB environment whose first `times` transactions fail with `error`. */
+/** Returns an LMDB environment whose first `times` transactions fail with `error`. */
 const failingTimes = (times: number, error: Error): Environment => {
   let left = times;
   const fail = () => Promise.reject(Object.assign(new Error("Commit failed"), { commitError: Promise.reject(error) }));
@@ -318,29 +321,29 @@ const failingTimes = (times: number, error: Error): Environment => {
 
 const cutOff = (): Error => Object.assign(new Error("Input/output error"), { code: constants.errno.EIO });
 
-describe("a transaction that LMDB refuses for its free list", () => {
+describe("MDB_BAD_TXN from LMDB's free list", () => {
   const refusal = Object.assign(new Error("MDB_BAD_TXN: Transaction must abort"), { code: -30_782 });
 
-  it("is retried and succeeds", async () => {
+  it("retries a transaction once after MDB_BAD_TXN", async () => {
     queue = await openQueue(failingTimes(1, refusal));
     await commit("a", LARGE_BYTES);
     expect(inFile("a")).toBe(LARGE_BYTES);
   });
 
-  it("fails for good the second time", async () => {
+  it("fails permanently after a second MDB_BAD_TXN", async () => {
     queue = await openQueue(failingTimes(2, refusal));
     await expect(commit("a", LARGE_BYTES)).rejects.toMatchObject({ code: "store_io", cause: refusal, isFinal: true });
   });
 });
 
 describe("a partial write", () => {
-  it("is retried if the disk has room again", async () => {
+  it("retries a partial write if disk space is available again", async () => {
     queue = await openQueue(failingTimes(1, cutOff()));
     await Promise.all([commit("a", 10), commit("b", 10)]);
     expect(["a", "b"].map(inFile)).toEqual([10, 10]);
   });
 
-  it("refuses all further commits with the cause if the device failed", async () => {
+  it("rejects all further commits with the original error after a device failure", async () => {
     const ioError = cutOff();
     queue = await openQueue(failingTimes(Number.POSITIVE_INFINITY, ioError));
     const outcomes = await Promise.allSettled([commit("a", 10), commit("b", 10)]);

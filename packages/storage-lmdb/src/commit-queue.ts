@@ -11,34 +11,38 @@ import type { OpenedLog } from "./write-ahead-log.js";
 
 type Group = readonly PendingCommit<PackedBatch>[];
 
-/** Limits how long the next group waits. */
+/** Limits the size of a commit group, and therefore how long the next group has to wait. */
 const GROUP_BYTES_MAX = 16 << 20;
 
-/** Larger groups bypass the log. */
+/** Commit groups above this size bypass the log. */
 const LOGGED_BYTES_MAX = 4 << 20;
 
 /**
- * Larger groups mostly come from a pull or an import: fewer rows for their bytes. While a refresh or restore fills a
- * database, the rows also arrive in key order, which LMDB writes as fast as the log does.
+ * The maximum size of a small commit group. Larger groups usually come from a pull or an import, and have fewer rows
+ * per byte. During a refresh or restore they also arrive in key order, which LMDB writes as fast as the log.
  */
 const SMALL_BYTES_MAX = 64 << 10;
 
-/** Some hundred small commits: enough to pay for an LMDB transaction. */
+/** A checkpoint is due at this log size. A few hundred small commits are enough to justify an LMDB transaction. */
 const DUE_BYTES = 128 << 10;
 
 /**
- * Checkpoint at this size even while small commits keep coming. Copying a row to LMDB takes this thread a microsecond,
- * and small commits have many rows.
+ * A checkpoint starts at this log size even while small commits keep arriving. Copying each row to LMDB takes the main
+ * thread a microsecond, and small commits have many rows per byte.
  */
 const SMALL_WAITING_BYTES_MAX = 1 << 20;
 
-/** Checkpoint at this size in any case. If the log grows by as much again during the checkpoint, commits wait. */
+/**
+ * A checkpoint always starts at this log size. If the log grows by this much again during the checkpoint, commits wait.
+ */
 const WAITING_BYTES_MAX = 4 << 20;
 
-/** Begin a due checkpoint after this long without a commit. */
+/** A due checkpoint starts after this long without a commit. */
 const IDLE_MS = 100;
 
-/** Rows that a checkpoint copies before it yields the thread: half a millisecond. */
+/**
+ * The number of rows that a checkpoint copies before it yields to the event loop, which takes about half a millisecond.
+ */
 const ROWS_PER_TURN = 1_024;
 
 const NOTHING = packBatch({ operations: [] });
@@ -46,15 +50,15 @@ const NOTHING = packBatch({ operations: [] });
 export interface CommitQueueOptions extends OpenedLog {
   readonly environment: Environment;
   readonly file: string;
-  /** See `Capacity`. */
+  /** The limit on the database's live pages. See `Capacity`. */
   readonly bytesMax: number;
-  /** False while a refresh or restore fills the database. */
+  /** Returns `false` while a refresh or restore is filling the database. */
   readonly isCurrent: () => boolean;
 }
 
 /**
- * Groups the commits of one database. Most go to the write-ahead log and are read from the memtable until a checkpoint
- * moves them into the LMDB file, while others commit.
+ * Groups the commits of one database. Most commits go to the write-ahead log, and are read from the memtable until a
+ * background checkpoint moves them into the LMDB file.
  */
 export class CommitQueue {
   readonly #options: CommitQueueOptions;
@@ -63,7 +67,7 @@ export class CommitQueue {
   readonly #capacity: Capacity;
   #memtable: Memtable;
   #checkpoint: Promise<void> | undefined;
-  /** Reuses the memory of the last checkpoint. */
+  /** The buffer for checkpoints, which is reused to avoid allocations. */
   readonly #checkpointed = new BatchBuffer();
   readonly #idleTimer = new IdleTimer(IDLE_MS, () => this.commit(NOTHING).catch(() => undefined));
   #broken: StorageError | undefined;
@@ -76,7 +80,7 @@ export class CommitQueue {
     this.#memtable = memtable;
   }
 
-  /** Commits that the file may lack. Laid over any later state of the file, they show the last commit. */
+  /** The commits that the LMDB file may lack. Overlaying them on the file gives the latest committed state. */
   get memtable(): Memtable {
     return this.#memtable;
   }
@@ -86,8 +90,8 @@ export class CommitQueue {
   }
 
   /**
-   * Waits for pending commits and a last checkpoint, then removes the log. Without room for the checkpoint, the log
-   * stays, and the next open reads it.
+   * Waits for pending commits and a final checkpoint, and then removes the log. If the checkpoint fails, for example on
+   * a full disk, the log is kept and replayed on the next open.
    */
   async close(): Promise<void> {
     await this.#groups.idle();
@@ -111,7 +115,7 @@ export class CommitQueue {
       const isLogged = await this.#writeToLog(group);
       const written = isLogged ? group : await this.#writeToFile(group);
       for (const { resolve } of written) resolve();
-      // Callers that waited for this commit may have the next one ready, which then shares a transaction.
+      // Let the waiting callers run first, so that their next commits can share a transaction.
       if (!isLogged) await afterCallbacks();
     } catch (error) {
       const failure = this.#failureOf(error);
@@ -120,18 +124,18 @@ export class CommitQueue {
   }
 
   /**
-   * After any failure but a full disk, the content of the disk is unknown. It is unknown, too, if the log may hold a
-   * commit that LMDB then refused.
+   * Converts an error, and marks the queue as broken if the state of the disk is unknown. That is the case after any
+   * failure other than a full disk, and whenever the log may contain a commit that LMDB rejected.
    */
   #failureOf(error: unknown): StorageError {
     const { file, log } = this.#options;
-    const { code, message, cause } = toStorageError(error, `cannot commit to ${file}`);
+    const { code, message, cause } = toStorageError(error, `Cannot commit to ${file}`);
     if (code === "store_full" && !log.isInDoubt) return new StorageError(code, message, { cause });
     this.#broken = new StorageError(code === "store_full" ? "store_io" : code, message, { cause, isFinal: true });
     return this.#broken;
   }
 
-  /** Returns false if the group has to go to LMDB. */
+  /** Appends a group to the log. Returns `false` if the group must be written directly to LMDB instead. */
   async #writeToLog(group: Group): Promise<boolean> {
     const { log, isCurrent } = this.#options;
     const bytes = group.reduce((sum, { bytes }) => sum + bytes, 0);
@@ -153,7 +157,7 @@ export class CommitQueue {
     return true;
   }
 
-  /** Returns the commits that had room; rejects the others. */
+  /** Writes a group directly to LMDB. Returns the commits that fit, and rejects the others. */
   async #writeToFile(group: Group): Promise<Group> {
     const { environment, log } = this.#options;
     await this.#checkpointAll();
@@ -163,20 +167,23 @@ export class CommitQueue {
     return admitted;
   }
 
-  /** Run before a write that bypasses the log: the memtable must never be older than the file that it is laid over. */
+  /**
+   * Empties the memtable. This must precede a write that bypasses the log, or stale memtable rows would hide that
+   * write.
+   */
   async #checkpointAll(): Promise<void> {
-    // After some failures LMDB never answers.
+    // After some failures, a further LMDB transaction would never complete.
     if (this.#broken !== undefined) throw this.#broken;
     while (!this.#memtable.isEmpty) await this.#runCheckpoint();
   }
 
   /**
-   * Begins a checkpoint if one is due, while others commit. If the file has no room, commits go on until the log is
-   * full as well. Never call this while a record is being appended: the record would be in the rotated file but not in
-   * the checkpoint.
+   * Starts a background checkpoint if one is due. If there is no disk space for it, commits continue until the log is
+   * full too. Never call this during an append, because the record would be in the rotated file but not in the
+   * checkpoint.
    *
-   * @param waitingBytesMax below this size, wait until no commit comes, so that writers have the disk and this thread
-   * to themselves.
+   * @param waitingBytesMax Below this log size, the checkpoint waits for a pause in commits, so that it does not
+   * compete with writers.
    */
   #beginCheckpoint(waitingBytesMax: number): void {
     this.#idleTimer.cancel();
@@ -199,8 +206,8 @@ export class CommitQueue {
   }
 
   /**
-   * Uses a transaction of its own. A reader may see it before this code knows that it ended; laying the same rows over
-   * it changes nothing.
+   * Writes a checkpoint in its own transaction. Readers may see the transaction before this method resumes, which is
+   * harmless because the memtable holds the same rows.
    */
   async #writeCheckpoint(): Promise<void> {
     const { environment, log } = this.#options;
@@ -211,7 +218,7 @@ export class CommitQueue {
     await this.#transactions.write([packBatch(batch)]);
     log.endCheckpoint(lastTransactionOf(environment));
     this.#memtable = this.#memtable.afterCheckpoint();
-    // Commits that came during the checkpoint started no timer, and there may be no more.
+    // Commits during the checkpoint did not start the idle timer, and no further commit may arrive to start it.
     this.#idleTimer.restart();
   }
 
@@ -233,7 +240,7 @@ export class CommitQueue {
   }
 }
 
-/** Yields the thread before each part. */
+/** Copies a memtable's rows to `batch`, yielding to the event loop before each portion. */
 const copyInTurns = async (rows: Memtable, batch: BatchBuffer): Promise<void> => {
   for (let next: Uint8Array | undefined = new Uint8Array(0); next; ) {
     await nextTurn();

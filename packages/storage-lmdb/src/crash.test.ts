@@ -18,15 +18,15 @@ beforeAll(async () => {
 
 afterAll(() => rm(directory, { recursive: true }));
 
-/** When to kill the writer: `afterMs` after its `acknowledgements`th acknowledgement. */
+/** Specifies when to kill the writer: `afterMs` after it has acknowledged `acknowledgements` commits. */
 interface Moment {
-  /** A current database writes much more to its log, which checkpoints empty meanwhile. */
+  /** A current database writes much more to its log, so checkpoints run during the test. */
   readonly use: "filled" | "current";
   readonly acknowledgements: number;
   readonly afterMs: number;
 }
 
-/** Runs the writer and kills it. Returns the numbers that it acknowledged. */
+/** Runs the writer process and kills it. Returns the numbers of the batches that it acknowledged. */
 const runUntilKilled = async (first: number, { use, acknowledgements, afterMs }: Moment): Promise<number[]> => {
   const writer: ChildProcess = spawn(process.execPath, ["test/crash-writer.mjs", directory, String(first), use], {
     cwd: new URL("..", import.meta.url),
@@ -43,7 +43,7 @@ const runUntilKilled = async (first: number, { use, acknowledgements, afterMs }:
   return acknowledged;
 };
 
-/** The number of stored rows of each batch. */
+/** Returns the number of stored rows of each batch. */
 const rowsByNumber = async (): Promise<Map<number, number>> => {
   const storage = lmdbStorage(directory);
   await storage.open();
@@ -59,7 +59,7 @@ const rowsByNumber = async (): Promise<Map<number, number>> => {
   return counts;
 };
 
-it("kill -9 loses no acknowledged batch, and leaves every batch whole and in order", {
+it("loses no acknowledged batch on kill -9, and keeps all batches complete and in order", {
   timeout: 120_000,
 }, async () => {
   const seed = Number(process.env.CONCORDAT_SEED ?? Math.floor(Math.random() * 1e6));

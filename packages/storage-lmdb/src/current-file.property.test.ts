@@ -5,14 +5,14 @@ import { formatCurrent, parseCurrent } from "./current-file.js";
 const NAME = "db-0123456789ab";
 const whole = Buffer.from(formatCurrent(NAME));
 
-it("a damaged or truncated CURRENT never passes for another known format", () => {
+it("never mistakes a corrupt or truncated CURRENT file for an older format", () => {
   const damage = fc.oneof(
     fc.tuple(fc.nat(whole.length - 1), fc.nat(7)).map(([at, bit]) => {
       const bytes = Buffer.from(whole);
       bytes[at] = (bytes[at] ?? 0) ^ (1 << bit);
       return bytes;
     }),
-    // Do not cut at the end of the name: a name alone is what the first version wrote, and what people write.
+    // Do not truncate right after the name, because a bare name is valid. The first version wrote it, and so do people.
     fc
       .nat(whole.length - 1)
       .filter((bytes) => bytes > NAME.length + 1)
@@ -26,7 +26,7 @@ it("a damaged or truncated CURRENT never passes for another known format", () =>
   );
 });
 
-it("reads CURRENT as people write it by hand", () => {
+it("reads a hand-written CURRENT file", () => {
   for (const text of [NAME, `${NAME}\n`, `${NAME}\r\n`, `${NAME} \n\n`])
     expect(parseCurrent(text)).toEqual({ kind: "database", name: NAME, isOlder: true });
 });

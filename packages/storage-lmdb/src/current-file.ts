@@ -1,8 +1,9 @@
 import { isDatabaseName } from "@concordat/storage";
 
 /**
- * Directory formats, oldest first: the lines after the database name in CURRENT. A version that does not know a line
- * refuses the directory. Add a line for every change to the log or the set of files that older versions would misread.
+ * The directory formats, oldest first, as they appear after the database name in CURRENT. A version rejects a directory
+ * whose format it does not know. Add a format for every change to the log or the files that older versions would
+ * misread.
  */
 const FORMATS = [
   "",
@@ -14,13 +15,15 @@ export type Current =
   | {
       readonly kind: "database";
       readonly name: string;
-      /** In an older format, which this version upgrades. */
+      /** Whether the directory has an older format, which this version upgrades. */
       readonly isOlder: boolean;
     }
   | { readonly kind: "newer"; readonly name: string; readonly format: string }
   | { readonly kind: "damaged"; readonly text: string };
 
-/** A name alone may lack its line end, as when written by hand; a format line without one was cut off. */
+/**
+ * Parses the CURRENT file. A bare name may lack the final newline, but an unknown format line without one is truncated.
+ */
 export const parseCurrent = (text: string): Current => {
   const [name = "", ...rest] = text.trimEnd().split(/\r?\n/);
   if (!isDatabaseName(name)) return { kind: "damaged", text: text.trimEnd() };
@@ -30,5 +33,5 @@ export const parseCurrent = (text: string): Current => {
   return { kind: "database", name, isOlder: known < FORMATS.length - 1 };
 };
 
-/** In the newest format. */
+/** Returns the content of CURRENT in the newest format. */
 export const formatCurrent = (name: string): string => `${name}\n${FORMATS.at(-1)}\n`;

@@ -1,13 +1,13 @@
 import { closeSync, openSync, readSync, statSync } from "node:fs";
 import { StorageError } from "@concordat/storage";
 
-/** Page sizes that LMDB supports. A file starts with two meta pages. */
+/** The range of page sizes that LMDB supports. A file starts with two meta pages. */
 const PAGE_BYTES_MIN = 256;
 const PAGE_BYTES_MAX = 65_536;
 const MAGIC_AT = 24;
 const VERSION_AT = 28;
 const PAGE_BYTES_AT = 48;
-/** Page counts of the free list and of the row tree. */
+/** The offsets of the page counts for the free list and for the main tree. */
 const PAGE_COUNTS_AT = [56, 104];
 const HEADER_BYTES = 128;
 
@@ -15,28 +15,30 @@ const MAGIC = 0xbeefc0de;
 const VERSION = 2;
 
 /**
- * Throws `store_corrupt` unless `file` is missing, empty, or begins as an LMDB file of this version. LMDB checks less:
- * it opens a file with only the first meta page, and ends the process if the page size is 0 (lmdb 3.5.9).
+ * Throws `store_corrupt` unless `file` is missing, empty, or an untruncated LMDB file of the supported version. LMDB's
+ * own checks are weaker: lmdb 3.5.9 opens a file with only one meta page, and crashes the process if the page size is
+ * 0.
  */
 export const assertDatabaseHeader = (file: string): void => {
   if (!isDatabaseFile(file))
     throw new StorageError(
       "store_corrupt",
-      `${file} is no LMDB file of version ${VERSION}; restore a backup, or remove it`,
+      `${file} is not an LMDB file of version ${VERSION}. Restore a backup, or remove the file.`,
     );
   const start = readStart(file, PAGE_BYTES_MAX + HEADER_BYTES);
   if (start.length === 0) return;
-  const [bytes, bytesMin] = [statSync(file).size, bytesInUse(start)];
+  const bytes = statSync(file).size;
+  const bytesMin = bytesInUse(start);
   if (bytes >= bytesMin) return;
   throw new StorageError(
     "store_corrupt",
-    `${file} was cut off: it has ${bytes} bytes, of ${bytesMin} at least; copy it again, restore a backup, or refresh from a partner`,
+    `${file} is truncated: it has ${bytes} bytes, but should have at least ${bytesMin}. Copy it again, restore a backup, or refresh from a partner.`,
   );
 };
 
 /**
- * The size of the pages that either meta page refers to. The file has at least that many bytes. A read beyond the end
- * of a truncated file would end the process.
+ * Returns the minimum file size implied by the page counts in the meta pages. Reading beyond the end of a truncated
+ * file would crash the process.
  */
 const bytesInUse = (start: Buffer): number => {
   const pageBytes = start.readUInt32LE(PAGE_BYTES_AT);
@@ -49,7 +51,7 @@ const bytesInUse = (start: Buffer): number => {
   return Math.max(...pages) * pageBytes;
 };
 
-/** Whether `file` is missing, empty, or begins as an LMDB file of this version. */
+/** Returns whether `file` is missing, empty, or starts with the header of a supported LMDB file. */
 export const isDatabaseFile = (file: string): boolean => {
   const start = readStart(file, PAGE_BYTES_MAX + HEADER_BYTES);
   if (start.length === 0) return true;

@@ -9,10 +9,10 @@ import { lmdbStorage } from "./lmdb-storage.js";
 
 type Action = "open" | "close" | "copy";
 
-/** An opener of the directory. Resolves to "done" or an error code. */
+/** Performs an action on the directory, and resolves to "done" or an error code. */
 type Actor = (action: Action) => Promise<string>;
 
-/** Gives a process its own process ids, like a container. Not every machine permits it. */
+/** Runs a process in its own PID namespace, like a container. Not every machine permits this. */
 const OWN_PROCESS_IDS = ["unshare", "--user", "--map-root-user", "--pid", "--fork", "--mount-proc", "--kill-child"];
 const canHaveOwnProcessIds = spawnSync("unshare", [...OWN_PROCESS_IDS.slice(1), "true"]).status === 0;
 
@@ -66,7 +66,7 @@ afterAll(async () => {
   await rm(parent, { recursive: true });
 });
 
-it("admits exactly one opener at a time, in any order of opening, closing and copying, across processes", async () => {
+it("lets only one process open the directory at a time, for any order of opening, closing and copying", async () => {
   const step = fc.record({
     who: fc.nat({ max: 4 }).map((who) => who % actors.length),
     action: fc.constantFrom<Action>("open", "open", "close", "copy"),

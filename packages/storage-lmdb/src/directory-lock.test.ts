@@ -29,7 +29,7 @@ const kill = async ({ child }: { readonly child: ChildProcess }): Promise<void> 
   await exited;
 };
 
-it("refuses a directory that another process has open, and names both", async () => {
+it("refuses to open a directory that another process has open, and names the directory and the process", async () => {
   const other = await holder();
   expect(other.said).toBe("open");
   const refusal = lmdbStorage(directory).open();
@@ -39,20 +39,20 @@ it("refuses a directory that another process has open, and names both", async ()
   await kill(other);
 });
 
-it("admits a new opener as soon as the holder is killed", async () => {
+it("allows the directory to be opened as soon as the lock holder is killed", async () => {
   for (let round = 0; round < 3; round++) await kill(await holder());
   const storage = lmdbStorage(directory);
   await storage.open();
   await storage.close();
 });
 
-it("stays locked after other openers were refused, here and in other processes", async () => {
+it("keeps the directory locked after failed attempts to open it from this and other processes", async () => {
   const storage = lmdbStorage(directory);
   await storage.open();
   for (let round = 0; round < 3; round++)
     await expect(lmdbStorage(directory).open()).rejects.toMatchObject({ code: "storage_locked" });
   const refused = await holder();
-  expect(refused.said).toMatch(`storage_locked ${directory} is open already, in process ${process.pid}`);
+  expect(refused.said).toMatch(`storage_locked ${directory} is already open in process ${process.pid}`);
   const again = await holder();
   expect(again.said).toMatch("storage_locked");
   await storage.close();
@@ -61,7 +61,7 @@ it("stays locked after other openers were refused, here and in other processes",
   await kill(admitted);
 });
 
-it("admits one of several simultaneous openers", async () => {
+it("lets exactly one of several simultaneous processes open the directory", async () => {
   const openers = await Promise.all(Array.from({ length: 4 }, holder));
   expect(openers.filter(({ said }) => said === "open")).toHaveLength(1);
   await Promise.all(openers.filter(({ said }) => said === "open").map(kill));
@@ -70,12 +70,12 @@ it("admits one of several simultaneous openers", async () => {
   await storage.close();
 });
 
-it("locks a directory whose LOCK file is damaged", async () => {
+it("locks a directory whose LOCK file is corrupt", async () => {
   for (const content of ["", "\0".repeat(200_000), "not a lock"]) {
     await writeFile(join(directory, "LOCK"), content);
     const storage = lmdbStorage(directory);
     await storage.open();
-    await expect(lmdbStorage(directory).open()).rejects.toThrow("in this very process");
+    await expect(lmdbStorage(directory).open()).rejects.toThrow("already open in this process");
     await storage.close();
   }
 });

@@ -15,16 +15,16 @@ export interface DirectoryLock {
 /**
  * Locks `directory`, or throws `storage_locked`.
  *
- * The kernel lock on the file LOCK decides. It works between processes, threads, containers, and openers in one thread.
- * LOCK is also an empty LMDB file, in which the holder registers as a reader: earlier versions lock each other out that
- * way.
+ * The lock is a kernel lock on the file LOCK, which works between processes, threads and containers, and also within
+ * one thread. LOCK is also an empty LMDB file in which the holder registers as a reader, because earlier versions lock
+ * the directory that way.
  */
 export const lockDirectory = async (directory: string): Promise<DirectoryLock> => {
   const file = join(directory, "LOCK");
   const handle = await open(file, constants.O_CREAT | constants.O_RDWR, 0o600);
   try {
     if ((await lockFile(handle)) === "taken") throw lockedBy(directory, await readHolder(handle));
-    // The file holds no data, so a damaged one is emptied.
+    // The file holds no data, so it is safe to empty it if it is corrupt.
     if (!isDatabaseFile(file)) await handle.truncate(0);
     const reader = await lockAsOnlyReader(directory, file);
     const release = async (): Promise<void> => {
@@ -43,11 +43,11 @@ const lockedBy = (directory: string, holder: string): StorageError =>
   new StorageError(
     "storage_locked",
     holder === `process ${pid}`
-      ? `${directory} is open already, in this very process: open it once for the whole program. Frameworks load a file several times, so keep the replica where each copy finds it: globalThis.replica ??= openReplica(…)`
-      : `${directory} is open already, in ${holder}: close it there, or use another directory`,
+      ? `${directory} is already open in this process. Open it only once. If your framework loads a module several times, share the replica: globalThis.replica ??= openReplica(…)`
+      : `${directory} is already open in ${holder}. Close it there, or use a different directory.`,
   );
 
-/** The holder is written behind the two pages of an empty LMDB file, whatever their size. */
+/** The lock holder's identity is stored after the two pages of an empty LMDB file, assuming the largest page size. */
 const HOLDER_AT = 2 * 65_536;
 const HOLDER_BYTES_MAX = 1_024;
 
@@ -56,7 +56,7 @@ const writeHolder = async (handle: FileHandle): Promise<void> => {
   await handle.write(JSON.stringify({ pid, host: hostname() }), HOLDER_AT);
 };
 
-/** Names the holder for a person. Containers have process ids of their own, so the host name is needed. */
+/** Describes the lock holder for an error message. The host name is included because containers have their own PIDs. */
 const readHolder = async (handle: FileHandle): Promise<string> => {
   try {
     const { buffer, bytesRead } = await handle.read(Buffer.alloc(HOLDER_BYTES_MAX), 0, HOLDER_BYTES_MAX, HOLDER_AT);
@@ -67,12 +67,12 @@ const readHolder = async (handle: FileHandle): Promise<string> => {
   }
 };
 
-/** The smallest map will do: the file holds no rows. */
+/** A small map is enough, because the file holds no rows. */
 const MAP_BYTES = 1 << 20;
 
 /**
- * Registers as a reader of the LMDB file, and fails unless it is the only one. LMDB resets the count when no process
- * has the file open. Of two simultaneous openers both may be refused; never are both admitted.
+ * Registers as a reader of the LMDB file, and fails unless it is the only reader. LMDB resets the reader count when no
+ * process has the file open. Two simultaneous attempts may both fail, but never both succeed.
  */
 const lockAsOnlyReader = async (directory: string, file: string): Promise<DirectoryLock> => {
   const environment = await openEnvironment(file, MAP_BYTES);
@@ -90,12 +90,12 @@ const lockAsOnlyReader = async (directory: string, file: string): Promise<Direct
     return { release };
   } catch (error) {
     await environment.close();
-    // LMDB refuses a second reader with the same process id, which two containers can have.
+    // LMDB rejects a second reader with the same PID, which can happen with two containers.
     throw error instanceof StorageError ? error : lockedBy(directory, "another process");
   }
 };
 
-/** LMDB lists readers by process id. */
+/** Describes the first process in LMDB's reader list. */
 const firstReaderOf = (environment: Environment): string => {
   const found = /^\s*(\d+)\s/m.exec(environment.readerList() as unknown as string)?.[1];
   return found === undefined ? "another process" : `process ${found}`;

@@ -15,7 +15,7 @@ import { open } from "lmdb";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { lmdbStorage } from "./lmdb-storage.js";
 
-// Not in the system's temporary folder, which is often in memory, where nothing is synced.
+// Avoid the system's temporary directory, which is often in memory, where syncing has no effect.
 const scratch = new URL("../node_modules/.cache/", import.meta.url).pathname;
 const TMPFS = 0x01021994;
 const ROUNDS = 20;
@@ -23,7 +23,7 @@ const ROUNDS = 20;
 const canSeeDirtyPages = (): boolean =>
   existsSync("/proc/self/smaps") && statfsSync(new URL(".", import.meta.url)).type !== TMPFS;
 
-/** KiB of `file` that this process has mapped and the kernel counts as dirty. A sync leaves none. */
+/** Returns how many KiB of `file` this process has mapped that the kernel counts as dirty. A sync leaves none. */
 const dirtyKibibytes = (file: string): number => {
   let mapped = "";
   let dirty = 0;
@@ -41,7 +41,7 @@ const batch = (round: number) => ({
   operations: Array.from({ length: 200 }, (_, row) => ({ key: key(round, row), value: Buffer.alloc(450, round) })),
 });
 
-describe("a resolved commit is on the disk", () => {
+describe("durability of resolved commits", () => {
   let directory: string;
   let file: string;
   let storage: Storage;
@@ -61,7 +61,7 @@ describe("a resolved commit is on the disk", () => {
     await rm(directory, { recursive: true });
   });
 
-  it.runIf(canSeeDirtyPages())("the kernel has no dirty page left", async () => {
+  it.runIf(canSeeDirtyPages())("leaves no dirty pages in the kernel after a commit resolves", async () => {
     for (let round = 0; round < ROUNDS; round++) {
       await store.commit(batch(round));
       // Read every new page, so that it is mapped and counted.
@@ -71,7 +71,7 @@ describe("a resolved commit is on the disk", () => {
   });
 
   it.runIf(existsSync("/proc/self/fdinfo"))(
-    "a small commit goes to a log that is opened with O_DSYNC and has its space allocated",
+    "writes a small commit to a preallocated log that is opened with O_DSYNC",
     async () => {
       for (const round of [0, 1])
         await store.commit({ operations: [{ key: key(round, 0), value: Buffer.from("small") }] });
@@ -82,7 +82,7 @@ describe("a resolved commit is on the disk", () => {
     },
   );
 
-  it("a read shows only commits that LMDB finds again after a loss of power", async () => {
+  it("makes a commit visible only once it would survive a power failure", async () => {
     for (let round = 0; round < ROUNDS; round++) {
       const committed = store.commit(batch(round));
       for (;;) {
@@ -98,7 +98,7 @@ describe("a resolved commit is on the disk", () => {
   });
 });
 
-/** The flags of each descriptor with which this process has `file` open. */
+/** Returns the flags of each file descriptor that this process has open for `file`. */
 const flagsOfOpen = (file: string): number[] =>
   readdirSync("/proc/self/fd")
     .filter(
@@ -107,7 +107,9 @@ const flagsOfOpen = (file: string): number[] =>
     .map((descriptor) => /^flags:\s+(\d+)$/m.exec(readFileSync(`/proc/self/fdinfo/${descriptor}`, "utf8"))?.[1] ?? "")
     .map((octal) => Number.parseInt(octal, 8));
 
-/** Opens a copy as LMDB does after a loss of power: with the last state that was synced. */
+/**
+ * Opens a copy at its last synced state, as LMDB would after a power failure, and returns whether it contains `wanted`.
+ */
 const foundAfterPowerLoss = async (copy: string, wanted: Uint8Array): Promise<boolean> => {
   const options = { noSubdir: true, overlappingSync: true, safeRestore: true } as const;
   const database = open<Uint8Array, Uint8Array>(copy, { encoding: "binary", keyEncoding: "binary", ...options });

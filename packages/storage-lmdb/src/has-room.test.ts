@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { hasRoom } from "./has-room.js";
 
-it("finds room, leaves no file behind, and returns true if it cannot test", async () => {
+it("detects free disk space, removes its probe file, and returns true if the probe cannot run", async () => {
   const directory = await mkdtemp(join(tmpdir(), "storage-lmdb-room-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const file = join(directory, "main.mdb");

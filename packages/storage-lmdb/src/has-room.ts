@@ -5,8 +5,8 @@ import { isNoRoom } from "./medium-error.js";
 const ZEROS = new Uint8Array(1 << 20);
 
 /**
- * Whether `file` can grow by `bytes`. Writes a probe file beside it, because free space, quotas and the maximum file
- * size all count. Returns true if the probe fails for another reason.
+ * Returns whether `file` can grow by `bytes`. It writes a probe file in the same directory, because free space, quotas
+ * and the file size limit all matter. Returns `true` if the probe fails for any other reason.
  */
 export const hasRoom = async (file: string, bytes: number): Promise<boolean> => {
   const probe = `${file}.probe`;
@@ -22,10 +22,10 @@ export const hasRoom = async (file: string, bytes: number): Promise<boolean> => 
 };
 
 /**
- * Whether `file` certainly cannot grow by `bytes`. Writes the probe only if the system reports too little free space:
- * the probe takes as long as the write.
+ * Returns whether `file` definitely cannot grow by `bytes`. The probe is as slow as the write itself, so it runs only
+ * if the system reports too little free space.
  *
- * @param reusable bytes that can be written before the file grows.
+ * @param reusable The bytes that can be written before the file has to grow.
  */
 export const lacksRoom = async (file: string, bytes: number, reusable: number): Promise<boolean> => {
   if (reusable >= bytes) return false;
@@ -33,7 +33,7 @@ export const lacksRoom = async (file: string, bytes: number, reusable: number): 
   return free < bytes - reusable && !(await hasRoom(file, bytes - reusable));
 };
 
-/** Infinite where the system does not say. */
+/** Returns the free disk space, or infinity if the system does not report it. */
 export const freeBytes = async (file: string): Promise<number> => {
   try {
     const { bsize, bavail } = await statfs(file);
@@ -43,7 +43,7 @@ export const freeBytes = async (file: string): Promise<number> => {
   }
 };
 
-/** Writes `bytes`, then one byte at `fileBytes`: the hole between takes no space. */
+/** Writes `bytes` zeros, and then one byte at offset `fileBytes`. The hole between them takes no space. */
 const writeProbe = async (probe: string, bytes: number, fileBytes: number): Promise<void> => {
   const handle = await open(probe, "w", 0o600);
   try {

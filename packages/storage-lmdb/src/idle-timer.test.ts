@@ -16,7 +16,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-test("calls once, as long after the last restart as it says", () => {
+test("calls back once when the delay has passed since the last restart", () => {
   timer.restart();
   for (let restart = 0; restart < 5; restart += 1) {
     vi.advanceTimersByTime(60);
@@ -30,7 +30,7 @@ test("calls once, as long after the last restart as it says", () => {
   expect(calls).toBe(1);
 });
 
-test("does not call while it is canceled, and does after another restart", () => {
+test("does not call back after being cancelled until it is restarted", () => {
   timer.restart();
   vi.advanceTimersByTime(60);
   timer.cancel();

@@ -1,10 +1,10 @@
 /**
- * Calls `onIdle` after `ms` without a restart. A restart is cheap: it only notes the time, and the timer that runs
- * already waits for the rest.
+ * Calls `onIdle` after `ms` without a restart. Restarting is cheap, because it only records the time. The running timer
+ * then waits for the remainder.
  */
 export class IdleTimer {
   #timer: NodeJS.Timeout | undefined;
-  /** `undefined` while canceled. */
+  /** The time of the last restart, or `undefined` while the timer is cancelled. */
   #restartedAtMs: number | undefined;
 
   constructor(
@@ -12,7 +12,7 @@ export class IdleTimer {
     private readonly onIdle: () => void,
   ) {}
 
-  /** Does not keep the process alive. */
+  /** Restarts the delay. The timer does not keep the process alive. */
   restart(): void {
     this.#restartedAtMs = performance.now();
     this.#timer ??= this.#after(this.ms);

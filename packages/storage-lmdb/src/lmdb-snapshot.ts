@@ -5,7 +5,7 @@ import type { Memtable } from "./memtable.js";
 import { readMany, readPage } from "./row-reader.js";
 import { yieldIfBusy } from "./thread-share.js";
 
-/** A read transaction. While it is open, LMDB keeps every page that it can see, so the file grows with each change. */
+/** A snapshot backed by a read transaction. While it is open, LMDB cannot reuse its pages, so writes grow the file. */
 export class LmdbSnapshot implements Snapshot {
   #closed = false;
 
@@ -40,6 +40,7 @@ export class LmdbSnapshot implements Snapshot {
   }
 
   #assertOpen(): void {
-    if (this.#closed) throw new StorageError("store_closed", "the snapshot is closed, or its store is: take another");
+    if (this.#closed)
+      throw new StorageError("store_closed", "The snapshot or its store is closed. Take a new snapshot.");
   }
 }

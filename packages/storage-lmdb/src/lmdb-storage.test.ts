@@ -20,7 +20,7 @@ const operations = [{ key: Buffer.from("key"), value: Buffer.from("value") }];
 const rights = async (path: string): Promise<string> => ((await stat(path)).mode & 0o777).toString(8);
 
 describe("files", () => {
-  it("are readable by this user only", async () => {
+  it("creates files that only their owner can read", async () => {
     const storage = lmdbStorage(directory);
     await storage.open();
     await (await storage.openStore("main")).commit({ operations });
@@ -32,7 +32,7 @@ describe("files", () => {
     await storage.close();
   });
 
-  it("go into an existing directory without changing its mode", async () => {
+  it("uses an existing directory without changing its mode", async () => {
     await mkdir(directory, { recursive: true });
     await chmod(directory, 0o750);
     const storage = lmdbStorage(directory);
@@ -41,12 +41,12 @@ describe("files", () => {
     expect(await rights(directory)).toBe("750");
   });
 
-  it("are not touched before open", async () => {
+  it("creates no files before open is called", async () => {
     lmdbStorage(directory);
     expect(await readdir(parent)).toEqual([]);
   });
 
-  it("of a database are removed when it is dropped", async () => {
+  it("removes the files of a dropped database", async () => {
     const storage = lmdbStorage(directory);
     await storage.open();
     await (await storage.openStore("main")).close();
@@ -55,7 +55,7 @@ describe("files", () => {
     await storage.close();
   });
 
-  it("of a dropped database's log are ignored when a new one takes its name", async () => {
+  it("ignores the log of a dropped database when a new database takes its name", async () => {
     const storage = lmdbStorage(directory);
     await storage.open();
     const store = await storage.openStore("main");
@@ -72,7 +72,7 @@ describe("files", () => {
     await storage.close();
   });
 
-  it("of other programs are left alone and not listed", async () => {
+  it("neither lists nor modifies unrelated files in the directory", async () => {
     await mkdir(directory, { recursive: true });
     for (const name of ["notes.txt", "Upper.mdb", "main.mdb.old"]) await writeFile(join(directory, name), "");
     const storage = lmdbStorage(directory);
@@ -84,7 +84,7 @@ describe("files", () => {
 });
 
 describe("CURRENT", () => {
-  it("is replaced atomically: a half-written successor is ignored", async () => {
+  it("replaces CURRENT atomically, and ignores a partly written replacement", async () => {
     const storage = lmdbStorage(directory);
     await storage.open();
     await storage.openStore("one");
@@ -102,23 +102,26 @@ describe("CURRENT", () => {
   it.each([
     ["without a log", ""],
     ["with one log file", "\nwith journals, which older versions do not read"],
-  ])("from a version %s is read, and rewritten so that such a version refuses it", async (_version, format) => {
-    const storage = lmdbStorage(directory);
-    await storage.open();
-    await (await storage.openStore("old")).commit({ operations });
-    await storage.close();
-    await writeFile(join(directory, "CURRENT"), `old${format}\n`);
-    expect(await storage.open()).toBe("old");
-    await storage.close();
-    const current = await readFile(join(directory, "CURRENT"), "utf8");
-    // The older version reads the whole file as a name, which no database can have.
-    expect(isDatabaseName(current.trimEnd().replace(format, ""))).toBe(false);
-    expect(await storage.open()).toBe("old");
-    expect(await (await storage.openStore("old")).getMany([Buffer.from("key")])).toHaveLength(1);
-    await storage.close();
-  });
+  ])(
+    "reads CURRENT from a version %s, and rewrites it so that this older version rejects it",
+    async (_version, format) => {
+      const storage = lmdbStorage(directory);
+      await storage.open();
+      await (await storage.openStore("old")).commit({ operations });
+      await storage.close();
+      await writeFile(join(directory, "CURRENT"), `old${format}\n`);
+      expect(await storage.open()).toBe("old");
+      await storage.close();
+      const current = await readFile(join(directory, "CURRENT"), "utf8");
+      // The older version reads the whole file as a database name, which is then invalid.
+      expect(isDatabaseName(current.trimEnd().replace(format, ""))).toBe(false);
+      expect(await storage.open()).toBe("old");
+      expect(await (await storage.openStore("old")).getMany([Buffer.from("key")])).toHaveLength(1);
+      await storage.close();
+    },
+  );
 
-  it("is store_corrupt if it is damaged or names a missing database, until another is current", async () => {
+  it("reports store_corrupt if CURRENT is corrupt or names a missing database, until another is made current", async () => {
     await mkdir(directory, { recursive: true });
     const storage = lmdbStorage(directory);
     for (const content of ["", "\0\0\0", "../elsewhere", "missing\n", "restored\nwith two jour"]) {
@@ -138,7 +141,7 @@ describe("CURRENT", () => {
 describe("a database written by a newer version", () => {
   const LATER = "\nin a way that this version does not know\n";
 
-  it("is reported as such, and never opened or dropped, even after another becomes current", async () => {
+  it("reports a database from a newer version, and never opens or drops it", async () => {
     const storage = lmdbStorage(directory);
     await storage.open();
     await (await storage.openStore("main")).commit({ operations });
@@ -169,7 +172,7 @@ describe("a database written by a newer version", () => {
 });
 
 describe("a database that was set aside", () => {
-  it("stays current until another is, and is current again once CURRENT names it", async () => {
+  it("keeps a set-aside database current until it is replaced, and restores it when CURRENT names it again", async () => {
     const storage = lmdbStorage(directory);
     await storage.open();
     await (await storage.openStore("main")).close();
@@ -190,8 +193,8 @@ describe("a database that was set aside", () => {
   });
 });
 
-describe("an unusable place", () => {
-  it("is store_corrupt if a database is no LMDB file", async () => {
+describe("unusable storage", () => {
+  it("reports store_corrupt if a database is not an LMDB file", async () => {
     const storage = lmdbStorage(directory);
     await storage.open();
     const file = join(directory, "main.mdb");
@@ -218,7 +221,7 @@ describe("an unusable place", () => {
     await storage.close();
   });
 
-  it("is store_corrupt if a database was truncated, with the bytes that are left", async () => {
+  it("reports store_corrupt with the remaining size if a database is truncated", async () => {
     const storage = lmdbStorage(directory);
     await storage.open();
     const file = join(directory, "main.mdb");
@@ -239,7 +242,7 @@ describe("an unusable place", () => {
     await storage.close();
   });
 
-  it("is store_corrupt if the log is damaged in the middle, with the name of the file", async () => {
+  it("reports store_corrupt and names the file if the log is corrupt in the middle", async () => {
     const storage = lmdbStorage(directory);
     await storage.open();
     const store = await storage.openStore("main");
@@ -256,7 +259,7 @@ describe("an unusable place", () => {
     await storage.close();
   });
 
-  it("accepts an empty file, which a crash can leave of a new database", async () => {
+  it("accepts an empty database file, which a crash during creation can leave", async () => {
     const storage = lmdbStorage(directory);
     await storage.open();
     await writeFile(join(directory, "main.mdb"), "");
@@ -264,12 +267,12 @@ describe("an unusable place", () => {
     await storage.close();
   });
 
-  it("refuses a mapBytesMax that cannot be mapped", () => {
+  it("rejects a mapBytesMax that cannot be mapped", () => {
     for (const mapBytesMax of [0, -1, 0.5, Number.NaN, 2 ** 50])
       expect(() => lmdbStorage(directory, { mapBytesMax })).toThrow(RangeError);
   });
 
-  it("is store_io if the directory is a file, and names it", async () => {
+  it("reports store_io and names the directory if its parent is a file", async () => {
     await writeFile(join(parent, "deep"), "");
     const refusal = lmdbStorage(directory).open();
     await expect(refusal).rejects.toMatchObject({ code: "store_io" });

@@ -18,19 +18,19 @@ import { yieldIfBusy } from "./thread-share.js";
 import { WriteAheadLog } from "./write-ahead-log.js";
 
 export interface LmdbStoreOptions {
-  /** Created if missing. */
+  /** The path of the LMDB file, which is created if it is missing. */
   readonly file: string;
-  /** The path that the log files begin with. They may hold commits that the file lacks. */
+  /** The path prefix of the log files, which may hold commits that the LMDB file lacks. */
   readonly log: string;
-  /** See `Capacity`. */
+  /** The limit on the database's live pages. See `Capacity`. */
   readonly bytesMax: number;
-  /** False while a refresh or restore fills the database. */
+  /** Returns `false` while a refresh or restore is filling the database. */
   readonly isCurrent: () => boolean;
   readonly onClose: () => void;
 }
 
 /**
- * An LMDB file and its log as a `Store`. Reads run on the caller's thread, from the page cache; commits run on other
+ * A `Store` backed by an LMDB file and its log. Reads run on the calling thread, and commits are written on other
  * threads.
  */
 export class LmdbStore implements Store {
@@ -45,7 +45,7 @@ export class LmdbStore implements Store {
     private readonly onClose: () => void,
   ) {}
 
-  /** Rejects with LMDB's or the file system's error. */
+  /** Opens the file and replays its log. Rejects with the error from LMDB or the file system. */
   static async open({ file, log, bytesMax, isCurrent, onClose }: LmdbStoreOptions): Promise<LmdbStore> {
     const environment = await openEnvironment(file, bytesMax);
     try {
@@ -83,7 +83,7 @@ export class LmdbStore implements Store {
       this.#snapshots.add(snapshot);
       return snapshot;
     } catch (error) {
-      throw toStorageError(error, `cannot take a snapshot of ${this.file}`);
+      throw toStorageError(error, `Cannot take a snapshot of ${this.file}`);
     }
   }
 
@@ -112,6 +112,6 @@ export class LmdbStore implements Store {
 
   #assertOpen(): void {
     if (this.#closing !== undefined)
-      throw new StorageError("store_closed", `the store of ${this.file} is closed: open it again`);
+      throw new StorageError("store_closed", `The store for ${this.file} is closed. Open it again.`);
   }
 }

@@ -4,24 +4,24 @@ import { platform } from "node:os";
 import { dirname } from "node:path";
 import { syncDirectory, syncFile } from "@concordat/storage/durable-files";
 
-/** Space allocated at a time: some 500 small commits. */
+/** The log grows in steps of this size, which holds about 500 small commits. */
 const ROOM_BYTES = 512 << 10;
 
-/** Elsewhere a synced write may stay in the disk's cache. */
+/** O_DSYNC is used only on Linux, because on other systems such a write may stay in the disk's cache. */
 const SYNC_EVERY_WRITE = platform() === "linux" ? constants.O_DSYNC : 0;
 
 /**
- * A file of records, each durable before the next is written. The first append creates it.
+ * A file of records, each of which is durable before the next is written. The first append creates the file.
  *
- * Space is allocated and written before a record needs it. An append then changes only bytes, not the size and block
- * list, which would have to be synced as well. A full disk also shows before any part of the record is written.
+ * Space is filled with zeros before a record needs it. An append therefore changes only data, and not the file size or
+ * block list, which would also have to be synced. A full disk is detected before any part of the record is written.
  */
 export class LogFile {
   #handle: FileHandle | undefined;
   #roomBytes = 0;
   #isInDoubt = false;
 
-  /** @param end the offset of the next record. */
+  /** @param end The offset of the next record. */
   constructor(
     private readonly path: string,
     private end: number,
@@ -31,12 +31,12 @@ export class LogFile {
     return this.end;
   }
 
-  /** Whether an append that failed may have reached the disk. */
+  /** Whether a failed append may have reached the disk. */
   get isInDoubt(): boolean {
     return this.#isInDoubt;
   }
 
-  /** Resolves to true once the record is durable, and to false if it could not be written. */
+  /** Appends a record. Resolves to `true` once it is durable, or to `false` if it could not be written. */
   async append(record: Uint8Array): Promise<boolean> {
     const end = this.end + record.length;
     if (this.#handle === undefined || end > this.#roomBytes) await this.#takeRoom(end);
@@ -48,7 +48,7 @@ export class LogFile {
     return true;
   }
 
-  /** Discards all records: the next one overwrites the first. */
+  /** Discards all records, so that the next append overwrites the first one. */
   restart(): void {
     this.end = 0;
     this.#isInDoubt = false;
@@ -62,7 +62,7 @@ export class LogFile {
     await rm(this.path, { force: true }).catch(() => undefined);
   }
 
-  /** Allocates at least `bytes`; changes nothing if it fails. */
+  /** Extends the file to at least `bytes`. On failure, the known allocated size stays unchanged. */
   async #takeRoom(bytes: number): Promise<void> {
     try {
       this.#handle ??= await openLogFile(this.path);
@@ -97,7 +97,7 @@ const isWritten = async (handle: FileHandle, record: Uint8Array, at: number): Pr
   }
 };
 
-/** Like `handle.write`, in fewer steps of this thread. */
+/** Writes like `handle.write`, but with less overhead on the main thread. */
 const written = ({ fd }: FileHandle, record: Uint8Array, at: number): Promise<number> =>
   new Promise((resolve, reject) => {
     write(fd, record, 0, record.length, at, (error, bytes) => (error ? reject(error) : resolve(bytes)));

@@ -14,31 +14,31 @@ const bytesBefore = (record: number): number => Buffer.concat(records.slice(0, r
 const operationsIn = (log: Buffer, after = 7): Operation[] =>
   decodeRecords(log, after).batches.flatMap((batch) => operationsOf(batch));
 
-/** Plain arrays compare by content. */
+/** Converts operations to plain arrays, so that they can be compared by content. */
 const plain = (operations: readonly Operation[]) =>
   operations.map(({ key, value }) => ({ key: [...key], value: value && [...value] }));
 
 describe("log records", () => {
-  it("read back as written, whatever bytes follow them", () => {
+  it("reads log records back unchanged, regardless of the bytes that follow them", () => {
     const rest = Buffer.alloc(300, 0xa5);
     expect(plain(operationsIn(Buffer.concat([whole, rest])))).toEqual(plain(groups.flat()));
     expect(decodeRecords(Buffer.concat([whole, rest]), 7).end).toBe(whole.length);
   });
 
-  it("hold several commits as one batch", () => {
+  it("combines several commits into one log record", () => {
     const batches = groups.map((operations) => packBatch({ operations }));
     const record = encodeRecord(batches, 7, 1);
     expect(plain(operationsIn(Buffer.from(record)))).toEqual(plain(groups.flat()));
     expect(plain(operationsOf(batchOf(record)))).toEqual(plain(groups.flat()));
   });
 
-  it("are void after any other transaction", () => {
+  it("ignores log records that follow a different transaction", () => {
     for (const after of [0, 6, 8]) expect(operationsIn(whole, after)).toEqual([]);
     const restarted = Buffer.concat([encodeRecord([packBatch({ operations: [put("e", "5")] })], 8, 4), whole]);
     expect(plain(operationsIn(restarted, 8))).toEqual(plain([put("e", "5")]));
   });
 
-  it("that were cut off are ignored, and those before them read", () => {
+  it("ignores a truncated log record and reads the records before it", () => {
     for (let bytes = 0; bytes < whole.length; bytes++) {
       const count = [1, 2, 3].filter((record) => bytesBefore(record) <= bytes).length;
       const torn = Buffer.concat([whole.subarray(0, bytes), Buffer.alloc(whole.length)]);
@@ -46,7 +46,7 @@ describe("log records", () => {
     }
   });
 
-  it("that are damaged are never misread, and reported as damage if another record follows", () => {
+  it("never misreads a corrupt log record, and reports corruption if another record follows it", () => {
     for (let at = 0; at < whole.length; at++) {
       const damaged = Buffer.from(whole);
       damaged[at] = (damaged[at] ?? 0) ^ 0x10;

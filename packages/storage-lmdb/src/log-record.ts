@@ -3,16 +3,16 @@ import { DELETION } from "@concordat/storage";
 import { type PackedBatch, withGrowth } from "./packed-batch.js";
 
 /*
- * A record is one group of commits:
+ * A log record holds one group of commits:
  *
- *      0  u32  CRC-32 of what follows
+ *      0  u32  CRC-32 of the remaining bytes
  *      4  u32  size of the record, in bytes
- *      8  f64  the LMDB transaction that it follows
- *     16  u32  the number of bounds
- *     20  u32  its sequence number, across both files; 0 if written before records had one
- *     24  f64  the bounds of a packed batch, then its bytes
+ *      8  f64  the LMDB transaction that the record follows
+ *     16  u32  number of bounds
+ *     20  u32  sequence number across both files, or 0 in records from earlier versions
+ *     24  f64  the bounds of a packed batch, followed by its bytes
  *
- * Bounds are in this machine's byte order, other numbers little-endian. LMDB files are tied to a kind of machine, too.
+ * Bounds use the machine's byte order, and other numbers are little-endian. LMDB files are not portable either.
  */
 const BYTES_AT = 4;
 const TRANSACTION_AT = 8;
@@ -20,7 +20,7 @@ const BOUNDS_AT = 16;
 const SEQUENCE_AT = 20;
 const HEADER_BYTES = 24;
 
-/** The number after `sequence`; skips 0, which means that there is none. */
+/** Returns the next sequence number. It skips 0, which marks a record without a sequence number. */
 export const nextSequence = (sequence: number): number => (sequence % 0xffff_ffff) + 1;
 
 /** Joins `batches`, in order, into one record that follows LMDB transaction `after`. */
@@ -29,7 +29,8 @@ export const encodeRecord = (batches: readonly PackedBatch[], after: number, seq
   const bytesAt = HEADER_BYTES + boundsCount * Float64Array.BYTES_PER_ELEMENT;
   const record = new Uint8Array(batches.reduce((sum, { bytes }) => sum + bytes.length, bytesAt));
   const joined = new Float64Array(record.buffer, HEADER_BYTES, boundsCount);
-  let [byte, bound] = [0, 0];
+  let byte = 0;
+  let bound = 0;
   for (const { bytes, bounds } of batches) {
     for (const at of bounds) joined[bound++] = at === DELETION ? DELETION : byte + at;
     record.set(bytes, bytesAt + byte);
@@ -45,9 +46,9 @@ export const encodeRecord = (batches: readonly PackedBatch[], after: number, seq
 };
 
 /**
- * The content of a whole record, as views of it.
+ * Returns the batch in a complete record, as views of the record.
  *
- * @param record must start at offset 0 of its buffer: doubles have to be aligned to eight bytes.
+ * @param record Must start at offset 0 of its buffer, because the bounds have to be aligned to eight bytes.
  */
 export const batchOf = (record: Uint8Array): PackedBatch => {
   const boundsCount = new DataView(record.buffer).getUint32(BOUNDS_AT, true);
@@ -55,25 +56,26 @@ export const batchOf = (record: Uint8Array): PackedBatch => {
   return withGrowth(record.subarray(HEADER_BYTES + bounds.byteLength), bounds);
 };
 
-/** Records at the start of a log file that follow one transaction. */
+/** The records at the start of a log file that follow the same transaction. */
 export interface LogContent {
   readonly batches: readonly PackedBatch[];
   /** The offset of the next record. */
   readonly end: number;
-  /** Sequence numbers of the first and last record; 0 if there is none. */
+  /** The sequence numbers of the first and last record, or 0 if there are no records. */
   readonly firstSequence: number;
   readonly lastSequence: number;
-  /** Whether a whole record lies behind a damaged one: acknowledged commits are missing. */
+  /** Whether a valid record follows a corrupt one, which means that acknowledged commits are missing. */
   readonly isDamaged: boolean;
 }
 
 /**
- * Reads the records at the start of `log` that follow LMDB transaction `after`. Ignores what older records left behind
- * them, and a last record that was cut off, which was never acknowledged.
+ * Reads the records at the start of `log` that follow LMDB transaction `after`. It ignores leftovers of older records,
+ * and a truncated last record, which was never acknowledged.
  */
 export const decodeRecords = (log: Buffer, after: number): LogContent => {
   const batches: PackedBatch[] = [];
-  let [end, last] = [0, 0];
+  let end = 0;
+  let last = 0;
   for (let bytes = wholeRecordAt(log, end, after); bytes > 0; bytes = wholeRecordAt(log, end, after)) {
     batches.push(batchOf(new Uint8Array(log.subarray(end, end + bytes))));
     last = end;
@@ -83,7 +85,7 @@ export const decodeRecords = (log: Buffer, after: number): LogContent => {
   return { batches, end, firstSequence, lastSequence, isDamaged: hasRecordBehind(log, end, after) };
 };
 
-/** The transaction that the first record follows, if that record is whole. */
+/** Returns the transaction that the first record follows, or `undefined` if that record is invalid. */
 export const transactionOf = (log: Buffer): number | undefined => {
   if (log.length < HEADER_BYTES) return undefined;
   const after = log.readDoubleLE(TRANSACTION_AT);
@@ -92,12 +94,12 @@ export const transactionOf = (log: Buffer): number | undefined => {
 
 const sequenceAt = (log: Buffer, at: number): number => log.readUInt32LE(at + SEQUENCE_AT);
 
-/** Limits the search for a record among values that look like one to a tenth of a second. */
+/** Limits the search to about a tenth of a second if the log holds many values that look like record headers. */
 const CHECKED_BYTES_MAX = 256 << 20;
 
 /**
- * Whether a whole record that follows transaction `after` begins at `from` or later. The length in a damaged record
- * cannot be trusted, so this searches for the transaction number that every record contains.
+ * Returns whether a valid record for transaction `after` starts at or after `from`. The length in a corrupt record
+ * cannot be trusted, so this searches for the transaction ID that every record contains.
  */
 const hasRecordBehind = (log: Buffer, from: number, after: number): boolean => {
   const wanted = Buffer.alloc(Float64Array.BYTES_PER_ELEMENT);
@@ -111,14 +113,14 @@ const hasRecordBehind = (log: Buffer, from: number, after: number): boolean => {
   return false;
 };
 
-/** The length in the header at `at`; 0 if it cannot be one. */
+/** Returns the record length in the header at `at`, or 0 if that length is impossible. */
 const lengthAt = (log: Buffer, at: number): number => {
   if (at + HEADER_BYTES > log.length) return 0;
   const bytes = log.readUInt32LE(at + BYTES_AT);
   return bytes >= HEADER_BYTES && at + bytes <= log.length ? bytes : 0;
 };
 
-/** The length of the record at `at`; 0 unless it is whole and follows transaction `after`. */
+/** Returns the length of the record at `at`, or 0 unless it is valid and follows transaction `after`. */
 const wholeRecordAt = (log: Buffer, at: number, after: number): number => {
   const bytes = lengthAt(log, at);
   if (bytes === 0 || log.readDoubleLE(at + TRANSACTION_AT) !== after) return 0;

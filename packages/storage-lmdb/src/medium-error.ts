@@ -3,13 +3,13 @@ import { StorageError, type StorageErrorCode } from "@concordat/storage";
 
 const BAD_TRANSACTION = -30782;
 
-/** No space, over quota, or file too large: the disk is full, not broken. */
+/** These error numbers mean that the disk is full or a quota or size limit is reached, not that the disk has failed. */
 const NO_ROOM = new Set<unknown>([constants.errno.ENOSPC, constants.errno.EDQUOT, constants.errno.EFBIG]);
 
-/** MDB_CORRUPTED, MDB_VERSION_MISMATCH, MDB_INVALID: not an LMDB file of this version. */
+/** MDB_CORRUPTED, MDB_VERSION_MISMATCH and MDB_INVALID mean that the file is corrupt or has an unsupported version. */
 const CORRUPT_CODES = new Set<unknown>([-30796, -30794, -30793]);
 
-/** Maps an error of LMDB or the file system to a `StorageError`. `doing` begins the message. */
+/** Converts an error from LMDB or the file system to a `StorageError` whose message starts with `doing`. */
 export const toStorageError = (error: unknown, doing: string): StorageError => {
   if (error instanceof StorageError) return error;
   const code = storageCode(error);
@@ -17,30 +17,30 @@ export const toStorageError = (error: unknown, doing: string): StorageError => {
   return new StorageError(code, `${doing}: ${reason(error)}${remedy ?? ""}`, { cause: error });
 };
 
-/** LMDB and the file system give their errors a code. All others are mistakes of a program. */
+/** Errors from LMDB and the file system have a code. Any other error is a programming error. */
 const isOfSystem = (error: unknown): boolean => Object(error).code !== undefined || Object(error).errno !== undefined;
 
-const NOT_THE_DISK = "; this is a fault of the program, not of the disk: report it, and open the storage again";
+const NOT_THE_DISK = ". This is a software bug, not a disk problem. Please report it, and reopen the storage.";
 
 const REMEDIES: Partial<Record<StorageErrorCode, string>> = {
-  store_full: "; free space on the disk and try again",
-  store_io: "; look at the disk and its rights, then open the storage again",
-  store_corrupt: "; restore a backup, or remove the file and refresh from a partner",
+  store_full: ". Free up disk space and try again.",
+  store_io: ". Check the disk and the file permissions, then reopen the storage.",
+  store_corrupt: ". Restore a backup, or remove the file and refresh from a partner.",
 };
 
-/** LMDB reports a positive errno as `code`; Node.js a negative `errno`. */
+/** Detects a full disk. LMDB reports the error number as a positive `code`, and Node.js as a negative `errno`. */
 export const isNoRoom = (error: unknown): boolean => {
   const { code, errno } = Object(error) as { readonly code?: unknown; readonly errno?: unknown };
   return NO_ROOM.has(code) || (typeof errno === "number" && NO_ROOM.has(-errno));
 };
 
-/** LMDB reports EIO for a partial write, as on a disk that fills up, and for device failures. */
+/** Detects EIO, which LMDB reports both for a partial write on a full disk and for a device failure. */
 export const isPartialWrite = (error: unknown): boolean => Object(error).code === constants.errno.EIO;
 
 /**
- * Whether the same transaction is worth one retry. LMDB reads an uninitialised length if a transaction leaves almost no
- * free pages (`mdb_freelist_save`, up to lmdb 3.5.9), and reports MDB_BAD_TXN if it happens to be 0. Nothing was
- * written then, and the next transaction reads the free list anew.
+ * Detects MDB_BAD_TXN, which is worth one retry. Up to lmdb 3.5.9, `mdb_freelist_save` reads an uninitialized length if
+ * a transaction leaves almost no free pages, and fails if it happens to be 0. Nothing has been written at that point,
+ * and the next transaction reads the free list again.
  */
 export const isBadTransaction = (error: unknown): boolean => Object(error).code === BAD_TRANSACTION;
 

@@ -9,7 +9,7 @@ const operation = fc.record({ key: bytes(3, 1), value: fc.option(bytes(2), { nil
 const FIRST = new Uint8Array(0);
 const range = fc.record({ from: bytes(3), to: fc.option(bytes(3), { nil: undefined }), reverse: fc.boolean() });
 
-/** A simple model: the rows of a file after `operations`. */
+/** Computes the expected rows after `operations`, using a simple model. */
 const rowsAfter = (operations: readonly Operation[]): Row[] => {
   const rows = new Map(operations.map(({ key, value }) => [key.join(), { key, value }]));
   return [...rows.values()]
@@ -25,7 +25,7 @@ const rowsIn = (rows: readonly Row[], { from, to, reverse }: KeyRange): Row[] =>
 const withAll = (rows: Memtable, operations: readonly Operation[]): Memtable =>
   operations.reduce((all, one) => all.with(packBatch({ operations: [one] })), rows);
 
-it("shows the latest rows over a file before, during and after a checkpoint", () => {
+it("returns the latest rows before, during and after a checkpoint", () => {
   const stage = fc.constantFrom("logged", "rotated", "taken over", "known to be");
   fc.assert(
     fc.property(
@@ -69,7 +69,7 @@ it("reads ranges longer than one page of the tree", () => {
   expect([...memtable.over(file, { from: Uint8Array.of(1), reverse: true })]).toEqual(wanted.reverse());
 });
 
-it("returns copies that callers may change", () => {
+it("returns copies of memtable rows that callers may modify", () => {
   const key = Uint8Array.of(1);
   const memtable = withAll(Memtable.none, [{ key, value: Uint8Array.of(7) }]);
   memtable.read(key, () => undefined)?.fill(0);

@@ -9,25 +9,27 @@ import {
 } from "@concordat/storage";
 import type { PackedBatch } from "./packed-batch.js";
 
-/** Marks a deleted key; compared by identity, since a value may be empty. */
+/** Marks a deleted key. It is compared by identity, because a real value may also be empty. */
 export const DELETED = new Uint8Array(0);
 
-/** Rows read from the tree at a time: most readers of a range want few. */
+/** The number of rows to read from the tree at a time. Most range reads need only a few rows. */
 const PAGE_ROWS = 32;
 
 /**
- * Rows committed to the log since the last checkpoint: the last put or deletion of each key. During a checkpoint, new
- * rows lie above those being moved. Immutable: a snapshot keeps the memtable that it was taken with. Laid over a file
- * that already has some of the rows, it shows the same result.
+ * Holds the last put or deletion of each key that has been logged since the last checkpoint. During a checkpoint, new
+ * rows form a layer above the rows being moved.
+ *
+ * A memtable is immutable, so a snapshot can keep the one that it was taken with. Overlaying it on a file that already
+ * contains some of its rows gives the same result.
  */
 export class Memtable {
   static readonly none = new Memtable(OrderedTree.empty, undefined, 0);
 
   private constructor(
     private readonly tree: OrderedTree,
-    /** Rows of the current or next checkpoint. */
+    /** The older layer, which the current or next checkpoint writes to the file. */
     readonly older: Memtable | undefined,
-    /** The most that these rows can add to the file, in bytes of pages. */
+    /** The worst-case number of bytes by which these rows can grow the file. */
     readonly growthBytesMax: number,
   ) {}
 
@@ -35,7 +37,7 @@ export class Memtable {
     return this === Memtable.none;
   }
 
-  /** Keeps the bytes of `batch`. */
+  /** Returns a memtable with `batch` applied. It keeps a reference to the batch's bytes. */
   with(batch: PackedBatch): Memtable {
     return new Memtable(
       this.tree.with(operationsOf(batch, DELETED)),
@@ -55,19 +57,21 @@ export class Memtable {
     return new Memtable(this.tree, undefined, this.growthBytesMax - (this.older?.growthBytesMax ?? 0));
   }
 
-  /** Returns a copy of the value of `key`, or the result of `stored` if no row here has the key. */
+  /** Returns a copy of the value of `key`. Falls back to `stored` if the memtable has no row for the key. */
   read(key: Uint8Array, stored: (key: Uint8Array) => Uint8Array | undefined): Uint8Array | undefined {
     const value = this.find(key);
     if (value === undefined) return stored(key);
     return value === DELETED ? undefined : value.slice();
   }
 
-  /** The value itself: do not change it. `DELETED` for a deleted key, `undefined` if no row here has the key. */
+  /**
+   * Returns the value without copying it, `DELETED` for a deleted key, or `undefined` if the memtable has no such row.
+   */
   find(key: Uint8Array): Uint8Array | undefined {
     return this.tree.get(key) ?? this.older?.find(key);
   }
 
-  /** Merges the rows of `range` with `stored`, the rows of the file in the same order. */
+  /** Overlays the memtable's rows in `range` on `stored`, which holds the file's rows in the same order. */
   over(stored: Iterable<Row>, range: KeyRange): Iterable<Row> {
     const below = this.older?.over(stored, range) ?? stored;
     const memtable = this.#rows(range);
@@ -76,9 +80,9 @@ export class Memtable {
   }
 
   /**
-   * Copies the rows of the newest layer from `from` on to `batch`, in key order, for a checkpoint.
+   * Copies the rows of the newest layer to `batch` for a checkpoint, in key order and starting at `from`.
    *
-   * @returns the next key if there are more than `rowsMax` rows.
+   * @returns The next key, if there are more than `rowsMax` rows.
    */
   copyTo(batch: BatchBuffer, from: Uint8Array, rowsMax: number): Uint8Array | undefined {
     let rows = 0;
@@ -89,7 +93,7 @@ export class Memtable {
         return false;
       }
       rows += 1;
-      // Deletions may change nothing, and LMDB numbers only transactions that do. So put one key first.
+      // Start with a put, because LMDB assigns no ID to a transaction that changes nothing, as deletions might.
       if (batch.isEmpty) batch.put(key, DELETED);
       if (value === DELETED) batch.delete(key);
       else batch.put(key, value);
@@ -110,7 +114,7 @@ export class Memtable {
   }
 }
 
-/** Both inputs are in the order of `range`. If both have a key, `memtable` wins. */
+/** Merges two row sequences that are both in the order of `range`. If both contain a key, the memtable's row wins. */
 function* merge(
   stored: Iterable<Row>,
   first: Row,
@@ -125,7 +129,7 @@ function* merge(
       next = memtable.next().value;
       order = next ? inOrderOf(range, next.key, row.key) : 1;
     }
-    // The memtable's row of this key follows.
+    // If the keys are equal, skip the stored row, because the memtable's row replaces it.
     if (order !== 0) yield row;
   }
   for (; next; next = memtable.next().value) if (next.value !== DELETED) yield copyOf(next);

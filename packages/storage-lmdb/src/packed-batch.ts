@@ -2,15 +2,18 @@ import { assertKeyLength, type Batch, BatchBuffer, BOUNDS_PER_OPERATION, DELETIO
 import { KEY_BYTES_MAX } from "./environment.js";
 
 /**
- * Puts and deletions in one buffer, laid out as in `BatchBuffer`: LMDB resolves one address, and no operation needs an
- * object.
+ * Puts and deletions in a single buffer, with the layout of `BatchBuffer`. LMDB then has to resolve only one memory
+ * address, and no operation needs its own object.
  */
 export interface PackedBatch extends Pick<BatchBuffer, "bytes" | "bounds"> {
-  /** The most that the database can grow by this batch, in bytes of pages. */
+  /** The worst-case number of bytes by which this batch can grow the database. */
   readonly growthBytesMax: number;
 }
 
-/** Uses a `BatchBuffer` without a copy; copies any other batch. Throws `key_length`. */
+/**
+ * Packs a batch. A `BatchBuffer` is used directly, and any other batch is copied. Throws `key_length` for an invalid
+ * key.
+ */
 export const packBatch = (batch: Batch): PackedBatch => {
   const { bytes, bounds } = batch instanceof BatchBuffer ? batch : bufferOf(batch);
   return withGrowth(bytes, bounds);
@@ -22,7 +25,7 @@ const bufferOf = ({ operations }: Batch): BatchBuffer => {
   return buffer;
 };
 
-/** Throws `key_length`. */
+/** Computes the worst-case growth of a packed batch. Throws `key_length` for an invalid key. */
 export const withGrowth = (bytes: Uint8Array, bounds: Float64Array): PackedBatch => {
   let growthBytesMax = 0;
   for (let at = 0; at < bounds.length; at += BOUNDS_PER_OPERATION) {
@@ -40,8 +43,8 @@ const PAGE_BYTES = 4096;
 const ROW_HEADER_BYTES = 16;
 
 /**
- * A row that fits a leaf twice shares its page, which is at least half full after a split. A larger value has its own
- * pages, with its key in a leaf.
+ * Estimates a row's worst-case growth. A row of up to half a page shares a leaf, which is at least half full after a
+ * split. A larger value gets its own overflow pages, with only its key in a leaf.
  */
 const rowGrowthMax = (keyBytes: number, valueBytes: number): number => {
   const inLeaf = keyBytes + valueBytes + ROW_HEADER_BYTES;

@@ -1,23 +1,24 @@
 import { ByteArena } from "@concordat/storage";
 
 /**
- * A part of a buffer, in the form in which lmdb-js takes a value without a copy: the whole buffer with start and end.
+ * A range of a buffer in the form that lmdb-js accepts without copying: the whole buffer with `start` and `end`
+ * offsets.
  */
 export interface ByteSpan extends Uint8Array {
   start: number;
   end: number;
-  /** Cached by lmdb-js. */
+  /** The buffer's memory address, which lmdb-js caches here. */
   address?: number;
 }
 
-/** The buffer that lmdb-js reuses for every read; `length` is the size of the current value. */
+/** The buffer that lmdb-js reuses for every read. Its `length` is the size of the current value. */
 type ReadBuffer = Uint8Array & { readonly isGlobal?: boolean };
 
 const arena = new ByteArena();
 
 /**
- * Passes bytes to and from lmdb-js unchanged. Values read are copied into an arena: a `Buffer` for each, the default of
- * lmdb-js, costs three times as much, and its `slice` does not copy.
+ * Passes bytes to and from lmdb-js unchanged. Values are copied into an arena when read. The default of one `Buffer`
+ * per value costs three times as much, and `Buffer.slice` does not copy.
  */
 export const ROW_VALUES = {
   encode: (span: ByteSpan): ByteSpan => span,
@@ -28,8 +29,8 @@ export const ROW_VALUES = {
 let lastView: Uint8Array = new Uint8Array(0);
 
 /**
- * The buffer that `bytes` begin in, as a plain array. lmdb-js gives its own buffer another `length` for each value,
- * which makes every access slower.
+ * Returns a plain view of the memory that starts at `bytes`. lmdb-js changes the `length` of its own buffer for each
+ * value, which makes every access to that buffer slower.
  */
 export const plainBuffer = (bytes: ReadBuffer): Uint8Array => {
   const { buffer, byteOffset } = bytes;

@@ -17,8 +17,8 @@ interface ReadOptions {
 }
 
 /**
- * Reads the values of `keys`, from `memtable` first, then from the file. Synchronous, so that all values are of one
- * moment even without a transaction.
+ * Reads the values of `keys` from the memtable, falling back to the file. The reads are synchronous, so they are
+ * consistent even without a transaction.
  */
 export const readMany = (
   environment: Environment,
@@ -31,7 +31,7 @@ export const readMany = (
     const stored = (key: Uint8Array) => environment.get(key, options);
     return keys.map((key) => memtable.read(key, stored));
   } catch (error) {
-    throw toStorageError(error, "cannot read");
+    throw toStorageError(error, "Cannot read from the database");
   }
 };
 
@@ -48,11 +48,11 @@ const storedNow = (environment: Environment, key: Uint8Array): Uint8Array | unde
   try {
     return environment.getBinaryFast(key);
   } catch (error) {
-    throw toStorageError(error, "cannot read");
+    throw toStorageError(error, "Cannot read from the database");
   }
 };
 
-/** Reads one page of `range` in the view of `transaction`, with `memtable` over it. */
+/** Reads one page of `range` from `transaction`, with the memtable overlaid. */
 export const readPage = (
   environment: Environment,
   memtable: Memtable,
@@ -61,7 +61,7 @@ export const readPage = (
   transaction: Transaction,
 ): Page => {
   const page = new PageBuilder(limits);
-  // LMDB treats an empty end as no end.
+  // Handle an empty upper bound here, because LMDB would treat it as unbounded.
   if (range.to?.length === 0) return page.page();
   const bounds = range.reverse ? reverseBounds(range) : forwardBounds(range);
   try {
@@ -70,14 +70,14 @@ export const readPage = (
       page.add(key, value);
     }
   } catch (error) {
-    throw toStorageError(error, "cannot scan");
+    throw toStorageError(error, "Cannot scan the database");
   }
   return page.page();
 };
 
 /**
- * LMDB accepts no bound longer than a key. Truncate it to `KEY_BYTES_MAX`. A key equal to the truncated bound sorts
- * before the full one, so include it at an upper end and exclude it at a lower end.
+ * Truncates a bound to `KEY_BYTES_MAX`, because LMDB rejects longer bounds. A key equal to the truncated bound sorts
+ * before the original bound, so it must be included at an upper bound and excluded at a lower bound.
  */
 const cutBound = (bound: Uint8Array): { readonly bound: Uint8Array; readonly isCut: boolean } => ({
   bound: bound.subarray(0, KEY_BYTES_MAX),

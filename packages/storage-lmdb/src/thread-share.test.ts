@@ -23,7 +23,7 @@ afterEach(async () => {
   await rm(directory, { recursive: true });
 });
 
-/** Reads until a timer fires. Returns whether it did. */
+/** Reads repeatedly until a timer fires, and returns whether it fired before the deadline. */
 const readsUntilTimer = async (read: () => Promise<unknown>): Promise<boolean> => {
   let hasFired = false;
   setTimeout(() => {
@@ -34,11 +34,11 @@ const readsUntilTimer = async (read: () => Promise<unknown>): Promise<boolean> =
   return hasFired;
 };
 
-it("awaiting one read after the other lets timers run", async () => {
+it("lets timers run during a loop of awaited reads", async () => {
   expect(await readsUntilTimer(() => store.getMany([key]))).toBe(true);
 });
 
-it("awaiting scans and snapshot reads lets timers run", async () => {
+it("lets timers run during a loop of awaited scans and snapshot reads", async () => {
   const snapshot = await store.snapshot();
   expect(await readsUntilTimer(() => snapshot.scan({ from: key }, { rowsMax: 1, bytesMax: 1_000 }))).toBe(true);
   expect(await readsUntilTimer(() => snapshot.getMany([key]))).toBe(true);

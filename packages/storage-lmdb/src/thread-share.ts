@@ -1,16 +1,16 @@
 import { nextTick } from "node:process";
 
-/** How long reads may keep the thread while other work waits. */
+/** How long consecutive reads may block the event loop. */
 const SHARE_MS = 1;
 
 let isTurnMarked = false;
 let turnStartedMs = 0;
 
 /**
- * Reads run on the caller's thread and finish in memory. A program that awaits one after the other would never leave
- * the microtask queue, and would block timers and sockets.
+ * Yields to the event loop if reads have blocked it for too long. Reads complete synchronously, so a loop that awaits
+ * them would never leave the microtask queue, and would starve timers and sockets.
  *
- * @returns a promise to await before the read resolves; undefined if reads have not kept the thread for long.
+ * @returns A promise to await before the read resolves, or `undefined` if there is no need to yield.
  */
 export const yieldIfBusy = (): Promise<void> | undefined => {
   const now = performance.now();
@@ -26,13 +26,13 @@ export const yieldIfBusy = (): Promise<void> | undefined => {
   return nextTurn();
 };
 
-/** Resolves after the event loop has turned. */
+/** Resolves in the next iteration of the event loop. */
 export const nextTurn = (): Promise<void> =>
   new Promise((resolve) => {
     setImmediate(resolve);
   });
 
-/** Resolves once everything that follows from promises settled so far has run. */
+/** Resolves after all pending promise callbacks have run. */
 export const afterCallbacks = (): Promise<void> =>
   new Promise((resolve) => {
     nextTick(resolve);

@@ -5,7 +5,7 @@ import { isBadTransaction, isPartialWrite } from "./medium-error.js";
 import type { PackedBatch } from "./packed-batch.js";
 import type { ByteSpan } from "./row-bytes.js";
 
-/** Allowance for pages that LMDB copies before it changes them. */
+/** An allowance for the pages that LMDB copies on write. */
 const GROWTH_BYTES_MIN = 256 << 10;
 
 /** Writes one transaction at a time, so that a failure affects no other. */
@@ -16,16 +16,16 @@ export class TransactionWriter {
   ) {}
 
   /**
-   * Writes all `batches` in one transaction, durable once it resolves. On failure it rejects with LMDB's error, and
-   * nothing is written.
+   * Writes all `batches` in one transaction, which is durable once the promise resolves. On failure, nothing is
+   * written.
    *
-   * A partial write means a full disk if there is no room now. If there is, the transaction is retried once, since
-   * space may have been freed meanwhile; a second partial write is a device failure. Also retries once after
-   * `isBadTransaction`.
+   * After a partial write, the disk counts as full if it still has no space. Otherwise the transaction is retried once,
+   * because space may have been freed meanwhile. A second partial write counts as a device failure. MDB_BAD_TXN is also
+   * retried once.
    */
   async write(batches: readonly PackedBatch[]): Promise<void> {
     const bytes = batches.reduce((sum, { growthBytesMax }) => sum + growthBytesMax, GROWTH_BYTES_MIN);
-    // Check first: LMDB would notice by itself, but writes an obscure line to stderr. Deletions may always try.
+    // Check for disk space first, because LMDB would write an obscure message to stderr. Deletions skip this check.
     const isGrowing = batches.some(({ growthBytesMax }) => growthBytesMax > 0);
     if (isGrowing && (await lacksRoom(this.file, bytes, freePageBytes(this.environment)))) throw this.#noRoomFor(bytes);
     for (let isLast = false; ; isLast = true) {
@@ -42,7 +42,7 @@ export class TransactionWriter {
   #noRoomFor(bytes: number, cause?: unknown): StorageError {
     return new StorageError(
       "store_full",
-      `cannot commit to ${this.file}: no space left for ${bytes} bytes; free space on the disk and try again`,
+      `Cannot commit to ${this.file}: no space left for ${bytes} bytes. Free up disk space and try again.`,
       { cause },
     );
   }
@@ -54,7 +54,8 @@ export class TransactionWriter {
       await environment.batch(() => {
         for (const batch of batches) putAll(environment, batch);
       });
-      // Without overlappingSync the first promise would do, but only this one is documented to mean "on the disk".
+      // Without overlappingSync the first promise would suffice, but only this one is documented to mean that the data
+      // is on disk.
       await environment.flushed;
     } catch (error) {
       const cause = await commitError(error);
@@ -64,22 +65,30 @@ export class TransactionWriter {
   }
 
   /**
-   * A write that found no room does no harm, unless it was the meta page that completes the transaction. LMDB then
-   * refuses every later transaction, and lmdb-js would never settle a commit. A new read transaction shows it.
+   * Checks that LMDB is still usable by opening a read transaction. A failed write is harmless unless it was the meta
+   * page that completes the transaction. In that case LMDB rejects all later transactions, and lmdb-js would leave
+   * commits pending forever.
    */
   #assertUsable(cause: unknown): void {
     try {
       this.environment.resetReadTxn();
       this.environment.useReadTransaction().done();
     } catch (error) {
-      throw new StorageError("store_io", `${this.file} failed in the middle of a commit: open the storage again`, {
-        cause: new AggregateError([cause, error]),
-      });
+      throw new StorageError(
+        "store_io",
+        `Writing to ${this.file} failed in the middle of a commit. Reopen the storage.`,
+        {
+          cause: new AggregateError([cause, error]),
+        },
+      );
     }
   }
 }
 
-/** lmdb-js reads the buffer later, on another thread: the caller must not change it until the transaction has ended. */
+/**
+ * Queues a batch's operations. lmdb-js reads the buffer later on another thread, so do not modify it until the
+ * transaction ends.
+ */
 const putAll = (environment: Environment, { bytes, bounds }: PackedBatch): void => {
   const offset = bytes.byteOffset;
   const key = spanOf(bytes);
@@ -98,11 +107,13 @@ const putAll = (environment: Environment, { bytes, bounds }: PackedBatch): void 
   }
 };
 
-/** lmdb-js counts offsets from the start of the underlying memory. */
+/** Creates a span from the start of the underlying buffer, because lmdb-js counts offsets from there. */
 const spanOf = (bytes: Uint8Array): ByteSpan =>
   Object.assign(new Uint8Array(bytes.buffer, 0, bytes.byteOffset + bytes.length), { start: 0, end: 0 });
 
-/** lmdb-js rejects with a generic error that carries a promise, which rejects with the cause. */
+/**
+ * Returns the real cause of a failed commit. lmdb-js wraps it in a generic error, as a rejected `commitError` promise.
+ */
 const commitError = async (error: unknown): Promise<unknown> => {
   try {
     await (Object(error) as { readonly commitError?: unknown }).commitError;

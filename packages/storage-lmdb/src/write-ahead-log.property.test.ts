@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { packBatch } from "./packed-batch.js";
 import { WriteAheadLog } from "./write-ahead-log.js";
 
-/** LMDB's last transaction. */
+/** The ID of LMDB's last transaction. */
 const AFTER = 7;
 const BLOCK_BYTES = 512;
 
@@ -19,7 +19,7 @@ beforeAll(async () => {
 afterAll(() => rm(directory, { recursive: true }));
 
 /**
- * Writes a log as a killed process leaves it: `rotated` commits of an interrupted checkpoint, and `since` later ones.
+ * Writes the log of a killed process, with `rotated` commits in an interrupted checkpoint and `since` later commits.
  */
 const writeLog = async (name: string, rotated: number, since: number): Promise<void> => {
   const { log } = await WriteAheadLog.open(join(directory, name), AFTER);
@@ -36,7 +36,7 @@ type Damage = { readonly file: number; readonly at: number } & (
   | { readonly kind: "zeroed block" | "cut off" | "missing" }
 );
 
-/** `damage.at` is a fraction of `recordBytes`. */
+/** Corrupts a log file. `damage.at` gives the position as a fraction of `recordBytes`. */
 const damageFile = async (file: string, recordBytes: number, damage: Damage): Promise<void> => {
   const at = Math.floor(damage.at * recordBytes);
   if (damage.kind === "missing") return rm(file);
@@ -51,7 +51,7 @@ const damageFile = async (file: string, recordBytes: number, damage: Damage): Pr
   return writeFile(file, bytes);
 };
 
-/** The size of the records, without the allocated space behind them. */
+/** Returns the size of the records in a log file, excluding the preallocated space after them. */
 const recordBytesOf = async (file: string): Promise<number> =>
   (await readFile(file)).findLastIndex((byte) => byte !== 0) + 1;
 
@@ -65,7 +65,7 @@ const keysIn = async (name: string): Promise<string[] | "store_corrupt"> => {
   }
 };
 
-it("a damaged log has every acknowledged commit, or is store_corrupt", async () => {
+it("either recovers every acknowledged commit from a corrupt log or reports store_corrupt", async () => {
   const kind = fc.oneof(
     fc.record({ kind: fc.constant("bit" as const), bit: fc.nat(7) }),
     fc.record({ kind: fc.constantFrom("zeroed block" as const, "cut off" as const, "missing" as const) }),

@@ -13,13 +13,13 @@ export interface OpenedLog {
 }
 
 /**
- * Commits since the last checkpoint, in two files beside the LMDB file. An append waits for the disk once; an LMDB
- * transaction waits twice and writes several pages per row. Commits go to the active file while a checkpoint moves
- * those of the rotated file into LMDB.
+ * Stores the commits since the last checkpoint in two files next to the LMDB file. An append waits for the disk once,
+ * whereas an LMDB transaction waits twice and writes several pages per row. New commits go to the active file while a
+ * checkpoint moves those in the rotated file into LMDB.
  *
- * Each record names the LMDB transaction that it follows. The next transaction contains all those records, and its
- * number voids them in the same instant: nothing has to be cleared, and nothing is applied twice. Records that arrive
- * during a checkpoint already name its transaction.
+ * Each record names the LMDB transaction that it follows. The next transaction contains all of those records, and its
+ * new ID invalidates them atomically. Nothing has to be cleared, and nothing is applied twice. Records that arrive
+ * during a checkpoint already name the checkpoint's transaction.
  */
 export class WriteAheadLog {
   private constructor(
@@ -51,24 +51,24 @@ export class WriteAheadLog {
   }
 
   /**
-   * Whether an append that failed may have reached the disk. The next transaction voids such a record, or the next
+   * Whether a failed append may have reached the disk. The next transaction invalidates such a record, or the next
    * record overwrites it.
    */
   get isInDoubt(): boolean {
     return this.active.isInDoubt || this.rotated.isInDoubt;
   }
 
-  /** Of the active file. */
+  /** The size of the records in the active file. */
   get bytes(): number {
     return this.active.bytes;
   }
 
   /**
-   * Writes `batches` as one record. Resolves to the joined batch, which owns its bytes, once that is durable. Resolves
-   * to undefined if the record could not be written: the commit must then go to LMDB.
+   * Writes `batches` as one record. Once the record is durable, resolves to the combined batch, which owns its bytes.
+   * Resolves to `undefined` if the record could not be written, in which case the caller must commit directly to LMDB.
    */
   async append(batches: readonly PackedBatch[]): Promise<PackedBatch | undefined> {
-    // A new LMDB file reaches the disk with its first transaction.
+    // A new LMDB file is not durable until its first transaction, so the log cannot be used before that.
     if (this.after === 0) return undefined;
     const sequence = nextSequence(this.sequence);
     const record = encodeRecord(batches, this.after, sequence);
@@ -79,7 +79,7 @@ export class WriteAheadLog {
   }
 
   /**
-   * Begins a checkpoint: LMDB's next transaction must contain all records so far. Later records follow that
+   * Starts a checkpoint. LMDB's next transaction must contain all records so far, and later records will follow that
    * transaction.
    */
   rotate(): void {
@@ -89,18 +89,21 @@ export class WriteAheadLog {
   }
 
   /**
-   * Voids the rotated file once LMDB has its records. Throws `store_io` if `transaction` is not the one that the active
-   * file follows.
+   * Discards the rotated file's records once LMDB has them. Throws `store_io` if the checkpoint got an unexpected
+   * transaction ID.
    */
   endCheckpoint(transaction: number): void {
     if (transaction !== this.after)
-      throw new StorageError("store_io", `LMDB ended the checkpoint as transaction ${transaction}, not ${this.after}`);
+      throw new StorageError(
+        "store_io",
+        `The checkpoint was committed as LMDB transaction ${transaction} instead of ${this.after}. Reopen the storage.`,
+      );
     this.rotated.restart();
   }
 
   /**
-   * Continues after LMDB transaction `after`, which bypassed the log while that was empty. A transaction without
-   * changes gets no number and voids nothing.
+   * Continues after LMDB transaction `after`, which bypassed the empty log. A transaction without changes gets no new
+   * ID, and has no effect here.
    */
   follow(after: number): void {
     if (after === this.after) return;
@@ -108,10 +111,10 @@ export class WriteAheadLog {
     this.active.restart();
   }
 
-  /** @param isVoid removes the files, because LMDB has all commits. */
+  /** Closes the log. Set `isVoid` to also remove its files, if LMDB contains all commits. */
   async close(isVoid: boolean): Promise<void> {
     await this.acknowledged.close();
-    // Remove this file first: alone, it would report missing records.
+    // Remove this file first, because without the records it would make recovery report missing commits.
     if (isVoid) await this.acknowledged.remove();
     for (const file of [this.active, this.rotated]) {
       await file.close();
@@ -124,7 +127,7 @@ const recordFilesOf = (path: string): readonly string[] => [`${path}.journal`, `
 
 const acknowledgedFileOf = (path: string): string => `${path}.journal-end`;
 
-/** All log files of database `path`, in the order in which they may be removed. */
+/** Returns all log files of the database at `path`, in the order in which they can safely be removed. */
 export const logFilesOf = (path: string): readonly string[] => [acknowledgedFileOf(path), ...recordFilesOf(path)];
 
 interface FoundFile {
@@ -169,13 +172,13 @@ const requireAllRecords = (
 const missingAt = (file: string, at: number): StorageError =>
   new StorageError(
     "store_corrupt",
-    `the write-ahead log ${file} is damaged at byte ${at}, and commits that were acknowledged are missing; restore a backup, or refresh from a partner`,
+    `The write-ahead log ${file} is damaged at byte ${at}, and acknowledged commits are missing. Restore a backup, or refresh from a partner.`,
   );
 
 const databaseTooOld = (file: string, follows: number, after: number): StorageError =>
   new StorageError(
     "store_corrupt",
-    `the write-ahead log ${file} goes on after transaction ${follows}, and its database has come to ${after} only: files of two moments lie side by side; copy all files of the directory again, with the program stopped, or restore a backup`,
+    `The write-ahead log ${file} follows transaction ${follows}, but its database is only at transaction ${after}. The files were probably copied at different times. Stop the process and copy the whole directory again, or restore a backup.`,
   );
 
 const readIfExists = (file: string): Promise<Buffer> =>

@@ -1,5 +1,5 @@
-// Commits numbered batches until it is killed, and prints each number once it is acknowledged. Usage: node
-// crash-writer.mjs DIRECTORY FIRST filled|current
+// Commits numbered batches until it is killed, and prints each number once the commit is acknowledged.
+// Usage: node crash-writer.mjs DIRECTORY FIRST filled|current
 import { writeSync } from "node:fs";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 
@@ -19,7 +19,7 @@ const commitForEver = async () => {
     const name = String(number).padStart(8, "0");
     const operations = Array.from({ length: ROWS }, (_, row) => ({
       key: Buffer.from(`${name}/${row}`),
-      // Mostly small values for the log, and some that bypass it while the database is being filled.
+      // Most values are small and go to the log. The large ones bypass the log while the database is being filled.
       value: Buffer.alloc(number % 10 === 0 ? 200 + 3_000 * row : 20 + 90 * row, number & 0xff),
     }));
     await store.commit({ operations });

@@ -1,5 +1,5 @@
-// Fills a disk until it is full (simulated by a file size limit), frees space, and prints what the store did. Usage: sh
-// -c "ulimit -S -f BLOCKS; exec node full-disk.mjs DIRECTORY"
+// Writes until the disk is full (simulated by a file size limit), lifts the limit, and prints how the store behaved.
+// Usage: prlimit --fsize=BYTES:unlimited node full-disk.mjs DIRECTORY
 import { spawnSync } from "node:child_process";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 

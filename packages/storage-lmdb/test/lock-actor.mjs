@@ -1,5 +1,5 @@
-// Opens, closes or copies a directory: one command per input line, one answer per output line. Usage: node
-// lock-actor.mjs DIRECTORY
+// Opens, closes or copies a directory. Reads one command per line, and prints one result per line.
+// Usage: node lock-actor.mjs DIRECTORY
 import { cpSync, rmSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { lmdbStorage } from "@concordat/storage-lmdb";

@@ -9,7 +9,7 @@ const operation = fc.record({ key: bytes(40), value: fc.option(bytes(3_000), { n
 const plain = (operations: readonly Operation[]) =>
   operations.map(({ key, value }) => ({ key: [...key], value: value && [...value] }));
 
-it("holds the operations added since clear, in order", () => {
+it("returns the operations added to a BatchBuffer since the last clear, in order", () => {
   const buffer = new BatchBuffer();
   fc.assert(
     fc.property(fc.array(operation), (operations) => {
@@ -21,7 +21,7 @@ it("holds the operations added since clear, in order", () => {
   );
 });
 
-it("joins a value of two parts", () => {
+it("concatenates a value that is given in two parts", () => {
   const buffer = new BatchBuffer();
   buffer.put(Uint8Array.of(1), Uint8Array.of(2, 3), Uint8Array.of(4));
   expect(plain(buffer.operations)).toEqual([{ key: [1], value: [2, 3, 4] }]);

@@ -1,18 +1,18 @@
 import type { Batch, Operation } from "./store.js";
 
 export const BOUNDS_PER_OPERATION = 3;
-/** Stands for the end of a value if the key is deleted. */
+/** Replaces the end offset of a value to indicate that the key is deleted. */
 export const DELETION = -1;
 
 const BYTES_MIN = 1024;
 const OPERATIONS_MIN = 16;
 
-/** Larger buffers are not reused: most commits need less. */
+/** Larger buffers are released instead of reused, because most commits need less. */
 const BYTES_KEPT_MAX = 4 << 20;
 
 /**
- * A batch in one reusable buffer: rows need no objects and leave no garbage. A store may use the buffer without a copy,
- * so do not change it until the commit has settled.
+ * A batch stored in one reusable buffer, so that its rows allocate no objects. A store may use the buffer without
+ * copying it, so do not modify it until the commit has resolved or rejected.
  */
 export class BatchBuffer implements Batch {
   #bytes = new Uint8Array(BYTES_MIN);
@@ -20,17 +20,19 @@ export class BatchBuffer implements Batch {
   #end = 0;
   #bound = 0;
 
-  /** Concatenated keys and values. */
+  /** The concatenated keys and values. */
   get bytes(): Uint8Array {
     return this.#bytes.subarray(0, this.#end);
   }
 
-  /** For each operation: the start of its key, the start of its value, and the end of its value or `DELETION`. */
+  /**
+   * Three offsets per operation: the start of its key, the start of its value, and the end of its value or `DELETION`.
+   */
   get bounds(): Float64Array {
     return this.#bounds.subarray(0, this.#bound);
   }
 
-  /** Views of the buffer, created on each call. */
+  /** The operations as views of the buffer. They are created on each access. */
   get operations(): Operation[] {
     return operationsOf(this);
   }
@@ -39,7 +41,7 @@ export class BatchBuffer implements Batch {
     return this.#bound === 0;
   }
 
-  /** Copies its arguments. @param more is appended to `value`. */
+  /** Adds a put operation, and copies its arguments. If `more` is given, it is appended to `value`. */
   put(key: Uint8Array, value: Uint8Array, more?: Uint8Array): void {
     const valueStart = this.#begin(key, value.length + (more?.length ?? 0));
     this.#bytes.set(value, valueStart);
@@ -66,7 +68,7 @@ export class BatchBuffer implements Batch {
     }
   }
 
-  /** The next batch reuses the buffer. */
+  /** Removes all operations, so that the buffer can be reused for the next batch. */
   clear(): void {
     if (this.#bytes.length + this.#bounds.byteLength > BYTES_KEPT_MAX) {
       this.#bytes = new Uint8Array(BYTES_MIN);
@@ -83,7 +85,7 @@ export class BatchBuffer implements Batch {
     return start + key.length;
   }
 
-  /** Returns the offset of the key. */
+  /** Reserves space for an operation, and returns the offset of its key. */
   #reserve(keyBytes: number, valueBytes: number): number {
     const start = this.#end;
     this.#end = start + keyBytes + valueBytes;
@@ -109,7 +111,7 @@ const grown = <T extends Uint8Array | Float64Array>(full: T, larger: T): T => {
   return larger;
 };
 
-/** Returns the operations as views of `bytes`. @param deleted the value of deletions. */
+/** Returns the operations as views of `bytes`. Deletions get the value `deleted`, which defaults to `undefined`. */
 export const operationsOf = (
   { bytes, bounds }: Pick<BatchBuffer, "bytes" | "bounds">,
   deleted?: Uint8Array,

@@ -1,6 +1,6 @@
 import type { Batch, Operation } from "./store.js";
 
-/** Copies the bytes, so that the caller of `commit` may reuse its buffers at once. */
+/** Copies a batch, so that the caller of `commit` can reuse its buffers immediately. */
 export const copyBatch = (batch: Batch): Batch => ({ operations: batch.operations.map(copyOperation) });
 
 const copyOperation = ({ key, value }: Operation): Operation => ({

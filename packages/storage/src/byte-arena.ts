@@ -1,14 +1,14 @@
 const BLOCK_BYTES = 64 * 1024;
 
 /**
- * Allocates many small values from a few large blocks: a buffer for each would cost more than its content, and more
- * garbage collection. A value keeps its whole block in memory.
+ * Allocates many small values from a few large blocks, which is much cheaper than one buffer per value. Each value
+ * keeps its whole block in memory.
  */
 export class ByteArena {
   #block = new Uint8Array(0);
   #used = 0;
 
-  /** Returns `length` bytes with undefined content. A large value gets its own block. */
+  /** Returns `length` bytes with unspecified content. A large value gets its own block. */
   take(length: number): Uint8Array {
     if (length > BLOCK_BYTES / 4) return new Uint8Array(length);
     if (this.#used + length > this.#block.length) {

@@ -21,7 +21,7 @@ it("creates a directory and its parents with mode 0700, and keeps the mode of an
   expect(await rightsOf(tmpdir())).not.toBe(0o700);
 });
 
-it("replaces a file atomically, and leaves no other file", async () => {
+it("replaces a file atomically, and leaves no temporary file", async () => {
   const file = join(directory, "CURRENT");
   await writeFile(file, "a longer one");
   await replaceFile(file, "new");
@@ -37,5 +37,5 @@ it("does not overwrite a file with the flag wx", async () => {
   expect(await readFile(file, "utf8")).toBe("first");
 });
 
-it("reports a missing directory", () =>
+it("fails with ENOENT when syncing a missing directory", () =>
   expect(syncDirectory(join(directory, "absent"))).rejects.toMatchObject({ code: "ENOENT" }));

@@ -1,16 +1,17 @@
 import { StorageError } from "./storage-error.js";
 import type { Store } from "./store.js";
 
-/** Stays free, for writes that come meanwhile. */
+/** This much disk space is kept free for other writes that arrive during the job. */
 const LEFT_FREE_BYTES = 1024 * 1024;
 
 /**
- * Call it before a job that writes much, with the least that it takes: a disk that it fills takes no writes either.
- * Stores that cannot tell how much is free have room.
+ * Checks that there is enough disk space for a large job, because filling the disk would also block all other writes.
+ * The check passes if the store cannot report its free space.
  *
- * @param job begins the message, like "a copy"
- * @param isInPlace whether the job writes to `store`, which uses free pages again, and not to a database beside it
- * @throws StorageError `store_full`, with the bytes that are missing
+ * @param neededBytes The minimum space that the job needs.
+ * @param job Describes the job in the error message, such as "a copy".
+ * @param isInPlace Whether the job writes to `store` and can reuse its free pages, as opposed to a new database.
+ * @throws StorageError `store_full`, with the missing amount in the message.
  */
 export const expectRoom = async (store: Store, neededBytes: number, job: string, isInPlace = false): Promise<void> => {
   const room = await store.room?.();
@@ -19,9 +20,9 @@ export const expectRoom = async (store: Store, neededBytes: number, job: string,
   if (freeBytes >= neededBytes) return;
   throw new StorageError(
     "store_full",
-    `the disk is too full: ${job} needs ${bytesText(neededBytes)}, and ${bytesText(neededBytes - freeBytes)} of that are missing; make room on the disk`,
+    `Not enough disk space: ${job} needs ${bytesText(neededBytes)}. Free up at least ${bytesText(neededBytes - freeBytes)} and try again.`,
   );
 };
 
-/** `12.3 MiB`. */
+/** Formats a size such as `12.3 MiB`, rounding up. */
 const bytesText = (bytes: number): string => `${(Math.ceil((10 * bytes) / 2 ** 20) / 10).toFixed(1)} MiB`;

@@ -9,7 +9,8 @@ export class FaultInjector {
   constructor(private readonly plan: FaultPlan) {}
 
   /**
-   * Asks the plan about a call and throws the planned error. After a power loss that is `applied`, the call still runs.
+   * Consults the plan for a call, and throws the planned error. If the fault is an `applied` power loss, the call still
+   * runs.
    */
   begin(operation: StorageOperation, database: string): void {
     this.assertPower();
@@ -17,12 +18,13 @@ export class FaultInjector {
     this.#counts.set(operation, index + 1);
     const fault = this.plan({ operation, database, index });
     if (fault === undefined) return;
-    if (fault.kind === "error") throw new StorageError(fault.code, `planned: ${operation} ${index} of ${database}`);
+    if (fault.kind === "error")
+      throw new StorageError(fault.code, `Injected fault in ${operation} call ${index} on database ${database}.`);
     this.#power = fault.applied ? "off_but_applied" : "off";
     if (!fault.applied) throw powerLoss();
   }
 
-  /** Runs a call that has begun. Rejects if the power is off by the end, even if the call took effect. */
+  /** Runs a call after `begin`. Rejects if the power is off when the call ends, even if it took effect. */
   async finish<Result>(call: () => Promise<Result>): Promise<Result> {
     if (this.#power === "off") throw powerLoss();
     const result = await call();
@@ -45,4 +47,4 @@ export class FaultInjector {
 }
 
 const powerLoss = (): StorageError =>
-  new StorageError("store_io", "planned: the power is off; open the inner storage again", { isFinal: true });
+  new StorageError("store_io", "Simulated power loss. Open the inner storage again to continue.", { isFinal: true });

@@ -2,21 +2,21 @@
 export interface StorageCall {
   readonly operation: StorageOperation;
   readonly database: string;
-  /** The number of earlier calls of this operation, in all databases. */
+  /** The number of earlier calls of this operation, across all databases. */
   readonly index: number;
 }
 
-/** `get_many` covers stores and snapshots. */
+/** The operations that a fault plan can fail. `get_many` covers reads from both stores and snapshots. */
 export type StorageOperation = "open_store" | "make_current" | "drop" | "get_many" | "snapshot" | "scan" | "commit";
 
 export type Fault =
-  /** The call rejects with `code` and does nothing; later calls work. */
+  /** The call rejects with `code` and has no effect. Later calls work normally. */
   | { readonly kind: "error"; readonly code: "store_full" | "store_io" }
   /**
-   * The power fails during the call. It and all unresolved commits before it took effect if `applied`, otherwise none
-   * did. In both cases they reject, as do all later calls, with `store_io`.
+   * The power fails during the call. If `applied` is set, the call and all earlier pending commits take effect.
+   * Otherwise none of them do. Either way, they and all later calls reject with `store_io`.
    */
   | { readonly kind: "power_loss"; readonly applied: boolean };
 
-/** Decides whether a call fails. Called once for each call, in order. Make it deterministic. */
+/** Decides whether a call fails. It is called once per call, in order, and should be deterministic. */
 export type FaultPlan = (call: StorageCall) => Fault | undefined;

@@ -35,7 +35,7 @@ beforeEach(() => {
 });
 
 describe("planned errors", () => {
-  it("fail only the call that they are planned for, with nothing applied", async () => {
+  it("fails only the planned call, and applies nothing from it", async () => {
     const isSecond = nth("commit", 1);
     const store = await openFaulty((call) => (isSecond(call) ? { kind: "error", code: "store_full" } : undefined));
     await commit(store, put("a", "1"));
@@ -44,7 +44,7 @@ describe("planned errors", () => {
     expect(texts(await store.getMany(["a", "b", "c"].map(bytes)))).toEqual(["1", undefined, "3"]);
   });
 
-  it("fail reads of stores and snapshots", async () => {
+  it("injects errors into reads from stores and snapshots", async () => {
     const store = await openFaulty(({ operation }) =>
       operation === "get_many" || operation === "scan" ? { kind: "error", code: "store_io" } : undefined,
     );
@@ -54,7 +54,7 @@ describe("planned errors", () => {
     await expect(snapshot.scan({ from: bytes("") }, NO_LIMITS)).rejects.toMatchObject(rejection("store_io"));
   });
 
-  it("are requested in the order of the calls, counted by operation", async () => {
+  it("consults the fault plan in call order, with a separate count per operation", async () => {
     const asked: string[] = [];
     const store = await openFaulty(({ operation, database, index }) => {
       asked.push(`${operation} ${database} ${index}`);
@@ -75,7 +75,7 @@ describe("planned errors", () => {
 });
 
 describe("power loss", () => {
-  it("keeps resolved commits, drops the others, and refuses later calls", async () => {
+  it("keeps resolved commits after a power loss, drops the others, and rejects later calls", async () => {
     const isThird = nth("commit", 2);
     const store = await openFaulty((call) => (isThird(call) ? { kind: "power_loss", applied: false } : undefined));
     await commit(store, put("resolved", "1"));
@@ -90,7 +90,7 @@ describe("power loss", () => {
     expect(await survivors()).toEqual(["resolved=1"]);
   });
 
-  it("may keep unresolved commits: the one that it hit and all before it", async () => {
+  it("applies the interrupted commit and all earlier ones if the power loss is marked as applied", async () => {
     const isSecond = nth("commit", 1);
     const store = await openFaulty((call) => (isSecond(call) ? { kind: "power_loss", applied: true } : undefined));
     const pending = commit(store, put("pending", "1"));
@@ -101,7 +101,7 @@ describe("power loss", () => {
     expect(await survivors()).toEqual(["hit=1", "pending=1"]);
   });
 
-  it("can hit a change of the current database before or after it takes effect", async () => {
+  it("simulates a power loss before or after makeCurrent takes effect", async () => {
     for (const applied of [false, true]) {
       inner = memoryStorage();
       await openFaulty(({ operation }) => (operation === "make_current" ? { kind: "power_loss", applied } : undefined));
@@ -111,7 +111,7 @@ describe("power loss", () => {
     }
   });
 
-  it("can happen at any moment without a plan", async () => {
+  it("simulates an unplanned power loss with losePower", async () => {
     const store = await openFaulty(() => undefined);
     await commit(store, put("resolved", "1"));
     const pending = [commit(store, put("first", "1")), commit(store, put("second", "1"))];

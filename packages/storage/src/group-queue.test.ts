@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { GroupQueue, type PendingCommit, StorageError } from "./index.js";
 
-/** A queue whose groups stay open until a test settles them. */
+/** Creates a queue whose groups stay pending until the test resolves or rejects them. */
 const heldQueue = (groupBytesMax: number) => {
   const groups: { readonly names: readonly string[]; readonly settle: (failure?: StorageError) => void }[] = [];
   const write = (group: readonly PendingCommit<string>[]): Promise<void> =>
@@ -17,7 +17,7 @@ const heldQueue = (groupBytesMax: number) => {
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-test("commits that wait while a group is written form the next one, in order", async () => {
+test("collects commits that arrive during a write into the next group, in order", async () => {
   const { groups, queue } = heldQueue(100);
   const first = [queue.commit("a", 1), queue.commit("b", 1)];
   await turn();
@@ -35,7 +35,7 @@ test("commits that wait while a group is written form the next one, in order", a
   await Promise.all(second);
 });
 
-test("a group ends with the commit that reaches the limit", async () => {
+test("ends a group with the commit that reaches the size limit", async () => {
   const { groups, queue } = heldQueue(10);
   const commits = ["a", "b", "c", "d"].map((name) => queue.commit(name, 5));
   await turn();
@@ -49,7 +49,7 @@ test("a group ends with the commit that reaches the limit", async () => {
   ]);
 });
 
-test("the queue is idle once all commits are settled or rejected, and then accepts more", async () => {
+test("becomes idle once all commits have resolved or rejected, and then accepts more", async () => {
   const { groups, queue } = heldQueue(10);
   await queue.idle();
   const failed = queue.commit("a", 1);

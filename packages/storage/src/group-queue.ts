@@ -8,23 +8,24 @@ export interface PendingCommit<B> {
 }
 
 /**
- * Orders commits for adapters whose medium takes one at a time. Commits that arrive while a group is written form the
- * next group, so that many writers share one sync.
+ * Implements group commit for adapters that can write only one transaction at a time. Commits that arrive while a group
+ * is being written form the next group, so that many writers share one sync.
  */
 export class GroupQueue<B> {
   #waiting: PendingCommit<B>[] = [];
   #writing: Promise<void> | undefined;
 
   /**
-   * @param groupBytesMax a group ends once it has this many bytes.
-   * @param write settles every commit of the group, and never rejects. Called for one group at a time.
+   * @param groupBytesMax A group ends once it reaches this many bytes.
+   * @param write Must resolve or reject every commit in the group, and never reject itself. It is called for one group
+   * at a time.
    */
   constructor(
     private readonly groupBytesMax: number,
     private readonly write: (group: readonly PendingCommit<B>[]) => Promise<void>,
   ) {}
 
-  /** @param bytes the size that counts towards `groupBytesMax`. Rejects with the error of `write`. */
+  /** Queues a commit, whose outcome `write` decides. `bytes` is the size that counts toward `groupBytesMax`. */
   commit(batch: B, bytes: number): Promise<void> {
     const committed = new Promise<void>((resolve, reject) => {
       this.#waiting.push({ batch, bytes, resolve, reject });
@@ -33,7 +34,7 @@ export class GroupQueue<B> {
     return committed;
   }
 
-  /** Resolves when all commits so far are settled. */
+  /** Resolves when all queued commits have resolved or rejected. */
   async idle(): Promise<void> {
     await this.#writing;
   }

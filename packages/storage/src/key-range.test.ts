@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { compareKeys, keySuccessor, prefixRange } from "./key-range.js";
 
 const key = fc.uint8Array({ maxLength: 6 });
-/** Short prefixes, often ending in 0xff. */
+/** Generates short prefixes, which often end in 0xff. */
 const prefix = fc.tuple(fc.uint8Array({ maxLength: 3 }), fc.nat({ max: 3 })).map(([head, tail]) => {
   const bytes = new Uint8Array(head.length + tail).fill(0xff);
   bytes.set(head);
@@ -11,7 +11,7 @@ const prefix = fc.tuple(fc.uint8Array({ maxLength: 3 }), fc.nat({ max: 3 })).map
 });
 
 describe("compareKeys", () => {
-  it("sorts like Buffer.compare", () => {
+  it("orders keys like Buffer.compare", () => {
     fc.assert(
       fc.property(key, key, (a, b) => {
         expect(Math.sign(compareKeys(a, b))).toBe(Buffer.compare(a, b));
@@ -21,7 +21,7 @@ describe("compareKeys", () => {
 });
 
 describe("keySuccessor", () => {
-  it("is the next key in order", () => {
+  it("returns the smallest key that sorts after the given key", () => {
     fc.assert(
       fc.property(key, key, (a, b) => {
         expect(compareKeys(keySuccessor(a), a)).toBeGreaterThan(0);
@@ -32,7 +32,7 @@ describe("keySuccessor", () => {
 });
 
 describe("prefixRange", () => {
-  it("contains exactly the keys that begin with the prefix", () => {
+  it("returns a range with exactly the keys that begin with the prefix", () => {
     fc.assert(
       fc.property(prefix, fc.oneof(key, prefix), fc.boolean(), (start, rest, extend) => {
         const tested = extend ? Uint8Array.from([...start, ...rest]) : rest;
@@ -43,13 +43,13 @@ describe("prefixRange", () => {
     );
   });
 
-  it("has no end if no key sorts after the prefix", () => {
+  it("returns a range without an upper bound if the prefix is empty or all 0xff", () => {
     expect(prefixRange(new Uint8Array(0)).to).toBeUndefined();
     expect(prefixRange(Uint8Array.of(0xff, 0xff)).to).toBeUndefined();
     expect(prefixRange(Uint8Array.of(0x61, 0xff)).to).toEqual(Uint8Array.of(0x62));
   });
 
-  it("does not keep its argument, even if that is a Buffer", () => {
+  it("copies the prefix, even if it is a Buffer", () => {
     const start = Buffer.from("ab");
     const { from, to } = prefixRange(start);
     start.fill(0);

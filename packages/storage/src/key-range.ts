@@ -1,6 +1,6 @@
 import type { KeyRange } from "./store.js";
 
-/** Compares unsigned bytes; a prefix sorts before a longer key. */
+/** Compares two keys as unsigned bytes. A prefix sorts before a longer key. */
 export const compareKeys = (a: Uint8Array, b: Uint8Array): number => {
   const shared = Math.min(a.length, b.length);
   for (let at = 0; at < shared; at++) {
@@ -10,14 +10,14 @@ export const compareKeys = (a: Uint8Array, b: Uint8Array): number => {
   return a.length - b.length;
 };
 
-/** The next key in order: the start of the page that follows one ending with `key`. */
+/** Returns the smallest key that sorts after `key`. Use it to start the next page of a scan. */
 export const keySuccessor = (key: Uint8Array): Uint8Array => {
   const successor = new Uint8Array(key.length + 1);
   successor.set(key);
   return successor;
 };
 
-/** The range of all keys that begin with `prefix`. Copies `prefix`. */
+/** Returns the range of all keys that begin with `prefix`. The prefix is copied. */
 export const prefixRange = (prefix: Uint8Array): KeyRange => {
   const from = new Uint8Array(prefix);
   const last = from.findLastIndex((byte) => byte !== 0xff);

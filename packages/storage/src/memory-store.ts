@@ -40,7 +40,7 @@ export class MemoryStore implements Store {
     this.#assertOpen();
     const { operations } = copyBatch(batch);
     for (const { key } of operations) assertKeyLength(key, TREE_KEY_BYTES_MAX);
-    // Apply later, as a disk does, to expose callers that read without awaiting the commit.
+    // Apply the commit asynchronously, as a disk would, to expose callers that read without awaiting it.
     await Promise.resolve();
     this.database.tree = this.database.tree.with(operations);
   }
@@ -48,12 +48,12 @@ export class MemoryStore implements Store {
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
-    // Commits called earlier are applied before this resolves.
+    // Yield once, so that earlier commits are applied before the close resolves.
     await Promise.resolve();
     this.onClose();
   }
 
   #assertOpen(): void {
-    if (this.#closed) throw new StorageError("store_closed", "the store is closed: open it again");
+    if (this.#closed) throw new StorageError("store_closed", "The store is closed. Open it again.");
   }
 }

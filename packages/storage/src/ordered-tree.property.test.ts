@@ -8,7 +8,7 @@ const operation: fc.Arbitrary<Operation> = fc
   .tuple(fc.nat({ max: 2000 }), fc.boolean(), fc.nat({ max: 255 }))
   .map(([n, deletes, value]) => ({ key: numbered(n), value: deletes ? undefined : Uint8Array.of(value) }));
 const batch = fc.array(operation, { minLength: 100, maxLength: 400, size: "max" });
-/** Puts or deletes neighbouring keys, to split and empty nodes. */
+/** Generates puts or deletions of adjacent keys, in order to split and empty tree nodes. */
 const stretch: fc.Arbitrary<Operation[]> = fc
   .record({
     first: fc.nat({ max: 1500 }),
@@ -28,7 +28,7 @@ const content = (tree: OrderedTree, reverse: boolean): string[] => {
   return rows;
 };
 
-it("returns the rows after all batches, and earlier trees never change", () => {
+it("returns the correct rows after every batch, and leaves earlier trees unchanged", () => {
   fc.assert(
     fc.property(fc.array(fc.oneof(batch, stretch), { minLength: 2, maxLength: 8 }), (batches) => {
       let tree = OrderedTree.empty;
@@ -48,7 +48,7 @@ it("returns the rows after all batches, and earlier trees never change", () => {
         expect(content(moment.tree, true)).toEqual([...moment.rows].reverse());
       }
     }),
-    // Shrinking such long histories takes minutes; the seed is enough to replay one.
+    // Shrinking such long histories takes minutes, and the seed is enough to reproduce a failure.
     { numRuns: 60, endOnFailure: true },
   );
 });

@@ -1,9 +1,9 @@
 import { compareKeys } from "./key-range.js";
 
-/** Bytes, or a text with a character for each byte, which takes less room. */
+/** A byte array, or a string with one character per byte, which uses less memory. */
 export type Bytes = Uint8Array | string;
 
-/** `Operation`, with keys and values as the tree keeps them. */
+/** An `Operation` whose key and value have the types that the tree stores. */
 export interface TreeOperation<K, V> {
   readonly key: K;
   readonly value: V | undefined;
@@ -24,7 +24,7 @@ export interface TreeRange<K> {
  */
 export class OrderedTree<K extends Bytes = Uint8Array, V extends Bytes = Uint8Array> {
   static readonly empty = new OrderedTree({ edit: {}, keys: [], values: [] });
-  /** For texts as keys. */
+  /** The empty tree for string keys. */
   static readonly emptyOfTexts = new OrderedTree<string, Bytes>({ edit: {}, keys: [], values: [] });
 
   readonly #root: Node;
@@ -38,9 +38,7 @@ export class OrderedTree<K extends Bytes = Uint8Array, V extends Bytes = Uint8Ar
     return lookUp(this.#root, key) as V | undefined;
   }
 
-  /**
-   * Returns a tree with `operations` applied in order. Keeps their keys and values: the caller must not change them.
-   */
+  /** Returns a tree with `operations` applied in order. Their keys and values are not copied, so do not modify them. */
   with(operations: readonly TreeOperation<K, V>[]): OrderedTree<K, V> {
     const edit: Edit = {};
     return new OrderedTree(operations.reduce((root, operation) => applyOperation(root, operation, edit), this.#root));
@@ -63,7 +61,7 @@ interface Leaf {
   readonly values: Bytes[];
 }
 
-/** Child `i` holds the keys from `keys[i]` to `keys[i + 1]`. Putting a smaller key than `keys[0]` lowers `keys[0]`. */
+/** Child `i` holds the keys from `keys[i]` up to `keys[i + 1]`. Inserting a key below `keys[0]` updates `keys[0]`. */
 interface Branch {
   readonly edit: Edit;
   readonly keys: Bytes[];
@@ -72,10 +70,10 @@ interface Branch {
 
 type Node = Leaf | Branch;
 
-/** Small enough to copy nodes cheaply, large enough that a million rows need only four levels. */
+/** Nodes of this size are cheap to copy, and a million rows still need only four or five levels. */
 const NODE_KEYS_MAX = 32;
 
-/** All keys of a tree are of one type. The order of such texts is that of their bytes. */
+/** Compares two keys of the same type. Strings with one character per byte sort like their bytes. */
 const compare = (left: Bytes, right: Bytes): number => {
   if (typeof left !== "string") return compareKeys(left, right as Uint8Array);
   return left < right ? -1 : left > right ? 1 : 0;
@@ -132,7 +130,7 @@ const applyOperation = (root: Node, { key, value }: TreeOperation<Bytes, Bytes>,
 
 const least = (node: Node): Bytes => node.keys[0] ?? "";
 
-/** Puts a row into a node of this edit. If that splits the node, returns its new right sibling. */
+/** Inserts a row into a node that this edit owns. If the node splits, returns its new right sibling. */
 const put = (node: Node, key: Bytes, value: Bytes, edit: Edit): Node | undefined => {
   if (isBranch(node)) return putInBranch(node, key, value, edit);
   const at = countBefore(node.keys, key);
@@ -169,14 +167,14 @@ const split = (node: Node, edit: Edit): Node | undefined => {
   return { edit, keys, values: cut(node.values, middle) };
 };
 
-/** Removes and returns the end of `list`. After `splice`, it would keep the room of four times as many. */
+/** Removes and returns the tail of `list`. With `splice`, the list would keep four times the capacity that it needs. */
 const cut = <T>(list: T[], from: number): T[] => {
   const rest = list.slice(from);
   list.length = from;
   return rest;
 };
 
-/** Removes an existing key from a node of this edit. */
+/** Removes an existing key from a node that this edit owns. */
 const remove = (node: Node, key: Bytes, edit: Edit): void => {
   if (!isBranch(node)) {
     const at = countBefore(node.keys, key);

@@ -12,7 +12,7 @@ const heapBytes = (): number => {
   return heapUsed + arrayBuffers;
 };
 
-test("small rows that come one by one take little more room than their bytes", () => {
+test("uses less than 150 bytes of memory per small row when rows are added one at a time", () => {
   const rows = 20_000;
   const keyOf = (row: number): Uint8Array => Uint8Array.of(1, row >> 16, (row >> 8) & 0xff, row & 0xff, 0xff, 0, 0, 0);
   const before = heapBytes();

@@ -1,19 +1,22 @@
 import { type Bytes, OrderedTree } from "./ordered-tree.js";
 import type { KeyRange, Operation } from "./store.js";
 
-/** An `OrderedTree` that keeps small rows as texts: an array of 17 bytes takes 230 bytes of memory, and a text 40. */
+/**
+ * An `OrderedTree` that stores small rows as strings. 17 bytes take 230 bytes of memory as an array, but only 40 as a
+ * string.
+ */
 export class PackedTree {
   static readonly empty = new PackedTree(OrderedTree.emptyOfTexts);
 
   private constructor(private readonly tree: OrderedTree<string, Bytes>) {}
 
-  /** Returns the stored bytes of a large value, not a copy. */
+  /** Returns the value of `key`. A large value is returned without being copied. */
   get(key: Uint8Array): Uint8Array | undefined {
     const value = this.tree.get(textOf(key));
     return value === undefined ? undefined : bytesOf(value);
   }
 
-  /** Keeps large values: the caller must not change them. */
+  /** Returns a tree with `operations` applied. Large values are not copied, so do not modify them. */
   with(operations: readonly Operation[]): PackedTree {
     const packed = operations.map(({ key, value }) => ({ key: textOf(key), value: value && packedValue(value) }));
     return new PackedTree(this.tree.with(packed));
@@ -25,7 +28,7 @@ export class PackedTree {
   }
 }
 
-/** Up to here, V8 keeps the bytes of an array in its own heap, as those of a text. */
+/** Up to this size, V8 stores a typed array's bytes on its own heap, just as it does for a string. */
 const SMALL_BYTES_MAX = 64;
 
 const packedValue = (value: Uint8Array): Bytes => (value.length > SMALL_BYTES_MAX ? value : textOf(value));

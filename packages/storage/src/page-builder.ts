@@ -1,6 +1,6 @@
 import type { Page, PageLimits, Row } from "./store.js";
 
-/** Collects the rows of one page up to its limits. Keeps the bytes that it is given: the adapter copies them. */
+/** Collects the rows of one page up to its limits. It does not copy the bytes, so the adapter must. */
 export class PageBuilder {
   readonly #rows: Row[] = [];
   #bytes = 0;
@@ -9,7 +9,8 @@ export class PageBuilder {
   constructor(private readonly limits: PageLimits) {}
 
   /**
-   * Whether a row of `rowBytes`, key and value, still fits. After the first that does not, the page reports more rows.
+   * Returns whether a row with `rowBytes` of key and value still fits. Once a row does not fit, the page reports more
+   * rows.
    */
   takes(rowBytes: number): boolean {
     const fits = this.#rows.length < this.limits.rowsMax && this.#bytes + rowBytes <= this.limits.bytesMax;

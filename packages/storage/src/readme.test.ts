@@ -1,7 +1,7 @@
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { expect, it } from "vitest";
 
-it("runs its first example", async () => {
+it("runs the first example in the README", async () => {
   const readme = await readFile(new URL("../README.md", import.meta.url), "utf8");
   const example = /```ts\n([\s\S]*?)```/.exec(readme)?.[1] ?? "";
   const folder = new URL("../node_modules/.cache/readme/", import.meta.url);

@@ -1,27 +1,31 @@
 export type StorageErrorCode =
-  /** The store, snapshot or storage is closed, or not open yet. This is a mistake of the caller. */
+  /** The store, snapshot or storage is closed or not open yet. This is a programming error. */
   | "store_closed"
-  /** There is no room, and nothing was applied. Reads work, and commits do again when there is room. */
+  /**
+   * The disk or database is full, and nothing was applied. Reads still work, and commits resume once space is freed.
+   */
   | "store_full"
   /**
-   * The medium failed, and the operation may not have happened. Close the storage, check the medium, and open it
-   * again.
+   * An I/O error occurred, and the operation may not have been applied. Close the storage, check the disk or server,
+   * and reopen it.
    */
   | "store_io"
   /**
-   * The stored bytes are not those of a store of this kind and version. Restore a backup, or refresh from a partner,
-   * unless `isNewer`.
+   * The stored data is corrupt or has an unsupported format. Unless `isNewer` is set, restore a backup or refresh from
+   * a partner.
    */
   | "store_corrupt"
-  /** A key is empty or longer than the store supports. This is a mistake of the caller. */
+  /** A key is empty or longer than the store supports. This is a programming error. */
   | "key_length"
-  /** The database name is not `[a-z0-9-]{1,64}`, or no such database exists. This is a mistake of the caller. */
+  /**
+   * The database name does not match `[a-z0-9-]{1,64}`, or the database does not exist. This is a programming error.
+   */
   | "database_name"
-  /** The database is current or open, and cannot be dropped; or it is open, and cannot be opened again. */
+  /** The database cannot be dropped because it is current or open, or cannot be opened because it is already open. */
   | "database_in_use"
   /** The storage is already open, in this process or another. */
   | "storage_locked"
-  /** A library that the storage needs is missing or does not run on this machine. The data was not looked at. */
+  /** A library that the storage needs is missing or does not run on this machine. The data was not accessed. */
   | "storage_unavailable";
 
 export interface StorageErrorOptions extends ErrorOptions {
@@ -29,12 +33,12 @@ export interface StorageErrorOptions extends ErrorOptions {
   readonly isNewer?: boolean;
 }
 
-/** A failed storage call. The message names the remedy; `cause` is the medium's own error. */
+/** The error for a failed storage call. Its message includes a remedy, and `cause` holds the underlying error. */
 export class StorageError extends Error {
   override readonly name = "StorageError";
-  /** Commits fail until the storage is opened again. */
+  /** Whether all commits will fail until the storage is reopened. */
   readonly isFinal: boolean;
-  /** A newer version wrote the data: run that version. Nothing is damaged. */
+  /** Whether a newer version wrote the data. The data is intact, and that version can open it. */
   readonly isNewer?: boolean | undefined;
 
   constructor(

@@ -1,80 +1,88 @@
 /**
- * An ordered map of byte arrays. Keys compare as unsigned bytes; a prefix sorts before a longer key.
+ * An ordered map of byte arrays. Keys compare as unsigned bytes, and a prefix sorts before a longer key.
  *
- * Calls take batches, to pay for a promise only once. The store copies its arguments before the call returns, except a
- * `BatchBuffer`. The caller owns results, which are plain `Uint8Array`s, whose `slice` copies (a `Buffer`'s does not).
- * Keys have 1 to `supports.keyBytesMax` bytes; others reject with `key_length`. Values may be empty. After `close`,
- * every other call rejects with `store_closed`.
+ * Calls take batches, so that many operations share the cost of one promise. The store copies its arguments before the
+ * call returns, except for a `BatchBuffer`. Results belong to the caller, and are plain `Uint8Array`s rather than
+ * `Buffer`s, so that `slice` copies.
+ *
+ * Keys must have 1 to `supports.keyBytesMax` bytes, or the call rejects with `key_length`. Values may be empty. After
+ * `close`, all other calls reject with `store_closed`.
  */
 export interface Store {
   readonly supports: StoreSupport;
 
-  /** The latest committed values of `keys`, in their order, all from one moment; `undefined` for missing ones. */
+  /**
+   * Returns the latest committed values of `keys` from one consistent state, in order. Missing keys yield `undefined`.
+   */
   getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]>;
 
   /**
-   * The fastest read of one key, for stores that keep it in memory; others omit it. Passes `use` the latest committed
-   * value, and returns what `use` does: as a promise if other work waits for the thread. Throws where `getMany`
-   * rejects.
+   * Reads one key without copying, for stores that keep their data in memory. Passes the latest committed value to
+   * `use` and returns its result, wrapped in a promise if the store has to yield to the event loop. Throws where
+   * `getMany` would reject.
    */
   readNow?<T>(key: Uint8Array, use: UseValue<T>): T | Promise<T>;
 
-  /** A consistent view of the last commit. The caller closes it. */
+  /** Returns a consistent view of the last commit. The caller must close it. */
   snapshot(): Promise<Snapshot>;
 
   /**
-   * Applies all operations or none. Resolves, and shows in reads, only once the commit is durable, if
-   * `supports.durable`. Commits take effect in the order of the calls. Rejects with `store_full` or `store_io` if
-   * nothing was applied; later commits can still succeed unless the error `isFinal`. After a final error, the store
-   * refuses all commits until the storage is opened again.
+   * Applies all operations atomically. If `supports.durable` is set, the commit resolves and becomes visible only once
+   * it is durable. Commits take effect in call order.
+   *
+   * Rejects with `store_full` or `store_io` if nothing was applied. Later commits can still succeed, unless the error
+   * has `isFinal` set. In that case, all commits fail until the storage is reopened.
    */
   commit(batch: Batch): Promise<void>;
 
-  /** How much can still be written, about. Omitted, or `undefined`, where the store cannot tell. */
+  /** Estimates the available space. A store that cannot tell omits this method or returns `undefined`. */
   room?(): Promise<StoreRoom | undefined>;
 
-  /** Waits for pending commits, and closes all snapshots. Does nothing if closed. */
+  /** Waits for pending commits and closes all snapshots. Does nothing if the store is already closed. */
   close(): Promise<void>;
 }
 
 export interface StoreRoom {
-  /** Free on the disk, also for another store of the same place. */
+  /** The free disk space, which other stores in the same storage can also use. */
   readonly diskBytes: number;
-  /** Of deleted rows, which the store uses again. */
+  /** The space freed by deleted rows, which only this store can reuse. */
   readonly reusableBytes: number;
 }
 
 /**
- * Takes a value without a copy: the first `length` bytes of `buffer`, which the store uses again once this returns.
- * `undefined` for a missing one. Must not read from the store.
+ * Receives a value without a copy, as the first `length` bytes of `buffer`, or `undefined` if the key is missing. The
+ * store reuses the buffer after the callback returns. The callback must not read from the store.
  */
 export type UseValue<T> = (buffer: Uint8Array | undefined, length: number) => T;
 
 export interface StoreSupport {
-  /** Whether a resolved commit survives a loss of power. */
+  /** Whether a resolved commit survives a power failure. */
   readonly durable: boolean;
   readonly keyBytesMax: number;
   /**
-   * How many snapshots of different moments can be open; `snapshot` waits for one to close. Omitted if thousands can.
+   * The maximum number of open snapshots of different states. At this limit, `snapshot` waits for one to close. It is
+   * omitted if the store supports thousands.
    */
   readonly snapshotsMax?: number;
 }
 
-/** The store at one moment. After it or its store is closed, calls reject with `store_closed`. */
+/**
+ * A read-only view of a store at one point in time. After it or its store is closed, calls reject with `store_closed`.
+ */
 export interface Snapshot {
-  /** Like `Store.getMany`, for this moment. */
+  /** Returns the values of `keys` in this snapshot, like `Store.getMany`. */
   getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]>;
 
-  /** The rows of `range`, in order, up to the limits, but at least one if there is any. */
+  /** Returns the rows of `range` in order, up to the limits. A non-empty range always returns at least one row. */
   scan(range: KeyRange, limits: PageLimits): Promise<Page>;
 
-  /** Does nothing if closed. */
+  /** Releases the snapshot. Does nothing if it is already closed. */
   close(): Promise<void>;
 }
 
 /**
- * From `from` (inclusive) to `to` (exclusive, default: the end); `reverse` starts at the end. Bounds may be empty or
- * longer than a key. A range that ends before it starts is empty.
+ * A range of keys from `from` (inclusive) to `to` (exclusive, unbounded by default). With `reverse`, rows are returned
+ * in descending order. Bounds may be empty or longer than a key. A range that ends before it starts is empty.
  */
 export interface KeyRange {
   readonly from: Uint8Array;
@@ -82,7 +90,7 @@ export interface KeyRange {
   readonly reverse?: boolean;
 }
 
-/** The page ends before it exceeds either limit. `bytesMax` counts keys and values. */
+/** Limits the size of a page, which ends before it would exceed either limit. `bytesMax` counts keys and values. */
 export interface PageLimits {
   readonly rowsMax: number;
   readonly bytesMax: number;
@@ -99,7 +107,7 @@ export interface Row {
   readonly value: Uint8Array;
 }
 
-/** The operations of one commit. The last one on a key wins. */
+/** The operations of one commit. If several affect the same key, the last one wins. */
 export interface Batch {
   readonly operations: readonly Operation[];
 }

@@ -4,10 +4,10 @@ import { PageBuilder } from "./page-builder.js";
 import { StorageError } from "./storage-error.js";
 import type { KeyRange, Page, PageLimits, Snapshot } from "./store.js";
 
-/** The limit of the embedded storage, so that memory accepts no longer keys. */
+/** The key size limit of the LMDB storage. The memory storage uses it too, so that both accept the same keys. */
 export const TREE_KEY_BYTES_MAX = 1978;
 
-/** What a snapshot reads of a tree. */
+/** The tree operations that a snapshot needs. */
 interface ReadTree extends Pick<OrderedTree, "get"> {
   scan(range: KeyRange, visit: (key: Uint8Array, value: Uint8Array) => boolean): void;
 }
@@ -43,12 +43,13 @@ export class TreeSnapshot implements Snapshot {
 
   #openTree(): ReadTree {
     this.assertStoreOpen();
-    if (this.#tree === undefined) throw new StorageError("store_closed", "the snapshot is closed: take another");
+    if (this.#tree === undefined)
+      throw new StorageError("store_closed", "The snapshot is closed. Take a new snapshot.");
     return this.#tree;
   }
 }
 
-/** Copies the values of `keys`. Throws `key_length`. */
+/** Returns copies of the values of `keys`. Throws `key_length` for an invalid key. */
 export const valuesIn = (tree: ReadTree, keys: readonly Uint8Array[]): (Uint8Array | undefined)[] =>
   keys.map((key) => {
     assertKeyLength(key, TREE_KEY_BYTES_MAX);

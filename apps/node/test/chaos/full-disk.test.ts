@@ -101,7 +101,7 @@ describe("a node whose disk is full", () => {
       expect(await node.run("backup", backup, "--force")).toMatchObject({ exitCode: 0 });
       const compacted = await node.run("compact");
       expect(compacted.exitCode).not.toBe(0);
-      expect(compacted.stderr).toMatch(/disk is too full|no space|disk is full/i);
+      expect(compacted.stderr).toMatch(/not enough disk space|no space|disk is full/i);
       await fillUp();
     }
     expect((await get(node, stored[0] ?? "")).status).toBe(200);

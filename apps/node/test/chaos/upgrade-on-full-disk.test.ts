@@ -67,7 +67,7 @@ it.for([8, 2])(
     const missing = conditions.find(({ code }) => code === "indexes-missing");
     if (free === 2) expect(missing, "the indexes do not fit").toBeDefined();
     if (missing) {
-      expect(missing.message).toMatch(/needs? [\d.]+ MiB, and [\d.]+ MiB of that are missing/);
+      expect(missing.message).toMatch(/needs? [\d.]+ MiB\. Free up at least [\d.]+ MiB/);
       expect(await node.put({ name: "since the upgrade" })).toMatch(/-/);
       await rm(join(node.directory, "data/of-others"));
       await eventually(

@@ -10,42 +10,40 @@ import { must, violation } from "../violation.js";
 
 const merging = requirementsOf("both", "8. Merging");
 
-/** Gives the peer one state and then the other, and checks what it merged. */
+/** Each of these requirements sends the peer two states in turn, and checks the merged result. */
 export const mergeRequirements: readonly Requirement[] = [
-  merges("merge.parts", "keeps the states that a part of an entry leaves out", ["same", "part"]),
-  merges("merge.register", "keeps the versions of a register that no other version knows, the newest first", [
-    "register",
-  ]),
-  merges("merge.set", "keeps the later change of each element", ["set"]),
+  merges("merge.parts", "keeps the existing attributes that a partial entry omits", ["same", "part"]),
+  merges("merge.register", "keeps all concurrent versions of a register, newest first", ["register"]),
+  merges("merge.set", "keeps the later change to each set element", ["set"]),
   merges("merge.map", "merges the keys of a map as registers", ["map"]),
-  merges("merge.counter", "keeps the later total of each server", ["counter"]),
-  merges("merge.kinds", "keeps states of several kinds side by side", ["kinds"]),
-  merges("merge.users-kinds", "keeps and supplies states of unknown kinds as they came", ["named"]),
-  merges("merge.deletion", "lets a tombstone win, and keeps what the deletion did not know", ["deleted"]),
+  merges("merge.counter", "keeps the later counter total of each server", ["counter"]),
+  merges("merge.kinds", "keeps the states of different merge types for the same attribute", ["kinds"]),
+  merges("merge.users-kinds", "stores and supplies the states of unknown merge types unchanged", ["named"]),
+  merges("merge.deletion", "lets a tombstone win, and keeps the changes that the deletion had not seen", ["deleted"]),
   merges(
     "merge.creations",
-    "gives the uuid to the earlier of two creations, and keeps the later one under its derived uuid",
+    "gives a contested UUID to the entry created first, and keeps the other entry under a derived UUID",
     ["two"],
   ),
   merging(
     "merge.creation-held",
-    "merges what comes for a creation under its derived uuid into the entry that holds it under its own",
+    "merges changes that arrive under a derived UUID into the same entry stored under its original UUID",
     async (trial) => {
       const { runner, consumer } = trial;
       const [server, uuid, ts] = [runner.uuid(), runner.madeUuid(), runner.nextMicros()];
       const derived = derivedUuid(uuid, `${server}@${ts}`);
       runner.made.add(derived);
-      // The peer has never seen the earlier creation, to which its supplier knows that this one has lost.
+      // The supplier knows that this entry lost its UUID to an earlier entry, which the peer has never seen.
       await consumer.pulls({ servers: [server], records: [registerRecord(uuid, ts, "first", "one")] });
       const later = registerRecord(derived, ts, "second", "two", uuid);
       await consumer.pulls({ servers: [server], records: [later] });
       trial.forget();
       const { records } = await trial.refreshed();
-      must(!records.has(derived), "stores a creation twice: under its own uuid, and under the derived one");
+      must(!records.has(derived), "the peer stores the same entry under both its original UUID and its derived UUID");
       const held = JSON.stringify(records.get(uuid));
       must(
         ["first", "second"].every((name) => held?.includes(name)),
-        "does not merge the two parts of one creation",
+        "the peer did not merge the two parts of the same entry",
       );
     },
   ),
@@ -67,11 +65,11 @@ interface MergeVector {
   readonly joined?: readonly string[];
 }
 
-/** Tests each vector in both orders, with one entry for each. */
+/** Tests each merge vector in both orders, using a separate entry for each case. */
 const mergesAll = async (trial: Trial, vectors: readonly MergeVector[]): Promise<void> => {
   const { runner, consumer } = trial;
   const [lowest = "", middle = "", highest = ""] = [runner.uuid(), runner.uuid(), runner.uuid()].sort();
-  // The vectors number their servers in this order of uuids.
+  // The server table of the test vectors has its UUIDs in this order.
   const servers = [middle, lowest, highest];
   const shiftMicros = runner.nextMicros() - SPAN_MICROS - VECTOR_MICROS;
   const cases = vectors.flatMap((vector) =>
@@ -85,7 +83,8 @@ const mergesAll = async (trial: Trial, vectors: readonly MergeVector[]): Promise
   );
   for (const { expected } of cases) for (const { uuid } of expected) runner.made.add(uuid);
   for (const state of [0, 1]) {
-    // Do not claim these servers: a supplier may send changes that its version vector does not cover.
+    // Leave these servers out of the version vector, because a supplier may send changes that its vector does not
+    // cover.
     await consumer.pulls({ servers, records: cases.map(({ states }) => states[state] as Item) });
   }
   trial.forget();
@@ -94,17 +93,17 @@ const mergesAll = async (trial: Trial, vectors: readonly MergeVector[]): Promise
     for (const record of expected) {
       const found = records.get(record.uuid);
       if (JSON.stringify(found) === JSON.stringify(record)) continue;
-      const is = found ? `is ${JSON.stringify(found)} in place of ${JSON.stringify(record)}` : "is missing";
+      const is = found ? `is ${JSON.stringify(found)}, but should be ${JSON.stringify(record)}` : "is missing";
       violation(`${vector.name} (${vector.meaning}): ${record.uuid} ${is}`);
     }
   }
 };
 
-/** The vectors' times begin here and span this range. */
+/** The timestamps in the test vectors start at `VECTOR_MICROS` and lie within `SPAN_MICROS` of it. */
 const VECTOR_MICROS = 1_753_000_000_000_000;
 const SPAN_MICROS = 100;
 
-/** A record of the vectors with another uuid and time. */
+/** Copies a record from the test vectors, replacing its UUID and shifting its timestamps. */
 const moved = (item: Item, uuid: string, shiftMicros: number): Item => {
   if (typeof item === "number") return item >= VECTOR_MICROS ? item + shiftMicros : item;
   if (item instanceof Uint8Array) return bytesToHex(item) === ENTRY_UUID ? hexToBytes(uuid) : item;

@@ -15,30 +15,34 @@ const consuming = requirementsOf("both", "7.4 The consumer's part");
 const LARGE_BYTES = 40 * 1024;
 const LARGE_COUNT = 3;
 
-/** The peer supplies what it has pulled. */
+/** Requirements that the peer passes on the changes that it has pulled. */
 export const relayRequirements: readonly Requirement[] = [
-  stream("relay.entries", "supplies what it has pulled, from every server that wrote it", async (trial) => {
-    const { runner, consumer } = trial;
-    const [first, second] = [runner.uuid(), runner.uuid()];
-    const [uuid, ts] = [runner.madeUuid(), runner.nextMicros()];
-    const large = Array.from({ length: LARGE_COUNT }, () =>
-      registerRecord(runner.madeUuid(), ts, "large", new Uint8Array(LARGE_BYTES)),
-    );
-    await consumer.pulls({
-      servers: [first, second],
-      records: [tagsRecord(uuid, ts), ...large],
-      claims: new Map([
-        [first, rowAt(ts, runner.randomBytes)],
-        [second, rowAt(ts + 1, runner.randomBytes)],
-      ]),
-    });
-    trial.forget();
-    const { records, rows } = await trial.refreshed();
-    must(records.has(uuid), "does not supply an entry that it has pulled");
-    for (const server of [first, second])
-      must(rows.has(server), "does not claim a server whose changes it has claimed");
-    trial.olderChange = { uuid, server: first };
-  }),
+  stream(
+    "relay.entries",
+    "supplies the changes that it has pulled, regardless of which server wrote them",
+    async (trial) => {
+      const { runner, consumer } = trial;
+      const [first, second] = [runner.uuid(), runner.uuid()];
+      const [uuid, ts] = [runner.madeUuid(), runner.nextMicros()];
+      const large = Array.from({ length: LARGE_COUNT }, () =>
+        registerRecord(runner.madeUuid(), ts, "large", new Uint8Array(LARGE_BYTES)),
+      );
+      await consumer.pulls({
+        servers: [first, second],
+        records: [tagsRecord(uuid, ts), ...large],
+        claims: new Map([
+          [first, rowAt(ts, runner.randomBytes)],
+          [second, rowAt(ts + 1, runner.randomBytes)],
+        ]),
+      });
+      trial.forget();
+      const { records, rows } = await trial.refreshed();
+      must(records.has(uuid), "the peer did not supply an entry that it had pulled");
+      for (const server of [first, second])
+        must(rows.has(server), "the peer's version vector lacks a server whose changes it had pulled");
+      trial.olderChange = { uuid, server: first };
+    },
+  ),
   waiting(
     "subscribe.changed",
     "answers Subscribe with Changed when it has a new change, and then supplies it",
@@ -48,9 +52,9 @@ export const relayRequirements: readonly Requirement[] = [
         const rows = await catchUp(trial, asking);
         await asking.say(message(TYPE.subscribe));
         await trial.consumer.pulls(markerStream(trial, uuid).stream);
-        expectType(await asking.receive(), TYPE.changed, "a subscription, and a change");
+        expectType(await asking.receive(), TYPE.changed, "Subscribe followed by a change");
         const stream = await asking.stream(pullMessage({ domain: asking.hello.domain, rows }));
-        must(stream.records.has(uuid), "says Changed, and does not supply what has");
+        must(stream.records.has(uuid), "the peer sent Changed, but did not supply the changed entry");
       });
       trial.forget();
     },
@@ -68,18 +72,18 @@ export const relayRequirements: readonly Requirement[] = [
         const said = await asking.receive();
         const isAnnounced = said?.type === TYPE.changed;
         const stream = await (isAnnounced ? asking.stream(pullMessage(request)) : asking.rest(said));
-        must(stream.records.has(uuid), "does not supply what has changed");
+        must(stream.records.has(uuid), "the peer did not supply the changed entry");
       });
       trial.forget();
     },
   ),
-  consuming("consumer.applies-nothing-refused", "keeps nothing of the chunks that it refused", async (trial) => {
+  consuming("consumer.applies-nothing-refused", "stores no entries from the chunks that it rejected", async (trial) => {
     const { records } = await trial.refreshed();
     const held = [...trial.runner.refused].filter((uuid) => records.has(uuid));
-    must(held.length === 0, `holds ${held.length} entries of chunks that it refused`);
+    must(held.length === 0, `the peer stores ${held.length} entries from chunks that it rejected`);
   }),
 ];
 
-/** A set with one element from each of two servers. The second server's is newer. */
+/** Builds a record with a set that has one element from each of two servers. The second server's element is newer. */
 const tagsRecord = (uuid: string, ts: number): Item =>
   liveRecord(uuid, ts, "tags", { set: ["a", "b"].map((element, server) => [[server, ts + server], true, element]) });

@@ -14,17 +14,21 @@ const messages = requirementsOf("consumer", "6. Messages");
 const compression = requirementsOf("consumer", "13.2 Compressed payloads");
 
 export const pullRequirements: readonly Requirement[] = [
-  session("consumer.hello-first", "sends Hello without waiting for the other side's", async ({ consumer }) => {
+  session("consumer.hello-first", "sends Hello without waiting for the supplier's Hello", async ({ consumer }) => {
     await consumer.answerNothing(await consumer.request());
-    must(consumer.saidHelloFirst, "waits for the supplier's Hello");
+    must(consumer.saidHelloFirst, "the peer waited for the supplier's Hello");
   }),
-  consuming("consumer.applies", "covers the vector of a stream after End, and returns its cursor", async (trial) => {
-    const { after, cursor } = await takesMarker(trial);
-    must(isSame(after.cursor, cursor), "the cursor of the next request is not that of End");
-  }),
+  consuming(
+    "consumer.applies",
+    "adopts a stream's version vector after End, and resumes from its cursor",
+    async (trial) => {
+      const { after, cursor } = await takesMarker(trial);
+      must(isSame(after.cursor, cursor), "the cursor in the next request differs from the cursor in End");
+    },
+  ),
   vector(
     "consumer.vector",
-    "sends its whole vector in the first request of a connection, and the right digest with fewer rows",
+    "sends its whole version vector in a connection's first request, and a correct digest whenever it omits rows",
     async ({ consumer }) => {
       const before = await consumer.request();
       await consumer.answerNothing(before);
@@ -36,30 +40,34 @@ export const pullRequirements: readonly Requirement[] = [
       for (const { vectorProblem } of [before, after, first]) must(vectorProblem === undefined, vectorProblem ?? "");
     },
   ),
-  waiting("consumer.changed", "pulls after Changed answers its Subscribe", async ({ consumer }) => {
+  waiting("consumer.changed", "pulls after it receives Changed in reply to Subscribe", async ({ consumer }) => {
     await consumer.answerNothing(await consumer.request());
     const { followsChanged, isFirst } = await consumer.request().then(async (request) => {
       await consumer.answerNothing(request);
       return request;
     });
-    if (isFirst) throw new NotTested("it does not subscribe: it comes again when it wants to");
-    must(followsChanged, "it asks again without Subscribe");
+    if (isFirst) throw new NotTested("the peer polls instead of subscribing");
+    must(followsChanged, "the peer pulled again without sending Subscribe");
   }),
-  waiting("consumer.pong", "subscribes again, or pulls, after Pong answers its Subscribe", async ({ consumer }) => {
-    await consumer.answerNothing(await consumer.request());
-    const said = await consumer.nextMessage();
-    if (said?.type !== TYPE.subscribe) throw new NotTested("it does not subscribe: it comes again when it wants to");
-    await consumer.say(message(TYPE.pong));
-    const next = await consumer.nextMessage();
-    const isDue = next?.type === TYPE.subscribe || next?.type === TYPE.incremental || next?.type === TYPE.ping;
-    if (!isDue) violation(`after Pong: ${next ? nameOfType(next.type) : "the end of the connection"}`);
-    await consumer.drop();
-  }),
-  follow("consumer.follow", "accepts a stream that answers its Follow if the supplier announces `follow`", (trial) =>
+  waiting(
+    "consumer.pong",
+    "subscribes again or pulls after it receives Pong in reply to Subscribe",
+    async ({ consumer }) => {
+      await consumer.answerNothing(await consumer.request());
+      const said = await consumer.nextMessage();
+      if (said?.type !== TYPE.subscribe) throw new NotTested("the peer polls instead of subscribing");
+      await consumer.say(message(TYPE.pong));
+      const next = await consumer.nextMessage();
+      const isDue = next?.type === TYPE.subscribe || next?.type === TYPE.incremental || next?.type === TYPE.ping;
+      if (!isDue) violation(`after Pong, the peer ${next ? `sent ${nameOfType(next.type)}` : "closed the connection"}`);
+      await consumer.drop();
+    },
+  ),
+  follow("consumer.follow", "accepts a stream in reply to Follow if the supplier announces `follow`", (trial) =>
     announcing(trial, FEATURE.follow, async () => {
       await trial.consumer.answerNothing(await trial.consumer.request());
       const { before } = await takesMarker(trial);
-      if (!before.isWaiting) throw new NotTested("it does not send Follow");
+      if (!before.isWaiting) throw new NotTested("the peer does not send Follow");
     }),
   ),
   messages(
@@ -71,43 +79,50 @@ export const pullRequirements: readonly Requirement[] = [
   ),
   consuming("consumer.crc32", "accepts a stream that ends with a CRC-32 if both sides announce `crc32`", (trial) =>
     announcing(trial, FEATURE.crc32, async (known) => {
-      if (!known.includes(FEATURE.crc32)) throw new NotTested("it does not announce crc32");
+      if (!known.includes(FEATURE.crc32)) throw new NotTested("the peer does not announce the crc32 feature");
       await takesMarker(trial);
     }),
   ),
   compression("consumer.deflate", "reads compressed replies if it announces `deflate`", async (trial) => {
     const known = await trial.consumer.meet();
-    if (!known.includes(FEATURE.deflate)) throw new NotTested("it does not announce deflate");
+    if (!known.includes(FEATURE.deflate)) throw new NotTested("the peer does not announce the deflate feature");
     await takesMarker(trial, { compressed: true });
   }),
-  consuming("consumer.claims-at-end", "covers nothing of a stream that was cut off before End", async (trial) => {
-    const { consumer } = trial;
-    const { stream } = markerStream(trial);
-    const before = await consumer.request();
-    const cursor = await consumer.supply(before, { ...stream, cut: true });
-    const after = await consumer.request();
-    await consumer.answerNothing(after);
-    must(seenIn(trial, after) === seenIn(trial, before), "claims what the vector of a stream without End says");
-    const isEither = isSame(after.cursor, before.cursor) || isSame(after.cursor, cursor);
-    must(isEither, "comes back with a cursor that is neither the one before nor that of the chunk");
-  }),
-  follow("consumer.ahead", "stores nothing of a stream that NoChanges takes back, if it announces `ahead`", (trial) =>
+  consuming(
+    "consumer.claims-at-end",
+    "does not advance its version vector if a stream is interrupted before End",
+    async (trial) => {
+      const { consumer } = trial;
+      const { stream } = markerStream(trial);
+      const before = await consumer.request();
+      const cursor = await consumer.supply(before, { ...stream, cut: true });
+      const after = await consumer.request();
+      await consumer.answerNothing(after);
+      must(
+        seenIn(trial, after) === seenIn(trial, before),
+        "the peer adopted the version vector of a stream that had no End",
+      );
+      const isEither = isSame(after.cursor, before.cursor) || isSame(after.cursor, cursor);
+      must(isEither, "the peer resumed from neither its previous cursor nor the cursor of the last chunk");
+    },
+  ),
+  follow("consumer.ahead", "stores nothing from a stream that NoChanges cancels, if it announces `ahead`", (trial) =>
     announcing(trial, FEATURE.follow, async (known) => {
       const { consumer } = trial;
-      if (!known.includes(FEATURE.ahead)) throw new NotTested("it does not announce ahead");
+      if (!known.includes(FEATURE.ahead)) throw new NotTested("the peer does not announce the ahead feature");
       await consumer.answerNothing(await consumer.request());
       const before = await consumer.request();
-      if (!before.isWaiting) throw new NotTested("it does not send Follow");
+      if (!before.isWaiting) throw new NotTested("the peer does not send Follow");
       await consumer.supply(before, { ...markerStream(trial).stream, takenBack: true });
       const after = await consumer.request();
       await consumer.answerNothing(after);
-      must(seenIn(trial, after) === seenIn(trial, before), "claims what was taken back");
-      must(isSame(after.cursor, before.cursor), "comes back with the cursor of what was taken back");
+      must(seenIn(trial, after) === seenIn(trial, before), "the peer adopted the version vector of a cancelled stream");
+      must(isSame(after.cursor, before.cursor), "the peer resumed from the cursor of a cancelled stream");
     }),
   ),
 ];
 
-/** Announces `feature` while `use` runs, so that later requirements do not depend on it. */
+/** Announces `feature` only while `use` runs, so that it does not affect later requirements. */
 const announcing = async (
   { consumer }: Trial,
   feature: string,
@@ -120,16 +135,20 @@ const announcing = async (
   }
 };
 
-/** Supplies a stream with one new entry, which the peer must claim in its next request. */
+/** Supplies a stream with one new entry, which the version vector in the peer's next request must cover. */
 const takesMarker = async (trial: Trial, how: OwnStream = {}) => {
   const { stream, seen } = markerStream(trial);
   const pulled = await trial.consumer.pulls({ ...stream, ...how });
-  must(seenIn(trial, pulled.after) === seen, "the vector of the next request does not have what End allowed to claim");
+  must(
+    seenIn(trial, pulled.after) === seen,
+    "the version vector in the next request does not cover the completed stream",
+  );
   return pulled;
 };
 
 /**
- * A stream with one new entry, written by the runner, and the time up to which the peer may claim the runner's changes.
+ * Builds a stream with one new entry by the runner. Also returns the timestamp that the peer's version vector should
+ * reach.
  */
 export const markerStream = (
   { runner }: Trial,

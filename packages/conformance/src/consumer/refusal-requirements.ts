@@ -16,69 +16,74 @@ const messages = requirementsOf("consumer", "6. Messages");
 
 const FUTURE_MICROS = 3_600_000_000;
 
-/** Streams that the peer must refuse, each with one mistake. */
+/** Requirements that the peer rejects streams that each contain one error. */
 export const refusalRequirements: readonly Requirement[] = [
-  lies("consumer.count", "does not accept a stream whose End has a wrong number of records", "stream_digest", {
-    "a count of one more": ({ records = [] }) => ({ count: records.length + 1 }),
+  lies("consumer.count", "rejects a stream whose End has the wrong record count", "stream_digest", {
+    "a record count that is one too high": ({ records = [] }) => ({ count: records.length + 1 }),
   }),
-  lies("consumer.digest", "does not accept a stream whose End has a wrong digest", "stream_digest", {
+  lies("consumer.digest", "rejects a stream whose End has the wrong digest", "stream_digest", {
     "a digest of zeros": () => ({ digest: new Uint8Array(32) }),
   }),
-  lies("consumer.end-cursor", "does not accept a stream whose End is not at the head of Begin", "stream_digest", {
-    "an End beyond the head": (_, trial) => ({ endSequence: 2 ** 40 + trial.runner.nextMicros() }),
-  }),
+  lies(
+    "consumer.end-cursor",
+    "rejects a stream whose End cursor differs from the head announced in Begin",
+    "stream_digest",
+    {
+      "an End cursor beyond the head": (_, trial) => ({ endSequence: 2 ** 40 + trial.runner.nextMicros() }),
+    },
+  ),
   lies(
     "consumer.cursors",
-    "does not accept a chunk whose cursor is of another server, beyond the head, or not beyond the last",
+    "rejects a chunk whose cursor belongs to another server, is beyond the head or does not advance",
     "shape",
     {
-      "a cursor of another server": (_, { runner }) => ({
+      "a cursor from another server": (_, { runner }) => ({
         chunkCursor: { server: runner.uuid(), sequence: 1, commit: "00".repeat(8) },
       }),
       "a cursor beyond the head": (_, { runner }) => ({
         chunkCursor: { server: runner.server, sequence: 2 ** 50, commit: "00".repeat(8) },
       }),
-      "a chunk that is no further than the one before": () => ({ repeated: true }),
+      "a chunk whose cursor does not advance": () => ({ repeated: true }),
     },
   ),
-  records("consumer.records", "refuses a chunk as `shape` if a record is not in its one encoding", async (trial) => {
+  records("consumer.records", "rejects a chunk with `shape` if a record is not canonically encoded", async (trial) => {
     for (const name of RECORDS) {
       const vector = entryVectors.vectors.find((one) => one.name === name);
-      if (vector === undefined) violation(`there is no vector ${name}`);
+      if (vector === undefined) violation(`the test vector ${name} does not exist`);
       const uuid = trial.runner.refusedUuid();
       const record = new Encoded(hexToBytes(vector.hex.replace(entryUuid, uuid)));
       const { stream } = markerStream(trial, trial.runner.refusedUuid());
       const servers = [trial.runner.server, trial.runner.uuid(), trial.runner.uuid()].sort();
       const [lowest = "", middle = "", highest = ""] = servers;
-      // Some vectors are wrong only with the servers in this order.
+      // Some test vectors are invalid only if the servers are in this order.
       const wrong = { ...stream, servers: [middle, lowest, highest], records: [record] };
       await trial.consumer.refuses(wrong, `${name} (${vector.meaning})`, "shape");
     }
   }),
-  messages("consumer.messages", "refuses malformed and unknown replies with the right error", async (trial) => {
+  messages("consumer.messages", "rejects malformed and unknown replies with the correct error code", async (trial) => {
     for (const name of REPLIES) {
       const vector = messageVectors.vectors.find((one) => one.name === name && one.direction === "reply");
-      if (vector?.error === undefined) violation(`there is no vector ${name}`);
+      if (vector?.error === undefined) violation(`the test vector ${name} does not exist`);
       const { stream } = markerStream(trial, trial.runner.refusedUuid());
       await trial.consumer.refuses({ ...stream, lie: { payloads: [hexToBytes(vector.hex)] } }, name, vector.error);
     }
   }),
   records(
     "consumer.clock-skew",
-    "refuses changes and vectors that are further ahead than its clock allows as `clock_skew`",
+    "rejects changes and version vectors that are too far in the future with `clock_skew`",
     async (trial) => {
       const { runner, consumer } = trial;
       const future = runner.now() + FUTURE_MICROS;
       const { stream } = markerStream(trial);
       const records = [markerRecord(runner.madeUuid(), future)];
-      await consumer.refuses({ ...stream, records }, "a change of one hour ahead", "clock_skew");
+      await consumer.refuses({ ...stream, records }, "a change one hour in the future", "clock_skew");
       const claims = new Map([[runner.server, rowAt(future, runner.randomBytes)]]);
-      await consumer.refuses({ claims }, "a vector of one hour ahead", "clock_skew");
+      await consumer.refuses({ claims }, "a version vector one hour in the future", "clock_skew");
     },
   ),
 ];
 
-/** Tests streams with one entry and one false statement each. */
+/** Defines a requirement whose cases each send a stream with one entry and one deliberate error. */
 function lies(
   id: string,
   sentence: string,
@@ -93,7 +98,7 @@ function lies(
   });
 }
 
-/** The uuid of the entries in the vectors. */
+/** The entry UUID that the test vectors use. */
 const entryUuid = "0190c1a23b4c7d5e8f60718293a4b5c6";
 
 const RECORDS = [

@@ -10,7 +10,7 @@ import { NotTested } from "../violation.js";
 
 const AS_SITE = { features: [FEATURE.site] };
 
-/** The runner in the place of a site: it reads and gives what it likes. Protocol, 13.8. */
+/** Makes the runner act as a site (a partial replica) that may ignore its rights. See section 13.8 of the protocol. */
 export class PlayedSite {
   private constructor(
     private readonly trial: Trial,
@@ -19,10 +19,10 @@ export class PlayedSite {
     readonly writes: readonly string[],
   ) {}
 
-  /** @throws NotTested unless the peer takes the runner's certificate for that of a site */
+  /** Reads the site's rights from the peer. Throws `NotTested` unless the runner's certificate belongs to a site. */
   static async of(trial: Trial): Promise<PlayedSite> {
     const { site } = await withAsking(trial, async ({ hello }) => hello, AS_SITE);
-    if (!(site instanceof Uint8Array)) throw new NotTested("the peer does not take this node for a site");
+    if (!(site instanceof Uint8Array)) throw new NotTested("the peer does not know this node as a site");
     const [tag, attribute, reads, writes] = elementsOf(decoded(site), 4, "hello.site");
     const areas = (item: Item | undefined): string[] =>
       elementsOf(item, 0, "areas").map((one) => textOf(one, "an area", 255));
@@ -31,9 +31,9 @@ export class PlayedSite {
     return new PlayedSite(trial, textOf(attribute, "the area attribute", 255), areas(reads), areas(writes));
   }
 
-  /** @throws NotTested if the site only reads */
+  /** The first area that the site may write. Throws `NotTested` if the site is read-only. */
   get ownArea(): string {
-    if (this.writes[0] === undefined) throw new NotTested("this site writes no area");
+    if (this.writes[0] === undefined) throw new NotTested("this site has no writable area");
     return this.writes[0];
   }
 
@@ -45,7 +45,7 @@ export class PlayedSite {
     return this.ask((asking) => this.#stream(asking, message(TYPE.refresh, null)));
   }
 
-  /** All that the peer sends to a site which says that it has seen next to nothing. */
+  /** Returns everything that the peer sends to a site that claims to have seen almost nothing. */
   async everything(): Promise<Stream> {
     const { domain, rows } = await this.copy();
     const least = [...rows].map(
@@ -65,10 +65,13 @@ export class PlayedSite {
     );
   }
 
-  /** Gives `records`, which it claims with `rows`. @returns whether the peer covers the site's own changes then */
+  /**
+   * Supplies `records` with the extra version vector `rows`. Returns whether the peer's vector then covers the site's
+   * changes.
+   */
   async give(records: readonly DescribedRecord[], rows: Vector = new Map()): Promise<boolean> {
     const { consumer, runner } = this.trial;
-    if (this.writes.length === 0) throw new NotTested("this site writes no area");
+    if (this.writes.length === 0) throw new NotTested("this site has no writable area");
     const ts = runner.nextMicros();
     const servers = [...new Set([runner.server, ...(JSON.stringify(records).match(/[0-9a-f]{32}(?=@)/g) ?? [])])];
     const claims = new Map([...rows, [runner.server, rowAt(ts, runner.randomBytes)]]);
@@ -80,19 +83,19 @@ export class PlayedSite {
     return (after.vector.get(runner.server)?.seen ?? 0) >= ts;
   }
 
-  /** A change by the site, after all others. */
+  /** Returns a new change ID for the site, later than all previous ones. */
   change(): string {
     return `${this.trial.runner.server}@${this.trial.runner.nextMicros()}`;
   }
 
-  /** A new entry in `area`. */
+  /** Builds a new entry in `area`. */
   created(area: string, uuid = this.trial.runner.uuid()): DescribedRecord {
     const created = this.change();
     const attributes = { [this.attribute]: written(created, area), title: written(created, TITLE) };
     return { uuid, created, conflictOf: null, deletion: null, attributes };
   }
 
-  /** `record` with one attribute, written now. */
+  /** Builds a change to one attribute of `record`. */
   changed(record: DescribedRecord, attribute: string, value: string): DescribedRecord {
     return { ...record, attributes: { [attribute]: written(this.change(), value) } };
   }
@@ -101,7 +104,7 @@ export class PlayedSite {
     return { ...record, attributes: {}, deletion: [{ change: this.change(), value: null, context: [] }] };
   }
 
-  /** The area of a record, and whether it was created there. */
+  /** Returns the area of a record, and whether the area was written after the entry was created. */
   placeOf({ attributes, created }: DescribedRecord): { readonly area: Item; readonly hasMoved: boolean } {
     const [version] = (attributes[this.attribute]?.register ?? []) as readonly WrittenVersion[];
     return { area: version?.value ? decoded(hexToBytes(version.value)) : null, hasMoved: version?.change !== created };

@@ -12,7 +12,10 @@ const ofSites = requirementsOf("both", "13.8 Sites");
 const site = (id: string, sentence: string, run: (site: PlayedSite, trial: Trial) => Promise<void>): Requirement =>
   ofSites(`site.${id}`, sentence, async (trial) => run(await PlayedSite.of(trial), trial));
 
-/** What a whole node owes to its topology when a site lies. They run only when asked for, with the key of a site. */
+/**
+ * Requirements on how a full node protects the cluster from a misbehaving site. They need a site's key, and run only on
+ * request.
+ */
 export const siteRequirements: readonly Requirement[] = [
   site("feature", "supplies nothing to a site that does not announce `site`", (_, trial) =>
     withAsking(trial, async (asking) => {
@@ -20,36 +23,43 @@ export const siteRequirements: readonly Requirement[] = [
       await asking.expectRefusal("a site without the feature", "version");
     }),
   ),
-  site("takes", "takes a new entry in an area that the site writes, and covers the site's row", async (played) => {
-    const entry = played.created(played.ownArea);
-    must(await played.give([entry]), "does not cover the row of the site");
-    must((await played.copy()).records.has(entry.uuid), "does not have the entry");
-    await played.give([played.deleted(entry)]);
-  }),
-  site("creates", "leaves out a new entry in any other area, and covers nothing", async (played) => {
+  site(
+    "takes",
+    "accepts a new entry in an area that the site may write, and advances the site's version vector row",
+    async (played) => {
+      const entry = played.created(played.ownArea);
+      must(await played.give([entry]), "the peer did not advance the site's version vector row");
+      must((await played.copy()).records.has(entry.uuid), "the peer did not store the entry");
+      await played.give([played.deleted(entry)]);
+    },
+  ),
+  site("creates", "ignores a new entry in any other area, and does not advance its version vector", async (played) => {
     const areas = [ELSEWHERE, ...played.reads.filter((area) => !played.writes.includes(area)).slice(0, 1)];
     for (const area of areas) {
       const entry = played.created(area);
-      must(!(await played.give([entry])), `covers an entry in the area ${area}`);
-      must(!(await played.copy()).records.has(entry.uuid), `takes an entry in the area ${area}`);
+      must(!(await played.give([entry])), `the peer's version vector covers an entry in the area ${area}`);
+      must(!(await played.copy()).records.has(entry.uuid), `the peer accepted an entry in the area ${area}`);
     }
   }),
   site(
     "read-only",
-    "leaves out a change, a move, a deletion and another creation of what the site only reads",
+    "ignores a site's attempts to change, move, delete or recreate an entry that it may only read",
     readOnly,
   ),
-  site("gives-away", "lets the site give an entry away, but not take it back", async (played) => {
+  site("gives-away", "lets a site move an entry to another area, but not move it back", async (played) => {
     const entry = played.created(played.ownArea);
     await played.give([entry]);
-    must(await played.give([played.changed(entry, played.attribute, ELSEWHERE)]), "does not take the move");
+    must(await played.give([played.changed(entry, played.attribute, ELSEWHERE)]), "the peer did not accept the move");
     await played.give([played.changed(entry, played.attribute, played.ownArea)]);
-    must(!(await played.copy()).records.has(entry.uuid), "lets the site take an entry that is elsewhere");
+    must(!(await played.copy()).records.has(entry.uuid), "the peer let the site move an entry out of another area");
     await played.give([{ ...played.deleted(entry), ...moved(played, entry) }]);
-    must(!(await played.copy()).records.has(entry.uuid), "lets the site take a deleted entry that is elsewhere");
+    must(
+      !(await played.copy()).records.has(entry.uuid),
+      "the peer let the site move a deleted entry out of another area",
+    );
     await played.give([played.deleted(entry)]);
   }),
-  site("rows", "believes no row of the site's vector but the site's own", async (played, { runner }) => {
+  site("rows", "trusts only the site's own row in the site's version vector", async (played, { runner }) => {
     const { server } = await played.ask(async ({ hello }) => hello);
     const [other, ts] = [runner.uuid(), runner.nextMicros() + 60_000_000];
     const row = rowAt(ts, runner.randomBytes);
@@ -58,22 +68,22 @@ export const siteRequirements: readonly Requirement[] = [
       asking.ask(pullMessage({ domain: asking.hello.domain, rows: new Map([[server, row]]) })),
     );
     const { end, rows } = await played.copy();
-    must(!rows.get(other)?.seen, "covers the changes of another server because a site does");
-    must(end.server === server, "takes another server uuid because a site has a row that is ahead");
+    must(!rows.get(other)?.seen, "the peer adopted the site's version vector row for another server");
+    must(end.server === server, "the peer changed its server UUID because a site reported a later timestamp for it");
   }),
-  site("part", "sends of other areas only where an entry has moved, whatever the site has seen", async (played) => {
+  site("part", "reveals nothing about entries in other areas except that they have moved", async (played) => {
     const isForeign = (record: DescribedRecord): boolean =>
       !played.reads.includes(played.placeOf(record).area as string);
     const copied = [...(await played.copy()).records.values()];
-    must(!copied.some(isForeign), "a copy has an entry of another area");
+    must(!copied.some(isForeign), "a refresh included an entry from another area");
     const own = new Set(copied.map(({ uuid }) => uuid));
     for (const record of (await played.everything()).records.values()) {
       if (own.has(record.uuid)) continue;
       const isBare = Object.keys(record.attributes).join() === played.attribute && record.deletion === null;
-      must(isBare && played.placeOf(record).hasMoved, `sends entry ${record.uuid}, which is in another area`);
+      must(isBare && played.placeOf(record).hasMoved, `the peer sent entry ${record.uuid}, which is in another area`);
     }
   }),
-  site("digest", "answers no `Digest` of a site", (played) =>
+  site("digest", "rejects a `Digest` request from a site", (played) =>
     played.ask(async (asking) => {
       await asking.say(message(TYPE.digest, null, null, 0));
       await asking.expectRefusal("a Digest", "unexpected_message");
@@ -91,18 +101,21 @@ async function readOnly(played: PlayedSite): Promise<void> {
     const { area, hasMoved } = played.placeOf(one);
     return one.deletion === null && one.conflictOf === null && !hasMoved && !played.writes.includes(area as string);
   });
-  if (entry === undefined) throw new NotTested("no entry was created in an area that this site only reads");
+  if (entry === undefined) throw new NotTested("no entry was created in an area that this site may only read");
   const again = played.created(ownArea, entry.uuid);
   const lies = {
     "a change": played.changed(entry, "title", "a lie"),
     "a move": played.changed(entry, played.attribute, ownArea),
     "a deletion": played.deleted(entry),
-    "another creation": again,
+    "a second creation": again,
   };
   for (const [what, lie] of Object.entries(lies)) {
-    must(!(await played.give([lie])), `covers ${what}`);
+    must(!(await played.give([lie])), `the peer's version vector covers ${what} of a read-only entry`);
     const { records } = await played.copy();
     const isSame = JSON.stringify(records.get(entry.uuid)) === JSON.stringify(entry);
-    must(isSame && !records.has(derivedUuid(entry.uuid, again.created)), `takes ${what}`);
+    must(
+      isSame && !records.has(derivedUuid(entry.uuid, again.created)),
+      `the peer accepted ${what} of a read-only entry`,
+    );
   }
 }

@@ -23,22 +23,25 @@ const vector = requirementsOf("supplier", "7.2 The vector of a request");
 const waiting = requirementsOf("supplier", "7.5 Waiting for changes");
 const follow = requirementsOf("supplier", "13.5 Follow");
 
-/** Answers to `Incremental` and `Subscribe`. */
+/** Requirements for the replies to `Incremental`, `Subscribe` and `Follow`. */
 export const answerRequirements: readonly Requirement[] = [
   decision(
     "incremental.domain-mismatch",
-    "answers a request of another domain with DomainMismatch and its own domain",
+    "answers a request for another domain with DomainMismatch and its own domain",
     (trial) =>
       withAsking(trial, async (asking) => {
         const { rows } = await trial.refreshed();
         const said = await asking.ask(pullMessage({ domain: trial.runner.uuid(), rows }));
-        const [domain] = fieldsOf(expectType(said, TYPE.domainMismatch, "another domain"), 1);
-        must(hexOfLength(domain, 16, "the domain") === asking.hello.domain, "the domain is not that of its Hello");
+        const [domain] = fieldsOf(expectType(said, TYPE.domainMismatch, "a request for another domain"), 1);
+        must(
+          hexOfLength(domain, 16, "the domain") === asking.hello.domain,
+          "the domain in DomainMismatch differs from the domain in Hello",
+        );
       }),
   ),
   decision(
     "incremental.no-changes",
-    "answers NoChanges if the consumer has seen everything; the first answer may be an empty stream",
+    "answers NoChanges if the consumer has seen everything, possibly after one empty stream",
     (trial) => withAsking(trial, async (asking) => void (await catchUp(trial, asking))),
   ),
   decision(
@@ -49,13 +52,13 @@ export const answerRequirements: readonly Requirement[] = [
         const { count, rows } = await trial.refreshed();
         const said = await asking.ask(pullMessage({ domain: asking.hello.domain, rows: new Map() }));
         if ([...rows.values()].some(({ purged }) => purged > 0)) {
-          expectType(said, TYPE.refreshRequired, "an empty vector");
+          expectType(said, TYPE.refreshRequired, "an empty version vector");
           return;
         }
         if (said?.type === TYPE.noChanges && rows.size === 0) return;
         const stream = await asking.rest(said);
-        must(stream.kind === "incremental", `a stream of the kind ${stream.kind} answers Incremental`);
-        must(stream.count === count, `${stream.count} records, of ${count} that a refresh has`);
+        must(stream.kind === "incremental", `the peer answered Incremental with a stream of type ${stream.kind}`);
+        must(stream.count === count, `the stream has ${stream.count} records, but a refresh has ${count}`);
       }),
   ),
   decision(
@@ -66,70 +69,70 @@ export const answerRequirements: readonly Requirement[] = [
         const { rows } = await trial.refreshed();
         const strange: [string, VectorRow] = [trial.runner.uuid(), row({ seen: 5, purged: 5 })];
         const said = await asking.ask(pullMessage({ domain: asking.hello.domain, rows: new Map([...rows, strange]) }));
-        expectUnwilling(said, "supplier-lags", "a server that the consumer has purged further");
+        expectUnwilling(said, "supplier-lags", "a version vector with purged changes that the peer lacks");
       }),
   ),
   decision(
     "incremental.no-overlap",
-    "answers Unwilling (no-overlap) if there is no server of which both have seen changes",
+    "answers Unwilling (no-overlap) if the two version vectors have no server in common",
     (trial) =>
       withAsking(trial, async (asking) => {
         const { rows } = await trial.refreshed();
         const seen = [...rows.values()].filter((one) => one.seen > 0);
-        if (seen.length === 0) throw new NotTested("the peer has seen nothing yet");
+        if (seen.length === 0) throw new NotTested("the peer has not seen any changes yet");
         if (seen.some(({ purged }) => purged > 0))
-          throw new NotTested("the peer has purged: whoever has seen nothing lags");
+          throw new NotTested("the peer has purged changes, so it treats an unrelated consumer as lagging");
         const strange = new Map([[trial.runner.uuid(), row({ seen: 5 })]]);
         const said = await asking.ask(pullMessage({ domain: asking.hello.domain, rows: strange }));
-        expectUnwilling(said, "no-overlap", "a vector of another topology");
+        expectUnwilling(said, "no-overlap", "a version vector from another cluster");
       }),
   ),
   decision(
     "incremental.refresh-required",
-    "answers RefreshRequired if the consumer has not seen what the peer has purged",
+    "answers RefreshRequired if the consumer has not seen changes that the peer has purged",
     (trial) =>
       withAsking(trial, async (asking) => {
         const { rows } = await trial.refreshed();
         const purged = [...rows].filter(([, one]) => one.purged > 0).map(([server]) => server);
-        if (purged.length === 0) throw new NotTested("the peer has purged nothing yet");
+        if (purged.length === 0) throw new NotTested("the peer has not purged any changes yet");
         const behind = new Map([...rows].filter(([server]) => !purged.includes(server)));
         const said = await asking.ask(pullMessage({ domain: asking.hello.domain, rows: behind }));
-        expectType(said, TYPE.refreshRequired, "a vector that lacks what was purged");
+        expectType(said, TYPE.refreshRequired, "a version vector that lacks purged changes");
       }),
   ),
   vector(
     "vector.digest",
-    "accepts a digest in place of the rows that did not change, and refuses a wrong one as `shape`",
+    "accepts a digest instead of unchanged version vector rows, and rejects a wrong digest with `shape`",
     (trial) =>
       withAsking(trial, async (asking) => {
         const rows = await catchUp(trial, asking);
         const { domain } = asking.hello;
         const none = new Map();
         const said = await asking.ask(pullMessage({ domain, rows: none, digest: vectorDigest(rows) }));
-        expectType(said, TYPE.noChanges, "the digest of the vector of the request before");
+        expectType(said, TYPE.noChanges, "the digest of the previous version vector");
         const wrong = bytesToHex(trial.runner.randomBytes(32));
         await asking.say(pullMessage({ domain, rows: none, digest: wrong }));
-        await asking.expectRefusal("a digest of another vector", "shape");
+        await asking.expectRefusal("the digest of a different version vector", "shape");
       }),
   ),
-  vector("vector.starts-over", "accepts a whole vector at any time", (trial) =>
+  vector("vector.starts-over", "accepts a complete version vector in any request", (trial) =>
     withAsking(trial, async (asking) => {
       const rows = await catchUp(trial, asking);
       const said = await asking.ask(pullMessage({ domain: asking.hello.domain, rows }));
-      expectType(said, TYPE.noChanges, "the same vector once more");
+      expectType(said, TYPE.noChanges, "a repeated version vector");
     }),
   ),
-  waiting("subscribe.waits", "leaves Subscribe unanswered while nothing is new", (trial) =>
+  waiting("subscribe.waits", "does not answer Subscribe with Changed until there is a new change", (trial) =>
     withAsking(trial, async (asking) => {
       await catchUp(trial, asking);
       await asking.say(message(TYPE.subscribe));
       const said = await asking.receive(QUIET_MS).catch(() => undefined);
-      must(said === undefined || said.type !== TYPE.changed, "says Changed, and nothing has");
+      must(said === undefined || said.type !== TYPE.changed, "the peer sent Changed although nothing had changed");
     }),
   ),
   follow(
     "follow.at-once",
-    "answers Follow like Incremental while it has something to supply, if it announces `follow`",
+    "answers Follow like Incremental when it has changes to supply, if it announces `follow`",
     (trial) =>
       withAsking(trial, async (asking) => {
         expectFollow(asking);
@@ -138,39 +141,45 @@ export const answerRequirements: readonly Requirement[] = [
         const said = await asking.ask(pullMessage({ type: TYPE.follow, domain: asking.hello.domain, rows: new Map() }));
         if (said?.type === TYPE.refreshRequired) return;
         const stream = await asking.rest(said);
-        must(stream.count === count, `${stream.count} records, of ${count} that a refresh has`);
+        must(stream.count === count, `the stream has ${stream.count} records, but a refresh has ${count}`);
       }),
   ),
-  follow("follow.waits", "leaves Follow unanswered while nothing is new, if it announces `follow`", (trial) =>
-    withAsking(trial, async (asking) => {
-      expectFollow(asking);
-      const rows = await catchUp(trial, asking);
-      await asking.say(pullMessage({ type: TYPE.follow, domain: asking.hello.domain, rows }));
-      const said = await asking.receive(QUIET_MS).catch(() => undefined);
-      must(said === undefined, "answers, and nothing has changed");
-    }),
+  follow(
+    "follow.waits",
+    "does not answer Follow immediately if there is no new change, if it announces `follow`",
+    (trial) =>
+      withAsking(trial, async (asking) => {
+        expectFollow(asking);
+        const rows = await catchUp(trial, asking);
+        await asking.say(pullMessage({ type: TYPE.follow, domain: asking.hello.domain, rows }));
+        const said = await asking.receive(QUIET_MS).catch(() => undefined);
+        must(said === undefined, "the peer replied although nothing had changed");
+      }),
   ),
 ];
 
-/** @throws NotTested unless the peer announces that it answers `Follow`. */
+/** Throws `NotTested` unless the peer announces the `follow` feature. */
 export const expectFollow = ({ hello }: Asking): void => {
-  if (!hello.features.includes(FEATURE.follow)) throw new NotTested("it does not announce follow");
+  if (!hello.features.includes(FEATURE.follow)) throw new NotTested("the peer does not announce the follow feature");
 };
 
-/** Long enough to receive a message that the peer sends immediately. */
+/** This wait is long enough to receive a message that the peer sends immediately. */
 const QUIET_MS = 300;
 
-/** Returns the version vector of the last request. */
+/** Pulls until the peer replies with `NoChanges`, and returns the version vector of the last request. */
 export const catchUp = async (trial: Trial, asking: Asking): Promise<Vector> => {
   let { rows } = await trial.refreshed();
   for (let round = 0; round < ROUNDS_MAX; round += 1) {
     const said = await asking.ask(pullMessage({ domain: asking.hello.domain, rows }));
     if (said?.type === TYPE.noChanges) return rows;
-    if (said?.type !== TYPE.begin) violation(`answers its own vector with ${said ? nameOfType(said.type) : "the end"}`);
+    if (said?.type !== TYPE.begin)
+      violation(
+        `given its own version vector, the peer ${said ? `replied with ${nameOfType(said.type)}` : "closed the connection"}`,
+      );
     const stream = await asking.rest(said);
     rows = new Map([...rows, ...stream.rows]);
   }
-  throw new NotTested("the peer is written to faster than the runner can follow");
+  throw new NotTested("the peer receives writes faster than the runner can pull them");
 };
 
 const ROUNDS_MAX = 5;
@@ -184,5 +193,5 @@ const row = ({ seen, purged = 0 }: { seen: number; purged?: number }): VectorRow
 
 const expectUnwilling = (said: ReceivedMessage | undefined, reason: string, after: string): void => {
   const told = textOf(fieldsOf(expectType(said, TYPE.unwilling, after), 2)[1], "the reason", 255);
-  must(told === reason, `${after}: unwilling for ${told}, not for ${reason}`);
+  must(told === reason, `${after}: expected Unwilling with the reason ${reason}, but got ${told}`);
 };

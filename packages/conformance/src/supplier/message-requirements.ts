@@ -13,7 +13,7 @@ const session = requirementsOf("supplier", "7. A session");
 /** Fields that a later protocol version may add. */
 const LATER: readonly Item[] = ["later", new Map([["k", null]]), [null, 300]];
 
-/** Requests from the protocol's vectors that the peer must refuse. */
+/** Defines a requirement that the peer rejects the named requests from the protocol's test vectors. */
 const refusesVectors = (id: string, sentence: string, of: typeof messages, ...names: readonly string[]): Requirement =>
   of(id, sentence, async (trial) => {
     for (const name of names) await refusesVector(trial, name);
@@ -21,7 +21,7 @@ const refusesVectors = (id: string, sentence: string, of: typeof messages, ...na
 
 const refusesVector = (trial: Trial, name: string): Promise<void> => {
   const vector = vectors.vectors.find((one) => one.name === name && one.direction === "request");
-  if (vector?.error === undefined) throw new NotTested(`there is no vector ${name}`);
+  if (vector?.error === undefined) throw new NotTested(`the test vector ${name} does not exist`);
   return expectRefused(
     trial,
     framed(hexToBytes(vector.hex)),
@@ -34,16 +34,17 @@ export const messageRequirements: readonly Requirement[] = [
   messages("hello.later-fields", "ignores unknown features, and elements that a later version adds to Hello", (trial) =>
     withAsking(
       trial,
-      async (asking) => void expectType(await asking.ask(message(TYPE.ping)), TYPE.pong, "a ping after such a Hello"),
+      async (asking) =>
+        void expectType(await asking.ask(message(TYPE.ping)), TYPE.pong, "a Ping after a Hello with extra fields"),
       { features: ["x-unknown"], more: [null, ...LATER] },
     ),
   ),
-  session("hello.once", "refuses a second Hello as `unexpected_message`", async (trial) => {
+  session("hello.once", "rejects a second Hello with `unexpected_message`", async (trial) => {
     const { runner } = trial;
     const again = helloMessage({ server: runner.server, domain: runner.uuid(), clockMicros: runner.now() });
     await expectRefused(trial, framed(again), "a second Hello", "unexpected_message");
   }),
-  session("hello.due", "refuses any other message before the first Hello as `unexpected_message`", (trial) =>
+  session("hello.due", "rejects any other message before the first Hello with `unexpected_message`", (trial) =>
     withConnection(trial, {}, async (connection) => {
       await connection.write(framed(message(TYPE.ping)));
       const hello = await connection.receive();
@@ -65,13 +66,13 @@ export const messageRequirements: readonly Requirement[] = [
   ),
   refusesVectors(
     "messages.types",
-    "refuses unknown message types, and those of a supplier, as `unexpected_message`",
+    "rejects unknown message types and reply types with `unexpected_message`",
     messages,
     ...["unknown-type-6-to-15", "unknown-type-large", "wrong-direction"],
   ),
   refusesVectors(
     "messages.shapes",
-    "refuses messages with a missing or malformed field as `shape`",
+    "rejects messages that have a missing or malformed field with `shape`",
     messages,
     ...[
       "not-an-array",
@@ -96,26 +97,26 @@ export const messageRequirements: readonly Requirement[] = [
   ),
   refusesVectors(
     "encoding.extensions",
-    "refuses extension types and the code 0xc1, also in elements that it ignores",
+    "rejects extension types and the code 0xc1, even in elements that it ignores",
     encoding,
     ...["trailing-extension", "trailing-extension-8", "trailing-extension-16", "trailing-extension-32"],
     ...["trailing-timestamp", "trailing-unused-code"],
   ),
   refusesVectors(
     "encoding.keys",
-    "refuses map keys that are not texts",
+    "rejects map keys that are not strings",
     encoding,
     ...["trailing-key-integer", "key-1-and-text-1"],
   ),
   refusesVectors(
     "encoding.shortest-form",
-    "refuses numbers and lengths that are not in their shortest form",
+    "rejects numbers and lengths that are not in their shortest form",
     encoding,
     ...["long-type", "frozen-digest-long-form"],
   ),
   refusesVectors(
     "encoding.bounds",
-    "refuses counts and lengths beyond the end, and nesting beyond the limit, at once",
+    "immediately rejects counts and lengths that exceed the data, and nesting that exceeds the limit",
     encoding,
     ...["rows-bomb", "trailing-length-bomb", "trailing-map-bomb", "trailing-array-bomb", "trailing-cut"],
     ...["trailing-depth-bomb"],

@@ -8,18 +8,18 @@ import { type ConnectOptions, HandshakeRefused, Silence } from "../wire.js";
 const transport = requirementsOf("supplier", "1. Transport");
 const session = requirementsOf("supplier", "7. A session");
 
-/** Which clients may connect. The peer sends nothing to all others. */
+/** Requirements on which clients may connect. The peer must send nothing to any other client. */
 export const transportRequirements: readonly Requirement[] = [
   transport(
     "transport.certificate",
-    "presents the pinned certificate: self-signed, Ed25519, not an authority, valid now, with the host as subject alternative name",
+    "presents the pinned certificate, which is self-signed, uses Ed25519, is not a CA, is currently valid and has a subject alternative name",
     async (trial) => {
       const certificate = await withConnection(trial, {}, async (connection) => connection.certificate);
-      must(certificate.isPinned, "the certificate is not the one that is pinned");
+      must(certificate.isPinned, "the peer's certificate is not the pinned one");
       must(certificate.isSelfSigned, "the certificate is not self-signed");
-      must(certificate.isEd25519, "the key of the certificate is not Ed25519");
-      must(!certificate.isAuthority, "the certificate is an authority's (CA:TRUE)");
-      must(certificate.isValidNow, "the certificate is not valid now");
+      must(certificate.isEd25519, "the certificate's key is not Ed25519");
+      must(!certificate.isAuthority, "the certificate is a CA certificate (CA:TRUE)");
+      must(certificate.isValidNow, "the certificate has expired or is not valid yet");
       must(certificate.hasAlternativeName, "the certificate has no subject alternative name");
     },
   ),
@@ -27,22 +27,25 @@ export const transportRequirements: readonly Requirement[] = [
     expectNothingSaid(trial, { oldTls: true }, "to TLS 1.2"),
   ),
   transport("transport.protocol", "sends nothing unless both sides agree on `concordat/1`", async (trial) => {
-    await expectNothingSaid(trial, { protocols: ["concordat/999"] }, "to concordat/999");
+    await expectNothingSaid(trial, { protocols: ["concordat/999"] }, "to a client that offered only concordat/999");
     await expectNothingSaid(trial, { protocols: [] }, "to a client without application protocols");
   }),
   transport(
     "transport.supply",
-    "answers no request on `concordat-supply/1`, where it is the consumer, if it supports that",
+    "answers no requests on `concordat-supply/1`, where it is the consumer, if it supports that protocol",
     async (trial) => {
       const answers = withConnection(trial, { protocols: ["concordat-supply/1"] }, async (connection) => {
         const { runner } = trial;
         const hello = helloMessage({ server: runner.server, domain: runner.uuid(), clockMicros: runner.now() });
         for (const payload of [hello, message(TYPE.ping)]) await connection.write(framed(payload));
         for (let said = await connection.receive(); said !== undefined; said = await connection.receive())
-          must(readReceived(said).type !== TYPE.pong, "takes whoever opened the connection for a consumer");
+          must(
+            readReceived(said).type !== TYPE.pong,
+            "the peer treated the node that opened the connection as a consumer",
+          );
       });
       await answers.catch((error) => {
-        if (error instanceof HandshakeRefused) throw new NotTested("it does not support that");
+        if (error instanceof HandshakeRefused) throw new NotTested("the peer does not support concordat-supply/1");
         if (!(error instanceof Silence)) throw error;
       });
     },
@@ -51,11 +54,11 @@ export const transportRequirements: readonly Requirement[] = [
     expectNothingSaid(trial, { as: "nobody" }, "to a client without a certificate"),
   ),
   transport("transport.certificate-pinned", "sends nothing to a client whose certificate is not pinned", (trial) =>
-    expectNothingSaid(trial, { as: "stranger" }, "to a stranger"),
+    expectNothingSaid(trial, { as: "stranger" }, "to a client with an unpinned certificate"),
   ),
   transport(
     "transport.no-resumption",
-    "sends nothing on a resumed session, because that skips the certificate",
+    "sends nothing on a resumed TLS session, because resumption skips the certificate",
     async (trial) => {
       const ticket = await withAsking(trial, async (asking) => {
         expectType(await asking.ask(message(TYPE.ping)), TYPE.pong, "a ping");
@@ -68,26 +71,27 @@ export const transportRequirements: readonly Requirement[] = [
         { ticket },
         async (connection) => connection.isResumed && connection.receive(),
       );
-      must(!(await said.catch(ifRefused)), "said something on a session that was resumed");
+      must(!(await said.catch(ifRefused)), "the peer sent data on a resumed session");
     },
   ),
-  session("hello.first", "sends Hello without waiting for the other side's", async (trial) => {
-    if (trial.runner.wire.caller === "peer") throw new NotTested("a caller waits for the consumer");
+  session("hello.first", "sends Hello without waiting for the consumer's Hello", async (trial) => {
+    if (trial.runner.wire.caller === "peer")
+      throw new NotTested("an outbound-only node waits for the consumer to send first");
     await withConnection(trial, {}, async (connection) => {
       const payload = await connection.receive().catch((error) => {
-        must(!(error instanceof Silence), "waits for the other side's Hello");
+        must(!(error instanceof Silence), "the peer waited for the consumer's Hello");
         throw error;
       });
-      must(payload, "ended the connection before its Hello: it does not accept the runner's certificate");
+      must(payload, "the peer closed the connection before its Hello, so it does not accept the runner's certificate");
       helloOf(readReceived(payload));
     });
   }),
 ];
 
-/** The handshake fails, or the peer closes the connection without sending anything. */
+/** Expects the handshake to fail, or the peer to close the connection without sending anything. */
 const expectNothingSaid = async (trial: Trial, options: ConnectOptions, whom: string): Promise<void> => {
   const payload = await withConnection(trial, options, (connection) => connection.receive()).catch(ifRefused);
-  must(payload === undefined, `said something ${whom}`);
+  must(payload === undefined, `the peer sent data ${whom}`);
 };
 
 const ifRefused = (error: unknown): undefined => {

@@ -42,12 +42,12 @@ export class TlsConnection implements Connection {
     return this.#socket.isSessionReused();
   }
 
-  /** Whether it has ended, and all that came was read. */
+  /** Whether the connection has closed and all received data has been read. */
   get isOver(): boolean {
     return this.#hasEnded && this.#bytes === 0;
   }
 
-  /** Whether the peer sends something in time, which stays for `receive`. */
+  /** Returns whether the peer sends any data within the timeout. The data is kept for `receive`. */
   hasBegun(timeoutMs: number): Promise<boolean> {
     return this.#has(1, performance.now() + timeoutMs, timeoutMs).catch(() => false);
   }
@@ -65,7 +65,8 @@ export class TlsConnection implements Connection {
     const deadline = performance.now() + timeoutMs;
     if (!(await this.#has(HEADER_BYTES, deadline, timeoutMs))) return undefined;
     const length = this.#whole().readUInt32BE();
-    if (length === 0 || length > FRAME_BYTES_MAX) violation(`a frame of ${length} bytes`);
+    if (length === 0 || length > FRAME_BYTES_MAX)
+      violation(`the peer sent a frame with an invalid length of ${length} bytes`);
     if (!(await this.#has(HEADER_BYTES + length, deadline, timeoutMs))) return undefined;
     const frame = this.#whole();
     this.#arrived.splice(0, this.#arrived.length, frame.subarray(HEADER_BYTES + length));
@@ -95,7 +96,7 @@ export class TlsConnection implements Connection {
     while (this.#bytes < count) {
       if (this.#hasEnded) return false;
       const left = deadline - performance.now();
-      if (left <= 0) throw new Silence(`the peer said nothing for ${timeoutMs} ms`);
+      if (left <= 0) throw new Silence(`the peer sent nothing for ${timeoutMs} ms`);
       await new Promise<void>((resolve) => {
         const timer = setTimeout(resolve, left);
         this.#wake = () => {

@@ -5,9 +5,9 @@ import { type ConnectionOptions, connect, createServer, type Server, type TLSSoc
 import { type Connection, type ConnectOptions, HandshakeRefused, Unreachable, type Wire } from "../wire.js";
 import { TlsConnection } from "./tls-connection.js";
 
-/* This package has its own sockets, because those of `@concordat/protocol` cannot break a rule. */
+/* This package has its own socket code, because `@concordat/protocol` cannot be made to violate the protocol. */
 
-/** A certificate and its key, both PEM. */
+/** A certificate and its private key, both in PEM format. */
 export interface RunnerIdentity {
   readonly certificatePem: string;
   readonly privateKeyPem: string;
@@ -20,18 +20,21 @@ export interface TlsWireOptions {
   readonly identity: RunnerIdentity;
   /** An identity that the peer does not pin. */
   readonly stranger: RunnerIdentity;
-  /** The peer's certificates, DER. */
+  /** The peer's certificates in DER. */
   readonly pins: readonly Uint8Array[];
-  /** Where the runner listens for the peer as a consumer. It does not listen by default. */
+  /**
+   * The address on which the runner accepts connections from the peer as a consumer. By default, it does not listen.
+   */
   readonly listen?: { readonly host: string; readonly port: number } | undefined;
   /**
-   * Which of the two has no open port. The runner then needs no `listen`; the peer no `host` and `port`, but the runner
-   * waits `callTimeoutMs` for each of its connections, by default as long as for a handshake.
+   * Which side is outbound-only, if any. An outbound-only runner needs no `listen`. For an outbound-only peer, `host`
+   * and `port` are ignored, and the runner waits up to `callTimeoutMs` (by default `handshakeTimeoutMs`) for each
+   * connection.
    */
   readonly caller?: Wire["caller"];
   readonly callTimeoutMs?: number;
   readonly handshakeTimeoutMs: number;
-  /** How long to wait for each message of the peer. */
+  /** How long to wait for each message from the peer. */
   readonly replyTimeoutMs: number;
 }
 
@@ -40,11 +43,11 @@ export interface TlsWire extends Wire {
 }
 
 const PROTOCOL = "concordat/1";
-/** Whoever opens the connection is the supplier. */
+/** With this protocol, the side that opens the connection is the supplier. */
 const SUPPLY_PROTOCOL = "concordat-supply/1";
 const CALL_PAUSE_MS = 250;
 
-/** Opens the listener. @throws the system's error if it cannot listen */
+/** Opens the TLS transport, and starts listening if `listen` is set. Throws the system error if it cannot listen. */
 export const openTlsWire = async (options: TlsWireOptions): Promise<TlsWire> => {
   const wire = new SocketWire(options);
   await wire.open();
@@ -58,7 +61,7 @@ class SocketWire implements TlsWire {
   readonly #open = new Set<TlsConnection>();
   /** All sockets that the peer opened. */
   readonly #sockets = new Set<Socket>();
-  /** Those of them that nobody has taken, by their protocol. */
+  /** The peer's connections that are not in use yet, by protocol. */
   readonly #accepted = new Map<string, TlsConnection[]>([[PROTOCOL, []]]);
   #onAccepted: () => void = () => undefined;
 
@@ -92,11 +95,11 @@ class SocketWire implements TlsWire {
 
   async connect(options: ConnectOptions = {}): Promise<Connection> {
     if (this.caller !== "peer") return this.#dial(options);
-    if (Object.keys(options).length > 0) throw new Unreachable("a caller accepts no connections");
+    if (Object.keys(options).length > 0) throw new Unreachable("an outbound-only peer does not accept connections");
     const { handshakeTimeoutMs, callTimeoutMs = handshakeTimeoutMs } = this.#options;
     const connection = await this.#take(SUPPLY_PROTOCOL, callTimeoutMs);
     if (connection !== undefined) return connection;
-    throw new Unreachable(`the peer opened no connection with ${SUPPLY_PROTOCOL} within ${callTimeoutMs} ms`);
+    throw new Unreachable(`the peer did not open a ${SUPPLY_PROTOCOL} connection within ${callTimeoutMs} ms`);
   }
 
   accept(timeoutMs: number): Promise<Connection | undefined> {
@@ -138,12 +141,13 @@ class SocketWire implements TlsWire {
         clearTimeout(timer);
         socket.on("error", () => undefined);
         socket.destroy();
-        const reason = error instanceof Error ? error.message : "the connection ended";
-        reject(
-          isConnected ? new HandshakeRefused(reason) : new Unreachable(`${host}:${port} cannot be reached: ${reason}`),
-        );
+        const reason = error instanceof Error ? error.message : "the connection was closed";
+        reject(isConnected ? new HandshakeRefused(reason) : new Unreachable(`cannot reach ${host}:${port}: ${reason}`));
       };
-      const timer = setTimeout(() => fail(new Error(`no answer within ${handshakeTimeoutMs} ms`)), handshakeTimeoutMs);
+      const timer = setTimeout(
+        () => fail(new Error(`no response within ${handshakeTimeoutMs} ms`)),
+        handshakeTimeoutMs,
+      );
       socket.once("connect", () => {
         isConnected = true;
       });
@@ -158,7 +162,7 @@ class SocketWire implements TlsWire {
     });
   }
 
-  /** The next connection that the peer has opened with this protocol, and not given up. */
+  /** Waits for the next connection that the peer has opened with this protocol and has not closed again. */
   async #take(protocol: string, timeoutMs: number): Promise<Connection | undefined> {
     if (this.#server === undefined) return undefined;
     const deadline = performance.now() + timeoutMs;
@@ -180,7 +184,7 @@ class SocketWire implements TlsWire {
   async close(): Promise<void> {
     const isClosed = new Promise<void>((resolve) => (this.#server ? this.#server.close(() => resolve()) : resolve()));
     await Promise.all([...this.#open].map((connection) => connection.end()));
-    // Sockets that are still in their handshake or were opened meanwhile.
+    // Destroy the sockets that are still in their handshake or were opened in the meantime.
     for (const socket of this.#sockets) socket.destroy();
     await isClosed;
   }
@@ -206,7 +210,7 @@ class SocketWire implements TlsWire {
   }
 }
 
-/** Accepts every certificate, because the requirements check it. */
+/** Returns TLS options that accept any certificate, because the requirements check the certificate themselves. */
 const context = (identity: RunnerIdentity | undefined) => ({
   ...(identity && { cert: identity.certificatePem, key: identity.privateKeyPem }),
   ca: [],

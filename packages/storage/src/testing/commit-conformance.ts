@@ -57,7 +57,7 @@ export const describeCommits = (subject: Subject): void => {
       expect(await rows()).toEqual(["key=value"]);
     });
 
-    it("keeps the rows of a BatchBuffer that is reused after the commit has settled", async () => {
+    it("keeps the committed rows when a BatchBuffer is reused after the commit", async () => {
       const buffers = [new BatchBuffer(), new BatchBuffer()];
       const keys = Array.from({ length: 8 }, (_, n) => `key ${n}`);
       for (let n = 0; n < keys.length; n += buffers.length) {
@@ -72,7 +72,7 @@ export const describeCommits = (subject: Subject): void => {
       expect(await rows()).toEqual(keys.map((key, n) => `${key}=value ${n}`));
     });
 
-    it("applies commits in the order of the calls", async () => {
+    it("applies commits in call order", async () => {
       const commits = Array.from({ length: 60 }, (_, n) => commit(store, put("last", String(n)), put(`key ${n}`, "1")));
       for (const [n, committed] of commits.entries()) {
         await committed;
@@ -83,7 +83,7 @@ export const describeCommits = (subject: Subject): void => {
       expect(texts(await store.getMany([bytes("last")]))).toEqual(["59"]);
     });
 
-    it("keeps the order of batches that undo each other", async () => {
+    it("preserves the order of commits that undo each other", async () => {
       const commits = Array.from({ length: 51 }, (_, n) =>
         commit(store, n % 2 === 0 ? put("flag", String(n)) : remove("flag")),
       );
@@ -91,7 +91,7 @@ export const describeCommits = (subject: Subject): void => {
       expect(await rows()).toEqual(["flag=50"]);
     });
 
-    it("refuses an empty or too long key, with nothing applied", async () => {
+    it("rejects a batch with an empty or oversized key, and applies none of it", async () => {
       await commit(store, put("a", "1"));
       const tooLong = { key: pattern(store.supports.keyBytesMax + 1), value: bytes("1") };
       await expect(commit(store, put("a", "2"), put("", "1"))).rejects.toMatchObject(rejection("key_length"));
@@ -102,7 +102,7 @@ export const describeCommits = (subject: Subject): void => {
       expect(await rows()).toEqual(["a=3"]);
     });
 
-    it("stores keys of up to the greatest length", async () => {
+    it("stores keys up to the maximum length", async () => {
       const lengths = [1, 2, 255, 256, 511, 512, store.supports.keyBytesMax - 1, store.supports.keyBytesMax];
       const keys = lengths.map((length) => pattern(length, length));
       await store.commit({ operations: keys.map((key) => ({ key, value: key })) });
@@ -133,8 +133,8 @@ export const describeCommits = (subject: Subject): void => {
     });
   });
 
-  describe("close of a store", () => {
-    it("waits for pending commits, then refuses every call", async () => {
+  describe("closing a store", () => {
+    it("waits for pending commits on close, and then rejects every call", async () => {
       const { storage } = subject();
       const store = await storage.openStore("main");
       const committing = commit(store, put("a", "1"));

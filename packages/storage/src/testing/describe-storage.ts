@@ -7,13 +7,21 @@ import { describeScans } from "./scan-conformance.js";
 import type { StorageFixture } from "./storage-fixture.js";
 
 /**
- * Tests an adapter against the whole contract of `Storage`, `Store` and `Snapshot`, with vitest; usually the only
- * content of its test file. Calls `create` before each test, and opens and closes the result.
+ * Defines a Vitest suite that tests an adapter against the whole contract of `Storage`, `Store` and `Snapshot`. It
+ * calls `create` before each test, and opens and closes the returned storage.
  *
- * The adapter has to test by itself that a resolved commit survives a loss of power.
+ * The suite does not check that a resolved commit survives a power failure, so test that separately.
+ *
+ * @example
+ * ```ts
+ * import { memoryStorage } from "@concordat/storage";
+ * import { describeStorage } from "@concordat/storage/testing";
+ *
+ * describeStorage("memory", async () => ({ storage: memoryStorage(), cleanup: async () => {} }));
+ * ```
  */
 export const describeStorage = (name: string, create: () => Promise<StorageFixture>): void => {
-  describe(`${name} keeps the Storage contract`, { timeout: TIMEOUT_MS }, () => {
+  describe(`${name} conforms to the Storage contract`, { timeout: TIMEOUT_MS }, () => {
     let fixture: StorageFixture;
 
     beforeEach(async () => {

@@ -8,7 +8,9 @@ import type { Subject } from "./storage-fixture.js";
 /** Compares random histories of commits, snapshots and reads with a model. */
 export const describeModel = (subject: Subject): void => {
   describe("model", () => {
-    it("behaves like a sorted array", { timeout: 120_000 }, async () => {
+    it("matches a sorted-array model for random sequences of commits, snapshots and reads", {
+      timeout: 120_000,
+    }, async () => {
       let run = 0;
       await fc.assert(
         fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
@@ -26,7 +28,10 @@ export const describeModel = (subject: Subject): void => {
   });
 };
 
-/** Few distinct bytes, so that keys collide, are prefixes of each other, and include both signs. */
+/**
+ * Keys use few distinct bytes, so that they collide, are prefixes of each other, and have the high bit both set and
+ * clear.
+ */
 const key = fc.uint8Array({ minLength: 1, maxLength: 4 }).map((raw) => raw.map((byte) => KEY_BYTES[byte % 5] ?? 0));
 const KEY_BYTES = [0x00, 0x01, 0x7f, 0x80, 0xff];
 const bound = fc.oneof(fc.constant(new Uint8Array(0)), key);
@@ -89,14 +94,14 @@ class History {
     const page = await snapshot.scan(wanted, allowed);
     const expected = model.scan(wanted, allowed);
     expect(rowTexts(page)).toEqual(rowTexts(expected));
-    // `more` may be true without further rows.
+    // The contract allows `more` to be true even if there are no further rows.
     if (expected.more) expect(page.more).toBe(true);
   }
 
   async #moment(which: number): Promise<{ readonly snapshot: Snapshot; readonly model: SortedArrayModel }> {
     if (this.#moments.length === 0) await this.#remember();
     const moment = this.#moments[which % this.#moments.length];
-    if (moment === undefined) throw new Error("a moment was remembered just now");
+    if (moment === undefined) throw new Error("Expected at least one snapshot to exist.");
     return moment;
   }
 }

@@ -7,7 +7,7 @@ export const describePlace = (subject: Subject): void => {
   const names = async (storage: Storage): Promise<string[]> => [...(await storage.names())].sort();
 
   describe("databases", () => {
-    it("exist once opened, each with its own content", async () => {
+    it("creates a database when it is opened, and keeps the content of databases separate", async () => {
       const { storage } = subject();
       expect(await names(storage)).toEqual([]);
       const one = await storage.openStore("one");
@@ -18,7 +18,7 @@ export const describePlace = (subject: Subject): void => {
       expect(texts(await two.getMany([bytes("a")]))).toEqual(["2"]);
     });
 
-    it("have names of 1 to 64 characters of [a-z0-9-]", async () => {
+    it("accepts only database names of 1 to 64 characters from [a-z0-9-]", async () => {
       const { storage } = subject();
       for (const name of ["", "A", "a b", "a/b", "..", ".", "a.mdb", "ä", "a\n", "x".repeat(65)]) {
         await expect(storage.openStore(name)).rejects.toMatchObject(rejection("database_name"));
@@ -29,7 +29,7 @@ export const describePlace = (subject: Subject): void => {
       expect(await names(storage)).toEqual(["-", "0", "x".repeat(64)]);
     });
 
-    it("can be opened only once at a time", async () => {
+    it("rejects opening a database that is already open", async () => {
       const { storage } = subject();
       const store = await storage.openStore("main");
       await expect(storage.openStore("main")).rejects.toMatchObject(rejection("database_in_use"));
@@ -37,7 +37,7 @@ export const describePlace = (subject: Subject): void => {
       await (await storage.openStore("main")).close();
     });
 
-    it("can be dropped unless current or open; dropping a missing one does nothing", async () => {
+    it("drops a database unless it is current or open, and ignores a missing one", async () => {
       const { storage } = subject();
       const current = await storage.openStore("current");
       const open = await storage.openStore("open");
@@ -54,7 +54,7 @@ export const describePlace = (subject: Subject): void => {
       expect(texts(await reopened.getMany([bytes("a")]))).toEqual([undefined]);
     });
 
-    it("can become current, one at a time, only if they exist", async () => {
+    it("makes one existing database current at a time", async () => {
       const { storage } = subject();
       await expect(storage.makeCurrent("missing")).rejects.toMatchObject(rejection("database_name"));
       await storage.openStore("one");
@@ -67,8 +67,8 @@ export const describePlace = (subject: Subject): void => {
     });
   });
 
-  describe("the place", () => {
-    it("refuses every call before open and after close, and can be opened again", async () => {
+  describe("opening and closing the storage", () => {
+    it("rejects every call before open and after close, and can be reopened", async () => {
       const { storage } = subject();
       await storage.openStore("main");
       await storage.close();
@@ -81,7 +81,7 @@ export const describePlace = (subject: Subject): void => {
       await (await storage.openStore("main")).close();
     });
 
-    it("closes open stores after their pending commits", async () => {
+    it("waits for pending commits and closes all open stores when the storage is closed", async () => {
       const { storage } = subject();
       const store = await storage.openStore("main");
       const committing = commit(store, put("a", "1"));
@@ -90,10 +90,10 @@ export const describePlace = (subject: Subject): void => {
       await expect(store.getMany([bytes("a")])).rejects.toMatchObject(rejection("store_closed"));
     });
 
-    it("admits one opener at a time", async ({ skip }) => {
+    it("allows the storage to be open only once at a time", async ({ skip }) => {
       const { storage, reopen } = subject();
       await expect(storage.open()).rejects.toMatchObject(rejection("storage_locked"));
-      if (reopen === undefined) return skip("nothing can be opened twice");
+      if (reopen === undefined) return skip("this adapter cannot open the same storage twice");
       const other = await reopen();
       await expect(other.open()).rejects.toMatchObject(rejection("storage_locked"));
       const store = await storage.openStore("main");
@@ -105,9 +105,9 @@ export const describePlace = (subject: Subject): void => {
       await storage.open();
     });
 
-    it("keeps databases, their content, and which one is current", async ({ skip }) => {
+    it("keeps the databases, their content and the current name after reopening", async ({ skip }) => {
       const { storage, reopen } = subject();
-      if (reopen === undefined) return skip("nothing outlives a close");
+      if (reopen === undefined) return skip("this adapter keeps no data after it is closed");
       const first = await storage.openStore("first");
       await commit(first, put("a", "1"), put("b", ""));
       await commit(first, put("a", "2"));
@@ -124,9 +124,9 @@ export const describePlace = (subject: Subject): void => {
       expect(await storage.open()).toBe("first");
     });
 
-    it("has no current database if new", async ({ skip }) => {
+    it("has no current database in a new storage", async ({ skip }) => {
       const { storage, reopen } = subject();
-      if (reopen === undefined) return skip("nothing outlives a close");
+      if (reopen === undefined) return skip("this adapter keeps no data after it is closed");
       await storage.openStore("main");
       await storage.close();
       const again = await reopen();

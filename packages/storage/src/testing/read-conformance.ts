@@ -10,13 +10,13 @@ export const describeReads = (subject: Subject): void => {
       store = await subject().storage.openStore("main");
     });
 
-    it("returns values in the order of the keys, undefined for missing ones, and repeats", async () => {
+    it("returns values in the order of the keys, including duplicates, and undefined for missing keys", async () => {
       await commit(store, put("b", "2"), put("a", "1"), put("c", ""));
       const keys = ["c", "missing", "a", "b", "a"].map(bytes);
       expect(texts(await store.getMany(keys))).toEqual(["", undefined, "1", "2", "1"]);
     });
 
-    it("returns nothing for no keys", async () => {
+    it("returns an empty array for an empty list of keys", async () => {
       expect(await store.getMany([])).toEqual([]);
     });
 
@@ -26,7 +26,7 @@ export const describeReads = (subject: Subject): void => {
       expect(texts(await store.getMany(keys))).toEqual(["3", "2", "1", "4", undefined, undefined]);
     });
 
-    it("returns copies that the caller may change", async () => {
+    it("returns copies of values that the caller may modify", async () => {
       await commit(store, put("key", "value"));
       const [first] = await store.getMany([bytes("key")]);
       first?.fill(0);
@@ -34,7 +34,7 @@ export const describeReads = (subject: Subject): void => {
       expect(text(second)).toBe("value");
     });
 
-    it("returns plain arrays, whose slices are copies", async () => {
+    it("returns plain Uint8Arrays, whose slices are copies", async () => {
       await commit(store, put("key", "value"));
       const snapshot = await store.snapshot();
       const [row] = (await snapshot.scan({ from: bytes("") }, NO_LIMITS)).rows;
@@ -47,7 +47,7 @@ export const describeReads = (subject: Subject): void => {
       }
     });
 
-    it("returns bytes that later reads and commits do not change", async () => {
+    it("returns bytes that later reads and commits do not modify", async () => {
       await commit(store, put("a", "first"), put("b", "other"));
       const [kept] = await store.getMany([bytes("a")]);
       await commit(store, put("a", "later"));
@@ -63,7 +63,7 @@ export const describeReads = (subject: Subject): void => {
       expect(texts(await reading)).toEqual(["1"]);
     });
 
-    it("lends the latest value at once, if it can", async () => {
+    it("passes the latest value to the readNow callback, if the store supports readNow", async () => {
       const { readNow } = store;
       if (readNow === undefined) return;
       const read = async (key: string) =>
@@ -78,7 +78,7 @@ export const describeReads = (subject: Subject): void => {
       await expect(read("a")).rejects.toMatchObject(rejection("store_closed"));
     });
 
-    it("refuses keys of invalid length", async () => {
+    it("rejects reads with keys of invalid length", async () => {
       await expect(store.getMany([bytes("")])).rejects.toMatchObject(rejection("key_length"));
       const tooLong = pattern(store.supports.keyBytesMax + 1);
       await expect(store.getMany([tooLong])).rejects.toMatchObject(rejection("key_length"));
@@ -93,7 +93,7 @@ export const describeReads = (subject: Subject): void => {
       store = await subject().storage.openStore("main");
     });
 
-    it("shows the last commit, and no later one", async () => {
+    it("returns the state at the time of the snapshot, without later commits", async () => {
       await commit(store, put("kept", "1"), put("changed", "1"), put("deleted", "1"));
       const snapshot = await store.snapshot();
       await commit(store, put("changed", "2"), remove("deleted"), put("added", "2"));
@@ -108,14 +108,14 @@ export const describeReads = (subject: Subject): void => {
       await snapshot.close();
     });
 
-    it("of an empty store stays empty", async () => {
+    it("keeps a snapshot of an empty store empty after a commit", async () => {
       const snapshot = await store.snapshot();
       await commit(store, put("a", "1"));
       expect(await snapshot.scan({ from: bytes("") }, NO_LIMITS)).toEqual({ rows: [], more: false });
       await snapshot.close();
     });
 
-    it("can be one of hundreds, or as many as the store supports, each with its own moment", async () => {
+    it("keeps hundreds of snapshots of different states open, up to the store's limit", async () => {
       const snapshots = [];
       const moments = Math.min(300, store.supports.snapshotsMax ?? 300);
       for (let moment = 0; moment < moments; moment++) {
@@ -127,7 +127,7 @@ export const describeReads = (subject: Subject): void => {
       await Promise.all(snapshots.map((snapshot) => snapshot.close()));
     });
 
-    it("stays open when another one of the same moment is closed", async () => {
+    it("keeps a snapshot open when another snapshot of the same state is closed", async () => {
       await commit(store, put("a", "1"));
       const [one, other] = await Promise.all([store.snapshot(), store.snapshot()]);
       await one.close();
@@ -136,7 +136,7 @@ export const describeReads = (subject: Subject): void => {
       await other.close();
     });
 
-    it("never shows part of a commit", async () => {
+    it("never exposes a partial commit in a snapshot", async () => {
       await commit(store, put("left", "-1"), put("right", "-1"));
       const writing = Array.from({ length: 40 }, (_, n) =>
         commit(store, put("left", String(n)), put("right", String(n))),
@@ -153,7 +153,7 @@ export const describeReads = (subject: Subject): void => {
       }
     });
 
-    it("refuses every call once it or its store is closed", async () => {
+    it("rejects every call on a snapshot once it or its store is closed", async () => {
       const closed = await store.snapshot();
       await closed.close();
       await closed.close();

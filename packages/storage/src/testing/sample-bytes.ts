@@ -21,7 +21,7 @@ export const commit = (store: Store, ...operations: Operation[]): Promise<void> 
 
 export const NO_LIMITS = { rowsMax: 1_000_000, bytesMax: 1 << 30 };
 
-/** Long content that differs by length and offset. */
+/** Returns `length` bytes of test data that vary with the offset and the seed. */
 export const pattern = (length: number, seed = 1): Uint8Array => {
   const filled = new Uint8Array(length);
   for (let at = 0; at < length; at++) filled[at] = (at * 31 + (at >>> 8) * 7 + seed) & 0xff;

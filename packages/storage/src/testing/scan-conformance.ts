@@ -20,7 +20,7 @@ export const describeScans = (subject: Subject): void => {
 
     const keysOf = async (range: KeyRange): Promise<(string | undefined)[]> => keyTexts(await scan(range));
 
-    it("sorts keys as unsigned bytes, a prefix first", async () => {
+    it("sorts keys as unsigned bytes, with a prefix before longer keys", async () => {
       const sorted = ["\0", "\0\0", "\x01", "a", "a\0", "a\xff", "b", "\x7f", "\x80", "\xff", "\xff\0", "\xff\xff"];
       await commit(store, ...[...sorted].reverse().map((key) => put(key, key)));
       expect(await keysOf({ from: bytes("") })).toEqual(sorted);
@@ -39,7 +39,7 @@ export const describeScans = (subject: Subject): void => {
       expect(await keysOf({ from: bytes(""), to: bytes("b"), reverse: true })).toEqual(["a"]);
     });
 
-    it("returns nothing for an empty or reversed range, or one without keys", async () => {
+    it("returns no rows for a range that is empty, inverted or contains no keys", async () => {
       await commit(store, put("b", "1"), put("d", "1"));
       const ranges = [
         { from: bytes("b"), to: bytes("b") },
@@ -67,7 +67,7 @@ export const describeScans = (subject: Subject): void => {
       expect(await keysOf({ ...prefixRange(bytes("a\xff")), reverse: true })).toEqual(["a\xff\xff", "a\xff"]);
     });
 
-    it("accepts bounds longer than a key", async () => {
+    it("accepts scan bounds that are longer than the maximum key length", async () => {
       const longest = pattern(store.supports.keyBytesMax);
       const beyond = keySuccessor(longest);
       await store.commit({ operations: [{ key: longest, value: bytes("longest") }] });
@@ -79,7 +79,7 @@ export const describeScans = (subject: Subject): void => {
       expect(await keysOf({ from: bytes(""), to: longest })).toEqual([]);
     });
 
-    it("ends a page before either limit, and reports further rows", async () => {
+    it("ends a page before it exceeds either limit, and reports that more rows follow", async () => {
       await commit(store, ...["a", "b", "c", "d"].map((key) => put(key, "123")));
       const all = { from: bytes("") };
       const byRows = await scan(all, { ...NO_LIMITS, rowsMax: 2 });
@@ -94,7 +94,7 @@ export const describeScans = (subject: Subject): void => {
       expect([keyTexts(whole), whole.more]).toEqual([["a", "b", "c", "d"], false]);
     });
 
-    it("returns at least one row, whatever the limits", async () => {
+    it("returns at least one row, regardless of the page limits", async () => {
       await store.commit({ operations: [{ key: bytes("large"), value: pattern(100_000) }] });
       await commit(store, put("next", "small"));
       for (const limits of [
@@ -107,11 +107,11 @@ export const describeScans = (subject: Subject): void => {
       }
     });
 
-    it("returns every row once, page by page, in both directions", async () => {
+    it("returns every row exactly once when paginating in either direction", async () => {
       const keys = Array.from({ length: 250 }, (_, n) => String(n * 7).padStart(5, "0"));
       await commit(store, ...keys.map((key) => put(key, `value of ${key}`)));
       const snapshot = await store.snapshot();
-      await commit(store, put("00001", "added behind the snapshot's back"));
+      await commit(store, put("00001", "added after the snapshot was taken"));
       for (const limits of [
         { ...NO_LIMITS, rowsMax: 1 },
         { ...NO_LIMITS, rowsMax: 7 },
@@ -123,7 +123,7 @@ export const describeScans = (subject: Subject): void => {
       await snapshot.close();
     });
 
-    it("returns rows that the caller may change", async () => {
+    it("returns scanned rows that the caller may modify", async () => {
       await commit(store, put("a", "1"), put("b", "2"));
       const snapshot = await store.snapshot();
       const first = await snapshot.scan({ from: bytes("") }, NO_LIMITS);
@@ -137,7 +137,7 @@ export const describeScans = (subject: Subject): void => {
       await snapshot.close();
     });
 
-    it("copies the bounds before the call returns", async () => {
+    it("copies the scan bounds before the call returns", async () => {
       await commit(store, put("a", "1"), put("b", "2"));
       const snapshot = await store.snapshot();
       const from = bytes("b");

@@ -1,16 +1,16 @@
 import type { Storage } from "../storage.js";
 
-/** A new, empty place to test, not opened yet. */
+/** A new, empty storage to test, which has not been opened yet. */
 export interface StorageFixture {
   readonly storage: Storage;
 
   /**
-   * Returns another `Storage` for the same place, not opened yet, as another process would have; it may be the same
-   * object. Omit it if nothing survives a close: tests that need it are skipped.
+   * Returns another unopened `Storage` for the same location, as a second process would create it. It may be the same
+   * object. Omit this if no data survives a close, and the tests that need it are skipped.
    */
   readonly reopen?: () => Promise<Storage>;
 
-  /** Removes the place after all its storages are closed. */
+  /** Removes the test data after all storages are closed. */
   cleanup(): Promise<void>;
 }
 
