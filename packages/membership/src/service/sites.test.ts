@@ -115,6 +115,64 @@ test("the largest possible site rights fit in a statement", async () => {
   expect(site.service.site?.writes).toEqual(reads);
 });
 
+describe("setAreas", () => {
+  test("reaches all full nodes and the site, and remembers what the site wrote before", async () => {
+    const { a, b, c, one } = await chain();
+    await b.service.setAreas("shop-1", { reads: ["all", "east"], writes: ["east"] });
+    await meet(a, b, c, one);
+    const site = { reads: ["all", "east"], writes: ["east"], was: ["east", "shop-1"] };
+    for (const node of [a, b, c]) expect(partnerAt(node, "shop-1")).toMatchObject({ site });
+    expect(rightsOf(one).writes).toEqual(["east"]);
+  });
+
+  test("lets full nodes pull from a site that no longer writes", async () => {
+    const { a, one } = await chain();
+    await a.service.setAreas("shop-1", { reads: ["all"] });
+    await meet(a, one);
+    expect(partnerAt(a, "shop-1")).toMatchObject({ type: "mutual-pull", site: { writes: [], was: ["shop-1"] } });
+    expect(partnersAt(one)).toMatchObject([{ type: "mutual-pull" }]);
+  });
+
+  test("keeps `gives` unless it is given, and does not take it for an area that was written", async () => {
+    const { a } = await chain();
+    await a.service.setAreas("shop-1", { reads: ["shop-1"], writes: ["shop-1"], gives: ["shop-*"] });
+    await a.service.setAreas("shop-1", { reads: ["east"], writes: ["east"], gives: undefined });
+    expect(partnerAt(a, "shop-1")?.site).toMatchObject({ gives: ["shop-*"], was: ["east", "shop-1"] });
+    await a.service.setAreas("shop-1", { reads: ["east"], writes: ["east"], gives: [] });
+    expect(partnerAt(a, "shop-1")?.site?.gives).toEqual([]);
+  });
+
+  test("rejects a full node, missing areas and too many areas", async () => {
+    const { a, b } = await chain();
+    const many = Array.from({ length: 99 }, (_, index) => `area-${index}`);
+    for (const [name, areas] of [
+      [b.origin as string, { reads: ["all"] }],
+      ["shop-1", {}],
+      ["shop-1", { reads: ["all"], writes: ["all"], gives: many }],
+      ["shop-1", { reads: ["all"], gives: ["x".repeat(255)] }],
+    ] as const)
+      await expect(a.service.setAreas(name, areas)).rejects.toMatchObject({ code: "areas_invalid" });
+  });
+});
+
+test("a name that is invited again keeps its past", async () => {
+  const { network, a } = await chain();
+  const sinceMs = partnerAt(a, "shop-1")?.site?.sinceMs;
+  await a.service.remove("shop-1");
+  await joined(a, network.caller("box"), { name: "shop-1", reads: ["kiosk"], writes: ["kiosk"] });
+  expect(partnerAt(a, "shop-1")?.site).toMatchObject({ writes: ["kiosk"], was: ["kiosk", "shop-1"], sinceMs });
+});
+
+test("an invitation carries `gives`, and only for a site", async () => {
+  const { network, a } = await chain();
+  await expect(a.service.invite({ name: "shop-3", gives: ["shop-*"] })).rejects.toMatchObject({
+    code: "areas_invalid",
+  });
+  const { token } = await a.service.invite({ ...shop("shop-3"), gives: ["shop-*"] });
+  await network.caller("box").service.join(token);
+  expect(partnerAt(a, "shop-3")?.site?.gives).toEqual(["shop-*"]);
+});
+
 test("all sites in a cluster use the same area attribute", async () => {
   const network = new ServiceNetwork();
   const a = network.node("a");

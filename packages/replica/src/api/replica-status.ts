@@ -54,6 +54,8 @@ export interface ServerLimit {
   readonly isReached: boolean;
   readonly message: string;
   readonly remedy: string;
+  /** Set while this node lists conflicts of the kind `waiting`. It follows a change after a short delay. */
+  readonly waitingWrites?: WaitingWrites;
 }
 
 /** Changes that partners refuse until their time has come. */
@@ -223,4 +225,12 @@ export interface RefreshProgress {
   readonly entriesEstimate: number;
   readonly bytes: number;
   readonly bytesEstimate: number;
+}
+
+/** The writes of sites that a full node may not apply, and keeps until somebody accepts or rejects them. */
+export interface WaitingWrites {
+  /** The number of entries that the writes would change. */
+  readonly entries: number;
+  /** The origins of the sites that sent them, sorted. */
+  readonly sites: readonly string[];
 }

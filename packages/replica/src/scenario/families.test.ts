@@ -1,0 +1,245 @@
+// Children that follow their parent (`belongs`), and initial values (`initial`). Model, section 10.
+import type { Uuid } from "@concordat/crdt";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { defineKinds, type Kinds, type KindTransaction } from "../index.js";
+import { backupOf } from "../testing/backups.js";
+import { kindsAt } from "../testing/kinds.js";
+import { eventually } from "../testing/links.js";
+import { openShops } from "../testing/shops.js";
+import { admit, follow, give, rightsOf } from "../testing/sites.js";
+import { heal, pullOnce, refreshFrom, restart, type TestNode, testNode } from "../testing/test-topology.js";
+
+const area = { type: "string" } as const;
+const kinds = defineKinds({
+  drug: { area: { type: "string", required: true, initial: "all" } },
+  patient: { area },
+  visit: { area, patient: { reference: "patient", belongs: true }, note: { type: "string" } },
+  finding: { area, visit: { reference: "visit", belongs: "cascade" } },
+  remark: { finding: { reference: "finding", belongs: "cascade" } },
+  folder: { area, parent: { reference: "folder", belongs: true } },
+});
+
+/** An earlier version of the application. */
+const withoutBelongs: Kinds = {
+  patient: { area },
+  visit: { area, patient: { reference: "patient" } },
+  finding: { area, visit: { reference: "visit" } },
+};
+
+const at = (node: TestNode) => kindsAt<typeof kinds>(node);
+
+const transact = <T>(node: TestNode, work: (transaction: KindTransaction<typeof kinds>) => Promise<T>) =>
+  node.replica.transact((transaction) => work(transaction as KindTransaction<typeof kinds>));
+
+const areasAt = (node: TestNode, uuids: readonly Uuid[]): Promise<unknown[]> =>
+  Promise.all(uuids.map(async (uuid) => (await node.replica.get(uuid))?.attributes.area));
+
+const conflictKindsAt = async ({ replica }: TestNode): Promise<string[]> =>
+  (await replica.conflicts()).conflicts.map(({ kind }) => kind);
+
+const openAlone = async (declared: Kinds): Promise<TestNode> => {
+  const node = await testNode("alone", { attributes: {}, ...{ kinds: declared } });
+  onTestFinished(() => node.replica.close());
+  return node;
+};
+
+describe("a child", () => {
+  test("is created in the area of its parent, and follows it with its own children in the same commit", async () => {
+    const { hq, north, south, sync } = await openShops({ kinds });
+    const patient = await at(hq).patient.create({ area: "north" });
+    const visit = await at(hq).visit.create({ patient });
+    const family = [patient, visit, await at(hq).finding.create({ visit })];
+    await sync();
+    expect(await areasAt(north, family)).toEqual(["north", "north", "north"]);
+    await at(hq).patient.modify(patient, { area: "south" });
+    expect(await areasAt(hq, family)).toEqual(["south", "south", "south"]);
+    await sync();
+    expect([await north.replica.count(), await south.replica.count()]).toEqual([0, 3]);
+  });
+
+  test("that a site wrote offline follows a parent that has moved meanwhile, even if the site gives nothing", async () => {
+    const { hq, north, south, sync } = await openShops({ kinds, rights: (site) => ({ ...rightsOf(site), gives: [] }) });
+    const patient = await at(north).patient.create({});
+    await sync();
+    await at(hq).patient.modify(patient, { area: "south" });
+    const visit = await at(north).visit.create({ patient, note: "allergic to penicillin" });
+    await sync();
+    expect((await at(south).visit.get(visit))?.attributes.note).toBe("allergic to penicillin");
+    expect(await north.replica.get(visit)).toBeUndefined();
+    expect(await conflictKindsAt(hq)).toEqual([]);
+  });
+
+  test("is not moved back by a node that gets it before the move of its parent", async () => {
+    const { hq, hq2, north, sync } = await openShops({ kinds, chunk: { entriesMax: 1, bytesMax: 1_024 } });
+    const patient = await at(hq).patient.create({ area: "north" });
+    await sync();
+    await follow(north, hq2);
+    await at(hq).patient.modify(patient, { area: "south" });
+    const visit = await at(hq).visit.create({ patient, note: "only for south" });
+    // This write puts the patient after the visit in the feed.
+    await hq.replica.modify(patient, { phone: 1 });
+    for (let afterFrames = 1; (await hq2.replica.get(visit)) === undefined; afterFrames += 1)
+      await pullOnce(hq2, hq, { afterFrames });
+    expect(await areasAt(hq2, [patient, visit])).toEqual(["north", "south"]);
+    await follow(north, hq2);
+    expect(Buffer.from(await backupOf(north)).includes("only for south")).toBe(false);
+  });
+
+  test("that two full nodes move at once has no conflict", async () => {
+    const { hq, hq2, sync } = await openShops({ kinds });
+    const patient = await at(hq).patient.create({ area: "north" });
+    await sync();
+    const visit = await at(hq2).visit.create({ patient });
+    await at(hq).patient.modify(patient, { area: "south" });
+    await Promise.all([pullOnce(hq, hq2), pullOnce(hq2, hq)]);
+    await heal([hq, hq2]);
+    expect(await areasAt(hq, [visit])).toEqual(["south"]);
+    expect(await conflictKindsAt(hq)).toEqual([]);
+    expect(await pullOnce(hq, hq2)).toEqual({ kind: "up-to-date" });
+  });
+
+  test.each(["create", "put", "modify"] as const)("reads within %s as it is stored", async (call) => {
+    const { hq } = await openShops({ kinds });
+    const [first, patient] = [
+      await at(hq).patient.create({ area: "north" }),
+      await at(hq).patient.create({ area: "south" }),
+    ];
+    const existing = await at(hq).visit.create({ patient: first });
+    const { result } = await transact(hq, async (transaction) => {
+      const { visit } = transaction.kinds;
+      if (call === "create") return transaction.get(await visit.create({ patient }));
+      await visit[call](existing, { patient });
+      return transaction.get(existing);
+    });
+    expect(result?.attributes.area).toBe("south");
+    expect(await hq.replica.get(result?.uuid as Uuid)).toEqual(result);
+  });
+
+  test("cannot be given another area than its parent's, but can be moved together with its ancestors", async () => {
+    const { hq } = await openShops({ kinds });
+    const patient = await at(hq).patient.create({ area: "north" });
+    const visit = await at(hq).visit.create({ patient });
+    const finding = await at(hq).finding.create({ visit });
+    const rejection = { code: "invalid_change", message: expect.stringContaining("Move the parent instead") };
+    await expect(at(hq).visit.modify(visit, { area: "south" })).rejects.toMatchObject(rejection);
+    await expect(at(hq).visit.create({ patient, area: "south" })).rejects.toMatchObject(rejection);
+    await transact(hq, async (transaction) => {
+      for (const uuid of [finding, patient]) await transaction.modify(uuid, { area: "south" });
+    });
+    expect(await areasAt(hq, [patient, visit, finding])).toEqual(["south", "south", "south"]);
+  });
+
+  test("stays where it is if concurrent writes make a cycle", async () => {
+    const { hq, hq2, sync } = await openShops({ kinds });
+    const [one, other] = [await at(hq).folder.create({ area: "north" }), await at(hq).folder.create({ area: "south" })];
+    await sync();
+    await at(hq).folder.modify(one, { parent: other });
+    await at(hq2).folder.modify(other, { parent: one });
+    await heal([hq, hq2]);
+    expect(await pullOnce(hq, hq2)).toEqual({ kind: "up-to-date" });
+    expect(await hq.replica.digest()).toEqual(await hq2.replica.digest());
+  });
+});
+
+describe("existing children move to their parent", () => {
+  /** Writes a family whose members are in three areas. */
+  const scatter = async (node: TestNode): Promise<Uuid[]> => {
+    const patient = await at(node).patient.create({ area: "south" });
+    const visit = await at(node).visit.create({ patient, area: "north" });
+    return [patient, visit, await at(node).finding.create({ visit, area: "east" })];
+  };
+  const expectTogether = (node: TestNode, family: readonly Uuid[]): Promise<void> =>
+    eventually(async () => expect(await areasAt(node, family)).toEqual(["south", "south", "south"]));
+
+  test("when `belongs` is first declared", async () => {
+    const { hq, north } = await openShops({ kinds: withoutBelongs });
+    const family = await scatter(hq);
+    await restart(hq, { kinds });
+    admit(hq, [north]);
+    await expectTogether(hq, family);
+  });
+
+  test("when the first site joins", async () => {
+    const [node, site] = [await openAlone(kinds), await openAlone(kinds)];
+    const family = await scatter(node);
+    admit(node, [site]);
+    await expectTogether(node, family);
+  });
+
+  test("that were written before the node knew its sites again", async () => {
+    const { hq, north, sync } = await openShops({ kinds });
+    await sync();
+    await restart(hq);
+    const family = await scatter(hq);
+    admit(hq, [north]);
+    await expectTogether(hq, family);
+  });
+
+  test("after a refresh from a node that does not move them", async () => {
+    const source = await openAlone(kinds);
+    const family = await scatter(source);
+    const node = await testNode("hq", { attributes: {}, area: "area", ...{ kinds } });
+    onTestFinished(() => node.replica.close());
+    await refreshFrom(node, source);
+    await expectTogether(node, family);
+  });
+});
+
+describe("cascade", () => {
+  test("deletes all descendants, including uncommitted ones, and needs no sites", async () => {
+    const node = await openAlone(kinds);
+    const visit = await at(node).visit.create({});
+    const finding = await at(node).finding.create({ visit });
+    await at(node).remark.create({ finding });
+    const other = await at(node).finding.create({});
+    await transact(node, async (transaction) => {
+      await transaction.kinds.remark.create({ finding });
+      await transaction.kinds.visit.delete(visit);
+    });
+    expect((await node.replica.list()).entries.map(({ uuid }) => uuid)).toEqual([other]);
+  });
+
+  test("is not implied by `belongs: true`", async () => {
+    const node = await openAlone(kinds);
+    const patient = await at(node).patient.create({});
+    await at(node).visit.create({ patient });
+    await at(node).patient.delete(patient);
+    expect(await at(node).visit.count()).toBe(1);
+  });
+
+  test("keeps a child that the deleting node did not know, and lists it", async () => {
+    const { hq, north, sync } = await openShops({ kinds });
+    const visit = await at(north).visit.create({});
+    await sync();
+    const late = await at(north).finding.create({ visit });
+    await at(hq).visit.delete(visit);
+    await give(north, hq);
+    expect((await hq.replica.conflicts()).conflicts).toMatchObject([{ kind: "reference", uuid: late }]);
+  });
+});
+
+describe("initial", () => {
+  test("is written into new entries even before the first site exists, and never replaces a value", async () => {
+    const node = await openAlone(kinds);
+    const [plain, own] = [await at(node).drug.create({}), await at(node).drug.create({ area: "north" })];
+    await at(node).drug.modify(own, {});
+    expect(await areasAt(node, [plain, own])).toEqual(["all", "north"]);
+  });
+
+  test("takes precedence over the first area of a site", async () => {
+    const { north } = await openShops({ kinds });
+    await expect(at(north).drug.create({})).rejects.toMatchObject({ code: "area_not_writable" });
+  });
+});
+
+test.each<[object, string]>([
+  [{ a: { belongs: true } }, "a reference to one entry"],
+  [{ a: { reference: "item", merge: "set", belongs: true } }, "a reference to one entry"],
+  [{ a: { reference: "item", belongs: "yes" } }, 'true or "cascade"'],
+  [{ a: { reference: "item", belongs: true }, b: { reference: "item", belongs: true } }, "only one parent"],
+  [{ a: { initial: 1 } }, "non-empty string"],
+  [{ a: { type: "integer", initial: "all" } }, "holds a string"],
+  [{ a: { initial: "all", default: "all" } }, "cannot be combined"],
+])("the declaration %j is rejected", (item, message) => {
+  expect(() => defineKinds({ item } as never)).toThrow(message);
+});

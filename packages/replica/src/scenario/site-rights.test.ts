@@ -1,0 +1,266 @@
+// What a site may write, which writes wait for a decision, and which backups a node accepts. Model, section 10.
+import type { Uuid } from "@concordat/crdt";
+import { describe, expect, test } from "vitest";
+import { defineKinds, defineMergeKind, type KindTransaction, type SiteOptions } from "../index.js";
+import { backupOf, inPieces } from "../testing/backups.js";
+import { kindsAt } from "../testing/kinds.js";
+import { eventually } from "../testing/links.js";
+import { openShops, type ShopsOptions } from "../testing/shops.js";
+import { admit, follow, give, rightsOf, shownAt } from "../testing/sites.js";
+import { heal, pullOnce, restart, SCHEMA, type TestNode, testNode } from "../testing/test-topology.js";
+
+const kinds = defineKinds({
+  customer: { email: { type: "string", unique: true }, note: { type: "string" } },
+  folder: { area: { type: "string" }, parent: { reference: "folder", belongs: true } },
+});
+
+const at = (node: TestNode) => kindsAt<typeof kinds>(node);
+
+const waitingAt = async ({ replica }: TestNode) =>
+  (await replica.conflicts()).conflicts.filter(({ kind }) => kind === "waiting");
+
+const attributesAt = async ({ replica }: TestNode, uuid: Uuid) => (await replica.get(uuid))?.attributes;
+
+const restore = ({ replica }: TestNode, backup: Uint8Array) =>
+  replica.restore({ backup: inPieces(backup), discardLocalChanges: true });
+
+describe("new entries at a site", () => {
+  test("are separate for two sites that save the same key", async () => {
+    const { hq, north, south, sync } = await openShops({ kinds });
+    for (const site of [north, south]) await at(site).customer.save({ email: "ada@example.com", note: site.name });
+    await sync();
+    for (const site of [north, south]) expect(Object.values(await shownAt(site))).toMatchObject([{ note: site.name }]);
+    expect(await at(hq).customer.count()).toBe(2);
+    expect((await hq.replica.conflicts()).conflicts).toMatchObject([{ kind: "unique" }]);
+  });
+
+  test("read within their transaction as they are stored, with their area and version", async () => {
+    const { north } = await openShops({ kinds });
+    const { result } = await north.replica.transact(async (transaction) => {
+      const { customer } = (transaction as KindTransaction<typeof kinds>).kinds;
+      return transaction.get(await customer.create({ note: "new" }));
+    });
+    expect(result?.attributes.area).toBe("north");
+    expect(await north.replica.get(result?.uuid as Uuid)).toEqual(result);
+  });
+});
+
+describe("a waiting write", () => {
+  /** Restores `hq` to before it moved an entry to `south`, after `south` has changed the entry with `write`. */
+  const afterLostMove = async (
+    write: (site: TestNode, uuid: Uuid) => Promise<unknown>,
+    options: ShopsOptions = {},
+    first = {},
+  ) => {
+    const shops = await openShops({ attributes: SCHEMA, ...options });
+    const { hq, south } = shops;
+    const uuid = await hq.replica.create({ area: "north", hits: 1, tags: ["old"], ...first });
+    const backup = await backupOf(hq);
+    await hq.replica.modify(uuid, { area: "south" });
+    await follow(south, hq);
+    await write(south, uuid);
+    await restore(hq, backup);
+    await follow(south, hq);
+    await give(south, hq);
+    const [conflict] = await waitingAt(hq);
+    return { ...shops, uuid, id: conflict?.id as string };
+  };
+  const earnPoints = ({ replica }: TestNode, uuid: Uuid) =>
+    replica.modify(uuid, { hits: { increment: 10 }, tags: { add: ["new"] }, note: "paid" });
+
+  test("survives a restart, is counted in the status, and is applied once when it is accepted", async () => {
+    const { hq, south, uuid, id } = await afterLostMove(earnPoints);
+    const waitingWrites = { entries: 1, sites: ["repl://south"] };
+    await eventually(() => expect(hq.replica.status().waitingWrites).toEqual(waitingWrites));
+    await restart(hq);
+    expect(hq.replica.status().waitingWrites).toEqual(waitingWrites);
+    admit(hq, [south]);
+    await hq.replica.resolveConflict(id, { action: "keep-loser" });
+    await eventually(() => expect(hq.replica.status().waitingWrites).toBeUndefined());
+    await give(south, hq);
+    await follow(south, hq);
+    for (const node of [hq, south]) expect(await attributesAt(node, uuid)).toMatchObject({ area: "south", hits: 11 });
+    for (const [server, { seen }] of south.replica.ruv())
+      expect(hq.replica.ruv().get(server)?.seen ?? 0).toBeGreaterThanOrEqual(seen);
+  });
+
+  test("leaves the status when another full node brings the same changes", async () => {
+    const { hq, hq2, south, sync } = await openShops({ attributes: SCHEMA });
+    const uuid = await hq.replica.create({ area: "north" });
+    await sync();
+    await hq.replica.modify(uuid, { area: "south" });
+    await follow(south, hq);
+    await follow(south, hq2);
+    await give(south, hq2);
+    await eventually(() => expect(hq2.replica.status().waitingWrites?.entries).toBe(1));
+    await pullOnce(hq2, hq);
+    await eventually(() => {
+      hq2.clock.advance(2_000);
+      expect(hq2.replica.status().waitingWrites).toBeUndefined();
+    });
+  });
+
+  test("does not hold up other writes of the site, and is not sent at every pull", async () => {
+    const { hq, south } = await afterLostMove(earnPoints);
+    const next = await south.replica.create({});
+    await give(south, hq);
+    expect(await attributesAt(hq, next)).toEqual({ area: "south" });
+    expect(await give(south, hq)).toBe("up-to-date");
+    expect(await waitingAt(hq)).toHaveLength(1);
+  });
+
+  test.each([
+    ["a change", earnPoints],
+    ["a deletion", ({ replica }: TestNode, uuid: Uuid) => replica.delete(uuid)],
+  ])("that is %s is undone everywhere when it is rejected", async (_, write) => {
+    const { hq, hq2, north, south, uuid, id, sync } = await afterLostMove(write);
+    await hq.replica.resolveConflict(id, { action: "keep-winner" });
+    for (const _ of [1, 2]) {
+      await follow(north, hq);
+      await sync();
+    }
+    for (const node of [hq, hq2, north])
+      expect(await attributesAt(node, uuid)).toEqual({ area: "north", hits: 1, tags: ["old"] });
+    expect(await shownAt(south)).toEqual({});
+    expect((await hq.replica.conflicts()).conflicts).toEqual([]);
+  });
+
+  test("from a site whose clock is ahead can be rejected at once", async () => {
+    const { hq, hq2, uuid, id } = await afterLostMove((site, entry) => {
+      site.clock.advance(5_000);
+      return earnPoints(site, entry);
+    });
+    await hq.replica.resolveConflict(id, { action: "keep-winner" });
+    await heal([hq, hq2]);
+    expect(await attributesAt(hq2, uuid)).toEqual({ area: "north", hits: 1, tags: ["old"] });
+  });
+
+  test("to a custom merge type is rejected without losing the previous value", async () => {
+    const highest = defineMergeKind<number>({
+      name: "com.example/highest",
+      empty: 0,
+      join: (left, right) => Math.max(left, right),
+      encode: (value) => value,
+      decode: Number,
+    });
+    const options = { attributes: { ...SCHEMA, record: { merge: highest } } };
+    const { hq, uuid, id } = await afterLostMove(
+      ({ replica }, entry) => replica.modify(entry, { record: 9 }),
+      options,
+      { record: 3 },
+    );
+    await hq.replica.resolveConflict(id, { action: "keep-winner" });
+    expect((await attributesAt(hq, uuid))?.record).toBe(3);
+  });
+
+  test("brings back a lost entry that only a reading site still has", async () => {
+    const { hq, north } = await openShops();
+    const backup = await backupOf(hq);
+    const product = await hq.replica.create({ area: "all", price: 3 });
+    await follow(north, hq);
+    await restore(hq, backup);
+    await follow(north, hq);
+    await give(north, hq);
+    const [conflict] = await waitingAt(hq);
+    await hq.replica.resolveConflict(conflict?.cause as string, { action: "keep-loser" });
+    expect(await attributesAt(hq, product)).toEqual({ area: "all", price: 3 });
+  });
+});
+
+describe("changed rights", () => {
+  test("let a site hand in what it wrote in an area that was taken away", async () => {
+    const { hq, north } = await openShops();
+    const order = await north.replica.create({ note: "for Ingrid" });
+    admit(hq, [north], () => ({ reads: ["east"], writes: ["east"], was: ["north"] }));
+    await follow(north, hq);
+    await give(north, hq);
+    await follow(north, hq);
+    expect(await attributesAt(hq, order)).toEqual({ area: "north", note: "for Ingrid" });
+    expect(Buffer.from(await backupOf(north)).includes("for Ingrid")).toBe(false);
+  });
+});
+
+describe("gives", () => {
+  const rights = (site: TestNode): SiteOptions => ({ ...rightsOf(site), gives: ["so*"] });
+
+  test("lets a site move entries only to the listed areas", async () => {
+    const { north, south, sync } = await openShops({ rights });
+    const order = await north.replica.create({});
+    for (const area of ["all", undefined])
+      await expect(north.replica.modify(order, { area })).rejects.toMatchObject({ code: "area_not_writable" });
+    await north.replica.modify(order, { area: "south" });
+    await sync();
+    expect(await attributesAt(south, order)).toEqual({ area: "south" });
+  });
+
+  test("makes a move wait that the site made before it knew the limit", async () => {
+    const { hq, north, south, sync } = await openShops();
+    await north.replica.modify(await north.replica.create({}), { area: "all" });
+    admit(hq, [north, south], rights);
+    await follow(north, hq);
+    await sync();
+    expect(await shownAt(south)).toEqual({});
+    expect(await waitingAt(hq)).toHaveLength(1);
+  });
+
+  test("makes a child wait whose parent would take it to another area", async () => {
+    const { hq, north, sync } = await openShops({ kinds, rights });
+    const child = await at(north).folder.create({ parent: await at(hq).folder.create({ area: "salaries" }) });
+    await sync();
+    expect(await hq.replica.get(child)).toBeUndefined();
+    expect(await waitingAt(hq)).toMatchObject([{ uuid: child }]);
+  });
+});
+
+describe("a site cannot draw foreign entries into its area", () => {
+  test("by giving another parent to an entry that has left", async () => {
+    const { hq, north, sync } = await openShops({ kinds });
+    const [left, own] = [await at(north).folder.create({}), await at(north).folder.create({})];
+    await sync();
+    await hq.replica.modify(left, { area: "south", secret: "for south" });
+    await at(north).folder.modify(left, { parent: own });
+    await sync();
+    expect(await waitingAt(hq)).toMatchObject([{ uuid: left }]);
+    expect(Buffer.from(await backupOf(north)).includes("for south")).toBe(false);
+  });
+
+  test("by creating the missing parent of foreign entries", async () => {
+    const { hq, north, sync } = await openShops({ kinds });
+    const parent = "00000000-0000-4000-8000-000000000001" as Uuid;
+    const orphan = await at(hq).folder.create({ area: "south", parent });
+    await at(north).folder.create({}, { uuid: parent });
+    await sync();
+    expect(await waitingAt(hq)).toMatchObject([{ uuid: parent }]);
+    expect(await north.replica.get(orphan)).toBeUndefined();
+  });
+});
+
+describe("a restore", () => {
+  const REJECTED = { code: "backup_unsupported" };
+
+  test("never turns a full node into a site, or a site into a full node or another site", async () => {
+    const { hq, north, south } = await openShops();
+    const salary = await hq.replica.create({ salary: 4_200 });
+    await expect(restore(hq, await backupOf(north))).rejects.toMatchObject(REJECTED);
+    for (const source of [hq, south])
+      await expect(restore(north, await backupOf(source))).rejects.toMatchObject(REJECTED);
+    expect([await attributesAt(hq, salary), await shownAt(north)]).toEqual([{ salary: 4_200 }, {}]);
+  });
+
+  test("accepts a site's own backup only while the site reads all areas in it", async () => {
+    const { hq, north } = await openShops();
+    const backup = await backupOf(north);
+    expect(await restore(north, backup)).toMatchObject({ kind: "restored" });
+    admit(hq, [north], () => ({ reads: ["north"], writes: ["north"] }));
+    await follow(north, hq);
+    await expect(restore(north, backup)).rejects.toMatchObject(REJECTED);
+  });
+
+  test("accepts a site's backup on a new, empty node", async () => {
+    const { north } = await openShops();
+    const replacement = await testNode("north");
+    await restore(replacement, await backupOf(north));
+    expect(replacement.replica.status().site?.writes).toEqual(["north"]);
+    await replacement.replica.close();
+  });
+});
