@@ -26,6 +26,8 @@ export interface ReplicaStatus {
   readonly indexProblem?: string;
   /** Set if this replica holds only a part of the data. */
   readonly site?: SiteStatus;
+  /** Set while this node lists conflicts of the kind `waiting`. It follows a change after a short delay. */
+  readonly waitingWrites?: WaitingWrites;
   /** Set if this node has noticed since it started that its disk was rolled back or copied. */
   readonly rollback?: Rollback;
   /** Set once the version vector has reached a quarter of its maximum size. */
@@ -54,8 +56,6 @@ export interface ServerLimit {
   readonly isReached: boolean;
   readonly message: string;
   readonly remedy: string;
-  /** Set while this node lists conflicts of the kind `waiting`. It follows a change after a short delay. */
-  readonly waitingWrites?: WaitingWrites;
 }
 
 /** Changes that partners refuse until their time has come. */

@@ -80,6 +80,7 @@ describe("a waiting write", () => {
     await give(south, hq);
     await follow(south, hq);
     for (const node of [hq, south]) expect(await attributesAt(node, uuid)).toMatchObject({ area: "south", hits: 11 });
+    await give(south, hq);
     for (const [server, { seen }] of south.replica.ruv())
       expect(hq.replica.ruv().get(server)?.seen ?? 0).toBeGreaterThanOrEqual(seen);
   });
