@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 /**
  * Finds the browser for the web UI tests.
  *
- *     node scripts/chromium.mjs             prints its path, or prints why there is none and exits with 1
+ *     node scripts/chromium.mjs             prints its path, or prints why no browser was found and exits with 1
  *     node scripts/chromium.mjs --install   first installs Debian's package if needed (as root, or with sudo in CI)
  *
  * Set `CONCORDAT_CHROMIUM` to use a browser at a different path.

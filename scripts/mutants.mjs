@@ -9,14 +9,18 @@ import { mutants } from "./mutants/promises.mjs";
  *
  *     npm run mutants              runs all mutants
  *     npm run mutants -- purge     runs those with this word in their guarantee, name, suite or test
- *     npm run mutants -- --stale   only checks that each mutant still matches the code
+ *     npm run mutants -- --stale   only checks that each mutant still matches its code and its test
  */
 const root = new URL("..", import.meta.url);
 const path = (relative) => fileURLToPath(new URL(relative, root));
 const packageOf = (file) => file.split("/").slice(0, 2).join("/");
 const say = (line) => process.stdout.write(`${line}\n`);
 
-const isStale = ({ name, file, find }) => {
+const isStale = ({ name, file, find, suite, test }) => {
+  if (!readFileSync(path(suite), "utf8").includes(test)) {
+    say(`Stale mutant "${name}": ${suite} has no test named "${test}". Update scripts/mutants/promises.mjs.`);
+    return true;
+  }
   const places = readFileSync(path(file), "utf8").split(find).length - 1;
   if (places !== 1)
     say(`Stale mutant "${name}": its text occurs ${places} times in ${file}, but must occur exactly once.`);

@@ -1,6 +1,6 @@
 /**
  * The mutants: deliberate bugs for each guarantee in `docs/internals/guarantees.md`, with the test that must detect
- * each. The `find` text must occur exactly once in `file`.
+ * each. The `find` text must occur exactly once in `file`, and `suite` must contain the name in `test`.
  */
 
 const CRDT = "packages/crdt/src";
@@ -42,7 +42,7 @@ export const mutants = [
     suite: `${SCENARIO}/forks.property.test.ts`,
     test: "after disks went back in time, every acknowledged write that any node still has reaches all nodes",
     file: `${REPLICA}/history/own-history.ts`,
-    find: `if (lineage.at === 0) return "unknown";`,
+    find: `if (ours === undefined || lineage.at === 0) return "unknown";`,
     replace: `return "here";`,
   },
   {
@@ -64,7 +64,7 @@ export const mutants = [
     replace: "const consumerLags: ServerLag[] = [];",
   },
   {
-    promise: "a vector covers only what is there",
+    promise: "a version vector covers only stored changes",
     name: "the changes just after the last seen change are not sent",
     suite: CONVERGENCE,
     test: "never claim what they lack: a claimed change is there, or something later stands in its place",
@@ -73,7 +73,7 @@ export const mutants = [
     replace: "changeId.ts > seen(changeId.server) + 8",
   },
   {
-    promise: "a vector covers only what is there",
+    promise: "a version vector covers only stored changes",
     name: "the version vector advances with the first chunk",
     suite: `${SCENARIO}/convergence.property.test.ts`,
     test: "replicas converge over broken connections, have all that they claim, and revive no deleted entry",
@@ -82,7 +82,7 @@ export const mutants = [
     replace: "await this.#claim(batch)",
   },
   {
-    promise: "change ids rise",
+    promise: "change IDs increase",
     name: "change IDs follow only the wall clock and ignore the changes seen",
     suite: CONVERGENCE,
     test: "are equal, byte by byte, once everybody has pulled",
@@ -91,7 +91,7 @@ export const mutants = [
     replace: "wallMicros",
   },
   {
-    promise: "change ids rise",
+    promise: "change IDs increase",
     name: "change IDs do not leap ahead after a restart",
     suite: `${SCENARIO}/forks.test.ts`,
     test: "does not reuse the ids of forgotten changes, though its clock is behind",
@@ -103,7 +103,7 @@ export const mutants = [
     promise: "a crash does no harm",
     name: "a log truncated by a crash is accepted as complete",
     suite: "packages/storage-lmdb/src/write-ahead-log.property.test.ts",
-    test: "a damaged log has every acknowledged commit, or is store_corrupt",
+    test: "either recovers every acknowledged commit from a corrupt log or reports store_corrupt",
     file: "packages/storage-lmdb/src/write-ahead-log.ts",
     find: "if (end < acknowledged.bytes) throw missingAt(file, end);",
     replace: "",
@@ -114,8 +114,8 @@ export const mutants = [
     suite: "packages/simulator/src/seeds.property.test.ts",
     test: "every promise holds in any topology, with any faults",
     file: `${REPLICA}/content/write/writer.ts`,
-    find: "    try {\n      await batch.commit();",
-    replace: "    for (const finish of done) finish();\n    try {\n      await batch.commit();",
+    find: "    try {\n      await keepPlaces(",
+    replace: "    for (const finish of done) finish();\n    try {\n      await keepPlaces(",
   },
   {
     promise: "equal states give equal views",

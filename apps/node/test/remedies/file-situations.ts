@@ -322,7 +322,7 @@ export const FILE_SITUATIONS: Readonly<Record<FileCode, Plants>> = {
       const precious: string[] = [];
       // Fill more than half of the disk, leaving enough space for the write-ahead log.
       for (let count = 0; count < 130; count += 1) precious.push(await node.put({ text: "x".repeat(100_000) }));
-      return { node, precious, acts: { "make-room": () => disk.makeRoom(0) }, release: disk.remove };
+      return { node, precious, acts: { "make-room": () => disk.freeSpace(0) }, release: disk.remove };
     },
   ],
   "discarded-entries-kept": [

@@ -295,7 +295,7 @@ export const LINK_SITUATIONS: Readonly<Record<LinkCode, Plants>> = {
       node.isProcess = true;
       await node.start();
       for (let count = 0; count < 40; count += 1) precious.push(await others[0].put({ text: "x".repeat(200_000) }));
-      const make = () => disk.makeRoom(node.process.pid ?? 0);
+      const make = () => disk.freeSpace(node.process.pid ?? 0);
       return { ...situation, precious, acts: { "make-room": make }, release: disk.remove };
     },
   ],

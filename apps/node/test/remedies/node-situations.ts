@@ -32,7 +32,7 @@ const onFullDisk = async (): Promise<Situation> => {
     if (answer.status !== 201) break;
     precious.push(JSON.parse(answer.body).uuid);
   }
-  return { node, precious, acts: { "make-room": () => disk.makeRoom(node.process.pid ?? 0) }, release: disk.remove };
+  return { node, precious, acts: { "make-room": () => disk.freeSpace(node.process.pid ?? 0) }, release: disk.remove };
 };
 
 const removedMember = async (): Promise<Situation> => {
@@ -266,7 +266,7 @@ export const NODE_SITUATIONS: Readonly<Record<OtherCode, Plants>> = {
       const tables = names.map((name) => `[attributes.${name}]\nindex = true\nordered = true\n`);
       await node.editConfig((text) => `${text}\n${tables.join("")}`);
       await node.start();
-      return { node, precious, acts: { "make-room": () => disk.makeRoom(0) }, release: disk.remove };
+      return { node, precious, acts: { "make-room": () => disk.freeSpace(0) }, release: disk.remove };
     },
   ],
   "backup-missing": [

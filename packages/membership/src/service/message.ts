@@ -142,7 +142,7 @@ const link = record<LinkReport>(
   2,
 );
 
-/** The worst condition's code. It is encoded as an empty string if there is none and other fields follow. */
+/** The worst condition's code. It is encoded as an empty string if there is no condition and other fields follow. */
 const worst: Field<string | undefined> = {
   write: (code = "") => code,
   read: (value) => text(64).read(value) || undefined,
