@@ -24,9 +24,9 @@ const addCaller = async (inviter: TestNode, name: string): Promise<TestNode> => 
   const node = await createCaller(name);
   const { exitCode, stderr } = await node.run("join", await tokenOf(inviter, "--name", name));
   expect(exitCode, stderr).toBe(0);
-  expect(stderr).toContain("✔ a write on each of the two nodes has arrived at the other");
-  expect(stderr).toContain(`✔ this node calls ${inviter.origin}`);
-  expect(stderr).not.toContain("reaches this one");
+  expect(stderr).toContain("✔ Test writes replicated in both directions");
+  expect(stderr).toContain(`✔ This node connects to ${inviter.origin}`);
+  expect(stderr).not.toContain("can connect to this node");
   await node.start();
   return node;
 };

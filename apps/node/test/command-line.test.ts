@@ -92,7 +92,7 @@ describe("the command line", () => {
     const { exitCode, stderr } = await runCommand(["status"], { cwd });
     expect(exitCode).toBe(78);
     expect(stderr).toBe(
-      "concordat: there is no server.toml\n  name the file with --config or CONCORDAT_CONFIG, or make one: concordat init --origin repl://host:port\n",
+      "concordat: The configuration file server.toml does not exist.\n  Specify the file with --config or CONCORDAT_CONFIG, or create one: concordat init --origin repl://host:port\n",
     );
   });
 
@@ -100,7 +100,7 @@ describe("the command line", () => {
     const { exitCode, stdout, stderr } = await runCommand(["digest", "--json", "-c", "absent.toml"], { cwd });
     expect({ exitCode, stdout }).toEqual({ exitCode: 78, stdout: "" });
     expect(JSON.parse(stderr)).toMatchObject({
-      error: { code: "configuration_unreadable", message: "there is no absent.toml" },
+      error: { code: "configuration_unreadable", message: expect.stringContaining("absent.toml") },
     });
   });
 
@@ -142,7 +142,7 @@ describe("the command line", () => {
     const node = await createNode();
     const { exitCode, stdout, stderr } = await node.run(...args.filter(Boolean));
     expect({ exitCode, stdout }).toEqual({ exitCode: 3, stdout: "" });
-    expect(stderr).toContain("the daemon is not running");
-    expect(stderr).toContain("start it: concordat server -c server.toml");
+    expect(stderr).toContain("The daemon is not running");
+    expect(stderr).toContain("run: concordat server -c server.toml");
   });
 });

@@ -16,7 +16,7 @@ describe("configtest rejects configurations that the server would reject", () =>
     const { exitCode, stderr } = await node.run("configtest");
     expect({ exitCode, stderr }).toMatchObject({
       exitCode: 78,
-      stderr: expect.stringContaining("folder exists and is no socket"),
+      stderr: expect.stringContaining("folder exists but is not a socket"),
     });
     await expect(node.start()).rejects.toThrow();
 
@@ -26,7 +26,7 @@ describe("configtest rejects configurations that the server would reject", () =>
     expect(other.exitCode).toBe(78);
     expect(JSON.parse(other.stdout)).toMatchObject({
       ok: false,
-      issues: [{ file, line: 1, message: expect.stringContaining("is no directory") }],
+      issues: [{ file, line: 1, message: expect.stringContaining("is not a directory") }],
     });
   });
 
@@ -37,9 +37,12 @@ describe("configtest rejects configurations that the server would reject", () =>
     await rename(join(node.directory, "data"), join(node.directory, here));
     await node.editConfig((text) => text.replace("./data", `./${written}`));
     const { exitCode, stderr } = await node.run("configtest");
-    expect({ exitCode, stderr }).toMatchObject({ exitCode: 78, stderr: expect.stringContaining("another Unicode") });
+    expect({ exitCode, stderr }).toMatchObject({
+      exitCode: 78,
+      stderr: expect.stringContaining("different Unicode normalisation"),
+    });
     await expect(node.start()).rejects.toThrow();
-    const [, command = ""] = /rename it: (mv .*)/.exec(stderr) ?? [];
+    const [, command = ""] = /Rename it: (mv .*)/.exec(stderr) ?? [];
     execFileSync("sh", ["-c", command]);
     expect((await node.run("configtest")).exitCode).toBe(0);
   });
@@ -68,7 +71,10 @@ describe("configtest rejects configurations that the server would reject", () =>
     const [a, b] = await createPair();
     await a.addPartner(b);
     await a.addPartner(b, { origin: "repl://localhost:2" });
-    expect(await a.run("configtest")).toMatchObject({ exitCode: 78, stderr: expect.stringContaining("stands under") });
+    expect(await a.run("configtest")).toMatchObject({
+      exitCode: 78,
+      stderr: expect.stringContaining("configured for both"),
+    });
     await a.editConfig((text) =>
       text.replaceAll('"mutual-pull"', '"pull"').replaceAll("partner_cert", "supplier_cert"),
     );
@@ -88,7 +94,7 @@ describe("configtest rejects configurations that the server would reject", () =>
   it("rejects a bind address that does not belong to this machine", async () => {
     const node = await createNode();
     await node.editConfig((text) => text.replace(/^(bindaddress = )"127\.0\.0\.1:/m, '$1"192.0.2.1:'));
-    const refusal = expect.stringContaining("this machine has no such address");
+    const refusal = expect.stringContaining("this machine does not have that address");
     expect(await node.run("configtest")).toMatchObject({ exitCode: 78, stderr: refusal });
     await expect(node.start()).rejects.toThrow();
   });

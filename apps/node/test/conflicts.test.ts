@@ -86,12 +86,12 @@ describe("concordat conflicts", () => {
     await apart(titled(a), titled(b));
     const [first, second, third] = await listed(a);
     const ids = [first?.id ?? "", second?.id ?? ""];
-    expect(await succeeds(a, "conflicts", "resolve", ...ids, "--keep", "winner")).toContain("settled 2 conflicts");
-    expect(await succeeds(a, "conflicts", "resolve", third?.id ?? "", "--keep", "winner")).toContain("see entry");
+    expect(await succeeds(a, "conflicts", "resolve", ...ids, "--keep", "winner")).toContain("Resolved 2 conflicts");
+    expect(await succeeds(a, "conflicts", "resolve", third?.id ?? "", "--keep", "winner")).toContain("See entry");
     expect(await succeeds(a, "conflicts", "resolve", "--kind", "unique", "--keep", "winner")).toContain("no conflict");
     expect(await a.run("conflicts", "resolve", "--keep", "winner")).toMatchObject({ exitCode: 2 });
     expect(await a.run("conflicts", "resolve", ...ids, "--all", "--keep", "winner")).toMatchObject({ exitCode: 2 });
-    expect(await succeeds(a, "conflicts", "resolve", "--all", "--keep", "loser")).toContain("settled 3 conflicts");
+    expect(await succeeds(a, "conflicts", "resolve", "--all", "--keep", "loser")).toContain("Resolved 3 conflicts");
     await goneOnBoth();
     await converge(a, b);
   });
@@ -114,7 +114,7 @@ describe("concordat conflicts", () => {
     await goneOnBoth();
     await converge(a, b);
     expect((await a.entry(uuid)).attributes).toEqual({ title: "by a" });
-    expect(await succeeds(a, "conflicts", "list")).toContain("there are no conflicts");
+    expect(await succeeds(a, "conflicts", "list")).toContain("There are no conflicts");
   });
 
   it("keeps an update that lost to a deletion, and can restore the entry with it", async () => {

@@ -48,7 +48,7 @@ describe("concordat digest --with", () => {
     await a.linkIs(b, "in-sync");
     const created = await a.put({ title: "new on A" });
     const explained = await a.run("digest", "--with", b.origin);
-    expect(explained).toMatchObject({ exitCode: 0, stdout: `${created}  only here (not pulled by the partner yet)\n` });
+    expect(explained).toMatchObject({ exitCode: 0, stdout: `${created}  only here (not yet pulled by the partner)\n` });
 
     await b.stop();
     await loseEntry(b, lost);

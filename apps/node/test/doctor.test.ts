@@ -62,18 +62,18 @@ describe("doctor", () => {
     const [a, b] = await createSyncedPair();
     for (const node of [a, b])
       expect(await finds(node)).toMatchObject({ exitCode: 0, daemon: "running", notChecked: [] });
-    expect(await textOf(a)).toContain("Nothing is wrong.");
+    expect(await textOf(a)).toContain("No problems found.");
 
     await b.stop();
     const stopped = await finds(b, "daemon-not-running");
     expect(stopped).toMatchObject({ exitCode: 6, daemon: "stopped" });
-    expect(stopped.notChecked[0]).toContain("only a running daemon knows");
-    expect(await textOf(b)).toContain("Not checked: links as they are");
+    expect(stopped.notChecked[0]).toContain("need a running daemon");
+    expect(await textOf(b)).toContain("Not checked: link states");
 
     expect(await finds(a, "unreachable")).toMatchObject({ exitCode: 6, findings: [{ origin: b.origin }] });
     const text = await textOf(a);
     expect(text).toContain(`unreachable  ${b.origin}`);
-    expect(text).toContain("nothing comes from this partner");
+    expect(text).toContain("cannot pull from the partner");
   });
 
   it("reports invalid settings, certificates, permissions and ports on a stopped node", async () => {
@@ -129,7 +129,7 @@ describe("doctor", () => {
     for (const { page, message } of findings) {
       expect(text).toContain(page);
       // Ignore the time in the message, because the clock advances between the two commands.
-      expect(text).toContain(message.replace(/ended at .*$/, ""));
+      expect(text).toContain(message.replace(/expired at .*$/, ""));
     }
   });
 
@@ -197,7 +197,7 @@ describe("doctor", () => {
     await a.daemon.logged("connection_refused");
     const quiet = await finds(a, "config-not-loaded", "conflicts-waiting", "read-only", "refused-connections");
     expect(quiet.exitCode).toBe(0);
-    expect(await textOf(a)).toContain("none of which degrades the node");
+    expect(await textOf(a)).toContain("but the node is not degraded");
 
     expect((await b.run("pause", a.origin)).exitCode).toBe(0);
     // The schema rule from the other node applies to the whole domain.
@@ -220,13 +220,13 @@ describe("concordat doctor --upgrade", () => {
     const before = await ask();
     expect(before).toMatchObject({
       exitCode: 6,
-      stdout: expect.stringMatching(/^Not ready for the upgrade from 0\.1\.0/),
+      stdout: expect.stringMatching(/^Not ready to upgrade from 0\.1\.0/),
     });
     const [, command = ""] = /\$ concordat (backup .*)/.exec(before.stdout) ?? [];
     expect(await runCommand(command.split(" "), { cwd: node.directory })).toMatchObject({ exitCode: 0 });
     expect(await ask()).toMatchObject({
       exitCode: 0,
-      stdout: expect.stringMatching(/^Ready for the upgrade from 0\.1\.0/),
+      stdout: expect.stringMatching(/^Ready to upgrade from 0\.1\.0/),
     });
   });
 });

@@ -75,7 +75,7 @@ test("an operator can set a schema rule, see which entries violate it, and remov
   await a.put({ kind: "product", price: "12" });
   await converge(a, b);
   const set = (...words: string[]) => b.run("rules", "set", "product.price", "type=number", "required", ...words);
-  expect((await set("--dry-run")).stderr).toContain("1 entry breaks");
+  expect((await set("--dry-run")).stderr).toContain("1 entry violates");
   expect((await b.run("rules", "--json")).stdout).toBe("");
   expect(await set()).toMatchObject({ exitCode: 0, stderr: expect.stringContaining("product.price: type=number") });
   await b.restart();

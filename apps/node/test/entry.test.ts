@@ -107,7 +107,7 @@ describe("concordat import and export", () => {
     const imported = await node.run("import", "data.ndjson");
     expect(imported).toMatchObject({ exitCode: 0, stdout: "" });
     expect(imported.stderr).toMatch(
-      /\nimported 2,345 entries in \d+\.\d s; to take it back: concordat import --undo [\da-f]{8}\n$/,
+      /\nImported 2,345 entries in \d+\.\d s\. To undo the import, run: concordat import --undo [\da-f]{8}\n$/,
     );
 
     const { stdout: exported } = await node.run("export");
@@ -125,7 +125,7 @@ describe("concordat import and export", () => {
     // Entries are matched by UUID, so importing them twice creates no duplicates.
     const again = await other.runWith(exported, "import", "-");
     expect(again.exitCode).toBe(0);
-    expect(again.stderr).toContain("2,345 entries were there already, and nothing changed");
+    expect(again.stderr).toContain("2,345 entries were already up to date");
     expect((await other.run("digest")).stdout).toContain("2,345 entries, 0 tombstones");
   });
 
@@ -153,15 +153,15 @@ describe("concordat import and export", () => {
     await writeFile(join(node.directory, "data.ndjson"), text);
     const { exitCode, stdout, stderr } = await node.run("import", "data.ndjson");
     expect({ exitCode, stdout }).toEqual({ exitCode: 1, stdout: "" });
-    expect(stderr).toContain("imported 700 entries; no line after 700 was imported\n");
-    expect(stderr).toContain("data.ndjson: line 701 is not valid JSON, at column 2");
-    expect(stderr).toContain("correct it, then run the command again: it continues at line 701 without duplicates");
+    expect(stderr).toContain("Imported 700 entries. No line after 700 was imported.\n");
+    expect(stderr).toContain("data.ndjson: line 701 is not valid JSON at column 2");
+    expect(stderr).toContain("resume at line 701 without creating duplicates");
     expect((await node.run("digest")).stdout).toContain("700 entries");
 
     await writeFile(join(node.directory, "data.ndjson"), text.replace("{oops", '{"attributes": {"mended": true}}'));
     const mended = await node.run("import", "data.ndjson");
     expect(mended).toMatchObject({ exitCode: 0 });
-    expect(mended.stderr).toContain("51 new, 700 equal\nimported 751 entries");
+    expect(mended.stderr).toContain("51 new, 700 equal\nImported 751 entries");
     expect((await node.run("digest")).stdout).toContain("751 entries");
     expect(await readdir(node.directory)).not.toContain("data.ndjson.import");
   });
@@ -172,11 +172,9 @@ describe("concordat import and export", () => {
     const text = [...lines(600), refused, ...lines(10)].join("\n");
     const { exitCode, stderr } = await node.runWith(text, "import", "-");
     expect(exitCode).toBe(1);
-    expect(stderr).toContain(
-      "imported 500 entries; lines 501 to 611 were not, because each transaction succeeds or fails as a whole",
-    );
-    expect(stderr).toContain("-: line 601 was refused: ");
-    expect(stderr).toContain("run the command again: it continues at line 501 without duplicates");
+    expect(stderr).toContain("Imported 500 entries. Lines 501 to 611 were not imported");
+    expect(stderr).toContain("-: line 601 was rejected: ");
+    expect(stderr).toContain("resume at line 501 without creating duplicates");
 
     const mended = await node.runWith(text.replace('"":', '"title":'), "import", "-");
     expect(mended.exitCode).toBe(0);
@@ -185,9 +183,9 @@ describe("concordat import and export", () => {
   });
 
   it.each([
-    ['{"attributes": {"a": 1}, "name": 2}', 'has "name" beside "attributes"'],
-    ['{"uuid": 7, "attributes": {}}', 'has a "uuid" that is no string'],
-    ["7", "is no object"],
+    ['{"attributes": {"a": 1}, "name": 2}', 'has the unknown property "name" next to "attributes"'],
+    ['{"uuid": 7, "attributes": {}}', 'has a "uuid" that is not a string'],
+    ["7", "is not a JSON object"],
     ['{"attributes": {"n": 99007199254740993000000}}', "line 1"],
   ])("import rejects the line %s", async (line, reason) => {
     const { exitCode, stderr } = await node.runWith(line, "import", "-");
@@ -226,7 +224,7 @@ describe("concordat verify", () => {
     const fresh = await createNode();
     const { exitCode, stderr } = await fresh.run("verify");
     expect(exitCode).toBe(1);
-    expect(stderr).toContain("there is no database in");
+    expect(stderr).toContain("There is no database in");
     expect((await fresh.run("verify")).exitCode).toBe(1);
   });
 });

@@ -92,7 +92,7 @@ it("no personal data remains after a deletion, a purge and `compact`, except in 
   );
   const { stderr } = await node.run("compact");
   expect(await filesWith(node.directory)).toEqual(["data/damaged/db-1.mdb"]);
-  expect(stderr).toContain(`${join(node.directory, "data/damaged")} keeps a database that did not read`);
+  expect(stderr).toContain(`${join(node.directory, "data/damaged")} holds an unreadable database`);
   expect(stderr).toContain(`${join(node.directory, "backups")} has a backup from before`);
 });
 

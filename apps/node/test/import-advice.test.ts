@@ -38,7 +38,7 @@ it("following the advice that import prints preserves references and a partner's
   await b.patch(ann, { phone: 999 });
   await converge(a, b);
   const before = await contentOf(b);
-  expect((await importing("january (1).csv", JANUARY)).stderr).toContain("1 entry was changed here since");
+  expect((await importing("january (1).csv", JANUARY)).stderr).toContain("1 entry was changed in the database");
 
   const FEBRUARY = "1,Ann,Zug,555\n2,Ben,Zug,556\n3,Cy,Bern,557\n4,Dora,Zug,558\n";
   const [, key = ""] = /add (--key \w+)/.exec((await importing("february.csv", FEBRUARY)).stderr) ?? [];

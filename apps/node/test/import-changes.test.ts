@@ -68,7 +68,7 @@ describe("an edit that does not match its column's type", () => {
 describe("importing an unedited export", () => {
   it("reverts entries only on the first import, regardless of row order, and previews that in a dry run", async () => {
     const { desk, text, phone } = await exported();
-    expect(await desk.import(text, "--dry-run")).toMatch(/puts back.*phone new → old/s);
+    expect(await desk.import(text, "--dry-run")).toMatch(/would revert.*phone new → old/s);
     await desk.import(text);
     expect(await phone()).toBe("old");
     await desk.node.patch(await desk.uuidOf("Bob"), { phone: "newer" });

@@ -88,7 +88,7 @@ describe("import file formats", () => {
     await writeFile(path("file"), "---\ntitle: a\n");
     const { exitCode, stderr } = await node.run("import", "file");
     expect(exitCode).toBe(2);
-    expect(stderr).toContain("this is YAML, which import does not take");
+    expect(stderr).toContain("this file is YAML, which cannot be imported");
     await mkdir(path("folder"));
     expect((await node.run("import", "folder")).stderr).toContain("it is a directory");
     expect((await readdir(node.directory)).filter((name) => name.endsWith(".import"))).toEqual([]);
@@ -123,7 +123,7 @@ describe("resuming an interrupted import", () => {
     const lines = numbered.map((entry) => `${JSON.stringify(entry)}\n`).join("");
     const packed = gzipSync(lines, { level: 0 });
     await writeFile(path("file"), packed.subarray(0, -2000));
-    expect((await node.run("import", "file")).stderr).toContain("the gzip file is damaged or cut off");
+    expect((await node.run("import", "file")).stderr).toContain("gzip file is corrupt or truncated");
     await writeFile(path("file"), packed);
     expect(await node.run("import", "file")).toMatchObject({ exitCode: 0 });
     expect(await titles()).toEqual(all);

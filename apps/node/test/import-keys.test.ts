@@ -80,8 +80,10 @@ describe("matching rows to entries by key", () => {
     const desk = await ImportingNode.start("number unique");
     await desk.import(JANUARY);
     await desk.node.patch(await desk.uuidOf("Bob"), { number: 20 });
-    expect(await desk.import(JANUARY)).toContain("1 entry was changed here since");
-    expect(await desk.import(JANUARY.replace("Bob", "Zoe"))).toContain("another entry had the number before (line 3)");
+    expect(await desk.import(JANUARY)).toContain("1 entry was changed in the database");
+    expect(await desk.import(JANUARY.replace("Bob", "Zoe"))).toContain(
+      "used to belong to a different entry are treated as new entries (line 3)",
+    );
     expect(await namesIn(desk)).toEqual(["Ann", "Bob", "Cy", "Zoe"]);
   });
 
@@ -105,13 +107,13 @@ describe("rejected imports", () => {
   it("rejects two rows with the same key, even in an empty database", async () => {
     const desk = await ImportingNode.start();
     expect(await desk.refusal(`${JANUARY}1,Dora,Sion,d\n`, ...BY_NUMBER)).toContain(
-      "line 5 has the number of an earlier",
+      "line 5 has the same number as an earlier",
     );
   });
 
   it("rejects a key that is not in the file", async () => {
     const desk = await ImportingNode.start();
-    expect(await desk.refusal(JANUARY, "--key", "id")).toContain("its columns are number, name");
+    expect(await desk.refusal(JANUARY, "--key", "id")).toContain("The columns are number, name");
     expect(await desk.refusal('{"name":"Ann"}\n', "--bare", "--key", "id")).toContain('no row has a value for "id"');
   });
 
@@ -119,7 +121,7 @@ describe("rejected imports", () => {
     const desk = await ImportingNode.start("number unique");
     await desk.import(JANUARY);
     const things = "number,name,price\n1,chair,5\n2,table,7\n";
-    expect(await desk.refusal(things)).toMatch(/give its column number another name.*--replace/);
+    expect(await desk.refusal(things)).toMatch(/rename its number column.*--replace/);
     await desk.import(things.replace("number", "article"));
     expect(await namesIn(desk)).toEqual(["Ann", "Bob", "Cy", "chair", "table"]);
     expect(await desk.import(things, "--replace")).toContain("2 changed");
@@ -128,7 +130,7 @@ describe("rejected imports", () => {
   it("rejects a file in which every key belongs to a completely different row", async () => {
     const desk = await ImportingNode.start();
     await desk.import("number,name,place\n1,Ann,Bern\n", ...BY_NUMBER);
-    expect(await desk.refusal("number,name,place\n1,chair,store\n", ...BY_NUMBER)).toContain("another list");
+    expect(await desk.refusal("number,name,place\n1,chair,store\n", ...BY_NUMBER)).toContain("with unrelated content");
   });
 
   it.each([
@@ -228,7 +230,7 @@ describe("importing without a key", () => {
     const list = "town,name\nBern,Ann\nZug,Ann\nZug,Bob\nZug,Bob\nZug,Bob\n";
     expect(await desk.import(list)).toContain("1 new, 4 equal");
     await desk.node.patch(bob, { town: "Sion" });
-    expect(await desk.import(list)).toContain("1 entry was changed here since");
+    expect(await desk.import(list)).toContain("1 entry was changed in the database");
     expect(await namesIn(desk)).toEqual(["Ann", "Ann", "Bob", "Bob", "Bob"]);
   });
 
@@ -267,7 +269,7 @@ describe("entries that were deleted after an import", () => {
     await begin(desk);
     const bob = await desk.uuidOf("Bob");
     if (bob) await deleteBob(desk);
-    expect(await desk.import(FEBRUARY, ...BY_NUMBER)).toContain("1 entry was deleted here since");
+    expect(await desk.import(FEBRUARY, ...BY_NUMBER)).toContain("1 entry was deleted in the meantime");
     expect(await namesIn(desk)).toEqual(["Ann", "Cy"]);
     await desk.import(FEBRUARY, "--replace", ...BY_NUMBER);
     expect(await desk.uuidOf("Bob")).toContain(bob || "-");
@@ -280,7 +282,7 @@ describe("importing after a deletion", () => {
     const desk = await ImportingNode.start();
     await desk.import(entry("Ann") + entry("Bob"));
     await desk.node.remove(await desk.uuidOf("Bob"));
-    expect(await desk.import(entry("Ann", "mail: a@y\n") + entry("Bob"))).toContain("deleted here since (line 6)");
+    expect(await desk.import(entry("Ann", "mail: a@y\n") + entry("Bob"))).toContain("deleted in the meantime (line 6)");
   });
 
   it.each([

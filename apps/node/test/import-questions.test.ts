@@ -48,7 +48,7 @@ describe.skipIf(!hasTerminal)("import prompts on a terminal", () => {
     await desk.import("name,phone,town\nAnn,a,Bern\n");
     const command = await importing(desk, "name,phone,town\nAnn,a,Zug\n");
     await command.answer("with its name?", keys);
-    await command.answer("Import it?", "y");
+    await command.answer("Import this file?", "y");
     expect(await command.ended).toBe(0);
     expect((await desk.content()).map(({ town }) => town)).toEqual(towns);
   });
@@ -59,8 +59,8 @@ describe.skipIf(!hasTerminal)("import prompts on a terminal", () => {
     const text = await desk.node.export();
     await desk.node.patch(ann, { name: "Anna" });
     const command = await importing(desk, `${text}{"attributes":{"name":"Bob"}}\n`);
-    await command.answer("changed here since?", "n");
-    await command.answer("Import it?", "n");
+    await command.answer("made since the export?", "n");
+    await command.answer("Import this file?", "n");
     expect(await command.ended).not.toBe(0);
     expect(await desk.content()).toEqual([{ name: "Anna" }]);
   });
@@ -69,9 +69,9 @@ describe.skipIf(!hasTerminal)("import prompts on a terminal", () => {
     const desk = await ImportingNode.start();
     await desk.node.put({ name: "Ann" });
     const command = await importing(desk, "name,town\nBob,Zug\n", "--key name");
-    await command.asks("Import it?");
+    await command.asks("Import this file?");
     await desk.node.put({ name: "Bob" });
-    await command.answer("Import it?", "y");
+    await command.answer("Import this file?", "y");
     expect(await command.ended).toBe(0);
     expect(await desk.content()).toEqual([{ name: "Ann" }, { name: "Bob", town: "Zug" }]);
   });

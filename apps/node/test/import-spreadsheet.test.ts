@@ -108,10 +108,10 @@ it.skipIf(!soffice)(
         [ANNA]: { ...anna, address, tags: ["board", "night", "staff"], price: 3 },
         [DORA]: { ...before[DORA], stock: 12 },
       });
-      expect(stderr).toContain('name stays "Bob", as it was changed here, too');
-      expect(stderr).toContain("1 entry was deleted here since");
+      expect(stderr).toContain('name keeps the value "Bob", because it was also changed in the database');
+      expect(stderr).toContain("1 entry was deleted in the meantime");
 
-      const [, printed = ""] = /to take it back: concordat (.*)/.exec(stderr) ?? [];
+      const [, printed = ""] = /To undo the import, run: concordat (.*)/.exec(stderr) ?? [];
       expect(await node.run(...printed.split(" "))).toMatchObject({ exitCode: 0 });
       expect(await content()).toEqual(before);
     }

@@ -52,19 +52,23 @@ describe("import keeps values as written", () => {
     );
     const { exitCode, stderr } = await importing(lines.join(""));
     expect({ exitCode, stderr }).toMatchObject({ exitCode: 0 });
-    expect(stderr).toContain("1 line has the uuid of an earlier line, and replaced its entry; the first is line 2");
+    expect(stderr).toContain("1 line has the same uuid as an earlier line and replaced that entry, starting at line 2");
     expect((await node.run("entry", "get", uuid)).exitCode).toBe(0);
   });
 });
 
 describe("import errors", () => {
   it.each([
-    ["a truncated line", '{"attributes":{"city":"Os', "column 23: the string does not end"],
-    ["an integer beyond 64 bits", '{"attributes":{"size":12345678901234567890123}}', "more than 64 bits"],
-    ["an invalid tagged value", '{"attributes":{"size":{"$integer":"seven"}}}', "size/$integer: $integer takes"],
-    ["a null in a list", '{"attributes":{"sizes":[1,null]}}', "sizes/1: null is not a value"],
-    ["an invalid UUID", '{"uuid":"7","attributes":{}}', 'has the "uuid" "7", which is none'],
-    ["a line that is too long", `{"attributes":{"picture":"${"A".repeat(18 << 20)}"}}`, "more than an entry may have"],
+    ["a truncated line", '{"attributes":{"city":"Os', "column 23: unterminated string"],
+    ["an integer beyond 64 bits", '{"attributes":{"size":12345678901234567890123}}', "exceeds 64 bits"],
+    ["an invalid tagged value", '{"attributes":{"size":{"$integer":"seven"}}}', "size/$integer: $integer must be"],
+    ["a null in a list", '{"attributes":{"sizes":[1,null]}}', "sizes/1: null is not a valid value"],
+    ["an invalid UUID", '{"uuid":"7","attributes":{}}', 'has the invalid "uuid" "7"'],
+    [
+      "a line that is too long",
+      `{"attributes":{"picture":"${"A".repeat(18 << 20)}"}}`,
+      "exceeds the size limit for an entry",
+    ],
   ])("reports the line number for %s", async (_, line, reason) => {
     const { exitCode, stderr } = await importing(`{"attributes":{"name":"before"}}\n${line}\n`);
     expect(exitCode).toBe(1);

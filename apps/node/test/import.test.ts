@@ -51,7 +51,7 @@ describe("resuming an interrupted import", () => {
     const { exitCode, stderr } = await command.exited;
     expect(exitCode).toBe(1);
     expect(stderr).toMatch(
-      /cancelled: imported [\d,]+ entries\n {2}run the command again: it continues at line [\d,]+/,
+      /Cancelled after importing [\d,]+ entries\.\n {2}Rerun the command to resume at line [\d,]+/,
     );
     const imported = await entries();
     expect(imported).toBeLessThan(LINES);
@@ -79,7 +79,7 @@ it("import reports the attributes with custom merge types that it cannot import"
   await writeFile(join(node.directory, "unread.ndjson"), line);
   const { exitCode, stderr } = await node.run("import", "unread.ndjson");
   expect(exitCode).toBe(0);
-  expect(stderr).toContain('1 entry had attributes of merge kinds that are not known here ("unread")');
+  expect(stderr).toContain('1 entry had attributes with unknown merge types ("unread")');
   expect((await node.run("export")).stdout).toContain('"attributes":{"title":"x"}');
 });
 
@@ -98,7 +98,7 @@ describe("import previews and safeguards", () => {
     await writeFile(join(node.directory, "list.csv"), table);
     const shown = await node.run("import", "--dry-run", "list.csv");
     expect(shown).toMatchObject({ exitCode: 0, stdout: "" });
-    expect(shown.stderr).toMatch(/2 columns between semicolons, with a decimal comma:\n {2}name +text +"Anna"/);
+    expect(shown.stderr).toMatch(/2 columns separated by semicolons, with a decimal comma:\n {2}name +text +"Anna"/);
     const plan = JSON.parse((await node.run("import", "--dry-run", "--json", "list.csv")).stdout);
     expect(plan).toMatchObject({ kind: "table", separator: ";", columns: [{ type: "text" }, { type: "number" }] });
     await writeFile(join(node.directory, "list.csv"), table.replace("12,5", "1.200"));
@@ -123,7 +123,7 @@ describe("import previews and safeguards", () => {
     expect((await node.run("export")).stdout).toContain('"size":4.5');
     for (const other of [["--dry-run"], ["--restart"], ["--uuid", randomUUID()]])
       expect(await node.run("import", "--undo", ...other, "list.csv")).toMatchObject({ exitCode: 2 });
-    expect((await node.run("import", "--undo", "list.csv")).stderr).toContain("put back values in 1");
+    expect((await node.run("import", "--undo", "list.csv")).stderr).toContain("restored values in 1");
     expect((await node.run("export")).stdout).toContain('"size":3.5');
     expect((await node.run("import", "--undo")).stderr).toContain("removed 2 entries");
     expect((await node.run("import", "--undo", "list.csv")).exitCode).toBe(1);
@@ -137,7 +137,7 @@ describe("import previews and safeguards", () => {
     const refused = await node.run("import", "list.csv");
     expect(refused).toMatchObject({
       exitCode: 1,
-      stderr: expect.stringContaining("line 3 has the uuid of an earlier"),
+      stderr: expect.stringContaining("line 3 has the same uuid as an earlier"),
     });
     expect(await entries()).toBe(0);
   });
@@ -151,7 +151,7 @@ describe("import previews and safeguards", () => {
     const planned = await node.run("import", "--dry-run", "--key", "number", "list.csv");
     expect(planned.stderr).toMatch(/1 new, 1 changed, 1 equal\nline 2: phone 555 → 557/);
     await writeFile(join(node.directory, "cut.csv"), 'number,name\n7,Eve\n8,"Fay\n');
-    expect((await node.run("import", "--dry-run", "cut.csv")).stderr).toMatch(/line 3 .* would stop there/);
+    expect((await node.run("import", "--dry-run", "cut.csv")).stderr).toMatch(/would stop because line 3 /);
     expect(await entries()).toBe(2);
     expect((await node.run("import", "--key", "number", "list.csv")).exitCode).toBe(0);
     expect((await node.run("export")).stdout).toMatch(/"name":"Zoë","number":1,"phone":557/);
@@ -159,18 +159,23 @@ describe("import previews and safeguards", () => {
     const doubled = await node.run("import", "--key", "number", "list.csv");
     expect(doubled).toMatchObject({
       exitCode: 1,
-      stderr: expect.stringContaining("line 3 has the number of an earlier"),
+      stderr: expect.stringContaining("line 3 has the same number as an earlier"),
     });
     await list("1,chair,hall,9", "2,table,attic,8");
     const other = await node.run("import", "--key", "number", "list.csv");
-    expect(other).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("this is another list") });
+    expect(other).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("with unrelated content") });
   });
 
   it("writes nothing if a key matches several entries, even late in the file", async () => {
     for (const name of ["Ann", "Ben"]) await node.put({ number: 600, name });
     const rows = Array.from({ length: 700 }, (_, number) => `${number},Cy\n`);
     const { exitCode, stderr } = await node.runWith(`number,name\n${rows.join("")}`, "import", "--key", "number", "-");
-    expect([exitCode, stderr]).toEqual([1, expect.stringContaining("line 602 was refused: number 600 is in several")]);
+    expect([exitCode, stderr]).toEqual([
+      1,
+      expect.stringContaining(
+        "line 602 was rejected: number cannot be the key, because several entries have the value 600",
+      ),
+    ]);
     expect(await entries()).toBe(2);
   });
 
@@ -190,7 +195,7 @@ describe("import previews and safeguards", () => {
     expect((await node.run("import", "entries.ndjson")).exitCode).toBe(0);
     expect(await shown()).toEqual(['"name":"cup","price":2', '"name":"tea","price":1']);
     expect((await node.run("entry", "patch", tea, '{"price":6}')).exitCode).toBe(0);
-    expect((await node.run("import", "entries.ndjson")).stderr).toContain("--replace does so again");
+    expect((await node.run("import", "entries.ndjson")).stderr).toContain("To revert the entries again, add --replace");
     expect(await shown()).toEqual(['"name":"cup","price":2', '"name":"tea","price":6']);
   });
 

@@ -34,7 +34,7 @@ describe("concordat init", () => {
     const cwd = await mkdtemp(join(tmpdir(), "concordat's test "));
     const file = join(cwd, "server.toml");
     const { stderr } = await runCommand(["init", "--origin", "repl://localhost:8444", "-c", file], { cwd: "/" });
-    const [, printed] = /start the node: (.*)$/m.exec(stderr) ?? [];
+    const [, printed] = /To start the node, run: (.*)$/m.exec(stderr) ?? [];
     const { stdout } = await promisify(execFile)("sh", ["-c", `printf '%s\\n' ${printed}`]);
     expect(stdout.trim().split("\n")).toEqual(["concordat", "server", "-c", file]);
     await rm(cwd, { recursive: true });
@@ -45,7 +45,7 @@ describe("concordat init", () => {
     const before = await node.config();
     const { exitCode, stderr } = await node.run("init", "--origin", "repl://elsewhere:1");
     expect(exitCode).toBe(1);
-    expect(stderr).toContain("server.toml exists already, and nothing was changed");
+    expect(stderr).toContain("server.toml already exists");
     expect(await node.config()).toBe(before);
   });
 
@@ -86,7 +86,7 @@ describe("concordat show-replication-certificate", () => {
     await node.writeConfig("");
     const { exitCode, stdout, stderr } = await node.run("show-replication-certificate");
     expect({ exitCode, stdout }).toEqual({ exitCode: 78, stdout: "" });
-    expect(stderr).toContain("add [replication] with origin and bindaddress");
+    expect(stderr).toContain("Add a [replication] section");
   });
 
   it("prints the same fingerprint as openssl", async () => {

@@ -246,7 +246,7 @@ describe("a three-node cluster from the manifest", () => {
     await third.stop();
     await third.loseVolume();
     await setTokens({ [nameOf(2)]: invitation });
-    for (const step of ["✔ reached", "✔ this node is a member"]) {
+    for (const step of ["✔ Connected", "✔ This node is now a member"]) {
       third.output = "";
       const cut = third.start().catch((error: Error) => error.message);
       await eventually(

@@ -86,7 +86,7 @@ it("reports each link state in status --json, /readyz, /metrics, the web UI and 
       says: ["10 minutes behind", /the clock of \S+ is wrong$/],
       mends: "set the clock",
     },
-    [NOBODY]: { state: "unreachable", says: ["localhost:1 "], mends: "see that" },
+    [NOBODY]: { state: "unreachable", says: ["localhost:1 "], mends: "check that" },
     [nowhere]: { state: "name-not-resolved", says: ["concordat.invalid"], mends: "correct" },
     [falsely]: {
       state: "certificate-not-pinned",
@@ -167,7 +167,7 @@ it("a node is not ready before its first pull, and gives the reason for each par
   await a.linkIs({ origin: NOBODY }, "unreachable");
   const { status, reasons } = await readReadiness(a);
   expect(status).toBe(503);
-  expect(reasons[0]).toBe("nothing was pulled yet");
+  expect(reasons[0]).toBe("This node has not pulled any data yet.");
   expect(reasons[1]).toBe(`${silent} is never-connected: not tried yet`);
   expect(reasons[2]).toContain(`${NOBODY} is unreachable: `);
 });

@@ -45,7 +45,7 @@ describe("a data directory that was rolled back", () => {
     expect((await a.status()).serverUuid).not.toBe(before);
     for (const node of [a, b]) {
       for (const uuid of [forgotten, again]) expect((await node.run("entry", "get", uuid)).exitCode).toBe(0);
-      expect((await node.run("conflicts", "list")).stderr).toContain("there are no conflicts");
+      expect((await node.run("conflicts", "list")).stderr).toContain("There are no conflicts");
     }
   });
 });

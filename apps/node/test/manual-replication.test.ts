@@ -15,13 +15,13 @@ describe("the manual setup from the deployment guide", () => {
     expect(mismatch.health).toBe("degraded");
     const said = await b.run("status");
     expect(said.exitCode).toBe(6);
-    expect(said.stdout).toContain(`Attention: ${a.origin} is of another domain`);
+    expect(said.stdout).toContain(`Attention: ${a.origin} belongs to a different domain`);
     expect(said.stdout).toContain("refresh-replication-consumer");
     expect(await b.daemon.logged("domain_mismatch")).toMatchObject({ level: "warn", origin: a.origin });
 
     const refreshed = await b.run("refresh-replication-consumer", "-c", "server.toml");
     expect(refreshed).toMatchObject({ exitCode: 0, stdout: "" });
-    expect(refreshed.stderr).toContain(`refreshed: took over 1 entry`);
+    expect(refreshed.stderr).toContain(`Refreshed: copied 1 entry`);
     expect(refreshed.stderr).toContain(`from ${a.origin}`);
 
     await a.linkIs(b, "in-sync");

@@ -87,7 +87,7 @@ it("four nodes join with tokens: one is removed, one moves, and the founder leav
     ({ partners }) => partners.length === 0,
   );
   expect((await d.run("members")).stdout).toMatch(/^repl:\S+ removed this node .*concordat join/m);
-  expect((await d.run("status")).stdout).toMatch(/^Attention: this node was removed from its topology; holding/);
+  expect((await d.run("status")).stdout).toMatch(/^Attention: this node was removed from its cluster; holding/);
   expect(await Promise.all([a, b, c].map((node) => node.has(secret)))).toEqual([false, false, false]);
   await d.stop();
 
@@ -136,7 +136,7 @@ it("join confirms replication in both directions without creating an entry", asy
   const digest = await a.json("digest");
   const b = await machine();
   const { stderr } = await b.run("join", await invite(a), "--origin", b.origin);
-  expect(stderr).toContain("✔ a write on each of the two nodes has arrived at the other");
+  expect(stderr).toContain("✔ Test writes replicated in both directions");
   await b.start();
   const ofA = await a.status();
   const ofB = await b.status();
@@ -160,7 +160,7 @@ it("join can be rerun while it is in progress, and accepts a token that was past
   // A container reruns the join on every start, even while the other nodes are offline.
   await a.stop();
   await node.stop();
-  const before = "✔ this node joined with that token before: nothing changed\n";
+  const before = "✔ This node already joined with this token. Nothing was changed.\n";
   expect(await node.run("join", token)).toMatchObject({ exitCode: 0, stderr: before });
 });
 
@@ -234,7 +234,7 @@ describe("renaming a member", () => {
       /does not lead to .*Open the port|Correct the origin/,
     );
     expect(await rename(a.origin)).toMatch(/belongs to another member/);
-    expect(await rename("b.example")).toMatch(/not an origin/);
+    expect(await rename("b.example")).toMatch(/not a valid origin/);
     expect(await readFile(b.configFile, "utf8")).toBe(before);
     await haveEachOther([a, b]);
   });
@@ -265,8 +265,8 @@ it("invite rejects an invalid lifetime and an invalid origin", async () => {
     expect([exitCode, stdout]).toEqual([2, ""]);
     return stderr;
   };
-  expect(await refusal("--ttl", "30d")).toMatch(/valid for 1s to 7d/);
-  expect(await refusal("--origin", "nonsense")).toMatch(/nonsense is not an origin/);
+  expect(await refusal("--ttl", "30d")).toMatch(/between 1s and 7d/);
+  expect(await refusal("--origin", "nonsense")).toMatch(/nonsense is not a valid origin/);
   expect((await members(a)).members).toEqual([]);
 });
 
@@ -287,7 +287,7 @@ it.runIf(process.getuid?.() === 0)("a node can join even if its user cannot writ
   await b.start();
   await haveEachOther([a, b]);
   const renaming = await b.run("members", "rename", b.origin, `repl://127.0.0.1:${b.port}`);
-  expect(renaming.stderr).toContain("change the origin in [replication] by hand");
+  expect(renaming.stderr).toContain("Change the origin in [replication] manually");
 });
 
 describe("a rejected join", () => {
@@ -378,7 +378,7 @@ it("a joining node waits until an operator approves it", async () => {
   );
   expect((await members(a)).members).toHaveLength(1);
   const approved = await a.run("members", "approve", node.origin);
-  expect(approved.stdout).toContain(`${node.origin} is approved, and joins as soon as it asks again`);
+  expect(approved.stdout).toContain(`${node.origin} is approved, and will join`);
   expect(approved.stdout).not.toContain("waits");
   await joining;
   await haveEachOther([a, node]);

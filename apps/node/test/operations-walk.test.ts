@@ -109,7 +109,7 @@ it("every command in docs/guides/administration.md works on four nodes, from top
 
   // The doctor
   await allWell();
-  expect((await next("concordat doctor")).stdout).toContain("Nothing is wrong.");
+  expect((await next("concordat doctor")).stdout).toContain("No problems found.");
   expect(JSON.parse((await next("concordat doctor --json")).stdout)).toMatchObject({ daemon: "running", findings: [] });
 
   // Back up, restore

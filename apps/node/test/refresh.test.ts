@@ -27,7 +27,7 @@ describe("concordat refresh-replication-consumer", () => {
     const before = await b.digest();
     const { exitCode, stdout, stderr } = await b.run("refresh-replication-consumer");
     expect({ exitCode, stdout }).toEqual({ exitCode: 5, stdout: "" });
-    expect(stderr).toContain("1 entry changed here");
+    expect(stderr).toContain("1 entry changed on this node");
     expect(stderr).toContain(onlyOnB);
     expect(stderr).toContain("--discard-local-changes");
     const asked = await b.run("refresh-replication-consumer", "--json");
@@ -82,7 +82,7 @@ describe("concordat refresh-replication-consumer", () => {
     command.interrupt();
     const { exitCode, stderr } = await command.exited;
     expect(exitCode).toBe(1);
-    expect(stderr).toContain("cancelled: nothing changed");
+    expect(stderr).toContain("Cancelled. Nothing was changed");
     await eventually(
       () => b.status(),
       ({ refresh }) => refresh === undefined,

@@ -149,7 +149,7 @@ describe("reloading the configuration", () => {
     const outcome = await b.json<object>("reload", "--dry-run");
     expect(outcome).toMatchObject({ kind: "dry-run", changed, restartNeeded: [] });
     expect(await b.json("reload")).toEqual({ ...outcome, kind: "reloaded" });
-    expect((await b.run("reload", "--dry-run")).stdout).toBe("nothing would change\n");
+    expect((await b.run("reload", "--dry-run")).stdout).toBe("Nothing would change.\n");
   });
 
   it("reload changes nothing and exits with 78 if the file is invalid", async () => {

@@ -140,7 +140,7 @@ it("both sides report a partner that missed the announcement or does not accept 
   await inSync(a, b);
   const pinned = await acceptedBy(b);
   const answer = await a.run("renew-replication-certificate", "--now");
-  expect(answer).toMatchObject({ exitCode: 0, stderr: expect.stringContaining("from now on") });
+  expect(answer).toMatchObject({ exitCode: 0, stderr: expect.stringContaining("now uses the certificate") });
   expect(await acceptedBy(b)).toEqual(pinned);
   const refused = await a.linkIs(b, "certificate-refused");
   expect(refused.partners[0]?.remedy).toContain("show-replication-certificate");

@@ -90,7 +90,10 @@ it("a node that replaces the node that made the backups inherits its backup sche
   const successor = TestNode.inDirectory(machine, a.port);
   onTestFinished(() => successor.destroy());
   const joined = await successor.run("join", await token(b), "--origin", a.origin);
-  expect(joined).toMatchObject({ exitCode: 0, stderr: expect.stringContaining("goes on with the backups") });
+  expect(joined).toMatchObject({
+    exitCode: 0,
+    stderr: expect.stringContaining("Continuing the replaced node's scheduled backups"),
+  });
   expect(await successor.config()).toContain('[backup]\nevery = "2h"\nkeep = 3\n');
 });
 

@@ -146,7 +146,7 @@ describe("concordat server", () => {
     await node.start();
     const { exitCode, stdout, stderr } = await node.run("server");
     expect({ exitCode, stdout }).toEqual({ exitCode: 1, stdout: "" });
-    expect(stderr).toContain(`a daemon already serves ${node.socketPath}`);
+    expect(stderr).toContain(`A daemon is already listening on ${node.socketPath}`);
     expect((await node.run("status")).exitCode).toBe(0);
   });
 
@@ -165,7 +165,7 @@ describe("concordat server", () => {
     await writeFile(node.socketPath, "precious");
     const { exitCode, stderr } = await node.run("server");
     expect(exitCode).toBe(78);
-    expect(stderr).toContain("exists and is no socket");
+    expect(stderr).toContain("exists but is not a socket");
   });
 
   it("reports an address that is already in use", async () => {
@@ -176,7 +176,7 @@ describe("concordat server", () => {
     other.close();
     expect(exitCode).toBe(1);
     expect(stderr).toBe(
-      `concordat: cannot listen on 127.0.0.1:${node.port}: another program listens there\n  stop it, or choose another address ([replication] bindaddress in server.toml)\n`,
+      `concordat: Cannot listen on 127.0.0.1:${node.port}: the address is already in use.\n  Stop the process that is using it, or choose another address ([replication] bindaddress in server.toml).\n`,
     );
   });
 
@@ -207,7 +207,7 @@ describe("concordat server", () => {
     for (const row of [{ uuid: randomUUID(), attributes: { name: "taken" } }, { attributes: { title: "no name" } }]) {
       const { exitCode, stderr } = await importWith(row);
       expect(exitCode).toBe(1);
-      expect(stderr).toContain("line 3 was refused");
+      expect(stderr).toContain("line 3 was rejected");
     }
     // A row without a UUID is matched to the entry that has the same unique value.
     expect(await importWith({ attributes: { name: "taken" } })).toMatchObject({ exitCode: 0 });
@@ -220,7 +220,7 @@ describe("concordat server", () => {
     await node.start();
     expect(await node.process.ready()).toBe(`ready admin=${node.socketPath}`);
     await node.put({ title: "alone" });
-    expect((await node.run("status")).stdout).toContain("On its own, without partners, holding 1 entry.");
+    expect((await node.run("status")).stdout).toContain("Running without partners, holding 1 entry.");
   });
 });
 

@@ -30,11 +30,11 @@ it("a site joins with a token, holds only its areas, and commands report that it
   await hq.put({ title: "of another shop", area: "shop-9" });
   await hq.put({ title: "salaries" });
   const invited = await hq.run("invite", "--name", "shop-7", "--reads", "all,shop-7", "--writes", "shop-7");
-  expect(invited.stderr).toContain("the site reads all, shop-7; writes shop-7\n1 entry has no text in area");
+  expect(invited.stderr).toContain("The site reads all, shop-7; writes shop-7.\n1 entry has no string value in area");
   const shop = await createCaller("shop-7");
   const { stderr } = await shop.run("join", invited.stdout.trim());
-  expect(stderr).toContain("✔ took over 1 entry");
-  expect(stderr).toContain("✔ this node is a site: it reads all, shop-7; writes shop-7");
+  expect(stderr).toContain("✔ Copied 1 entry");
+  expect(stderr).toContain("✔ This node is a site that reads all, shop-7; writes shop-7");
   await shop.start();
 
   const order = await shop.put({ title: "order" });
@@ -55,7 +55,7 @@ it("a site joins with a token, holds only its areas, and commands report that it
     [hq, shop],
   ] as const)
     expect(await node.run("digest", "--with", other.origin)).toMatchObject(refusal("refresh-replication-consumer"));
-  expect(await hq.run("rules", "set", "product.area", "default=all")).toMatchObject(refusal("can have no default"));
+  expect(await hq.run("rules", "set", "product.area", "default=all")).toMatchObject(refusal("cannot have a default"));
   expect(await hq.run("members", "promote", "shop-7")).toMatchObject(refusal("choose another member"));
   expect(await hq.run("refresh-replication-consumer", "--from", "shop-7")).toMatchObject(refusal("shop-7"));
 
@@ -94,7 +94,7 @@ it("invite and join reject invalid site options without using up a token", async
   ] as const)
     expect(await hq.run("invite", ...options.split(" "))).toMatchObject(refusal(text));
   await hq.json("rules", "set", "product.area", "default=all");
-  expect(await hq.run("invite", "--reads", "all")).toMatchObject(refusal("can have no default"));
+  expect(await hq.run("invite", "--reads", "all")).toMatchObject(refusal("cannot have a default"));
 
   const price = await hq.put({ shop: "all" });
   const { token } = await hq.json<{ token: string }>(
@@ -106,7 +106,9 @@ it("invite and join reject invalid site options without using up a token", async
   await screen.writeConfig('[replication]\nname = "screen"\n');
   await screen.start();
   await screen.put({ title: "its own" });
-  expect(await screen.run("join", token, "--keep-local-changes")).toMatchObject(refusal("a site cannot keep them"));
+  expect(await screen.run("join", token, "--keep-local-changes")).toMatchObject(
+    refusal("A site cannot keep existing entries"),
+  );
   expect(await screen.run("join", token, "--discard-local-changes")).toMatchObject({ exitCode: 0 });
   expect(await screen.has(price)).toBe(true);
   await arrives(await hq.put({ shop: "all" }), screen);
@@ -252,7 +254,7 @@ it("a site that has lost its access rights reports that, and can rejoin under th
   await rm(join(shop.directory, "data/sites.json"));
   await shop.start();
   const unsent = await shop.put({ title: "order" });
-  expect((await shop.run("doctor")).stdout).toContain("no whole node answers this site as a member");
+  expect((await shop.run("doctor")).stdout).toContain("No full node accepts this site as a member");
   const joined = await shop.run("join", await shopToken(hq, "shop-1"));
   expect(joined.exitCode, joined.stderr).toBe(0);
   await arrives(unsent, hq);

@@ -84,7 +84,7 @@ describe("concordat status --watch", () => {
       (text) => text.includes("\n"),
     );
     await b.stop();
-    await said(new RegExp(`^\\S+Z ${b.origin} in-sync -> unreachable: .*\\(see that.*\\)$`, "m"));
+    await said(new RegExp(`^\\S+Z ${b.origin} in-sync -> unreachable: .*\\(check that.*\\)$`, "m"));
     await said(/^\S+Z node ok -> degraded: Attention: /m);
     // The two commands poll independently.
     await eventually(
@@ -92,7 +92,7 @@ describe("concordat status --watch", () => {
       (text) => text.includes('"unreachable"'),
     );
     await a.stop();
-    await said(/^\S+Z node degraded -> stopped: the daemon is not running/m);
+    await said(/^\S+Z node degraded -> stopped: The daemon is not running/m);
     await Promise.all([a.start(), b.start()]);
     await said(/^\S+Z node \w+ -> ok: In sync with /m);
     watch.interrupt();

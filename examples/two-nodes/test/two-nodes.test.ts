@@ -21,7 +21,7 @@ test("the demo joins nodes by token and by certificate, and stops them when it f
   expect(exitCode, output).toBe(0);
   expect(output).toMatch(/✔ ready replication=/);
   expect(output).toMatch(/! .*domain/);
-  expect(output).toMatch(/✔ a write on each of the two nodes has arrived at the other/);
+  expect(output).toMatch(/✔ Test writes replicated in both directions/);
   const digests = [...output.matchAll(/✔ [ABC]: ([\d,]+) entries, SHA-256 (\w+)/g)];
   expect(digests).toHaveLength(3);
   expect(new Set(digests.map(([, ...said]) => said.join())).size).toBe(1);

@@ -64,7 +64,7 @@ export const createApi = (options: ApiOptions): Hono => {
   });
   refuseOtherMethods(app);
   app.all("*", ({ req }) => {
-    throw new Problem("route_not_found", `nothing is at ${req.path}: GET /openapi.json lists what there is`);
+    throw new Problem("route_not_found", `No route matches ${req.path}. GET /openapi.json lists all routes.`);
   });
   app.onError((error, { req }) => {
     const problem = problemOfError(error);

@@ -11,7 +11,7 @@ test("inspect() rejects for a closed replica without crashing the application", 
 
 test("inspect() explains how to copy the web UI's files when they are missing from a bundle", async () => {
   const replica = await openReplica({ storage: memoryStorage() });
-  const message = /copy node_modules\/concordat\S+\/ui to \/app\/ui/;
+  const message = /Copy node_modules\/concordat\S+\/ui to \/app\/ui/;
   await expect(inspect(replica, {}, () => "/app/ui")).rejects.toThrow(message);
   await replica.close();
 });

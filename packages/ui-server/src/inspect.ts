@@ -31,7 +31,7 @@ export const inspect = async (
 ): Promise<InspectedReplica> => {
   const closed = new AbortController();
   const changes = replica.changes({ signal: closed.signal });
-  const source = replicaSource(replica, { name: "this program", isReadOnly: readOnly });
+  const source = replicaSource(replica, { name: "this application", isReadOnly: readOnly });
   const options = { port, source, onEntry: () => undefined, directory: builtPage(directory) };
   const ui = await serveUi(options).catch((cause: Error) => {
     throw new ReplicaError("invalid_argument", `inspect: ${cause.message}`, { cause });
@@ -48,7 +48,7 @@ export const inspect = async (
  * Locates the built web UI. A bundler includes the package's code but not these static files, so they may be missing.
  */
 const builtPage = (directory: () => string): string => {
-  let place = "the folder ui beside the bundle";
+  let place = "a ui directory next to the bundle";
   try {
     place = directory();
     if (existsSync(join(place, "index.html"))) return place;
@@ -57,7 +57,7 @@ const builtPage = (directory: () => string): string => {
   }
   throw new ReplicaError(
     "invalid_argument",
-    `inspect: the page is not in this bundle: copy node_modules/concordat/packages/concordat/dist/ui to ${place}, keep the package concordat outside of the bundle, or inspect only in development`,
+    `inspect: the web UI's files are missing from this bundle. Copy node_modules/concordat/packages/concordat/dist/ui to ${place}, mark the concordat package as external, or call inspect() only in development.`,
   );
 };
 

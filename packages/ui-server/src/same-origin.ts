@@ -11,7 +11,7 @@ export const sameOriginOnly: MiddlewareHandler = async ({ req }, next) => {
   const changesSomething = req.method !== "GET" && req.method !== "HEAD";
   const { origin } = new URL(req.url);
   if (isForeign || (changesSomething && req.header("origin") !== origin)) {
-    throw new HTTPException(403, { message: "this address answers its own page alone" });
+    throw new HTTPException(403, { message: "Cross-origin requests are not allowed." });
   }
   await next();
 };

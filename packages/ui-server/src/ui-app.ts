@@ -54,13 +54,14 @@ export const createUiApp = (options: UiAppOptions): Hono => {
   page.post("/session", sameOriginOnly, bodyLimit({ maxSize: 1_024 }), async (context) => {
     const secret = session.exchange(await context.req.text(), awakeMs());
     onEntry(secret === undefined ? "refused" : "entered");
-    if (secret === undefined) throw new HTTPException(403, { message: "this link was used before, or is too old" });
+    if (secret === undefined)
+      throw new HTTPException(403, { message: "This link has already been used or has expired." });
     setCookie(context, COOKIE, secret, { path: `/${folder}/`, httpOnly: true, sameSite: "Strict" });
     return context.body(null, 204);
   });
 
   page.post("/link", sameOriginOnly, bodyLimit({ maxSize: 1_024 }), async (context) => {
-    if (!isSame(await context.req.text(), key)) throw new HTTPException(403, { message: "this is not the key" });
+    if (!isSame(await context.req.text(), key)) throw new HTTPException(403, { message: "The key is not valid." });
     return context.text(session.newLink(awakeMs()));
   });
 
@@ -74,7 +75,7 @@ export const createUiApp = (options: UiAppOptions): Hono => {
   const api = new Hono();
   api.use(sameOriginOnly, async (context, next) => {
     if (!session.accepts(getCookie(context, COOKIE) ?? "", awakeMs())) {
-      throw new HTTPException(401, { message: "the session has ended, or never began" });
+      throw new HTTPException(401, { message: "The session is missing or has expired." });
     }
     await next();
   });
@@ -96,11 +97,11 @@ export const createUiApp = (options: UiAppOptions): Hono => {
 
   page.get("*", ({ req }) => {
     const file = files.get(req.path.slice(folder.length + 2) || "index.html");
-    if (file === undefined) throw new HTTPException(404, { message: "there is nothing at this path" });
+    if (file === undefined) throw new HTTPException(404, { message: "Nothing exists at this path." });
     return new Response(file.bytes, { headers: { "Content-Type": file.contentType } });
   });
   app.route(`/${folder}`, page);
-  app.notFound(() => problem(404, "not_found", "there is nothing at this path"));
+  app.notFound(() => problem(404, "not_found", "Nothing exists at this path."));
   app.onError((error) => {
     if (error instanceof Problem) return problemResponse(error);
     if (error instanceof HTTPException) return problem(error.status, "refused", error.message);
@@ -141,7 +142,7 @@ const ADMIN: readonly (readonly ["POST" | "DELETE", string])[] = [
 ];
 
 const refuseWrites: MiddlewareHandler = async ({ req }, next) => {
-  if (req.method !== "GET") throw new Problem("read_only", "this page was opened to read only");
+  if (req.method !== "GET") throw new Problem("read_only", "The web UI was opened in read-only mode.");
   await next();
 };
 

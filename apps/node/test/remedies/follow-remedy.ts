@@ -120,9 +120,9 @@ const typed = async (
   }
   const result = await runCommand(args, { cwd });
   if (result.exitCode === 5) {
-    const [, option] = / with (--\S+), which merges both/.exec(result.stderr) ?? [];
+    const [, option] = / with (--\S+) to merge them/.exec(result.stderr) ?? [];
     if (option) return typed(`${text} ${option}`, node, elsewhere, situation);
-    const [, next = ""] = /^ {2}(concordat .*?) (?:merges both|deletes them there);/m.exec(result.stderr) ?? [];
+    const [, next = ""] = /^ {2}To (?:merge both|delete them) .*?, run: (concordat .*)$/m.exec(result.stderr) ?? [];
     expect(next, result.stderr).not.toBe("");
     return typed(next, node, elsewhere, situation);
   }

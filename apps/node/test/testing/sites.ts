@@ -17,7 +17,7 @@ export const joinShop = async (inviter: TestNode, name: string, machine: readonl
   shop.machine = machine;
   const { exitCode, stderr } = await shop.run("join", await shopToken(inviter, name));
   expect(exitCode, stderr).toBe(0);
-  expect(stderr).toContain("✔ a write on each of the two nodes has arrived at the other");
+  expect(stderr).toContain("✔ Test writes replicated in both directions");
   await shop.addReplicationLines('switch_after = "1s"\ntask_poll_interval = 1\n');
   return shop;
 };

@@ -61,7 +61,7 @@ describe("the one-time link", () => {
     const again = await post("session", ui.token);
     expect(again.status).toBe(403);
     expect(again.headers["set-cookie"]).toBeUndefined();
-    expect(ui.command.output.stderr).toContain("refused: a link that was used before");
+    expect(ui.command.output.stderr).toContain("Rejected a link that was already used");
   });
 });
 
@@ -172,7 +172,7 @@ describe("concordat ui", () => {
     expect((await node.run("ui", "--port", "seven")).exitCode).toBe(2);
     const taken = await node.run("ui", "--port", String(ui.port));
     expect(taken.exitCode).toBe(1);
-    expect(taken.stderr).toContain("another program listens there");
+    expect(taken.stderr).toContain("already in use");
     expect(taken.stderr).toContain("(--port)");
     const stopped = await TestNode.create();
     expect((await stopped.run("ui")).exitCode).toBe(3);

@@ -55,7 +55,9 @@ describe.runIf(hasChromium)("the Node page", () => {
   const said = (text: string | RegExp) => page.getByText(text).first().waitFor();
 
   it("shows a problem with its explanation, its remedy and the command to run", async () => {
-    await page.getByRole("heading", { level: 1, name: `Attention: ${a?.origin} is of another domain` }).waitFor();
+    await page
+      .getByRole("heading", { level: 1, name: `Attention: ${a?.origin} belongs to a different domain` })
+      .waitFor();
     await said("Domain mismatch");
     await said(`concordat refresh-replication-consumer --from ${a?.origin}`);
     expect(await page.title()).toBe(`Attention: ${b?.origin}`);

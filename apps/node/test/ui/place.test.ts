@@ -55,7 +55,7 @@ describe.runIf(hasChromium)("the URL of the web UI", () => {
     const first = await startUi(node, "--no-open");
     const second = await startUi(node, "--no-open");
     expect([second.port, second.path]).toEqual([first.port, first.path]);
-    expect(second.command.output.stderr).toContain("Another concordat ui serves this page");
+    expect(second.command.output.stderr).toContain("is already serving this web UI");
     for (const { url } of [first, second]) {
       const page = await browser.newPage();
       await page.goto(url);

@@ -72,7 +72,7 @@ describe.runIf(hasChromium)("the web UI for an embedded replica", () => {
 
   it("concordat ui does not modify a folder that has no database", async () => {
     const { exitCode, stderr } = await runCommand(["ui", ".", "--no-open"], { cwd: folder });
-    expect([exitCode, stderr]).toEqual([1, expect.stringContaining("there is no database in .")]);
+    expect([exitCode, stderr]).toEqual([1, expect.stringContaining("There is no database in .")]);
     expect(await readdir(folder)).toEqual(["data"]);
   });
 

@@ -3,7 +3,7 @@ import type { PeerJson } from "@concordat/http-api/json";
 
 /** Returns the status of a node without partners. `more` overrides fields. */
 export const statusAnswer = (more: Partial<NodeStatus> = {}): NodeStatus => ({
-  verdict: "On its own, without partners, holding 0 entries.",
+  verdict: "Running without partners, holding 0 entries.",
   health: "ok",
   version: "0.1.0",
   domainUuid: "d0000000-0000-4000-8000-000000000000",

@@ -168,25 +168,25 @@ const connectionFailure = ({ config, file }: DaemonPlace, cause: unknown): unkno
   switch (code) {
     case "ENOENT":
     case "ECONNREFUSED":
-      return new CommandError(`the daemon is not running: nothing answers at ${config.adminBindPath}`, {
+      return new CommandError(`The daemon is not running: nothing is listening on ${config.adminBindPath}.`, {
         exitCode: EXIT_CODE.daemonNotRunning,
         code: "daemon_not_running",
-        remedy: `start it: ${serverCommand(file)}`,
+        remedy: `To start it, run: ${serverCommand(file)}`,
         cause,
       });
     case "EACCES":
     case "EPERM":
-      return new CommandError(`this user may not talk to the daemon: ${config.adminBindPath} is not its own`, {
+      return new CommandError(`Permission denied: this user cannot access the admin socket ${config.adminBindPath}.`, {
         exitCode: EXIT_CODE.denied,
         code: "denied",
-        remedy: "run the command as the user that runs the daemon",
+        remedy: "Run the command as the user that runs the daemon.",
         cause,
       });
     case "ECONNRESET":
     case "EPIPE":
-      return new CommandError("the daemon ended the connection: it was stopped, or it failed", {
+      return new CommandError("The daemon closed the connection because it was stopped or it crashed.", {
         code: "daemon_gone",
-        remedy: "its log says what happened",
+        remedy: "Check the daemon's log for the cause.",
         cause,
       });
     default:

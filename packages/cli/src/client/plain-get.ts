@@ -20,7 +20,10 @@ export const plainGet = (socketPath: string, path: string): Promise<PlainAnswer>
     socket.on("end", () => {
       const answer = parsedAnswer(Buffer.concat(pieces));
       if (answer) resolve(answer);
-      else reject(Object.assign(new Error("the connection ended before the answer did"), { code: "ECONNRESET" }));
+      else
+        reject(
+          Object.assign(new Error("The connection closed before the response was complete."), { code: "ECONNRESET" }),
+        );
     });
     socket.write(`GET ${path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n`);
   });

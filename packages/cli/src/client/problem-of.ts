@@ -19,7 +19,7 @@ export const problemOf = (status: number, text: string): DaemonProblem => {
   const code = typeof type === "string" ? type.replace(/^.*:/, "") : "request_failed";
   return new DaemonProblem(
     status,
-    message === "" ? `the daemon answered with status ${status}` : message,
+    message === "" ? `The daemon responded with HTTP status ${status}.` : message,
     code,
     typeof operation === "number" ? operation : undefined,
   );

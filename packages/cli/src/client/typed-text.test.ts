@@ -16,5 +16,5 @@ it("reads a UTF-16 file from PowerShell, and reports the line of invalid UTF-8",
   await writeFile(file, Buffer.from("\ufeffcj1_a\r\n", "utf16le"));
   expect(await readText(file)).toBe("cj1_a\r\n");
   await writeFile(file, Buffer.from("a\nü", "latin1"));
-  await expect(readText(file)).rejects.toThrow(`${file} is not valid UTF-8, in line 2`);
+  await expect(readText(file)).rejects.toThrow(`${file}: line 2 is not valid UTF-8`);
 });

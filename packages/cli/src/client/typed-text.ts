@@ -13,8 +13,8 @@ export const readText = async (file: string): Promise<string> => {
   } catch (cause) {
     if (!(cause instanceof TextError)) throw cause;
     const { message, line, remedy } = cause;
-    const what = file === "-" ? "the text on stdin" : file;
-    throw new CommandError(`${what} ${message}, in line ${line}`, {
+    const what = file === "-" ? "stdin" : file;
+    throw new CommandError(`${what}: line ${line} ${message}.`, {
       exitCode: EXIT_CODE.usage,
       code: "unreadable",
       remedy,
@@ -27,9 +27,12 @@ export const readText = async (file: string): Promise<string> => {
 export const expectWholeArguments = (args: readonly string[]): void => {
   const damaged = args.find(isDamagedText);
   if (damaged === undefined) return;
-  throw new CommandError(`the argument ${JSON.stringify(damaged)} is not valid UTF-8, and has lost letters`, {
-    exitCode: EXIT_CODE.usage,
-    code: "usage",
-    remedy: "set the terminal to UTF-8, or save the script as UTF-8",
-  });
+  throw new CommandError(
+    `The argument ${JSON.stringify(damaged)} is not valid UTF-8, so some of its characters were lost.`,
+    {
+      exitCode: EXIT_CODE.usage,
+      code: "usage",
+      remedy: "Set the terminal's encoding to UTF-8, or save the script as UTF-8.",
+    },
+  );
 };

@@ -25,7 +25,10 @@ export const addAreas = (program: Command): void => {
     ]);
     return {
       json: [answer],
-      lines: rows.length === 0 ? [] : formatTable([["AREA", "ENTRIES", "READ BY", "WRITTEN BY"], ...rows]),
+      lines:
+        rows.length === 0
+          ? []
+          : formatTable([["AREA", "ENTRIES", "READ BY", "WRITTEN BY"], ...rows], context.terminal.style.width),
       notes: notesOf(answer),
     };
   });

@@ -13,9 +13,9 @@ const KEEP_PRIVATE = "This backup contains the private key of this node. Keep it
 export const addBackup = (program: Command): void => {
   const command = program
     .command("backup")
-    .description("write a backup of the current content, with the node running or stopped")
-    .argument("<file>", "the backup; - writes to stdout")
-    .option("--force", "replace an existing file")
+    .description("Write a backup of the database. Works whether the node is running or stopped.")
+    .argument("<file>", "The file to write, or - for stdout.")
+    .option("--force", "Overwrite the file if it exists.")
     .option(
       "--with-identity",
       "Include the private keys, membership and API tokens, so that another machine can replace this node.",
@@ -36,7 +36,7 @@ export const addBackup = (program: Command): void => {
     return {
       json: file === "-" ? [] : [{ file, ...summary }],
       says: [
-        `backed up ${what}${file === "-" ? "" : ` to ${file}`}, digest ${sha256}`,
+        `Backed up ${what}${file === "-" ? "" : ` to ${file}`}, digest ${sha256}`,
         ...(withIdentity ? [KEEP_PRIVATE] : []),
       ],
     };
@@ -88,7 +88,7 @@ const backUp = async (
       remedy: "Restart the node with this version of Concordat, or stop it and run the command again.",
     });
   } catch (error) {
-    throw signal.aborted ? new CommandError("cancelled: no backup was made", { code: "cancelled" }) : error;
+    throw signal.aborted ? new CommandError("Cancelled. No backup was written.", { code: "cancelled" }) : error;
   }
 };
 
@@ -107,7 +107,7 @@ async function* appended(backup: AsyncIterable<Uint8Array>, append: Append): Asy
 
 const checked = async (terminal: Terminal, backup: AsyncIterable<Uint8Array>): Promise<BackupSummary> => {
   const { checkBackup } = await import("@concordat/replica");
-  const progress = reportProgress(terminal, "backing up");
+  const progress = reportProgress(terminal, "Backing up");
   try {
     return await checkBackup(backup, { onProgress: progress.update });
   } finally {

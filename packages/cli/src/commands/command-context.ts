@@ -104,7 +104,9 @@ const configOf = async (file: string, terminal: Terminal): Promise<Config> => {
     if (running === undefined) throw error;
     const { message } = describeFailure(error);
     if (!terminal.json)
-      terminal.say(`${printable(message)}; the running node goes on with what it had. See: concordat configtest`);
+      terminal.say(
+        `${printable(message)} The running node is still using its previous configuration. For details, run: concordat configtest`,
+      );
     return running;
   }
 };
@@ -117,7 +119,7 @@ const printFailure = (terminal: Terminal, { message, remedy, details, code }: Fa
   }
   for (const detail of details) terminal.say(detail);
   terminal.say(`concordat: ${printable(message)}`);
-  if (remedy !== undefined) terminal.say(`  ${printable(remedy)}`);
+  for (const line of remedy?.split("\n") ?? []) terminal.say(`  ${printable(line)}`);
   if (page !== undefined) terminal.say(`  ${page}`);
 };
 
@@ -147,7 +149,7 @@ export const withStoppedReplica = async <T>(
   const config = await loadConfig();
   const replica = await openStoppedReplica(config);
   if (replica === undefined)
-    throw new CommandError(`there is no database in ${config.dbPath} yet`, { code: "no_database" });
+    throw new CommandError(`There is no database in ${config.dbPath} yet.`, { code: "no_database" });
   try {
     return await work(replica);
   } finally {

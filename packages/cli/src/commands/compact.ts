@@ -13,7 +13,7 @@ export const addCompact = (program: Command): void => {
       "Rewrite the database to free disk space and erase deleted entries from its files. Works whether the node is running or stopped.",
     );
   defineCommand(command, "concordat compact -c server.toml", async (context) => {
-    const job = { label: "compacting", path: "/v1/admin/compact", cancelled: "cancelled: nothing changed" };
+    const job = { label: "Compacting", path: "/v1/admin/compact", cancelled: "Cancelled. Nothing was changed." };
     const outcome = await runJob<Outcome>(context, job, (control) =>
       withStoppedReplica(context, async (replica) => {
         const { compactStopped } = await import("@concordat/daemon/stopped");
@@ -25,13 +25,15 @@ export const addCompact = (program: Command): void => {
     const { bytes, discardedFiles, entries, left, unreadable } = compacted;
     // Older daemons report only `discardedFiles`.
     const places =
-      left ?? discardedFiles.map(({ path }) => ({ path, is: "still has entries that nobody has deleted" }));
+      left ?? discardedFiles.map(({ path }) => ({ path, is: "still contains entries that were never deleted." }));
     return {
       json: [compacted],
       says: [
-        `compacted: ${formatEntries(entries)} (${formatBytes(bytes)}), and nothing of what was purged`,
+        `Compacted ${formatEntries(entries)} (${formatBytes(bytes)}). No purged data remains in the database.`,
         ...places.map(({ path, is }) => `${path} ${is}`),
-        ...unreadable.map((name) => `database ${name} stays, since it does not read: nobody knows what is in it`),
+        ...unreadable.map(
+          (name) => `Database ${name} was kept because it cannot be read, so its contents are unknown.`,
+        ),
       ],
     };
   });

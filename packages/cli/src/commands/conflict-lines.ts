@@ -1,9 +1,53 @@
 import { type ConflictJson, type ConflictSideJson, commandText, run } from "@concordat/http-api/json";
+import { formatDuration } from "@concordat/system";
 import { printable } from "../terminal/printable.js";
-import { formatTable } from "../terminal/table.js";
+import { formatTable, indented, tableRows, truncated } from "../terminal/table.js";
 import type { Style } from "../terminal/terminal.js";
 import type { ServerNames } from "./server-names.js";
 import { unreadText } from "./unread-text.js";
+
+/**
+ * Formats the output of `concordat conflicts list`, with one row per cause. On a terminal, each row shows how long ago
+ * the losing side was written, and is followed by a summary. A pipe gets exactly one line per cause.
+ */
+export const conflictListLines = (
+  causes: ReadonlyMap<string, readonly ConflictJson[]>,
+  style: Style,
+  nowMs: number,
+): string[] => {
+  const { width } = style;
+  const groups = [...causes].flatMap(([cause, conflicts]) => {
+    const [first] = conflicts;
+    if (first === undefined) return [];
+    const isSingle = conflicts.length === 1;
+    const count = isSingle ? "" : `${conflicts.length} conflicts`;
+    return { first, id: isSingle ? first.id : cause, count, lostAt: first.losers[0]?.writtenAt };
+  });
+  if (width === undefined) {
+    const rows = groups.map(({ first, id, count, lostAt = "" }) => [first.kind, lostAt, id, count]);
+    return formatTable([["KIND", "LOST AT", "ID"], ...rows]);
+  }
+  const ageOf = (time: string | undefined): string => (time ? formatDuration(nowMs - Date.parse(time)) : "");
+  const cells = groups.map(({ first, id, lostAt }) => [first.kind, ageOf(lostAt), printable(id)]);
+  const [header = [], ...rows] = tableRows([["KIND", "AGE", "ID"], ...cells], width);
+  return [
+    ...header.map(style.bold),
+    ...groups.flatMap(({ first, count }, index) => [
+      ...(rows[index] ?? []),
+      ...indented(`${count && `${count}, starting with: `}${summaryOf(first)}`, width).map(style.dim),
+    ]),
+  ];
+};
+
+const SUMMARY_VALUE_WIDTH_MAX = 30;
+
+/** Summarises an overwrite by its values, and any other conflict by its message. */
+const summaryOf = ({ kind, attribute, key, message, winner, losers }: ConflictJson): string => {
+  if (kind !== "overwrite" || attribute === undefined || winner === undefined) return printable(message);
+  const valueOfSide = (side: ConflictSideJson): string => truncated(whatOf(side), SUMMARY_VALUE_WIDTH_MAX);
+  const name = printable(key === undefined ? attribute : `${attribute}.${key}`);
+  return `${name}: kept ${valueOfSide(winner)}, lost ${losers.map(valueOfSide).join(" and ")}`;
+};
 
 /**
  * Formats a conflict: which side won and why, where each side was written, and the commands that resolve it.
@@ -28,8 +72,8 @@ export const conflictLines = (
     style.bold(`${kind}  ${id}`),
     printable(message),
     "",
-    ...formatTable([["", "WRITTEN AT", "ON", "ENTRY", "WHAT"], ...sides]),
-    ...settlingLines("To settle it:", id, actionsOf(conflict), several, file),
+    ...formatTable([["", "WRITTEN AT", "ON", "ENTRY", "VALUE"], ...sides], style.width),
+    ...resolutionLines("To resolve it:", id, actionsOf(conflict), several, file, style),
   ];
 };
 
@@ -46,12 +90,12 @@ export const causeLines = (
   const left = conflicts.length - shown.length;
   return [
     style.bold(`${kind}  ${cause}`),
-    `${conflicts.length} conflicts have one cause. The first: ${printable(message)}`,
-    ...(target ? [`The deleted entry held ${whatOf(target)}`] : []),
+    `${conflicts.length} conflicts have the same cause. The first: ${printable(message)}`,
+    ...(target ? [`The deleted entry contained ${whatOf(target)}`] : []),
     "",
-    ...formatTable([["ID", "LOST"], ...shown]),
+    ...formatTable([["ID", "LOST"], ...shown], style.width),
     ...(left === 0 ? [] : [`and ${left} more`]),
-    ...settlingLines("To settle them all:", cause, resolutions, false, file),
+    ...resolutionLines("To resolve them all:", cause, resolutions, false, file, style),
   ];
 };
 
@@ -60,18 +104,22 @@ const SHOWN_MAX = 20;
 const actionsOf = ({ resolutions, target }: ConflictJson): readonly string[] =>
   target ? [...resolutions, "bring-back"] : resolutions;
 
-const settlingLines = (
+const resolutionLines = (
   title: string,
   id: string,
   resolutions: readonly string[],
   several: boolean,
   file: string | undefined,
+  style: Style,
 ): string[] => {
   const commands = resolutions.map((action) => [
     `  ${commandText(run("conflicts", "resolve", id, ...(FLAGS[action] ?? []), ...(several && action !== "keep-winner" ? ["--loser", "0"] : [])), file)}`,
     MEANINGS[action] ?? "",
   ]);
-  return commands.length === 0 ? [] : ["", title, ...formatTable(commands)];
+  if (commands.length === 0) return [];
+  // A command with a conflict ID fills most of a terminal's line, so its explanation goes above it as a shell comment.
+  const stacked = commands.flatMap(([command = "", meaning]) => [style.dim(`  # ${meaning}`), command]);
+  return ["", title, ...(style.width === undefined ? formatTable(commands) : stacked)];
 };
 
 const FLAGS: Readonly<Record<string, readonly string[]>> = {
@@ -82,10 +130,10 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
 };
 
 const MEANINGS: Readonly<Record<string, string>> = {
-  "keep-winner": "the winner stays",
-  "keep-loser": "the loser takes its place (a deleted entry comes back)",
-  restore: "the winner stays, and the loser becomes a new entry",
-  "bring-back": "the deleted entry comes back with what it held",
+  "keep-winner": "Keep the winner.",
+  "keep-loser": "Replace the winner with the loser (restores a deleted entry).",
+  restore: "Keep the winner, and save the loser as a new entry.",
+  "bring-back": "Restore the deleted entry with its last values.",
 };
 
 const sideCells = (side: ConflictSideJson, names: ServerNames): string[] => [

@@ -4,10 +4,9 @@ import { namedFile } from "@concordat/daemon/files";
 import type { ConflictJson, ConflictPageJson } from "@concordat/http-api/json";
 import type { DaemonClient } from "../client/daemon-client.js";
 import { DaemonProblem } from "../client/problem-of.js";
-import { formatTable } from "../terminal/table.js";
 import { usageError } from "../terminal/usage-error.js";
 import { defineCommand } from "./command-context.js";
-import { causeLines, conflictLines } from "./conflict-lines.js";
+import { causeLines, conflictLines, conflictListLines } from "./conflict-lines.js";
 import { serverNamesOf } from "./server-names.js";
 
 export const addConflicts = (program: Command): void => {
@@ -32,7 +31,7 @@ const addList = (conflicts: Command): void => {
     .description("List unresolved conflicts. Conflicts with the same cause share one line.")
     .option("--limit <count>", "The maximum number of lines to print.", "100")
     .option("--after <id>", "Continue from where the previous page ended.");
-  defineCommand(command, "concordat conflicts list", async ({ withDaemon }, { limit, after, json }) => {
+  defineCommand(command, "concordat conflicts list", async ({ terminal, withDaemon }, { limit, after, json }) => {
     const causes: Causes = new Map();
     let next = after;
     await withDaemon(async (daemon) => {
@@ -42,18 +41,12 @@ const addList = (conflicts: Command): void => {
         next = page.next;
       } while (next !== undefined && !json && causes.size < Number(limit));
     });
-    if (causes.size === 0) return { json: [], notes: ["there are no conflicts"] };
-    const rows = [...causes].map(([cause, [first, ...others]]) => [
-      first?.kind ?? "",
-      first?.losers[0]?.writtenAt ?? "",
-      others.length === 0 ? (first?.id ?? "") : cause,
-      others.length === 0 ? "" : `${others.length + 1} conflicts`,
-    ]);
+    if (causes.size === 0) return { json: [], notes: ["There are no conflicts."] };
     return {
       json: [...causes.values()].flat(),
-      lines: formatTable([["KIND", "LOST AT", "ID"], ...rows]),
-      says: ["to see both sides: concordat conflicts show ID"],
-      notes: next === undefined ? [] : [`there are more: --after ${next}`],
+      lines: conflictListLines(causes, terminal.style, Date.now()),
+      says: ["To see both sides, run: concordat conflicts show ID"],
+      notes: next === undefined ? [] : [`There are more conflicts. For the next page, add --after ${next}`],
     };
   });
 };
@@ -114,17 +107,19 @@ const addResolve = (conflicts: Command): void => {
   defineCommand(command, example, async ({ withDaemon }, options, ids) => {
     const { keep, restore = false, bringBack = false, loser, all = false, kind } = options;
     if (bringBack && (keep !== undefined || restore || ids.length === 0))
-      throw usageError("--bring-back takes ids or causes, and neither --keep nor --restore");
+      throw usageError(
+        "--bring-back requires conflict IDs or causes, and cannot be combined with --keep or --restore.",
+      );
     const body = bringBack ? { action: "bring-back" } : resolutionOf(keep, restore, loser);
     if (ids.length > 0 === (all || kind !== undefined))
-      throw usageError("name conflicts by their ids, or say --all or --kind");
-    const settled = await withDaemon(async (daemon) => {
+      throw usageError("Specify either conflict IDs, or --all or --kind.");
+    const resolved = await withDaemon(async (daemon) => {
       const found: Resolved[] = [];
       for await (const id of ids.length > 0 ? ids : conflictsFor(daemon, kind, body.action))
         found.push(await daemon.json({ method: "POST", path: `${pathOf(id)}/resolve`, body }));
       return found;
     });
-    return { json: settled, says: [settledSentence(settled, ids.length === 1)] };
+    return { json: resolved, says: [resolvedSentence(resolved, ids.length === 1)] };
   });
 };
 
@@ -139,18 +134,19 @@ async function* conflictsFor(daemon: DaemonClient, kind: string | undefined, act
   } while (after !== "");
 }
 
-const settledSentence = (settled: readonly Resolved[], isNamed: boolean): string => {
-  const [first] = settled;
-  if (first === undefined) return "there is no conflict that this settles";
-  if (!isNamed) return `settled ${settled.length === 1 ? "1 conflict" : `${settled.length} conflicts`}`;
-  return first.uuid === undefined ? "settled" : `settled: see entry ${first.uuid}`;
+const resolvedSentence = (resolved: readonly Resolved[], isNamed: boolean): string => {
+  const [first] = resolved;
+  if (first === undefined) return "There are no conflicts that this action can resolve.";
+  if (!isNamed) return `Resolved ${resolved.length === 1 ? "1 conflict" : `${resolved.length} conflicts`}.`;
+  return first.uuid === undefined ? "Resolved." : `Resolved. See entry ${first.uuid}`;
 };
 
 const resolutionOf = (keep: string | undefined, restore: boolean, loser: string | undefined) => {
   const isSide = keep === "winner" || keep === "loser";
   if (restore ? keep !== undefined : !isSide)
-    throw usageError("say one of --keep winner, --keep loser, --restore, --bring-back");
-  if (loser !== undefined && !/^\d{1,4}$/.test(loser)) throw usageError("--loser takes a number, counted from 0");
+    throw usageError("Specify exactly one of --keep winner, --keep loser, --restore or --bring-back.");
+  if (loser !== undefined && !/^\d{1,4}$/.test(loser))
+    throw usageError(`--loser must be a number starting at 0, but got ${JSON.stringify(loser)}.`);
   return { action: restore ? "restore" : `keep-${keep}`, ...(loser !== undefined && { loser: Number(loser) }) };
 };
 

@@ -52,7 +52,7 @@ export const addConformance = (program: Command): void => {
       const interrupt = (): void => {
         interrupted.abort();
         terminal.say(
-          "stopping after this requirement, and deleting the test entries; Ctrl-C again stops at once, and leaves them",
+          "Stopping after this requirement and deleting the test entries. Press Ctrl-C again to stop now and leave them.",
         );
       };
       process.once("SIGINT", interrupt);
@@ -97,9 +97,11 @@ const printReport = async (
     return;
   }
   await terminal.print(`${counts.ok} ok, ${counts.failed} failed, ${counts.notTested} not tested`);
-  if (cleanUp.deleted > 0) terminal.say(`deleted what the tests had created: ${formatEntries(cleanUp.deleted)}`);
+  if (cleanUp.deleted > 0) terminal.say(`Deleted ${formatEntries(cleanUp.deleted)} that the tests created.`);
   if (cleanUp.left > 0)
-    terminal.say(`what the tests created may be left, with titles that say so: ${formatEntries(cleanUp.left)}`);
+    terminal.say(
+      `The tests may have left ${formatEntries(cleanUp.left)} on the peer. Their titles mark them as test data.`,
+    );
 };
 
 const exitCodeOf = ({ results, isReached }: ConformanceReport): ExitCode => {
@@ -110,11 +112,11 @@ const exitCodeOf = ({ results, isReached }: ConformanceReport): ExitCode => {
 const seconds = (text: string): number => {
   const value = Number(text);
   if (Number.isFinite(value) && value >= 0 && value <= 86_400) return value;
-  throw new InvalidArgumentError("seconds, as a number");
+  throw new InvalidArgumentError("Expected a number of seconds between 0 and 86400.");
 };
 
 const bindAddress = (text: string): BindAddress => {
   const parsed = parseBindAddress(text);
   if (parsed.ok) return parsed.address;
-  throw new InvalidArgumentError("host:port, such as 127.0.0.1:8444");
+  throw new InvalidArgumentError("Expected host:port, such as 127.0.0.1:8444.");
 };

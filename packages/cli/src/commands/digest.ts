@@ -25,18 +25,21 @@ export const addDigest = (program: Command): void => {
 };
 
 const compare = async (context: CommandContext, origin: string): Promise<Answer> => {
-  const job = { label: "comparing", path: "/v1/admin/compare", body: { with: origin }, cancelled: "cancelled" };
+  const job = { label: "Comparing", path: "/v1/admin/compare", body: { with: origin }, cancelled: "Cancelled." };
   const outcome = done(await runJob<Exclude<CompareLine, { kind: "progress" }>>(context, job));
   if (outcome.kind === "compared") return comparisonAnswer(outcome);
   await tell(context.terminal, { json: [outcome] });
   if (outcome.kind === "unsupported")
-    throw new CommandError(`${outcome.origin} cannot compare entries: it runs ${printable(outcome.software)}`, {
-      code: "unsupported",
-      remedy: "compare what digest prints on both nodes, or upgrade the partner",
-    });
-  throw new CommandError(`${outcome.origin} holds another database, of the domain ${outcome.domainUuid}`, {
+    throw new CommandError(
+      `${outcome.origin} runs ${printable(outcome.software)}, which does not support comparing entries.`,
+      {
+        code: "unsupported",
+        remedy: "Compare the output of `concordat digest` on both nodes, or upgrade the partner.",
+      },
+    );
+  throw new CommandError(`${outcome.origin} has a different database (domain ${outcome.domainUuid}).`, {
     code: "domain_mismatch",
-    remedy: "to take over its content: concordat refresh-replication-consumer",
+    remedy: "To replace this node's data with the partner's, run: concordat refresh-replication-consumer",
   });
 };
 
@@ -45,15 +48,15 @@ const comparisonAnswer = (comparison: Comparison): Answer => {
   const unexplained = differences.filter(({ explained }) => explained === undefined).length;
   const verdict =
     differences.length === 0
-      ? `the same as ${origin}`
+      ? `The data is the same as on ${origin}`
       : `${formatEntries(differences.length)} differ from ${origin}, ${formatCount(unexplained)} of them unexplained`;
   const counts = `${formatCount(entriesHere)} here, ${formatCount(entriesThere)} there`;
   return {
     json: [comparison],
     lines: differences.map(differenceLine),
     says: [
-      ...(complete ? [] : ["there are more differences: these are the first"]),
-      `${verdict}; ${counts}; ${formatBytes(bytesSent + bytesReceived)} on the wire`,
+      ...(complete ? [] : ["Only the first differences are shown."]),
+      `${verdict} (${counts}; ${formatBytes(bytesSent + bytesReceived)} transferred).`,
     ],
     exitCode: unexplained > 0 ? EXIT_CODE.degraded : EXIT_CODE.ok,
   };
@@ -62,9 +65,9 @@ const comparisonAnswer = (comparison: Comparison): Answer => {
 const WHERE = { "only-here": "only here", "only-there": "only there", different: "different" } as const;
 
 const EXPLAINED = {
-  "not-pulled-here": "not pulled from the partner yet",
-  "not-pulled-there": "not pulled by the partner yet",
-  purged: "one side has purged what the other will",
+  "not-pulled-here": "not yet pulled from the partner",
+  "not-pulled-there": "not yet pulled by the partner",
+  purged: "already purged on one node, and due to be purged on the other",
 } as const;
 
 const differenceLine = ({ uuid, where, attributes, explained }: Difference): string => {

@@ -11,8 +11,10 @@ import {
 import type { DaemonRequest } from "../client/daemon-client.js";
 import { readText } from "../client/typed-text.js";
 import type { Answer } from "../terminal/answer.js";
+import { printable } from "../terminal/printable.js";
 import { usageError } from "../terminal/usage-error.js";
 import { type CommandContext, defineCommand } from "./command-context.js";
+import { type EntryTable, entryTable } from "./entry-table.js";
 import { serverNamesOf } from "./server-names.js";
 import { unreadText } from "./unread-text.js";
 
@@ -58,7 +60,8 @@ const addPut = (entry: Command): void => {
   defineCommand(command, example, async (context, _, first, second) => {
     const [named, argument] = isAttributes(first) ? [second, first] : [first, second];
     const { uuid, attributes } = await readEntry(argument);
-    const [path, body] = [named ?? uuid, { attributes }];
+    const path = named ?? uuid;
+    const body = { attributes };
     return write(
       context,
       path === undefined ? { method: "POST", path: "/v1/entries", body } : { method: "PUT", path: pathOf(path), body },
@@ -82,7 +85,7 @@ const addDelete = (entry: Command): void => {
   const command = entry.command("delete").description("Delete an entry.").argument("<uuid>");
   defineCommand(command, `concordat entry delete ${EXAMPLE_UUID}`, async ({ withDaemon }, _, uuid) => {
     await withDaemon((daemon) => daemon.json({ method: "DELETE", path: pathOf(uuid) }));
-    return { json: [{ deleted: uuid }], says: [`deleted ${uuid}`] };
+    return { json: [{ deleted: uuid }], says: [`Deleted ${uuid}`] };
   });
 };
 
@@ -105,7 +108,7 @@ const addList = (entry: Command): void => {
     .option("--limit <count>", "The maximum number of entries to print.", "100")
     .option("--cursor <cursor>", "Continue from where the previous page ended.");
   const example = `concordat entry list --filter 'title eq "hello"' --limit 10`;
-  defineCommand(command, example, async ({ withDaemon }, options) => {
+  defineCommand(command, example, async ({ terminal, withDaemon }, options) => {
     const query = new URLSearchParams();
     for (const name of ["filter", "sort", "limit", "cursor"] as const)
       if (options[name] !== undefined) query.set(name, options[name]);
@@ -116,11 +119,27 @@ const addList = (entry: Command): void => {
       `${uuid}  ${JSON.stringify(attributes)}${unreadText(unread)}`;
     const sorted = options.sort?.replace(/^-/, "");
     const notes = [
-      ...(sorted === undefined ? [] : [`entries without ${sorted} are left out`]),
-      ...(next === undefined ? [] : [`there are more: --cursor ${next}`]),
+      ...(sorted === undefined ? [] : [`Entries without ${sorted} are omitted.`]),
+      ...(next === undefined ? [] : [`There are more entries. For the next page, add --cursor ${next}`]),
     ];
-    return { json: entries, lines: entries.map(line), notes };
+    const { width } = terminal.style;
+    if (width === undefined) return { json: entries, lines: entries.map(line), notes };
+    if (entries.length === 0) return { json: [], says: ["No entries found."], notes };
+    const table = entryTable(entries, width, sorted);
+    return { json: entries, lines: table.lines, says: shorteningNotes(table), notes };
   });
+};
+
+const OMITTED_NAMES_MAX = 5;
+
+const shorteningNotes = ({ omitted, isTruncated }: EntryTable): string[] => {
+  if (omitted.length === 0 && !isTruncated) return [];
+  const names = omitted.slice(0, OMITTED_NAMES_MAX).map(printable).join(", ");
+  const more = omitted.length > OMITTED_NAMES_MAX ? ` and ${omitted.length - OMITTED_NAMES_MAX} more` : "";
+  return [
+    ...(omitted.length === 0 ? [] : [`Not shown: ${names}${more}.`]),
+    "For the complete values, add --json or run: concordat entry get UUID",
+  ];
 };
 
 const write = async ({ withDaemon }: CommandContext, request: DaemonRequest): Promise<Answer> => {
@@ -157,9 +176,10 @@ interface GivenEntry {
  * object.
  */
 const readEntry = async (argument = "-"): Promise<GivenEntry> => {
-  if (argument === "-" && process.stdin.isTTY) throw usageError("say which attributes, as an argument or on stdin");
+  if (argument === "-" && process.stdin.isTTY)
+    throw usageError("No attributes were given. Pass a JSON object as an argument or on stdin.");
   const json = parsed(argument === "-" ? await readText("-") : argument);
-  if (!isJsonObject(json)) throw usageError('attributes are a JSON object, such as {"title": "hello"}');
+  if (!isJsonObject(json)) throw usageError('The attributes must be a JSON object, such as {"title": "hello"}.');
   const { attributes = null, uuid } = json;
   const isWhole = isJsonObject(attributes) && Object.keys(json).every((key) => ENTRY_MEMBERS.includes(key));
   if (!isWhole) return { attributes: json };
@@ -171,6 +191,6 @@ const parsed = (text: string) => {
     return parseTypedJson(text);
   } catch (error) {
     if (!(error instanceof JsonError)) throw error;
-    throw usageError(`the attributes are not the JSON that they should be: ${error.message}`);
+    throw usageError(`The attributes are not valid JSON: ${error.message}`);
   }
 };

@@ -53,8 +53,9 @@ const print = async (
   entriesTotal: number | undefined,
   signal: AbortSignal,
 ): Promise<void> => {
-  const progress = reportProgress(terminal, "exporting");
-  let [entries, bytes] = [0, 0];
+  const progress = reportProgress(terminal, "Exporting");
+  let entries = 0;
+  let bytes = 0;
   try {
     for await (const chunk of chunks) {
       if (signal.aborted) break;
@@ -68,7 +69,7 @@ const print = async (
   } finally {
     progress.finish();
   }
-  if (signal.aborted) throw new CommandError("cancelled: the output is incomplete", { code: "cancelled" });
+  if (signal.aborted) throw new CommandError("Cancelled. The output is incomplete.", { code: "cancelled" });
 };
 
 const newlinesIn = (chunk: Uint8Array): number => {

@@ -58,11 +58,12 @@ export class FileImport {
     private readonly mayBeRefused: boolean,
     post: SendOptions["post"],
   ) {
-    const [name, last] = [nameOfImport(file), imports.find((one) => one.file === nameOfImport(file))];
+    const name = nameOfImport(file);
+    const last = imports.find((one) => one.file === name);
     // An interrupted import continues under its old ID, so that an undo covers both parts.
-    const goesOn = last && !last.isComplete && last.undoneAt === undefined && file !== "-" && !options.restart;
+    const isResumed = last && !last.isComplete && last.undoneAt === undefined && file !== "-" && !options.restart;
     const attempt = randomUUID() as Uuid;
-    const request = { ...opened.request, id: goesOn ? last.id : attempt, attempt, file: name };
+    const request = { ...opened.request, id: isResumed ? last.id : attempt, attempt, file: name };
     const only = options.uuid && new Set(options.uuid.map((text) => typedUuid(text) ?? text));
     const restarts = options.restart ? "all" : options.key === false ? "new" : undefined;
     this.#sending = { request: { ...request, replaces: options.replace, restarts }, post, only };
@@ -74,8 +75,11 @@ export class FileImport {
     const textsAmong = (names: readonly string[]): Promise<readonly string[]> => post("texts", names);
     await textsAmong([]).catch((cause: unknown) => {
       if (Object(cause).status !== 404) throw cause;
-      const remedy = "restart it, so that it runs this one";
-      throw new CommandError("the node runs an earlier version: nothing was imported", { remedy, cause });
+      const remedy = "Restart the node so that it runs the installed version.";
+      throw new CommandError("The node is running an older version of Concordat. Nothing was imported.", {
+        remedy,
+        cause,
+      });
     });
     const rules = rulesOfAll(await daemon.json<SchemaJson>({ method: "GET", path: "/v1/schema" }));
     const opened = await openImport(file, { ...options, textsAmong }, rules);
@@ -100,15 +104,15 @@ export class FileImport {
     const isRecorded = counts.created + counts.changed > 0 || this.imports.some((one) => one.id === id);
     if (isRecorded) await this.#sending.post(`${id}/end?print=${sent.print}`, undefined);
     await forgetReleasedImport(file);
-    for (const line of reportLines(sent)) terminal.say(`concordat: ${line}`);
+    for (const line of reportLines(sent)) terminal.say(line);
     const named = new Set(options.uuid).size;
     if (sent.imported < named)
-      throw new CommandError(`${file} has ${sent.imported} of the ${named} entries that --uuid names`);
+      throw new CommandError(`${file} contains only ${sent.imported} of the ${named} entries given with --uuid.`);
     const seconds = ((performance.now() - startedAtMs) / 1_000).toFixed(1);
-    const back = isRecorded ? `; to take it back: ${undoCommand(id)}` : "";
+    const back = isRecorded ? ` To undo the import, run: ${undoCommand(id)}` : "";
     return {
       json: [{ imported: sent.imported, ...counts, id }],
-      says: [`imported ${formatEntries(sent.imported)} in ${seconds} s${back}`],
+      says: [`Imported ${formatEntries(sent.imported)} in ${seconds} s.${back}`],
     };
   }
 
@@ -128,11 +132,11 @@ export class FileImport {
   async #foretell(plan: SentRows, decision: Decision): Promise<readonly string[]> {
     if (decision.kind === "put-back")
       return [
-        `${UNEDITED}, so it puts back what it has:`,
+        `${UNEDITED}, so importing it would revert the entries to the exported values:`,
         ...reportLines(await this.#compare({ replaces: true }), true),
       ];
     if (decision.kind !== "doubt") return reportLines(plan, true);
-    return [`${doubtWords(decision.doubt)}: ${doubtRefusal(this.file, decision.doubt).remedy}`];
+    return [doubtWords(this.file, decision.doubt), doubtRefusal(this.file, decision.doubt).remedy ?? ""];
   }
 
   /**
@@ -143,30 +147,33 @@ export class FileImport {
   async #ask(plan: SentRows | undefined, decision: Decision): Promise<Chosen | undefined> {
     const { terminal, options, file } = this;
     const mayAsk = terminal.interactive && !options.yes;
-    if (decision.kind === "imported-before") terminal.say(`concordat: ${IMPORTED_BEFORE}`);
+    if (decision.kind === "imported-before") terminal.say(IMPORTED_BEFORE);
     if (decision.kind === "nothing" || decision.kind === "imported-before") return undefined;
     if (decision.kind === "put-back") {
-      if (!mayAsk || (await confirm(`${UNEDITED}. Put back what was changed here since?`))) return { replaces: true };
+      if (!mayAsk || (await confirm(`${UNEDITED}. Revert the changes made since the export?`)))
+        return { replaces: true };
       if (plan?.counts.created === 0 && plan.counts.changed === 0) return undefined;
     }
     if (decision.kind === "doubt") {
       const { doubt } = decision;
       if (!mayAsk) throw doubtRefusal(file, doubt);
-      terminal.say(doubtWords(doubt));
-      const chosen = (await confirm(`Is a row the entry with its ${doubt.key}?`)) ? { key: doubt.key } : {};
+      terminal.say(doubtWords(file, doubt));
+      const chosen = (await confirm(`Update the existing entries that have the same ${doubt.key}?`))
+        ? { key: doubt.key }
+        : {};
       return { ...(await this.#ask(await this.#compare(chosen), { kind: "write" })), ...chosen };
     }
     if (!mayAsk || decision.kind === "note") return {};
     for (const line of plan ? reportLines(plan, true) : []) terminal.say(line);
     // Other clients may have created entries while the prompt was open, so a new attempt ID makes the node search
     // again.
-    if (await confirm("Import it?")) return { attempt: randomUUID() };
-    throw new CommandError("nothing was imported", { code: "cancelled" });
+    if (await confirm("Import this file?")) return { attempt: randomUUID() };
+    throw new CommandError("Cancelled. Nothing was imported.", { code: "cancelled" });
   }
 
   async #write(chosen: Chosen | undefined): Promise<SentRows> {
     const { opened, file } = this;
-    const progress = reportProgress(this.terminal, "importing");
+    const progress = reportProgress(this.terminal, "Importing");
     const onAnswer = ({ imported }: SentRows): void => progress.update({ entries: imported, ...opened.progress() });
     const request = { ...this.#sending.request, ...chosen };
     return interruptible(async (signal) => {
@@ -178,8 +185,9 @@ export class FileImport {
   }
 }
 
-const UNEDITED = "Nothing in this export was edited";
-const IMPORTED_BEFORE = "this export was imported before, and puts nothing back: --replace does so again";
+const UNEDITED = "This export has not been edited";
+const IMPORTED_BEFORE =
+  "This export was already imported, so nothing was reverted. To revert the entries again, add --replace.";
 
 /** Returns the name under which an import is recorded: the file's absolute path, or `-` for stdin. */
 export const nameOfImport = (file: string): string => (file === "-" ? file : resolve(file));

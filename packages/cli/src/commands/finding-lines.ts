@@ -10,10 +10,10 @@ export const examinationLines = ({ verdict, findings, notChecked }: Examination,
 ];
 
 const headLines = (verdict: string, findings: readonly Finding[], style: Style): string[] => {
-  if (findings.length === 0) return [style.good("Nothing is wrong."), style.dim(printable(verdict))];
+  if (findings.length === 0) return [style.good("No problems found."), style.dim(printable(verdict))];
   const degrading = findings.filter(({ degrades }) => degrades).length;
   const head = findings.length === 1 ? "1 finding" : `${findings.length} findings`;
-  if (degrading === 0) return [style.good(`${head}, none of which degrades the node:`)];
+  if (degrading === 0) return [style.good(`${head}, but the node is not degraded:`)];
   return [style.bad(`${head}:`)];
 };
 

@@ -86,7 +86,7 @@ const SEPARATORS: Readonly<Record<string, string>> = {
 const knownSeparator = (sign: string): string => {
   const separator = SEPARATORS[sign.toLowerCase()] ?? sign;
   if (/^$|[\p{L}\p{N}"\r\n]/u.test(separator))
-    throw new InvalidArgumentError('write the sign itself, such as ";", or tab');
+    throw new InvalidArgumentError('Expected the separator character itself, such as ";", or the word tab.');
   return separator;
 };
 
@@ -94,7 +94,9 @@ const knownEncoding = (name: string): string => {
   try {
     return new TextDecoder(name).encoding;
   } catch {
-    throw new InvalidArgumentError("it is not known here: convert the file, as iconv does");
+    throw new InvalidArgumentError(
+      "This encoding is not supported. Convert the file to UTF-8, for example with iconv.",
+    );
   }
 };
 
@@ -122,35 +124,31 @@ const undo = async (
       const [other] = imports.filter(({ undoneAt }) => undoneAt === undefined);
       throw new CommandError(
         before
-          ? `the last import${file ? ` of ${file}` : ""} was taken back at ${before.undoneAt}`
-          : `there is no import${file ? ` of ${file}` : ""} to take back`,
+          ? `The last import${file ? ` of ${file}` : ""} was already undone at ${before.undoneAt}.`
+          : `There is no import${file ? ` of ${file}` : ""} to undo.`,
         {
           code: "failed",
           ...(other && {
-            remedy: `the last one is that of ${other.file}: ${undoCommand(other.id)}`,
+            remedy: `To undo the most recent import (${other.file}), run: ${undoCommand(other.id)}`,
           }),
         },
       );
     }
-    if (
-      terminal.interactive &&
-      !yes &&
-      !(await confirm(`Take back the import of ${found.file}, of ${found.startedAt}?`))
-    ) {
-      throw new CommandError("nothing was taken back", { code: "cancelled" });
+    if (terminal.interactive && !yes && !(await confirm(`Undo the import of ${found.file} from ${found.startedAt}?`))) {
+      throw new CommandError("Cancelled. Nothing was undone.", { code: "cancelled" });
     }
     const answer = await daemon.json<UndoAnswer>({ method: "POST", path: `/v1/admin/imports/${found.id}/undo` });
     const { removed, restored, left, examples } = answer;
     return {
       json: [answer],
       says: [
-        `took back the import of ${found.file}: removed ${formatEntries(removed)}, put back values in ${formatCount(restored)}`,
+        `Undid the import of ${found.file}: removed ${formatEntries(removed)} and restored values in ${formatCount(restored)}.`,
       ],
       notes:
         left === 0
           ? []
           : [
-              `concordat: in ${formatEntries(left)}, what was changed since stays, or what the rules do not let back:`,
+              `Some values in ${formatEntries(left)} were kept, because they changed after the import or the schema rejects the old values:`,
               ...sampleLines(left, examples),
             ],
     };

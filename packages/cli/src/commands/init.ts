@@ -25,8 +25,8 @@ export const addInit = (program: Command): void => {
     return {
       json: [{ config: resolve(file), certificate: base64, fingerprintSha256 }],
       says: [
-        `wrote ${file}, and a key and certificate into ${config.dbPath}`,
-        `  start the node: ${serverCommand(file)}`,
+        `Wrote ${file}, and created a key and certificate in ${config.dbPath}.`,
+        `To start the node, run: ${serverCommand(file)}`,
       ],
     };
   });

@@ -12,6 +12,7 @@ export const REPORT_FRESH_MS = 60_000;
 export const memberLines = (
   { members, waiting, approved = [], recoveries, isInUseElsewhere, original, removal }: MembersAnswer,
   nowMs: number,
+  width?: number,
 ): string[] => {
   const hasSites = members.some(({ site }) => site !== undefined);
   const rows = members.map((member) => [
@@ -24,33 +25,35 @@ export const memberLines = (
     member.report?.certificateEnds.slice(0, 10) ?? "",
     pullsFrom(member),
     ...(hasSites
-      ? [member.isRetiring ? "none (retiring)" : member.site ? printable(areasText(member.site)) : "all of them"]
+      ? [member.isRetiring ? "none (retiring)" : member.site ? printable(areasText(member.site)) : "all areas"]
       : []),
   ]);
   const header = ["ORIGIN", "ID", "ROLE", "STATE", "ATTENTION", "VERSION", "CERTIFICATE UNTIL", "PULLS FROM"];
   return [
-    ...(rows.length === 0 ? [] : formatTable([hasSites ? [...header, "AREAS"] : header, ...rows])),
+    ...(rows.length === 0 ? [] : formatTable([hasSites ? [...header, "AREAS"] : header, ...rows], width)),
     ...(removal ? [removalLine(removal)] : []),
-    ...waiting.map((name) => `${name} waits: concordat members approve ${name}`),
-    ...approved.map((name) => `${name} is approved, and joins as soon as it asks again`),
+    ...waiting.map((name) => `${name} is waiting for approval. To admit it, run: concordat members approve ${name}`),
+    ...approved.map((name) => `${name} is approved, and will join the next time it connects.`),
     ...recoveries.map(
       (name) =>
-        `${name} made itself an administrator since none was left: if you know of it, concordat members approve ${name}`,
+        `${name} made itself an administrator because no other was left. If you expected this, run: concordat members approve ${name}`,
     ),
     ...(original === undefined ? [] : [copyLine(original)]),
     ...(isInUseElsewhere && original === undefined
-      ? ["another node has this node's membership, since its disk was copied or put back: join again with a new token"]
+      ? [
+          "Another node is using this node's membership, because its disk was cloned or restored. Join again with a new token.",
+        ]
       : []),
   ];
 };
 
 const copyLine = (original: string): string =>
-  `another machine answers at ${original} as this node: this one is a copy, and has to join under a name of its own`;
+  `This node is a clone of the machine that answers at ${original}. It must join the cluster under its own origin.`;
 
-const removalLine = ({ at, by = "an administrator" }: MembersAnswer["removal"] & object): string => {
+const removalLine = ({ at, by = "An administrator" }: MembersAnswer["removal"] & object): string => {
   const time = localTimeText(Date.parse(at) * 1_000);
-  const who = by === "itself" ? "this node has left the topology" : `${by} removed this node from the topology`;
-  return `${who} at ${time}: it is no member any more; to join again, concordat join with a new token`;
+  const who = by === "itself" ? "This node left the cluster" : `${by} removed this node from the cluster`;
+  return `${who} at ${time}. To rejoin, run \`concordat join\` with a new token.`;
 };
 
 const nameOf = ({ origin = "(nowhere)", formerOrigins = [] }: MemberJson): string =>
@@ -59,7 +62,7 @@ const nameOf = ({ origin = "(nowhere)", formerOrigins = [] }: MemberJson): strin
 const stateOf = ({ isSelf, answers, report }: MemberJson, nowMs: number): string => {
   if (isSelf) return "this node";
   if (answers === false)
-    return report === undefined ? "not reached" : `not reached, seen ${ageOf(report.at, nowMs)} ago`;
+    return report === undefined ? "unreachable" : `unreachable, seen ${ageOf(report.at, nowMs)} ago`;
   if (report === undefined) return "no report yet";
   return nowMs - Date.parse(report.at) < REPORT_FRESH_MS ? "up" : `seen ${ageOf(report.at, nowMs)} ago`;
 };

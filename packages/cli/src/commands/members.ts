@@ -16,10 +16,10 @@ import { withMembers } from "./with-members.js";
 export const addMembers = (program: Command): void => {
   const members = program
     .command("members")
-    .description("print all nodes of the topology, their state, and the nodes that they pull from")
-    .option("--watch", "update until interrupted");
+    .description("List the nodes in the cluster, their state, and the nodes that each one pulls from.")
+    .option("--watch", "Keep updating until interrupted.");
   defineCommand(members, "concordat members --watch", async (context, { watch }) => {
-    const read = async (): Promise<Answer> => membersAnswer(await withMembers(context, readMembers));
+    const read = async (): Promise<Answer> => membersAnswer(context, await withMembers(context, readMembers));
     if (watch !== true) return read();
     return everySecond(async () => {
       const answer = await read();
@@ -27,9 +27,17 @@ export const addMembers = (program: Command): void => {
       await tell(context.terminal, answer);
     });
   });
-  addAct(members, "remove", "remove a node, even a dead one: no member accepts its certificates any more");
-  addAct(members, "approve", "admit a waiting node, or accept a member that made itself an administrator with recover");
-  addAct(members, "promote", "make a member an administrator, which can invite and remove others");
+  addAct(
+    members,
+    "remove",
+    "Remove a node from the cluster, even if it is offline. Members stop accepting its certificates.",
+  );
+  addAct(
+    members,
+    "approve",
+    "Admit a node that is waiting for approval, or accept a member that ran `concordat members recover`.",
+  );
+  addAct(members, "promote", "Make a member an administrator, which lets it invite and remove nodes.");
   addSiteMembers(members);
   addRename(members);
   addRecover(members);
@@ -42,12 +50,14 @@ const readMembers = (daemon: DaemonClient): Promise<MembersAnswer> =>
 const change = (context: CommandContext, act: string, body?: object): Promise<MembersAnswer> =>
   withMembers(context, (daemon) => daemon.json({ method: "POST", path: `/v1/admin/members/${act}`, body }));
 
-const membersAnswer = (answer: MembersAnswer): Answer => ({
+const membersAnswer = ({ terminal }: CommandContext, answer: MembersAnswer): Answer => ({
   json: [answer],
-  lines: memberLines(answer, Date.now()),
+  lines: memberLines(answer, Date.now(), terminal.style.width),
   says:
     answer.members.length === 0
-      ? ["this node is not a member of a topology: concordat invite or concordat join makes it one"]
+      ? [
+          "This node is not a member of a cluster. Run `concordat invite` to start one, or `concordat join` to join one.",
+        ]
       : [],
 });
 
@@ -55,30 +65,32 @@ const addAct = (members: Command, act: "remove" | "approve" | "promote", descrip
   const command = members
     .command(act)
     .description(description)
-    .argument("<node>", "its origin, or its id as members prints it");
+    .argument("<node>", "The node's origin, or its ID as shown by `concordat members`.");
   const example = `concordat members ${act} repl://b.example:8444`;
   defineCommand(command, example, async (context, _, node) =>
-    membersAnswer(await change(context, act, { name: nameOf(node) })),
+    membersAnswer(context, await change(context, act, { name: nameOf(node) })),
   );
 };
 
 const addRecover = (members: Command): void => {
   const command = members
     .command("recover")
-    .description("make this node an administrator if none is left; each other node has to approve it")
-    .option("--yes", "do not ask for confirmation");
+    .description(
+      "Make this node an administrator after all administrators were lost. Every other node has to approve it.",
+    )
+    .option("--yes", "Do not ask for confirmation.");
   defineCommand(command, "concordat members recover", async (context, { yes }) => {
     const { terminal } = context;
     const lost = (await withMembers(context, readMembers)).members.filter(({ role }) => role === "administrator");
-    terminal.say(`administrators: ${lost.map(({ origin, id }) => origin ?? id).join(", ") || "none"}`);
+    terminal.say(`Administrators: ${lost.map(({ origin, id }) => origin ?? id).join(", ") || "none"}`);
     terminal.say(
-      "Go on only if they are lost for good. If one comes back, use `concordat members promote` there instead.",
+      "Continue only if they are permanently lost. If one is still available, run `concordat members promote` there instead.",
     );
     if (yes !== true && !(terminal.interactive && (await confirm("Make this node an administrator?")))) {
-      throw new CommandError("this needs your consent, and nothing was changed", {
+      throw new CommandError("Confirmation is required. Nothing was changed.", {
         exitCode: EXIT_CODE.confirmationNeeded,
         code: "cancelled",
-        remedy: "concordat members recover --yes",
+        remedy: "To confirm, run: concordat members recover --yes",
       });
     }
     const answer = await change(context, "recover");
@@ -86,8 +98,8 @@ const addRecover = (members: Command): void => {
     return {
       json: [answer],
       says: [
-        `this node is an administrator; on each of the others: concordat members approve ${self}`,
-        "then remove the lost ones",
+        `This node is now an administrator. Run this on each of the others: concordat members approve ${self}`,
+        "Then remove the lost administrators.",
       ],
     };
   });
@@ -96,7 +108,7 @@ const addRecover = (members: Command): void => {
 const addExport = (members: Command): void => {
   const command = members
     .command("export")
-    .description("print the other members as tables for server.toml, to configure nodes by hand");
+    .description("Print the other members as server.toml tables, for configuring nodes manually.");
   defineCommand(command, "concordat members export >> server.toml", async (context) => {
     const { members: all } = await withMembers(context, readMembers);
     return { json: [all.filter(({ isSelf }) => !isSelf)], lines: partnerTables(all) };
@@ -106,8 +118,8 @@ const addExport = (members: Command): void => {
 const addRename = (members: Command): void => {
   const command = members
     .command("rename")
-    .description("change a node's origin; the new one already has to lead to it")
-    .argument("<old>", "its origin, or its id as members prints it")
+    .description("Change a node's origin. The node must already be reachable at the new origin.")
+    .argument("<old>", "The node's origin, or its ID as shown by `concordat members`.")
     .argument("<new>", "The new origin (repl://host:port).");
   const example = "concordat members rename repl://b.example:8444 repl://b2.example:8444";
   defineCommand(command, example, async (context, _, from, to) => {
@@ -117,7 +129,7 @@ const addRename = (members: Command): void => {
       const answer = await change(context, "rename", { name: nameOf(from), origin });
       return {
         json: [{ origin, members: answer.members }],
-        says: [`${from} is ${origin} from now on; commands still accept the old name`],
+        says: [`Renamed ${from} to ${origin}. Commands still accept the old name.`],
       };
     } catch (error) {
       // The other members learn the new origin when the node starts.
@@ -126,7 +138,7 @@ const addRename = (members: Command): void => {
       await renameOrigin(context.file, from, origin);
       return {
         json: [{ origin }],
-        says: [`wrote ${origin} to ${context.file}: check bindaddress there, and restart the server`],
+        says: [`Wrote ${origin} to ${context.file}. Check bindaddress in that file, and restart the server.`],
       };
     }
   });

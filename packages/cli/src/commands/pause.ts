@@ -22,7 +22,7 @@ const addSwitch = (program: Command, name: "pause" | "resume", description: stri
   const example = `concordat ${name} repl://b.example:8444\nconcordat ${name} --all`;
   defineCommand(command, example, async ({ withDaemon }, { all = false }, origin) => {
     if ((origin !== undefined) === all)
-      throw usageError(`name one partner, or --all: concordat ${name} repl://host:port`);
+      throw usageError(`Specify either one partner or --all, for example: concordat ${name} repl://host:port`);
     const body: PauseRequest = origin === undefined ? { all: true } : { origin: typedPartner(origin).text };
     const answer = await withDaemon((daemon) =>
       daemon.json<PauseAnswer>({ method: "POST", path: `/v1/admin/${name}`, body }),
@@ -33,5 +33,7 @@ const addSwitch = (program: Command, name: "pause" | "resume", description: stri
 
 const sentences = ({ partners }: PauseAnswer): string[] =>
   partners.length === 0
-    ? ["this node has no partners"]
-    : partners.map(({ origin, paused }) => (paused ? `${origin} is paused` : `replication with ${origin} continues`));
+    ? ["This node has no partners."]
+    : partners.map(({ origin, paused }) =>
+        paused ? `Replication with ${origin} is paused.` : `Replication with ${origin} is resumed.`,
+      );

@@ -39,7 +39,7 @@ export const addRefresh = (program: Command): void => {
     const { from, keepLocalChanges, localDeletions } = options;
     const discardLocalChanges = options.discardLocalChanges || options.iWantToRefreshThisServersDatabase;
     if (discardLocalChanges && (keepLocalChanges || localDeletions))
-      throw usageError("--discard-local-changes cannot be combined with options that keep changes");
+      throw usageError("--discard-local-changes cannot be combined with --keep-local-changes or --local-deletions.");
     return refresh(context, { from, discardLocalChanges, keepLocalChanges, localDeletions });
   });
 };
@@ -53,61 +53,61 @@ interface Decision {
   readonly localDeletions?: LocalDeletions | undefined;
 }
 
-const CANCELLED = "cancelled: nothing changed, and the next refresh continues where this one stopped";
+const CANCELLED = "Cancelled. Nothing was changed, and the next refresh will resume where this one stopped.";
 
 const refresh = async (
   context: CommandContext,
   body: Decision & { readonly from: string | undefined },
 ): Promise<Answer | ExitCode> => {
   const { file, terminal } = context;
-  const job = { label: "refreshing", path: "/v1/admin/refresh", body, cancelled: CANCELLED };
+  const job = { label: "Refreshing", path: "/v1/admin/refresh", body, cancelled: CANCELLED };
   const outcome = await runJob<Outcome>(context, job);
   if (outcome.kind === "refreshed") return { json: [outcome], says: [refreshedSentence(outcome)] };
   if (!terminal.interactive || outcome.kind !== "would-discard") await tell(terminal, { json: [outcome] });
   const loss = done(outcome);
   if (terminal.interactive || !terminal.json) for (const line of lossLines(loss)) terminal.say(line);
   if (!terminal.interactive)
-    throw new CommandError("this needs your consent, and nothing changed", {
+    throw new CommandError("Confirmation is required. Nothing was changed.", {
       exitCode: EXIT_CODE.confirmationNeeded,
       code: "would_discard",
       remedy: remedyOf(loss, namedFile(file)),
     });
   const decision = await (loss.deletions === undefined ? askOfChanges(loss) : askOfDeletions(loss));
   if (decision) return refresh(context, { ...body, from: loss.origin, ...decision });
-  terminal.say("nothing changed");
+  terminal.say("Nothing was changed.");
   return EXIT_CODE.confirmationNeeded;
 };
 
 const askOfChanges = async ({ origin }: WouldDiscard): Promise<Decision | undefined> => {
-  if (await confirm(`Keep them, and merge them with what ${origin} has?`)) return { keepLocalChanges: true };
-  return (await confirm("Discard them, into a file beside the database, and refresh?"))
+  if (await confirm(`Keep them, and merge them with the data on ${origin}?`)) return { keepLocalChanges: true };
+  return (await confirm("Discard them (saving them to a file next to the database) and refresh?"))
     ? { discardLocalChanges: true }
     : undefined;
 };
 
 const askOfDeletions = async ({ origin }: WouldDiscard): Promise<Decision | undefined> => {
-  if (await confirm(`Delete them on ${origin}, too?`)) return { localDeletions: "keep" };
-  return (await confirm("Bring them back on this node?")) ? { localDeletions: "undo" } : undefined;
+  if (await confirm(`Delete them on ${origin} too?`)) return { localDeletions: "keep" };
+  return (await confirm("Restore them on this node?")) ? { localDeletions: "undo" } : undefined;
 };
 
 const remedyOf = ({ deletions, origin }: WouldDiscard, file: string | undefined): string => {
   const again = (...options: string[]): string =>
     commandText(run("refresh-replication-consumer", "--from", origin, ...options), file);
   return deletions === undefined
-    ? `${again("--keep-local-changes")} merges both; ${again("--discard-local-changes")} puts them into a file`
-    : `${again("--local-deletions", "keep")} deletes them there; ${again("--local-deletions", "undo")} brings them back here`;
+    ? `To merge both databases, run: ${again("--keep-local-changes")}\nTo save the changes to a file and discard them, run: ${again("--discard-local-changes")}`
+    : `To delete them on the partner too, run: ${again("--local-deletions", "keep")}\nTo restore them on this node, run: ${again("--local-deletions", "undo")}`;
 };
 
 const refreshedSentence = (outcome: Extract<Outcome, { kind: "refreshed" }>): string => {
   const { entries, origin, bytes, discarded, discardedFile } = outcome;
-  const kept = discardedFile === undefined ? "" : `, kept in ${discardedFile}`;
-  const lost = discarded === 0 ? "" : `; discarded ${formatEntries(discarded)} that only this node had${kept}`;
-  return `refreshed: took over ${formatEntries(entries)} (${formatBytes(bytes)}) from ${origin}${lost}`;
+  const kept = discardedFile === undefined ? "" : ` (saved to ${discardedFile})`;
+  const lost = discarded === 0 ? "" : ` Discarded ${formatEntries(discarded)} that only this node had${kept}.`;
+  return `Refreshed: copied ${formatEntries(entries)} (${formatBytes(bytes)}) from ${origin}.${lost}`;
 };
 
 const lossLines = ({ deletions, entries, origin, sample }: WouldDiscard): string[] => [
   deletions === undefined
-    ? `${formatEntries(entries)} changed here, and cannot be merged with the content of ${origin}:`
-    : `${formatEntries(entries)} ${entries === 1 ? "was" : "were"} deleted here, in whole or in part, and ${origin} has ${entries === 1 ? "it" : "them"}:`,
+    ? `${formatEntries(entries)} changed on this node and cannot be merged with the data on ${origin}:`
+    : `${formatEntries(entries)} ${entries === 1 ? "was" : "were"} fully or partly deleted on this node, but ${origin} still has ${entries === 1 ? "it" : "them"}:`,
   ...sampleLines(entries, sample),
 ];

@@ -22,11 +22,11 @@ export const addReload = (program: Command): void => {
     const { pinLines } = await import("../doctor/known-pins.js");
     for (const line of await pinLines(await loadConfig(), namedFile(file))) terminal.say(line);
     const lines = changeLines(outcome.changes);
-    return { json: [outcome], lines: lines.length === 0 ? ["nothing would change"] : lines };
+    return { json: [outcome], lines: lines.length === 0 ? ["Nothing would change."] : lines };
   });
 };
 
 const sentence = ({ changed, restartNeeded }: ConfigDifference): string => {
-  const now = changed.length === 0 ? "reloaded: nothing changed" : `reloaded: ${changed.join(", ")} changed`;
-  return restartNeeded.length === 0 ? now : `${now}; restart the daemon for ${restartNeeded.join(", ")}`;
+  const now = changed.length === 0 ? "Reloaded. Nothing changed." : `Reloaded. Changed: ${changed.join(", ")}.`;
+  return restartNeeded.length === 0 ? now : `${now} Restart the daemon to apply ${restartNeeded.join(", ")}.`;
 };

@@ -45,14 +45,14 @@ const renew = async (daemon: DaemonClient, now: boolean): Promise<RenewalAnswer>
 };
 
 const sentences = ({ fingerprintSha256, renewal }: RenewalAnswer, isRunning: boolean): string[] => {
-  if (renewal === undefined) return [`the certificate of this node is ${fingerprintSha256} from now on`];
+  if (renewal === undefined) return [`This node now uses the certificate ${fingerprintSha256}.`];
   const { successorFingerprintSha256, having, waitingFor, until } = renewal;
   const all = having.length + waitingFor.length;
   return [
     isRunning
-      ? `the certificate ${successorFingerprintSha256} is announced: ${having.length} of ${all} partners have it`
-      : `the certificate ${successorFingerprintSha256} is made, and announced to the partners once the daemon runs`,
-    `  this node uses it when ${waitingFor.join(", ")} ${waitingFor.length === 1 ? "has" : "have"} it, at the latest in ${formatDuration(Date.parse(until) - Date.now())}; see concordat status`,
-    "  to use it at once: concordat renew-replication-certificate --now",
+      ? `Announced the new certificate ${successorFingerprintSha256}. ${having.length} of ${all} partners have received it.`
+      : `Created the new certificate ${successorFingerprintSha256}. It will be announced to the partners when the daemon starts.`,
+    `  This node will switch to it once ${waitingFor.join(", ")} ${waitingFor.length === 1 ? "has" : "have"} received it, or in ${formatDuration(Date.parse(until) - Date.now())} at the latest. \`concordat status\` shows the progress.`,
+    "  To switch immediately, run: concordat renew-replication-certificate --now",
   ];
 };

@@ -24,10 +24,10 @@ export const addRestore = (program: Command): void => {
   const command = program
     .command("restore")
     .description(
-      "replace this node's content by a backup, with the node running or stopped; on a terminal, asks if something has changed since the backup; keeps the replaced database",
+      "Replace this node's data with a backup. Works whether the node is running or stopped. On a terminal, asks for confirmation if the data has changed since the backup. The replaced database is kept.",
     )
-    .argument("<file>", "the backup, which may be compressed with gzip; - reads stdin")
-    .option("--discard-local-changes", "do not ask, even if something has changed since the backup")
+    .argument("<file>", "The backup file, optionally compressed with gzip, or - for stdin.")
+    .option("--discard-local-changes", "Do not ask for confirmation, even if the data has changed since the backup.")
     .option(
       "--with-identity",
       "Also restore the private keys, membership and API tokens in the backup, so that this machine replaces a lost node. The node must be stopped.",
@@ -66,7 +66,7 @@ export const addRestore = (program: Command): void => {
   );
 };
 
-const CANCELLED = "cancelled: nothing changed";
+const CANCELLED = "Cancelled. Nothing was changed.";
 
 const bytesOf = (file: string, signal: AbortSignal): AsyncIterable<Uint8Array> =>
   createReadStream(file, { highWaterMark: 256 * 1024, signal });
@@ -74,7 +74,7 @@ const bytesOf = (file: string, signal: AbortSignal): AsyncIterable<Uint8Array> =
 /** Verifies the whole backup file before the node is touched. */
 const checkFile = async ({ terminal }: CommandContext, file: string, signal: AbortSignal): Promise<void> => {
   const { checkBackup } = await import("@concordat/replica");
-  const progress = reportProgress(terminal, "checking");
+  const progress = reportProgress(terminal, "Checking");
   await checkBackup(bytesOf(file, signal), { onProgress: progress.update }).finally(() => progress.finish());
 };
 
@@ -85,13 +85,13 @@ const restore = async (
 ): Promise<Answer | ExitCode> => {
   const { terminal } = context;
   const body = { file, discardLocalChanges };
-  const job = { label: "restoring", path: "/v1/admin/restore", body, cancelled: CANCELLED };
+  const job = { label: "Restoring", path: "/v1/admin/restore", body, cancelled: CANCELLED };
   const outcome = await runJob<Outcome>(context, job, (control) => restoreStopped(context, body, control));
   if (outcome.kind === "restored") return { json: [outcome], says: [restoredSentence(outcome)] };
   if (outcome.kind === "refused" || outcome.kind === "failed") await tell(terminal, { json: [outcome] });
   for (const line of lossLines(done(outcome))) terminal.say(line);
-  if (await confirm("Set that aside and restore?")) return restore(context, file, true);
-  terminal.say("nothing changed");
+  if (await confirm("Set the current data aside and restore the backup?")) return restore(context, file, true);
+  terminal.say("Nothing was changed.");
   return EXIT_CODE.confirmationNeeded;
 };
 
@@ -103,7 +103,7 @@ const restoreStopped = async (
 ): Promise<RestoreOutcome> => {
   const { restoreNode } = await import("@concordat/daemon/stopped");
   const onKept = (path: string, entries: number): void =>
-    terminal.say(`kept ${formatEntries(entries)} that the backup does not have in ${path}`);
+    terminal.say(`Saved ${formatEntries(entries)} that the backup does not contain to ${path}`);
   const backup = bytesOf(file, control.signal);
   return restoreNode(await loadConfig(), { backup, discardLocalChanges, onKept, ...control });
 };
@@ -114,15 +114,15 @@ const restoredSentence = (restored: Restored): string => {
   const lost =
     discarded === 0
       ? ""
-      : `; ${formatEntries(discarded)} had changed since, and ${discarded === 1 ? "is" : "are"} kept beside it`;
-  const kept = setAside === undefined ? "" : `; the unreadable database is kept in ${setAside}`;
-  return `restored ${formatEntries(entries)} (${formatBytes(bytes)}) of ${when}, as server ${serverUuid}${lost}${kept}`;
+      : ` ${formatEntries(discarded)} had changed since the backup, and ${discarded === 1 ? "was" : "were"} saved next to the database.`;
+  const kept = setAside === undefined ? "" : ` The unreadable database was moved to ${setAside}.`;
+  return `Restored ${formatEntries(entries)} (${formatBytes(bytes)}) from the backup of ${when}, as server ${serverUuid}.${lost}${kept}`;
 };
 
 const lossLines = (loss: Loss): string[] =>
   loss.kind === "unreadable"
-    ? [`the current database cannot be read, so the backup may lack changes that it has: ${loss.reason}`]
+    ? [`The current database cannot be read, so it may contain changes that the backup lacks: ${loss.reason}`]
     : [
-        `${formatEntries(loss.entries)} changed here since the backup was made, and a partner may have them or not:`,
+        `${formatEntries(loss.entries)} changed on this node since the backup was made. Partners may not have these changes:`,
         ...sampleLines(loss.entries, loss.sample),
       ];

@@ -33,7 +33,9 @@ export const outcomeOf = async <Outcome>(
     if (line.kind !== "progress") return line as Outcome;
     onProgress({ entriesTotal: (line as JobProgress).entriesEstimate, ...(line as JobProgress) });
   }
-  throw new CommandError("the daemon ended the job without an outcome", { remedy: "its log says what happened" });
+  throw new CommandError("The daemon ended the job without reporting an outcome.", {
+    remedy: "Check the daemon's log for the cause.",
+  });
 };
 
 export interface JobControl {

@@ -14,12 +14,12 @@ const addSchemaAs = (program: Command, name: "schema" | "rules"): void => {
   const command = program
     .command(name, { hidden: name === "rules" })
     .description("Print the schema: the merge types and constraints of attributes, which all nodes share.");
-  defineCommand(command, "concordat schema", async ({ withDaemon }) => {
+  defineCommand(command, "concordat schema", async ({ terminal, withDaemon }) => {
     const [rules, names] = await withDaemon(async (daemon) => [
       await daemon.json<readonly RuleJson[]>({ method: "GET", path: "/v1/admin/rules" }),
       serverNamesOf(await daemon.json<NodeStatus>({ method: "GET", path: "/v1/status" })),
     ]);
-    if (rules.length === 0) return { json: [], notes: ["there are no rules"] };
+    if (rules.length === 0) return { json: [], notes: ["The schema is empty."] };
     const rows = rules.map((one) => [
       one.name,
       one.rules.join(" ") || "none",
@@ -29,8 +29,11 @@ const addSchemaAs = (program: Command, name: "schema" | "rules"): void => {
     const overruled = rules.filter(({ isOverruled }) => isOverruled).map(({ name }) => name);
     return {
       json: rules,
-      lines: formatTable([["ATTRIBUTE", "RULES", "STATED AT", "BY"], ...rows]),
-      notes: overruled.length === 0 ? [] : [`[attributes] of this node says otherwise of ${overruled.join(", ")}`],
+      lines: formatTable([["ATTRIBUTE", "SETTINGS", "SET AT", "BY"], ...rows], terminal.style.width),
+      notes:
+        overruled.length === 0
+          ? []
+          : [`This node's [attributes] section overrides the shared schema for ${overruled.join(", ")}.`],
     };
   });
   addSet(command);
@@ -65,7 +68,7 @@ const addUnset = (rules: Command): void => {
     .argument("<attribute>", "The attribute name, as shown by `concordat schema`.");
   defineCommand(command, "concordat schema unset product.price", async (context, _, name) => ({
     json: [await change(context, { name }, false)],
-    says: [`✔ ${name} has no rules`],
+    says: [`✔ Removed ${name} from the schema`],
   }));
 };
 
@@ -74,5 +77,5 @@ const change = ({ withDaemon }: CommandContext, body: RuleRequest, isDry: boolea
 
 const breaksText = ({ breaks }: RuleAnswer): string =>
   breaks === 0
-    ? "no entry breaks them"
-    : `${breaks === 1 ? "1 entry breaks" : `${breaks} entries break`} them: see concordat conflicts list afterwards`;
+    ? "No entry violates these settings."
+    : `${breaks === 1 ? "1 entry violates" : `${breaks} entries violate`} these settings. \`concordat conflicts list\` shows the violations once the settings apply.`;

@@ -22,7 +22,7 @@ export const addServer = (program: Command): void => {
     exitOnUncaught(logger);
     logConsoleOutput(logger);
     signals.onSecondStop = (signal) => {
-      logger.warn({ event: "server_killed", signal }, "exiting at once");
+      logger.warn({ event: "server_killed", signal }, "received a second stop signal, exiting immediately");
       process.exit(EXIT_CODE.failed);
     };
     const daemon = await startDaemon({ config, file, logger });
@@ -30,7 +30,7 @@ export const addServer = (program: Command): void => {
       () =>
         void daemon
           .reload()
-          .catch((err: unknown) => logger.error({ event: "reload_failed", err }, "the reload failed")),
+          .catch((err: unknown) => logger.error({ event: "reload_failed", err }, "failed to reload the configuration")),
     );
 
     logger.info({ event: "server_ready", ...daemon.addresses }, "serving");
@@ -50,7 +50,7 @@ export const addServer = (program: Command): void => {
 };
 
 const logStopSignal = (logger: Logger, signal: NodeJS.Signals): ExitCode => {
-  logger.info({ event: "server_stopping", signal }, "stopping: a second signal exits at once");
+  logger.info({ event: "server_stopping", signal }, "shutting down (send the signal again to exit immediately)");
   return EXIT_CODE.ok;
 };
 
@@ -61,7 +61,7 @@ const logStopSignal = (logger: Logger, signal: NodeJS.Signals): ExitCode => {
 const logStorageLost = (logger: Logger, { code, message }: StorageError): ExitCode => {
   logger.fatal(
     { event: "storage_failed", code },
-    `stopping, since nothing can be written before a restart: ${message}`,
+    `shutting down because the storage cannot accept writes until a restart: ${message}`,
   );
   return EXIT_CODE.failed;
 };
@@ -80,7 +80,7 @@ const STOP_TIMEOUT_MS = 20_000;
 
 const stop = async (daemon: Daemon, logger: Logger): Promise<void> => {
   const timer = setTimeout(() => {
-    logger.fatal({ event: "stop_timeout" }, "stopping took too long: what was committed is safe");
+    logger.fatal({ event: "stop_timeout" }, "shutdown timed out, exiting now (committed data is safe)");
     process.exit(EXIT_CODE.failed);
   }, STOP_TIMEOUT_MS);
   await daemon.close();
@@ -93,7 +93,7 @@ const stop = async (daemon: Daemon, logger: Logger): Promise<void> => {
  */
 const exitOnUncaught = (logger: Logger): void => {
   const onUncaught = (err: unknown): void => {
-    logger.fatal({ event: "uncaught_error", err }, "an error that nothing expected: exiting");
+    logger.fatal({ event: "uncaught_error", err }, "exiting because of an unexpected error");
     process.exit(EXIT_CODE.failed);
   };
   process.on("uncaughtException", onUncaught);

@@ -21,7 +21,7 @@ export const addShowCertificate = (program: Command): void => {
       lines: [`certificate: "${base64}"`],
       notes: successor
         ? [
-            `this node is changing to another certificate, ${successor.fingerprintSha256}: a partner that pins this one learns the new one by itself`,
+            `This node is switching to the certificate ${successor.fingerprintSha256}. Partners that pin the current one will learn the new one automatically.`,
           ]
         : [],
     };
@@ -33,23 +33,28 @@ export const addShowCertificateMetadata = (program: Command): void => {
     .command("show-replication-certificate-metadata")
     .description("Print the fingerprint, subject and validity period of this node's certificate.");
   const example = "concordat show-replication-certificate-metadata -c server.toml";
-  defineCommand(command, example, async ({ loadConfig }) => {
+  defineCommand(command, example, async ({ terminal, loadConfig }) => {
     const { nodeIdentity } = await import("@concordat/daemon/certificates");
     const { certificate } = await nodeIdentity(await loadConfig());
     const { fingerprintSha256, subject, serialNumber, hosts } = certificate;
     const notBefore = new Date(certificate.notBeforeMs).toISOString();
     const notAfter = new Date(certificate.notAfterMs).toISOString();
     const leftMs = certificate.notAfterMs - Date.now();
+    const label = "fingerprint (SHA-256)";
+    const rows = [
+      ["subject", subject],
+      ["serial number", serialNumber],
+      ["hosts", hosts.join(", ")],
+      ["valid from", notBefore],
+      ["valid until", `${notAfter} (${leftMs > 0 ? `${formatDuration(leftMs)} left` : "expired"})`],
+    ];
     return {
       json: [{ fingerprintSha256, subject, serialNumber, hosts, notBefore, notAfter }],
-      lines: formatTable([
-        ["fingerprint (SHA-256)", fingerprintSha256],
-        ["subject", subject],
-        ["serial number", serialNumber],
-        ["hosts", hosts.join(", ")],
-        ["valid from", notBefore],
-        ["valid until", `${notAfter} (${leftMs > 0 ? `${formatDuration(leftMs)} left` : "expired"})`],
-      ]),
+      // On a terminal, the fingerprint gets its own line, because it is 95 characters long.
+      lines:
+        terminal.style.width === undefined
+          ? formatTable([[label, fingerprintSha256], ...rows])
+          : [label, `  ${fingerprintSha256}`, ...formatTable(rows)],
     };
   });
 };

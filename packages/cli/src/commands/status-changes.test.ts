@@ -34,7 +34,7 @@ it("reports added and removed partners", () => {
 });
 
 it("reports a stopped daemon once, without reporting changes to its partners", () => {
-  const stopped = { stopped: "the daemon is not running" };
+  const stopped = { stopped: "The daemon is not running" };
   expect(changes(status("ok", { b: "in-sync" }), stopped)).toEqual([["node", "ok", "stopped"]]);
   expect(changes(stopped, stopped)).toEqual([]);
   expect(changes(stopped, status("ok", { b: "in-sync" }))).toEqual([

@@ -24,7 +24,7 @@ export const stateChanges = (before: Seen | undefined, after: Seen): StateChange
       of,
       from: to,
       to: undefined,
-      message: "is no partner any more",
+      message: "No longer a partner.",
       remedy: undefined,
     })),
   ];

@@ -23,7 +23,7 @@ describe("a domain that has had many servers", () => {
     [899, []],
     [
       900,
-      ["the domain has had 900 servers, and repl://old:8444 can replicate with up to 1,000: update concordat there"],
+      ["The domain has had 900 servers, and repl://old:8444 supports at most 1,000. Upgrade Concordat on that node."],
     ],
   ])("warns about an old partner's server limit only from 90 percent (%i servers)", (servers, lines) =>
     expect(serverLines({ partners, servers })).toEqual(lines),

@@ -9,7 +9,7 @@ import {
 } from "@concordat/http-api/json";
 import { formatBytes, formatCount, formatDuration, formatEntries } from "@concordat/system";
 import { printable } from "../terminal/printable.js";
-import { formatTable } from "../terminal/table.js";
+import { tableRows } from "../terminal/table.js";
 import type { Style } from "../terminal/terminal.js";
 
 /**
@@ -36,9 +36,9 @@ const nodeLines = (status: NodeStatus, nowMs: number): string[] => {
   return [
     `${origin ?? "no replication"} · ${formatEntries(totals.liveEntries)}, ${tombstones}, ${formatBytes(totals.recordBytes)} · version ${version}, up ${ago(startedAt, nowMs)}${readOnly ? " · read-only" : ""}${expiry}`,
     `domain ${domainUuid} · server ${serverUuid}`,
-    ...(status.site ? [printable(`a site that follows ${status.site.follows} · ${areasText(status.site)}`)] : []),
+    ...(status.site ? [printable(`site replicating from ${status.site.follows} · ${areasText(status.site)}`)] : []),
     ...renewalLines(status, nowMs),
-    ...(status.discardedFiles ?? []).map((path) => `discarded entries, for concordat import: ${path}`),
+    ...(status.discardedFiles ?? []).map((path) => `discarded entries (recover them with concordat import): ${path}`),
   ];
 };
 
@@ -56,7 +56,7 @@ export const serverLines = ({ partners, servers }: Pick<NodeStatus, "partners" |
     if (serversMax === undefined || !(servers >= serversMax * SERVERS_WARNED_PART)) return [];
     const [count, most] = [servers, serversMax].map(formatCount);
     return [
-      `the domain has had ${count} servers, and ${origin} can replicate with up to ${most}: update concordat there`,
+      `The domain has had ${count} servers, and ${origin} supports at most ${most}. Upgrade Concordat on that node.`,
     ];
   });
 
@@ -64,11 +64,9 @@ const renewalLines = ({ renewal, learnedCertificatesFile }: NodeStatus, nowMs: n
   ...(renewal === undefined
     ? []
     : [
-        `changing to the certificate ${renewal.successorFingerprintSha256}, at the latest in ${formatDuration(Date.parse(renewal.until) - nowMs)}: waiting for ${renewal.waitingFor.join(", ")}`,
+        `switching to the certificate ${renewal.successorFingerprintSha256} within ${formatDuration(Date.parse(renewal.until) - nowMs)}, waiting for ${renewal.waitingFor.join(", ")}`,
       ]),
-  ...(learnedCertificatesFile === undefined
-    ? []
-    : [`certificates that partners announced: ${learnedCertificatesFile}`]),
+  ...(learnedCertificatesFile === undefined ? [] : [`certificates announced by partners: ${learnedCertificatesFile}`]),
 ];
 
 const HEAD = ["PARTNER", "STATE", "DIRECTION", "LAG", "BEHIND BY", "LAST PULL", "CERTIFICATE"];
@@ -89,12 +87,12 @@ const withoutRepetition = (condition: ConditionJson, partners: readonly NodePart
 const partnerLines = (status: NodeStatus, style: Style, nowMs: number, file: string | undefined): string[] => {
   const { partners } = status;
   if (partners.length === 0) return [];
-  const [head = "", ...rows] = formatTable([HEAD, ...partners.map((partner) => cellsOf(partner, nowMs))]);
+  const [head = [], ...rows] = tableRows([HEAD, ...partners.map((partner) => cellsOf(partner, nowMs))], style.width);
   return [
     "",
-    style.bold(head),
+    ...head.map(style.bold),
     ...partners.flatMap((partner, index) => [
-      rows[index] ?? "",
+      ...(rows[index] ?? []),
       ...explanation(partner, file),
       ...conditionsOf(status, partner.origin)
         .filter(({ message }) => message !== partner.message)

@@ -20,7 +20,7 @@ export const addTakeRules = (program: Command): void => {
     if (outcome.kind === "invalid") throw badConfiguration(file, outcome.issues);
     return {
       json: [outcome],
-      says: ["✔ all nodes of a domain have one list of rules now: concordat rules shows it"],
+      says: ["✔ Reloaded the configuration. All nodes now share one schema, which `concordat schema` prints."],
     };
   });
 };

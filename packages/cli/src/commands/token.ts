@@ -44,17 +44,19 @@ const addCreate = (token: Command): void => {
     const secret = createToken(name);
     const record = recordOf(name, secret, scope, expires);
     if (!(await new TokenDirectory(dbPath).add(record)))
-      throw new CommandError(`there is a token ${name} already, and nothing was changed`, {
+      throw new CommandError(`A token named ${name} already exists. Nothing was changed.`, {
         code: "token_exists",
-        remedy: `take another name, or first: concordat token revoke ${name}`,
+        remedy: `Choose another name, or revoke the existing token first: concordat token revoke ${name}`,
       });
     const { sha256: _, ...shown } = record;
     return {
       json: [{ token: secret, ...shown }],
       lines: [secret],
       says: [
-        "keep it now: it is not shown again; requests send it as Authorization: Bearer TOKEN",
-        ...(bindAddress === undefined ? ["the node serves no TCP address yet: set bindaddress, and restart it"] : []),
+        "Save this token now, because it will not be shown again. Send it in the header Authorization: Bearer TOKEN",
+        ...(bindAddress === undefined
+          ? ["The node does not serve the data API over TCP yet. Set bindaddress and restart it."]
+          : []),
       ],
     };
   });
@@ -62,10 +64,11 @@ const addCreate = (token: Command): void => {
 
 const recordOf = (name: string, secret: string, scope: string, expires: string | undefined): TokenRecord => {
   if (!isTokenName(name))
-    throw usageError(`${JSON.stringify(name)} cannot name a token: use a-z, 0-9 and -, 63 at most`);
-  if (!isTokenScope(scope)) throw usageError(`--scope is one of ${TOKEN_SCOPES.join(", ")}`);
+    throw usageError(`Invalid token name ${JSON.stringify(name)}. Use at most 63 characters from a-z, 0-9 and -.`);
+  if (!isTokenScope(scope))
+    throw usageError(`--scope must be one of ${TOKEN_SCOPES.join(", ")}, but got ${JSON.stringify(scope)}.`);
   const lifetime = expires === undefined ? undefined : parseDuration(expires);
-  if (lifetime?.ok === false) throw usageError(`--expires: ${lifetime.reason}`);
+  if (lifetime?.ok === false) throw usageError(`--expires: ${lifetime.reason}.`);
   const nowMs = Date.now();
   return {
     name,
@@ -81,20 +84,20 @@ const addList = (token: Command): void => {
   defineCommand(command, "concordat token list", async ({ terminal, loadConfig }) => {
     const directory = new TokenDirectory((await loadConfig()).dbPath);
     const tokens = await Promise.all(
-      (await directory.list((reason) => terminal.say(`concordat: ${reason}`))).map(async ({ sha256: _, ...record }) => {
+      (await directory.list((reason) => terminal.say(`warning: ${reason}`))).map(async ({ sha256: _, ...record }) => {
         const lastUsedAt = await directory.lastUsedAt(record.name);
         return { ...record, ...(lastUsedAt !== undefined && { lastUsedAt }) };
       }),
     );
     if (tokens.length === 0)
-      return { json: [], notes: ["there are no tokens: concordat token create NAME --scope read"] };
-    return { json: tokens, lines: listLines(tokens, Date.now()) };
+      return { json: [], notes: ["There are no tokens. To create one, run: concordat token create NAME --scope read"] };
+    return { json: tokens, lines: listLines(tokens, Date.now(), terminal.style.width) };
   });
 };
 
 type ShownToken = Omit<TokenRecord, "sha256"> & { readonly lastUsedAt?: string };
 
-const listLines = (tokens: readonly ShownToken[], nowMs: number): string[] => {
+const listLines = (tokens: readonly ShownToken[], nowMs: number, width: number | undefined): string[] => {
   const rows = tokens.map((token) => [
     token.name,
     token.scope,
@@ -102,7 +105,7 @@ const listLines = (tokens: readonly ShownToken[], nowMs: number): string[] => {
     token.lastUsedAt ?? "never",
     isExpired(token, nowMs) ? `expired ${token.expiresAt}` : (token.expiresAt ?? "never"),
   ]);
-  return formatTable([["NAME", "SCOPE", "CREATED", "LAST USED", "EXPIRES"], ...rows]);
+  return formatTable([["NAME", "SCOPE", "CREATED", "LAST USED", "EXPIRES"], ...rows], width);
 };
 
 const addRevoke = (token: Command): void => {
@@ -113,8 +116,11 @@ const addRevoke = (token: Command): void => {
   defineCommand(command, "concordat token revoke backup-job", async ({ loadConfig }, _, name) => {
     const directory = new TokenDirectory((await loadConfig()).dbPath);
     if (!isTokenName(name) || !(await directory.remove(name))) {
-      throw new CommandError(`there is no token ${name}`, { code: "token_not_found", remedy: "concordat token list" });
+      throw new CommandError(`Token ${name} does not exist.`, {
+        code: "token_not_found",
+        remedy: "To list the tokens, run: concordat token list",
+      });
     }
-    return { json: [{ revoked: name }], says: [`revoked ${name}: the node refuses it within a second`] };
+    return { json: [{ revoked: name }], says: [`Revoked ${name}. The node will reject it within a second.`] };
   });
 };

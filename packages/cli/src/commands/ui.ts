@@ -26,7 +26,9 @@ export const addUi = (program: Command, { uiDirectory }: { readonly uiDirectory:
     const serve = async (source: UiSource, placeFile?: string): Promise<ExitCode> => {
       const running = port === undefined && placeFile !== undefined ? await linkOfRunning(placeFile) : undefined;
       if (running !== undefined) {
-        context.terminal.say("Another concordat ui serves this page, which ends with it.");
+        context.terminal.say(
+          "Another `concordat ui` process is already serving this web UI. The link works until that process exits.",
+        );
         await serveUntilInterrupted(context.terminal, options.open, { url: running, close: async () => undefined });
         return EXIT_CODE.ok;
       }
@@ -63,7 +65,7 @@ const serveUntilInterrupted = async (terminal: Terminal, opens: boolean, ui: Ser
   const ended = interrupted();
   await printLink(terminal, ui.url);
   const opened = opens && terminal.interactive ? await openBrowser(ui.url) : undefined;
-  if (opened) terminal.say("If the browser finds no page, open the link there yourself.");
+  if (opened) terminal.say("If the web UI does not appear, paste the link into your browser.");
   await ended;
   await opened?.remove();
   await ui.close();
@@ -72,18 +74,18 @@ const serveUntilInterrupted = async (terminal: Terminal, opens: boolean, ui: Ser
 const printLink = async (terminal: Terminal, url: string): Promise<void> => {
   await terminal.print(terminal.json ? JSON.stringify({ url }) : url);
   if (terminal.json) return;
-  terminal.say("The link opens the page once, within ten minutes, in a browser of this machine. Ctrl-C ends it.");
+  terminal.say("Open this link in a browser on this machine within ten minutes. It works once. Press Ctrl-C to stop.");
 };
 
 const ENTRIES = {
-  entered: "a browser has opened the link",
-  refused: "refused: a link that was used before, is too old, or is not this one; if that was not you, press Ctrl-C",
+  entered: "A browser opened the link.",
+  refused: "Rejected a link that was already used, expired or invalid. If that was not you, press Ctrl-C.",
 } as const;
 
 const portOf = (text: string): number => {
   const port = /^\d{1,5}$/.test(text) ? Number(text) : Number.NaN;
   if (port <= 65_535) return port;
-  throw usageError("--port takes a number from 0 to 65535");
+  throw usageError(`--port must be a number from 0 to 65535, but got ${JSON.stringify(text)}.`);
 };
 
 /** Returns the `-c` option for commands shown in the web UI, or an empty string for the default configuration file. */

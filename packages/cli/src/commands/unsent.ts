@@ -50,7 +50,7 @@ const ask = (daemon: DaemonClient, waitMs: number): Promise<UnsentJson> =>
 
 const waitMsOf = (wait: string): number => {
   const parsed = parseDuration(wait);
-  if (!parsed.ok) throw usageError(`Invalid --wait "${wait}": ${parsed.reason}`);
+  if (!parsed.ok) throw usageError(`Invalid --wait "${wait}": ${parsed.reason}.`);
   return parsed.ms;
 };
 

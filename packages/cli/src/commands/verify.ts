@@ -11,7 +11,7 @@ export const addVerify = (program: Command): void => {
     .command("verify")
     .description("Check the integrity of the stored database. Works whether the node is running or stopped.");
   defineCommand(command, "concordat verify -c server.toml", async (context) => {
-    const job = { label: "verifying", path: "/v1/admin/verify", cancelled: "cancelled" };
+    const job = { label: "Verifying", path: "/v1/admin/verify", cancelled: "Cancelled." };
     const outcome = await runJob<Outcome>(context, job, (control) =>
       withStoppedReplica(context, async (replica) => ({ kind: "verified", ...(await replica.verify(control)) })),
     );

@@ -60,25 +60,29 @@ export const expectKnown = (only: readonly string[] | undefined): void => {
     (wanted) => !requirements.some(({ id }) => id === wanted || id.startsWith(`${wanted}.`)),
   );
   if (unknown === undefined || unknown.length === 0) return;
-  throw new CommandError(`there is no requirement ${unknown.join(", ")}`, {
+  throw new CommandError(`Unknown requirement: ${unknown.join(", ")}.`, {
     exitCode: EXIT_CODE.usage,
-    remedy: `there are ${[...new Set(requirements.map(({ id }) => id.split(".")[0]))].join(", ")}, and what a run prints`,
+    remedy: `Use one of ${[...new Set(requirements.map(({ id }) => id.split(".")[0]))].join(", ")}, or an ID from the output of a full run.`,
   });
 };
 
 const partnerOf = ({ replication }: Config, file: string, peer: string): PartnerConfig => {
   const parsed = parseNodeName(peer);
-  if (!parsed.ok) throw new CommandError(`${peer} is not an origin: repl://host:port`, { exitCode: EXIT_CODE.usage });
+  if (!parsed.ok)
+    throw new CommandError(`${peer} is not a valid origin. Expected repl://host:port.`, { exitCode: EXIT_CODE.usage });
   const partner = replication?.partners.find(({ origin }) => origin.text === parsed.origin.text);
   if (partner !== undefined) return partner;
   if (isCaller(parsed.origin))
-    throw new CommandError(`${peer} is neither an origin, repl://host:port, nor the name of a caller of this node`, {
-      exitCode: EXIT_CODE.usage,
-    });
-  throw new CommandError(`${file} has no table for ${peer}`, {
+    throw new CommandError(
+      `${peer} is neither an origin (repl://host:port) nor the name of an outbound-only partner of this node.`,
+      {
+        exitCode: EXIT_CODE.usage,
+      },
+    );
+  throw new CommandError(`${file} has no partner table for ${peer}.`, {
     exitCode: EXIT_CODE.badConfiguration,
     code: "partner_unknown",
-    remedy: "add to it, with the certificate of the peer:",
+    remedy: "Add the table shown above, with the peer's certificate.",
     details: [`[replication."${peer}"]`, 'type = "mutual-pull"', 'partner_cert = "MII…"'],
   });
 };

@@ -6,7 +6,7 @@ import { type Found, found, RESTART } from "./finding.js";
 
 /** The remedy for a node that lost its disk, and with it all knowledge of its cluster. */
 const REJOINED: Way = {
-  when: "if it was a member before its disk was lost",
+  when: "if this node was a member before it lost its disk",
   steps: [runOn("another member", "invite"), run("join", "TOKEN")],
 };
 
@@ -16,7 +16,7 @@ export const configFindings = ({ config, role }: PartnersOfFiles): Found[] => {
   const all: Found[] = [];
   if (logLevel === "trace" || logLevel === "debug") {
     const remedy = oneWay(doing("edit-configuration", 'set log_level = "info"'), run("reload"));
-    all.push(found("log-level-verbose", "log_level", `log_level is ${logLevel}`, remedy));
+    all.push(found("log-level-verbose", "log_level", `log_level is set to ${logLevel}.`, remedy));
   }
   if (storage.type === "memory") {
     const kept = "before-restart.concordat";
@@ -26,33 +26,34 @@ export const configFindings = ({ config, role }: PartnersOfFiles): Found[] => {
       RESTART,
       run("restore", kept, "--discard-local-changes"),
     );
-    all.push(found("storage-memory", "storage", 'the storage is "memory"', remedy));
+    all.push(found("storage-memory", "storage", 'The storage type is "memory".', remedy));
   }
   if (replication === undefined) return all;
 
   const { origin, bindAddress, partners } = replication;
   if (partners.length === 0) {
-    const words = 'add a table [replication."repl://host:port"] for each partner, as docs/guides/deployment.md shows';
+    const words =
+      'add a [replication."repl://host:port"] table for each partner, as shown in docs/guides/deployment.md';
     const added = [
       { when: "to add a node with a token", steps: [run("invite"), runOn("the new node", "join", "TOKEN")] },
-      { when: "to add it by hand", steps: [doing("edit-configuration", words), run("reload")] },
+      { when: "to add a node manually", steps: [doing("edit-configuration", words), run("reload")] },
     ];
     const remedy = isCaller(origin)
       ? [{ steps: REJOINED.steps }]
       : [...added, ...(role === undefined ? [REJOINED] : [])];
-    const standing = role === undefined ? "" : `: it is the only member of its topology, as ${role}`;
-    all.push(found("no-partners", "replication", `this node has no partner${standing}`, remedy));
+    const standing = role === undefined ? "" : ` It is the only member of its cluster, with the role ${role}.`;
+    all.push(found("no-partners", "replication", `This node has no partners.${standing}`, remedy));
   }
   if (isCaller(origin)) return all;
   if (bindAddress.port !== 0 && bindAddress.port !== origin.port) {
-    const message = `the origin is ${origin.text}, and the node listens on ${formatAddress(bindAddress)}`;
-    const words = `unless something forwards port ${origin.port}, set bindaddress = "${formatAddress({ ...bindAddress, port: origin.port })}" in [replication]`;
+    const message = `The origin is ${origin.text}, but the node listens on ${formatAddress(bindAddress)}.`;
+    const words = `unless a proxy forwards port ${origin.port}, set bindaddress = "${formatAddress({ ...bindAddress, port: origin.port })}" in [replication]`;
     all.push(found("origin-elsewhere", origin.text, message, oneWay(doing("edit-configuration", words), RESTART)));
   }
   if (isLoopbackHost(bindAddress.host) && !isLoopbackHost(origin.host)) {
     const address = formatAddress(bindAddress);
-    const message = `the node listens on ${address}, and partners know it as ${origin.text}`;
-    const words = `set bindaddress = "0.0.0.0:${bindAddress.port}" in [replication], or an address of this machine`;
+    const message = `The node listens on ${address}, but partners connect to ${origin.text}.`;
+    const words = `set bindaddress in [replication] to "0.0.0.0:${bindAddress.port}" or to an external address of this machine`;
     all.push(found("bind-loopback", address, message, oneWay(doing("edit-configuration", words), RESTART)));
   }
   return all;

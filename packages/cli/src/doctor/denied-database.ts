@@ -21,7 +21,7 @@ export const deniedFiles = async (dbPath: string): Promise<Found | undefined> =>
   );
   const foreign = files.find(({ is }) => is.uid !== owner.uid);
   if (foreign) {
-    const message = `${foreign.path} belongs to the user ${foreign.is.uid}, and the node's folder to ${owner.uid}: the node may not open it`;
+    const message = `${foreign.path} is owned by user ${foreign.is.uid}, but the node's directory is owned by user ${owner.uid}, so the node cannot open it.`;
     const root = process.getuid?.() === 0 ? [] : [doing("change-user", "become root")];
     const change = runProgram("chown", "-R", `${owner.uid}:${owner.gid}`, dbPath);
     return found("database-denied", dbPath, message, oneWay(...root, change));
@@ -29,5 +29,5 @@ export const deniedFiles = async (dbPath: string): Promise<Found | undefined> =>
   const closed = files.find(({ is }) => (is.mode & 0o400) === 0);
   if (closed === undefined) return undefined;
   const remedy = oneWay(runProgram("chmod", "-R", "u+rwX", dbPath));
-  return found("database-denied", dbPath, `${closed.path} may not be read by its owner`, remedy);
+  return found("database-denied", dbPath, `${closed.path} is not readable by its owner.`, remedy);
 };

@@ -58,11 +58,11 @@ export const examineForUpgrade = async (file: string): Promise<Examination> => {
   // Drop the general disk-low finding, because an upgrade needs less disk space than a refresh.
   const findings = [...added, ...examination.findings.filter(({ code }) => code !== "disk-low")];
   const isReady = findings.every(({ degrades }) => !degrades);
-  const verdict = `${isReady ? "Ready" : "Not ready"} for the upgrade from ${status.version} to ${VERSION}.`;
+  const verdict = `${isReady ? "Ready" : "Not ready"} to upgrade from ${status.version} to ${VERSION}.`;
   return { ...examination, verdict, findings };
 };
 
-const ONLY_BEFORE_A_STOP = "whether an upgrade has room and a backup: ask before the node is stopped";
+const ONLY_BEFORE_A_STOP = "disk space and backups for an upgrade (run this check before you stop the node)";
 
 const examineAll = async (file: string): Promise<Examined> => {
   const read = await readConfig(file);
@@ -74,7 +74,7 @@ const examineAll = async (file: string): Promise<Examined> => {
       const others = live.findings.filter(({ code }) => code !== "config-invalid");
       return { ...live, findings: [...read.findings, ...others] };
     }
-    const notChecked = ["everything else: it depends on the configuration"];
+    const notChecked = ["everything else, because the other checks need a valid configuration"];
     return { verdict: `${file} cannot be used.`, daemon: "unknown", findings: read.findings, notChecked };
   }
   const { identity, findings } = await examineFiles(file, read.config);
@@ -94,7 +94,7 @@ const readConfig = async (file: string): Promise<{ config: Config } | { findings
     };
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
-    const remedy = oneWay(doing("replace-file", error.remedy ?? "write it"));
+    const remedy = oneWay(doing("replace-file", error.remedy ?? "create the file"));
     return { findings: [found("config-unreadable", file, error.message, remedy)] };
   }
 };
@@ -132,10 +132,10 @@ const examineDaemon = async (
     return await withDaemon({ file, config }, examineRunning);
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
-    const { code, message, remedy = "run it as the user that owns the node's files" } = error;
+    const { code, message, remedy = "run the command as the user that owns the node's files" } = error;
     if (code === "denied") {
       const denied = found("daemon-denied", config.adminBindPath, message, oneWay(doing("change-user", remedy)));
-      const verdict = "The daemon cannot be asked.";
+      const verdict = "This user cannot access the daemon.";
       return { verdict, daemon: "denied", findings: [denied], notChecked: [ONLY_THE_DAEMON] };
     }
     if (code !== "daemon_not_running" && code !== "daemon_gone") throw error;
@@ -147,7 +147,7 @@ const examineDaemon = async (
 };
 
 const ONLY_THE_DAEMON =
-  "links as they are, lag, purge horizon, refused connections, conflicts: only a running daemon knows";
+  "link states, lag, the purge horizon, refused connections and conflicts (these need a running daemon)";
 
 const examineRunning = async (daemon: DaemonClient): Promise<Examined> => {
   // Run these checks first. They make the daemon reread its configuration file, and the status then includes the
@@ -159,7 +159,7 @@ const examineRunning = async (daemon: DaemonClient): Promise<Examined> => {
   const findings = [...conditions, ...running.filter(({ code }) => !isReported(code))];
   const isOlder = status.conditions === undefined;
   const notChecked = isOlder
-    ? [`links and certificates: restart the daemon, which runs version ${status.version}`]
+    ? [`links and certificates (restart the daemon, which is still running version ${status.version})`]
     : [];
   return { verdict: status.verdict, daemon: "running", findings, notChecked };
 };
@@ -179,5 +179,5 @@ const examineStopped = async (
     ...certificateConditions(certificates, Date.now()),
     ...(await stoppedFindings(config, identity, accepted)),
   ];
-  return { verdict: "The daemon does not run.", daemon: "stopped", findings, notChecked: [ONLY_THE_DAEMON] };
+  return { verdict: "The daemon is not running.", daemon: "stopped", findings, notChecked: [ONLY_THE_DAEMON] };
 };

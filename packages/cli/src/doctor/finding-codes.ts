@@ -5,49 +5,57 @@ const noteworthy = (meaning: string): ConditionKind => ({ meaning, degrades: fal
 
 /** The kinds of finding that only `doctor` reports. `CONDITION_KINDS` lists the kinds that a running node reports. */
 const OF_FILES = {
-  "config-unreadable": degrading("no command works without the configuration file"),
-  "config-open": degrading("other users may change the configuration, partners included"),
-  "config-not-loaded": noteworthy("the node still runs with an earlier state of the file"),
-  "no-partners": noteworthy("no other node has what is written here: a lost disk loses it"),
-  "log-level-verbose": noteworthy("the log grows fast, and slows the node down"),
-  "storage-memory": degrading("all data is lost when the process ends"),
-  "daemon-not-running": degrading("the node serves no clients and does not replicate"),
-  "daemon-denied": degrading("this user may not talk to the daemon: only files were checked"),
-  "database-in-use": degrading("another program has the database open, and nothing answers at adminbindpath"),
-  "database-missing": degrading("there is no database yet: the daemon makes an empty one when it starts"),
-  "database-unreachable": degrading("the node cannot start: its database server does not answer, or refuses it"),
-  "library-unusable": degrading("the node cannot start: a library of the program does not load on this machine"),
-  "database-newer": degrading("the node cannot start: a newer version has written its database"),
+  "config-unreadable": degrading("No command works without the configuration file."),
+  "config-open": degrading("Other users can change the configuration, including the list of partners."),
+  "config-not-loaded": noteworthy("The node is still running with an earlier version of the configuration file."),
+  "no-partners": noteworthy("No other node has a copy of this node's data, so a disk failure would lose it."),
+  "log-level-verbose": noteworthy("The log grows quickly and slows the node down."),
+  "storage-memory": degrading("All data is lost when the process exits."),
+  "daemon-not-running": degrading("The node is not serving clients or replicating."),
+  "daemon-denied": degrading("This user cannot access the daemon, so only the files were checked."),
+  "database-in-use": degrading("Another process has the database open, and nothing is listening on adminbindpath."),
+  "database-missing": degrading("The database does not exist yet. The daemon creates an empty one when it starts."),
+  "database-unreachable": degrading(
+    "The node cannot start because its database server is unreachable or refuses the connection.",
+  ),
+  "library-unusable": degrading("The node cannot start because a native library fails to load on this machine."),
+  "database-newer": degrading("The node cannot start because its database was written by a newer version."),
   "database-current-unknown": degrading(
-    "the node cannot start: there are several databases, and nothing says which is current",
+    "The node cannot start because there are several databases and none is marked as current.",
   ),
-  "database-denied": degrading("the node cannot start: it may not open files of its own"),
-  "database-damaged": degrading("the node cannot start from this database"),
-  "database-directory-open": degrading("other users of this machine may read, or replace, what the node holds"),
-  "identity-unusable": degrading("the node has no certificate, and no partner accepts it"),
+  "database-denied": degrading("The node cannot start because it lacks permission to open its own files."),
+  "database-damaged": degrading("The node cannot start with this database."),
+  "database-directory-open": degrading("Other users of this machine can read or replace the node's data."),
+  "identity-unusable": degrading("The node has no usable certificate, so no partner will accept it."),
   "learned-certificates-unusable": degrading(
-    "the daemon does not start: it would refuse partners that have renewed their certificates",
+    "The daemon will not start, because it would reject partners that have renewed their certificates.",
   ),
-  "membership-unusable": degrading("the daemon does not start: it would not know its partners"),
-  "key-file-open": degrading("anybody who can read the key can pose as this node; the daemon does not start with it"),
+  "membership-unusable": degrading("The daemon will not start, because it would not know who its partners are."),
+  "key-file-open": degrading(
+    "Anyone who can read the key can impersonate this node, so the daemon will not start with it.",
+  ),
   "disk-on-network": degrading(
-    "the database will be damaged: neither its locks nor its mapped memory hold on a network file system",
+    "The database will be corrupted, because file locks and memory mapping are unreliable on a network file system.",
   ),
-  "backup-first": degrading("what goes wrong in an upgrade could not be taken back: no backup of today is known"),
+  "backup-first": degrading(
+    "A failed upgrade could not be rolled back, because no backup from the last 24 hours is known.",
+  ),
   "disk-low": degrading(
-    "a refresh or restore fills a second database, and may not find room; writes fail when the disk is full",
+    "A refresh or restore creates a second database and may run out of disk space. Writes fail when the disk is full.",
   ),
   "discarded-entries-kept": noteworthy(
-    "a refresh or restore exported entries that only this node had, and the file is still there",
+    "A refresh or restore saved entries that only this node had to a file, and the file still exists.",
   ),
-  "conflicts-waiting": noteworthy("values that lost a merge, or break a rule of the schema, wait for a decision"),
-  "port-taken": degrading("the daemon cannot start: another program listens where partners connect"),
-  "bind-unavailable": degrading("the daemon cannot start: this machine has no such address"),
-  "origin-not-resolved": degrading("partners that use the same name service cannot find this node"),
+  "conflicts-waiting": noteworthy("Values that lost a merge or violate the schema are waiting for a decision."),
+  "port-taken": degrading("The daemon cannot start because another process is listening on the replication port."),
+  "bind-unavailable": degrading("The daemon cannot start because this machine does not have the configured address."),
+  "origin-not-resolved": degrading("Partners that use the same DNS servers cannot find this node."),
   "origin-elsewhere": noteworthy(
-    "partners connect to another port than the node listens on: right where a proxy forwards it, wrong otherwise",
+    "Partners connect to a different port than the node listens on. This works only if a proxy forwards the port.",
   ),
-  "bind-loopback": degrading("partners on other machines cannot connect: the node listens to its own machine only"),
+  "bind-loopback": degrading(
+    "Partners on other machines cannot connect, because the node listens only on a loopback address.",
+  ),
 } as const satisfies Readonly<Record<string, ConditionKind>>;
 
 /** Every kind of finding by its stable code. `docs/errors/README.md` has a section for each. */

@@ -47,7 +47,7 @@ export const found = (code: FindingCode, about: string, message: string, remedy:
 
 export const RESTART = doing("restart", "restart the daemon");
 
-export const CORRECTED_FILE = oneWay(doing("edit-configuration", "correct what is named"), run("configtest"));
+export const CORRECTED_FILE = oneWay(doing("edit-configuration", "fix the reported error"), run("configtest"));
 
 /**
  * Formats a raw finding or a condition for output.

@@ -11,9 +11,9 @@ export const originFindings = async ({ origin }: ReplicationConfig): Promise<Fou
     await lookup(origin.host);
     return [];
   } catch (error) {
-    const message = `this node's own origin, ${origin.text}, does not resolve (${codeOf(error)})`;
+    const message = `This node's origin ${origin.text} does not resolve (${codeOf(error)}).`;
     const words =
-      "correct origin in server.toml, or give the name an address; after a change of origin partners have to name the new one";
+      "add a DNS record for the host name, or correct origin in server.toml and in the partners' configurations";
     return [found("origin-not-resolved", origin.text, message, oneWay(doing("edit-configuration", words), RESTART))];
   }
 };
@@ -23,16 +23,19 @@ export const listenFindings = async ({ bindAddress }: ReplicationConfig): Promis
   const code = await listenError(bindAddress);
   if (code === undefined) return [];
   const address = formatAddress(bindAddress);
-  const words = "set bindaddress in [replication] to an address of this machine that is free";
+  const words = "set bindaddress in [replication] to a free address of this machine";
   if (code !== "EADDRINUSE") {
     const remedy = oneWay(doing("edit-configuration", words));
-    return [found("bind-unavailable", address, `nobody can listen on ${address} here (${code})`, remedy)];
+    return [found("bind-unavailable", address, `Cannot listen on ${address} on this machine (${code}).`, remedy)];
   }
   const remedy = [
-    { when: "if it may go", steps: [doing("replace-program", `stop it: ss -ltnp sport = :${bindAddress.port}`)] },
-    { when: "if not", steps: [doing("edit-configuration", `${words}, and the origin with it`)] },
+    {
+      when: "if the other process is not needed",
+      steps: [doing("replace-program", `stop it (find it with ss -ltnp sport = :${bindAddress.port})`)],
+    },
+    { when: "otherwise", steps: [doing("edit-configuration", `${words}, and change origin to match`)] },
   ];
-  return [found("port-taken", address, `another program listens on ${address}`, remedy)];
+  return [found("port-taken", address, `Another process is listening on ${address}.`, remedy)];
 };
 
 const listenError = (address: { readonly host: string; readonly port: number }): Promise<string | undefined> =>

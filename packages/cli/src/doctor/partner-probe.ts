@@ -47,4 +47,4 @@ export const probePartner = async (
 };
 
 const refused = (origin: string): ProtocolError =>
-  new ProtocolError("certificate_refused", `${origin} does not accept this node's certificate`, { blame: "peer" });
+  new ProtocolError("certificate_refused", `${origin} does not accept this node's certificate.`, { blame: "peer" });

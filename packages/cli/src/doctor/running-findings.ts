@@ -15,10 +15,12 @@ const differences = (outcome: ReloadOutcome): Found[] => {
   const { changed, restartNeeded } = outcome;
   const [names, remedy] =
     restartNeeded.length > 0
-      ? [`another ${restartNeeded.join(", ")}`, oneWay(RESTART)]
-      : [`other ${changed.join(", ")}`, oneWay(run("reload", "--dry-run"), run("reload"))];
+      ? [restartNeeded.join(", "), oneWay(RESTART)]
+      : [changed.join(", "), oneWay(run("reload", "--dry-run"), run("reload"))];
   if (restartNeeded.length + changed.length === 0) return [];
-  return [found("config-not-loaded", "server.toml", `the file has ${names} than the running node`, remedy)];
+  return [
+    found("config-not-loaded", "server.toml", `The file differs from the running configuration in ${names}.`, remedy),
+  ];
 };
 
 const conflictFindings = async (daemon: DaemonClient): Promise<Found[]> => {
@@ -31,7 +33,7 @@ const conflictFindings = async (daemon: DaemonClient): Promise<Found[]> => {
   const count = conflicts.length === 1 ? "1 conflict is" : most;
   const remedy = oneWay(
     run("conflicts", "list"),
-    doing("decide", "settle each with one of the commands that it prints"),
+    doing("decide", "resolve each conflict with one of the commands shown"),
   );
-  return [found("conflicts-waiting", "conflicts", `${count} not settled`, remedy)];
+  return [found("conflicts-waiting", "conflicts", `${count} unresolved.`, remedy)];
 };

@@ -53,7 +53,7 @@ const databaseFindings = async (
     const replica = await openStoppedReplica(config);
     if (replica === undefined) {
       const remedy = oneWay(run("server"), ...refreshedFrom(replication));
-      return { findings: [found("database-missing", dbPath, `there is no database in ${dbPath} yet`, remedy)] };
+      return { findings: [found("database-missing", dbPath, `There is no database in ${dbPath} yet.`, remedy)] };
     }
     const { domainUuid } = replica;
     await replica.close();
@@ -74,44 +74,47 @@ const databaseFinding = (error: unknown, { dbPath, replication, storage }: Confi
   const message = error instanceof Error ? error.message : String(error);
   const told = (one: FindingCode, ...remedy: Remedy): Found => found(one, about, message, remedy);
   if ((error instanceof StorageError || error instanceof ReplicaError) && error.isNewer)
-    return told("database-newer", { steps: [doing("replace-program", "run the version that wrote it")] });
+    return told("database-newer", { steps: [doing("replace-program", "run the version that wrote the database")] });
   if (code === "storage_unavailable") {
-    const words = "install the program anew on this machine; on Linux it needs glibc 2.34 or later";
+    const words = "reinstall Concordat on this machine (on Linux it needs glibc 2.34 or later)";
     return told("library-unusable", { steps: [doing("replace-program", words), run("server")] });
   }
   if (code === "store_full") {
-    const words = "free space on this node's disk, or give it more: nothing is lost";
+    const words = "free up disk space or enlarge the disk (no data has been lost)";
     return told("disk-full", { steps: [doing("make-room", words), run("server")] });
   }
   if (code === "current_unknown") {
-    const words = "write the name of the one that the node was using into the file CURRENT";
+    const words = "write the name of the database that the node was using to the file CURRENT";
     return told("database-current-unknown", { steps: [doing("replace-file", words), run("server")] });
   }
   if (code === "storage_locked") {
-    const named = doing("edit-configuration", "name in adminbindpath what it was started with");
-    const stopped = doing("replace-program", "stop the program that has it open");
+    const named = doing("edit-configuration", "set adminbindpath to the path that the daemon was started with");
+    const stopped = doing("replace-program", "stop the process that has the database open");
     return told(
       "database-in-use",
-      { when: "if that is this node's daemon", steps: [named] },
-      { when: "if not", steps: [stopped, run("server")] },
+      { when: "if the process is this node's daemon", steps: [named] },
+      { when: "otherwise", steps: [stopped, run("server")] },
     );
   }
   if (storage.type === "postgres" && code !== "database_corrupt") {
-    const words = "correct url in [storage], or start the database server that it names";
+    const words = "correct url in [storage], or start the database server that it points to";
     return told("database-unreachable", { steps: [doing("edit-configuration", words), run("server")] });
   }
-  const restored = { when: `if FILE is a backup, which lacks ${LOST}`, steps: [run("restore", "FILE"), run("server")] };
+  const restored = {
+    when: `if you have a backup FILE (this loses ${LOST} since the backup)`,
+    steps: [run("restore", "FILE"), run("server")],
+  };
   const refreshed = refreshedFrom(replication);
   if (refreshed.length === 0) return told("database-damaged", restored);
   const aside = freeName(join(dbPath, "damaged"));
   const moved = [runProgram("mkdir", aside), runProgram("mv", ...databaseFiles(dbPath), aside), run("server")];
   return told("database-damaged", restored, {
-    when: `if there is none, without ${LOST}`,
+    when: `if you have no backup (this loses ${LOST})`,
     steps: [...moved, ...refreshed],
   });
 };
 
-const LOST = "what this node alone has written since";
+const LOST = "this node's unreplicated writes";
 
 /** Lists the database files in `dbPath`, excluding the node's identity and other files. */
 const databaseFiles = (dbPath: string): string[] =>
@@ -147,12 +150,12 @@ const helloReports = (
 ): LinkReport[] => {
   const reports: LinkReport[] = [];
   if (ours !== undefined && theirs !== ours) {
-    const message = `${origin} holds another database: its domain is ${theirs}, and this node's ${ours}`;
+    const message = `${origin} has a different database: its domain is ${theirs}, but this node's domain is ${ours}.`;
     reports.push({ state: "domain-mismatch", message, remedy: undefined });
   }
   const aheadMicros = clockMicros - Date.now() * 1_000;
   if (Math.abs(aheadMicros) > maxClockSkewMs * 1_000) {
-    const message = `the clock of ${origin} is ${durationText(aheadMicros)} ${aheadMicros > 0 ? "ahead of" : "behind"} this machine's`;
+    const message = `The clock of ${origin} is ${durationText(aheadMicros)} ${aheadMicros > 0 ? "ahead of" : "behind"} this machine's clock.`;
     reports.push({ state: "clock-skew", message, remedy: undefined });
   }
   return reports;

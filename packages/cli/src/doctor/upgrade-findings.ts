@@ -19,14 +19,14 @@ export type RunningNode = Pick<NodeStatus, "version" | "domainUuid" | "totals">;
 /** Returns the problems that would block an upgrade of the running node to this version. */
 export const upgradeFindings = async (config: Config, node: RunningNode): Promise<Found[]> => [
   ...versionFindings(node),
-  ...(await roomFindings(config, node)),
+  ...(await diskSpaceFindings(config, node)),
   ...(await backupFindings(config, node)),
 ];
 
 const versionFindings = ({ version }: RunningNode): Found[] => {
   if (!isNewer(version, VERSION)) return [];
-  const message = `the node runs ${version}, and this program is the older ${VERSION}`;
-  return [found("database-newer", "version", message, oneWay(doing("replace-program", "install a later version")))];
+  const message = `The node is running ${version}, which is newer than this command (${VERSION}).`;
+  return [found("database-newer", "version", message, oneWay(doing("replace-program", "install a newer version")))];
 };
 
 const isNewer = (one: string, other: string): boolean => {
@@ -36,7 +36,10 @@ const isNewer = (one: string, other: string): boolean => {
 };
 
 /** Checks the free disk space, because the first start after an upgrade may rebuild all indexes. */
-const roomFindings = async ({ attributes, dbPath, storage }: Config, { totals }: RunningNode): Promise<Found[]> => {
+const diskSpaceFindings = async (
+  { attributes, dbPath, storage }: Config,
+  { totals }: RunningNode,
+): Promise<Found[]> => {
   const freeBytes = storage.type === "lmdb" ? await freeBytesAt(dbPath) : undefined;
   if (freeBytes === undefined) return [];
   const indexes = Object.values(attributes).flatMap(({ index, ordered, unique, reference }) =>
@@ -45,8 +48,8 @@ const roomFindings = async ({ attributes, dbPath, storage }: Config, { totals }:
   const indexBytes = indexes === 0 ? 0 : 1.5 * (totals.recordBytes + indexes * INDEX_ROW_BYTES * totals.liveEntries);
   const neededBytes = LOG_BYTES + indexBytes;
   if (freeBytes >= neededBytes) return [];
-  const message = `an upgrade may need ${formatBytes(neededBytes)}, and ${formatBytes(freeBytes)} are free`;
-  const words = `make room for ${formatBytes(neededBytes - freeBytes)} more: without it, the node serves without indexes until there is room`;
+  const message = `An upgrade may need ${formatBytes(neededBytes)}, but only ${formatBytes(freeBytes)} is free.`;
+  const words = `free up another ${formatBytes(neededBytes - freeBytes)} (until then, the upgraded node runs without indexes)`;
   return [found("disk-low", dbPath, message, oneWay(doing("make-room", words)))];
 };
 
@@ -56,6 +59,6 @@ const backupFindings = async ({ backup, dbPath }: Config, { domainUuid, totals }
   const lastMs = Math.max(...times.map((time) => time ?? 0));
   const ageMs = Date.now() - lastMs;
   if (ageMs < DAY_MS) return [];
-  const message = lastMs === 0 ? "no backup is known" : `the last known backup is ${formatDuration(ageMs)} old`;
+  const message = lastMs === 0 ? "No backup is known." : `The last known backup is ${formatDuration(ageMs)} old.`;
   return [found("backup-first", "backups", message, oneWay(run("backup", "before-upgrade.concordat")))];
 };

@@ -71,7 +71,7 @@ describe.each([
     for (let times = 0; times < count; times += 1)
       await node.replica.create({ number: 2, name: "Person 2", town: "Lund" });
     for (const { failure } of [await compare(node, listOf(4), "number"), await importing(node, listOf(4))])
-      expect(String(failure?.error)).toContain("number 2 is in several entries");
+      expect(String(failure?.error)).toContain("several entries have the value 2");
     expect(await contentOf(node)).toHaveLength(count);
   });
 

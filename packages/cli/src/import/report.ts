@@ -7,32 +7,33 @@ import { formatTable } from "../terminal/table.js";
 /** Describes an import plan in at most one screen of text. */
 export const planLines = (file: string, { plan, encoding }: PlannedBytes): readonly string[] => {
   const [name, code] = [file === "-" ? "stdin" : file, encoding.toUpperCase()];
-  if (plan.kind === "table") return tableLines(`${name}: a table in ${code}`, plan);
-  const format = plan.kind === "ldif" ? "LDIF" : plan.layout === "lines" ? "JSON, one entry a line" : "JSON";
+  if (plan.kind === "table") return tableLines(`${name}: CSV in ${code}`, plan);
+  const format = plan.kind === "ldif" ? "LDIF" : plan.layout === "lines" ? "JSON with one entry per line" : "JSON";
   const [list, member] = plan.kind === "json" ? plan.rows : [];
-  const where = list === undefined ? "" : `, the list in ${list}${member === undefined ? "" : `, of each ${member}`}`;
-  return [`${name}: ${format}, in ${code}${where}; an entry with a uuid replaces the one that has it`];
+  const where =
+    list === undefined ? "" : `, rows from ${list}${member === undefined ? "" : ` (${member} of each element)`}`;
+  return [`${name}: ${format}, in ${code}${where}. A row with a UUID replaces the entry that has this UUID.`];
 };
 
 const COLUMNS_MAX = 12;
 const SEPARATORS: Readonly<Record<string, string>> = { ";": "semicolons", ",": "commas", "\t": "tabs", "|": "bars" };
 
 const tableLines = (subject: string, { separator, columns, decimal, linesAbove, hasUuids, notes }: TablePlan) => {
-  const above = linesAbove > 1 ? `, the first row in line ${formatCount(linesAbove + 1)}` : "";
+  const above = linesAbove > 1 ? `, data starting at line ${formatCount(linesAbove + 1)}` : "";
   const sign = decimal === undefined ? "" : `, with a decimal ${decimal}`;
   return [
-    `${subject}, ${columns.length} columns between ${SEPARATORS[separator] ?? JSON.stringify(separator)}${sign}${above}:`,
+    `${subject}, ${columns.length} columns separated by ${SEPARATORS[separator] ?? JSON.stringify(separator)}${sign}${above}:`,
     ...formatTable(columns.slice(0, COLUMNS_MAX).map((one) => ["", one.name, typeWords(one), quoted(one.sample)])),
     ...(columns.length > COLUMNS_MAX ? [`  and ${formatCount(columns.length - COLUMNS_MAX)} more`] : []),
     hasUuids
-      ? "each row changes only these attributes of its entry, or creates it; an empty cell removes the value"
-      : "each row is an entry; an empty cell gives no attribute",
-    ...notes.map((note) => `concordat: ${note}`),
+      ? "Each row creates its entry or updates only these attributes. An empty cell removes the value."
+      : "Each row becomes an entry. Empty cells are skipped.",
+    ...notes.map((note) => `Note: ${note}`),
   ];
 };
 
 const typeWords = ({ use, type, isSet, path }: ColumnPlan): string => {
-  if (use !== "attribute") return { uuid: "the entry", mark: "what the row had", nothing: "left out" }[use];
+  if (use !== "attribute") return { uuid: "entry UUID", mark: "edit tracking", nothing: "ignored" }[use];
   const [attribute, ...members] = path;
   const place = members.length === 0 ? "" : `, ${members.join(".")} in ${attribute}`;
   return `${isSet ? "a set" : type === "boolean" ? "true or false" : (type ?? "as written")}${place}`;
@@ -47,28 +48,29 @@ export const reportLines = (sent: SentRows, isPlan = false): readonly string[] =
     count > 0 ? `${formatCount(count)} ${what}` : [],
   );
   return [
-    sent.key !== undefined && created < imported && `a row is the entry with its ${key}`,
-    same === imported && same > 0 && `${were(same)} there already, and nothing changed`,
+    sent.key !== undefined && created < imported && `Rows are matched to entries by ${key}.`,
+    same === imported && same > 0 && `${were(same)} already up to date. Nothing was changed.`,
     same < imported && (created < imported || isPlan) && some.join(", "),
     ...(isPlan ? examples.edits : []).map(
       ({ operation, name, here, file }) => `line ${formatCount(operation)}: ${name} ${shown(here)} → ${shown(file)}`,
     ),
     sent.lines.givenAgain.length > 0 &&
-      `another entry had the ${key} before (${linesOf(sent.lines.givenAgain)}): such a row is a new one`,
+      `Rows whose ${key} used to belong to a different entry are treated as new entries (${linesOf(sent.lines.givenAgain)}).`,
     kept > 0 &&
-      `${were(kept)} changed here since: that stays${sent.rows.exported > 0 ? ", unless with --replace" : ""}`,
+      `${were(kept)} changed in the database in the meantime. Those changes are kept${sent.rows.exported > 0 ? " unless you add --replace" : ""}.`,
     deleted > 0 &&
-      `${were(deleted)} deleted here since (${linesOf(sent.lines.deleted)}): --replace brings back what the file has`,
+      `${were(deleted)} deleted in the meantime (${linesOf(sent.lines.deleted)}). Add --replace to restore from the file.`,
     ...examples.contested.map(
       ({ operation, name, here, file, isSpoilt }) =>
-        `line ${formatCount(operation)}: ${name} stays ${named(here)}, as ${isSpoilt ? "a program seems to have damaged the file's" : "it was changed here, too; the file has"} ${named(file)}`,
+        `Line ${formatCount(operation)}: ${name} keeps the value ${named(here)}, because ${isSpoilt ? "the file's value seems to have been mangled into" : "it was also changed in the database. The file has"} ${named(file)}.`,
     ),
-    examples.contested.length > 0 && "--replace takes all that the file has, also where only others have changed it",
-    isPlan && badRow?.line && `line ${formatCount(badRow.line)} ${badRow.message}: the import would stop there`,
+    examples.contested.length > 0 &&
+      "Add --replace to use all of the file's values, which also overwrites changes that others made.",
+    isPlan && badRow?.line && `The import would stop because line ${formatCount(badRow.line)} ${badRow.message}.`,
     withUnread > 0 &&
-      `${formatEntries(withUnread)} had attributes of merge kinds that are not known here ("unread"): these were not imported, and stay where an entry has them already`,
+      `${formatEntries(withUnread)} had attributes with unknown merge types ("unread"). These attributes were not imported, and their existing values are kept.`,
     doubled.count > 0 &&
-      `${formatCount(doubled.count)} ${doubled.count === 1 ? "line has" : "lines have"} the ${key} of an earlier line, and replaced its entry; the first is line ${formatCount(doubled.firstLine)}: give each entry a ${key} of its own, or none`,
+      `${formatCount(doubled.count)} ${doubled.count === 1 ? "line has" : "lines have"} the same ${key} as an earlier line and replaced that entry, starting at line ${formatCount(doubled.firstLine)}. Give each entry its own ${key}, or omit it.`,
   ].filter((line): line is string => Boolean(line));
 };
 

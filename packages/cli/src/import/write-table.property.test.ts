@@ -178,7 +178,7 @@ it("a row whose exported column was overwritten is not imported as an edit", asy
   const { replica, import: importTable } = await nodeUnderTest(SCHEMA);
   const [anna, ben] = [await replica.create({ town: "Oslo" }), await replica.create({ town: "Oslo" })];
   const { badRow } = await importTable(Buffer.from(`uuid,town,exported\n${anna},Lund,done\n${ben},Oslo,e 1a2b3c\n`));
-  expect(badRow).toMatchObject({ line: 2, message: expect.stringContaining("put that back") });
+  expect(badRow).toMatchObject({ line: 2, message: expect.stringContaining("must be left unchanged") });
   expect((await replica.get(anna))?.attributes).toEqual({ town: "Oslo" });
 });
 

@@ -20,7 +20,7 @@ const linesOf = (change: ConfigChange): string[] => {
     case "attribute-changed":
       return [`~ attribute ${change.name}`, ...change.settings.map((setting) => `    ${fromTo(setting)}`)];
     case "setting-changed":
-      return [`~ ${fromTo(change)}${change.takesEffect === "now" ? "" : "  (restart the daemon)"}`];
+      return [`~ ${fromTo(change)}${change.takesEffect === "now" ? "" : "  (needs a restart)"}`];
   }
 };
 

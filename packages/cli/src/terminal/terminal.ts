@@ -28,6 +28,8 @@ export interface Style {
   dim(text: string): string;
   good(text: string): string;
   bad(text: string): string;
+  /** The width of the terminal in columns. Absent if stdout is not a terminal. */
+  readonly width?: number | undefined;
 }
 
 const COLUMNS_DEFAULT = 80;
@@ -51,7 +53,12 @@ export const createTerminal = (json: boolean, file?: string): Terminal => {
     get drawsProgress() {
       return isTerminal("stderr") && env.TERM !== "dumb";
     },
-    style: isShown && allowsColour(env) ? COLOURED : PLAIN,
+    style: {
+      ...(isShown && allowsColour(env) ? COLOURED : PLAIN),
+      get width() {
+        return isShown ? process.stdout.columns || COLUMNS_DEFAULT : undefined;
+      },
+    },
     print: (line) => writeOutput(`${isShown ? shownOnTerminal(line) : line}\n`),
     write: writeOutput,
     say: (line) => {

@@ -20,5 +20,5 @@ export const typedPartner = (text: string): Origin => {
 export const typedOrigin = (text: string, option = ""): Origin => {
   const parsed = parseOrigin(text);
   if (parsed.ok) return parsed.origin;
-  throw usageError(`${option && `${option}: `}${text} is not an origin: ${parsed.reason}`);
+  throw usageError(`${option && `${option}: `}${text} is not a valid origin: ${parsed.reason}.`);
 };

@@ -16,8 +16,8 @@ export const closeKeyFiles = async (directory: string, logger: Logger): Promise<
     logger.warn(
       { event: "key_file_open", path, closed: !isStillOpen },
       isStillOpen
-        ? "the group of this file may use the node's private key, and the file system keeps it so: see that nobody else is in the group"
-        : "the group of this file could use the node's private key, and no longer can: where that was not a volume's fsGroup, make a new identity",
+        ? "the private key is accessible to the file's group and its permissions cannot be changed; make sure that no other user is in that group"
+        : "removed group access to the private key; renew the certificate unless a Kubernetes fsGroup granted that access",
     );
   }
 };

@@ -8,10 +8,10 @@ export const replicationOf = <T extends Partial<ReplicationConfig>>({
   readonly replication: T | undefined;
 }): T => {
   if (replication === undefined) {
-    throw new CommandError("this node has no identity: its configuration has no [replication]", {
+    throw new CommandError("This node has no identity, because its configuration has no [replication] section.", {
       exitCode: EXIT_CODE.badConfiguration,
       code: "replication_not_configured",
-      remedy: "add [replication] with origin and bindaddress",
+      remedy: "Add a [replication] section with origin and bindaddress.",
     });
   }
   return replication;

@@ -64,6 +64,6 @@ const badPins = (cause: Error): CommandError =>
   new CommandError(cause.message, {
     exitCode: EXIT_CODE.badConfiguration,
     code: "bad_configuration",
-    remedy: "correct the partners' certificates in server.toml",
+    remedy: "Correct the partners' certificates in server.toml.",
     cause,
   });

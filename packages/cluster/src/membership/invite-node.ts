@@ -14,15 +14,15 @@ export const inviteNode = async (
   const attribute = options.reads && (options.attribute ?? service.areaAttribute ?? "area");
   const rule = domainRules(replica).stated.find((one) => one.attribute === attribute && isUnfitForAreas(one));
   if (rule === undefined) return service.invite(options);
-  const remedy = "take that rule back, and write the area into the entries";
-  throw new MembershipError("areas_invalid", `${whyUnfit(rule.attribute)}: ${remedy}`);
+  const remedy = "Remove that setting from the schema, and store the area in each entry.";
+  throw new MembershipError("areas_invalid", `${whyUnfit(rule.attribute)} ${remedy}`);
 };
 
 export const isUnfitForAreas = ({ rules }: { readonly rules?: Partial<StatedRule["rules"]> | undefined }): boolean =>
   rules?.default !== undefined || (rules?.merge ?? "register") !== "register";
 
 export const whyUnfit = (attribute: string): string =>
-  `sites go by the one text that is stored in ${attribute}, so it can have no default and no other merge kind`;
+  `Sites select entries by the string stored in ${attribute}, so that attribute cannot have a default or a different merge type.`;
 
 /** Counting reads every entry, which takes a few seconds at this size. */
 const COUNTED_MAX = 1_000_000;

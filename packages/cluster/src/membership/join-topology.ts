@@ -183,8 +183,8 @@ const missingChange = async (
   const hasArrivedThere = (): boolean =>
     ours === undefined || link()?.hasOwnChanges === true || hasSeen(link()?.acknowledgedRuv, ours);
   if (await becomes(() => hasArrivedHere() && hasArrivedThere(), EXCHANGE_TIMEOUT_MS, signal)) return undefined;
-  if (!hasArrivedHere()) return `what ${inviter} writes has not arrived here yet: ${link()?.message}`;
-  return `what this node writes has not arrived at ${inviter} yet: concordat status there says why`;
+  if (!hasArrivedHere()) return `writes from ${inviter} have not arrived here yet: ${link()?.message}`;
+  return `this node's writes have not arrived at ${inviter} yet. Run \`concordat status\` there to see why.`;
 };
 
 const becomes = async (isSo: () => boolean, timeoutMs: number, signal: AbortSignal): Promise<boolean> => {

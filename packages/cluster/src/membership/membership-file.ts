@@ -16,7 +16,7 @@ import * as v from "valibot";
 import { membershipPath, sitesPath } from "../files/membership-path.js";
 
 const ABOUT =
-  "Who belongs to this node's topology, signed by its members, and the key that this node signs with: keep it secret. The node writes this file.";
+  "The signed membership of this node's cluster, and this node's signing key. Keep this file secret. The node maintains it.";
 
 const FILE = v.object({
   secret: base64Bytes,
@@ -28,7 +28,7 @@ const FILE = v.object({
 });
 
 const ABOUT_SITES =
-  "The sites of this node's topology and their areas, signed by its administrators. The node writes this file.";
+  "The sites in this node's cluster and their areas, signed by the administrators. The node maintains this file.";
 
 const SITES_FILE = v.object({ statements: v.array(base64Bytes) });
 
@@ -44,12 +44,13 @@ export const readMembership = async (directory: string): Promise<MembershipState
     (content) => v.parse(SITES_FILE, content).statements.map(readStatement),
     {
       code,
-      remedy: "move it away: the other members tell this node of the sites again; a site itself joins with a new token",
+      remedy:
+        "Move the file aside. A full node learns about the sites again from the other members, and a site must rejoin with a new token.",
     },
   );
   return readKeptFile(membershipPath(directory), "membership", (content) => stateOf(content, ofSites), {
     code,
-    remedy: "restore it from a backup, or move it away and join again with a new token: no content is lost",
+    remedy: "Restore the file from a backup, or move it aside and rejoin with a new token. No data is lost.",
   });
 };
 

@@ -127,11 +127,14 @@ export class NodeMembership {
   ): Promise<NodeMembership> {
     const membership = new NodeMembership(replication, logger, directory, await readMembership(directory), keeper);
     if (membership.service.site === undefined || isCaller(replication.origin)) return membership;
-    throw new CommandError(`this node is a site, so nobody connects to it at ${replication.origin.text}`, {
-      exitCode: EXIT_CODE.badConfiguration,
-      code: "bad_configuration",
-      remedy: "take out its origin and bindaddress; in server.toml, write its name in their place",
-    });
+    throw new CommandError(
+      `This node is a site, so it is outbound-only and cannot have the origin ${replication.origin.text}.`,
+      {
+        exitCode: EXIT_CODE.badConfiguration,
+        code: "bad_configuration",
+        remedy: "Remove origin and bindaddress. In server.toml, set name instead.",
+      },
+    );
   }
 
   get origin(): string {
@@ -261,7 +264,7 @@ export class NodeMembership {
       await this.service.exchange();
       await this.#findings.backups?.noteNewest(this.service.backups.last);
     } catch (err) {
-      const message = "what this node heard of other members could not be kept";
+      const message = "failed to store membership updates from other members";
       this.#logger.error({ event: "membership_not_kept", err }, message);
     }
     await this.#leaveIfRetired();
@@ -295,13 +298,13 @@ export class NodeMembership {
       renewCertificate: () => this.#node.certificates.renewal.renew({ now: true, isAnother: true }),
       ...((this.#keeper || isCaller(this.#origin)) && { rename: (text: string) => this.#rename(text) }),
       onFailure: (origin, error) =>
-        this.#logger.debug({ event: "member_not_met", origin, err: error }, `${origin} does not answer`),
+        this.#logger.debug({ event: "member_not_met", origin, err: error }, `${origin} did not respond`),
     };
   }
 
   async #connect(text: string, signal = this.#stopping.signal, isPatient = false): Promise<Meeting> {
     const parsed = parseOrigin(text);
-    if (!parsed.ok) throw new TypeError(`${text} is no origin: ${parsed.reason}`);
+    if (!parsed.ok) throw new TypeError(`${text} is not a valid origin: ${parsed.reason}.`);
     return meetTls({
       host: parsed.origin.host,
       port: parsed.origin.port,
@@ -314,7 +317,7 @@ export class NodeMembership {
 
   async #rename(text: string): Promise<Renaming> {
     const parsed = parseNodeName(text);
-    if (!parsed.ok) throw new TypeError(`${text} is no origin: ${parsed.reason}`);
+    if (!parsed.ok) throw new TypeError(`${text} is not a valid origin: ${parsed.reason}.`);
     const stopListening = isCaller(parsed.origin) ? undefined : await this.#keeper?.listenFor(parsed.origin);
     return {
       keep: async () => {
@@ -338,16 +341,16 @@ export class NodeMembership {
     const site = this.service.sites.find((member) => member.certificates.some(isPinned));
     if (this.#warnedOf.has(origin) || !(site || isVoid)) return;
     this.#warnedOf.add(origin);
-    const remedy = "take its table out of server.toml";
+    const remedy = "remove its table from server.toml";
     if (site)
       this.#logger.warn(
         { event: "site_configured", origin },
-        `${origin} has the certificate of the site ${site.origin}, which lets neither of them in: ${remedy}`,
+        `${origin} is configured with the certificate of the site ${site.origin}, which locks both out; ${remedy}`,
       );
     else
       this.#logger.warn(
         { event: "removed_partner_configured", origin },
-        `${origin} was removed from the topology and is no partner any more: ${remedy}`,
+        `${origin} was removed from the cluster and is no longer a partner; ${remedy}`,
       );
   }
 
@@ -357,14 +360,14 @@ export class NodeMembership {
     const renamed = new Set([...before].map((origin) => this.service.currentOrigin(origin)));
     for (const origin of after) {
       if (before.has(origin) || renamed.has(origin)) continue;
-      this.#logger.info({ event: "member_joined", origin }, `${origin} is a member`);
+      this.#logger.info({ event: "member_joined", origin }, `${origin} joined the cluster`);
     }
     for (const origin of before) {
       const now = this.service.currentOrigin(origin);
       if (after.has(now) && now !== origin) {
-        this.#logger.info({ event: "member_renamed", origin: now, from: origin }, `${origin} is ${now} from now on`);
+        this.#logger.info({ event: "member_renamed", origin: now, from: origin }, `${origin} was renamed to ${now}`);
       } else if (!after.has(origin))
-        this.#logger.info({ event: "member_left", origin }, `${origin} is no member any more`);
+        this.#logger.info({ event: "member_left", origin }, `${origin} is no longer a member`);
     }
   }
 
@@ -403,7 +406,7 @@ export class NodeMembership {
   }
 
   get #node(): MembershipEffects {
-    if (this.#effects === undefined) throw new Error("the node has not started yet");
+    if (this.#effects === undefined) throw new Error("The node has not started yet.");
     return this.#effects;
   }
 }

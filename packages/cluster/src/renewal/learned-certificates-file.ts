@@ -4,7 +4,7 @@ import { learnedCertificatesPath } from "../files/learned-certificates-path.js";
 import type { LearnedCertificate, LearnedCertificates } from "./learned-certificate.js";
 
 const ABOUT =
-  "Certificates that partners have announced, each signed with the one before it; the node writes this file. To forget one, take its entry out and reload.";
+  "Certificates that partners have announced, each signed by its predecessor. The node maintains this file. To forget a certificate, remove its entry and reload.";
 
 const timeMs = v.pipe(
   v.string(),
@@ -35,7 +35,7 @@ const FILE = v.object({
 export const readLearnedCertificates = async (directory: string): Promise<LearnedCertificates> => {
   const learned = await readKeptFile(learnedCertificatesPath(directory), "learnedCertificates", learnedOf, {
     code: "learned_certificates_unreadable",
-    remedy: "mend it, or move it away: partners whose certificates were learned are then known by server.toml alone",
+    remedy: "Repair the file or move it aside. Without it, only the certificates in server.toml are accepted.",
   });
   return learned ?? new Map();
 };

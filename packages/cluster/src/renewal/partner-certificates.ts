@@ -131,7 +131,7 @@ export class PartnerCertificates {
       const { logger } = this.#context;
       logger.error(
         { event: "partner_certificate_not_kept", err: error, origin: heard.partner },
-        `what ${heard.partner} says of its certificates could not be kept in ${this.path}`,
+        `failed to save the certificates announced by ${heard.partner} to ${this.path}`,
       );
     });
   }
@@ -161,7 +161,7 @@ export class PartnerCertificates {
     );
     this.#context.logger.info(
       { event: "partner_certificate_in_use", origin, fingerprintSha256: shown },
-      `${origin} has gone over to the certificate ${shown}: those before it are not accepted any more`,
+      `${origin} switched to the certificate ${shown}, so its earlier certificates are no longer accepted`,
     );
     // A connection that this node opened may still use the partner's old certificate.
     if (!dialled) this.#effects.sayHelloAgain(origin);
@@ -179,7 +179,7 @@ export class PartnerCertificates {
       const reason = error instanceof Error ? error.message : String(error);
       this.#context.logger.warn(
         { event: "partner_certificate_refused", origin, fingerprintSha256: announcedFingerprint },
-        `${origin} announces another certificate, which is not accepted: ${reason}`,
+        `rejected the new certificate that ${origin} announced: ${reason}`,
       );
     }
   }
@@ -187,12 +187,13 @@ export class PartnerCertificates {
   async #learn(origin: string, shown: Certificate, announced: AnnouncedSuccessor): Promise<void> {
     const { logger, nowMs } = this.#context;
     if (!this.accepted(origin).has(shown.fingerprintSha256))
-      throw new Error(`${shown.fingerprintSha256}, which has signed it, is not accepted any more`);
+      throw new Error(`its signer ${shown.fingerprintSha256} is no longer accepted`);
     const successor = verifySuccessor(shown, announced);
     const { fingerprintSha256, base64 } = successor;
     const validity = certificateValidity(successor, nowMs()).kind;
-    if (validity !== "valid") throw new Error(`by this node's clock it is ${validity}: compare the clocks`);
-    if (this.#isTaken(origin)(fingerprintSha256)) throw new Error("it is another partner's");
+    if (validity !== "valid")
+      throw new Error(`it is ${validity} according to this node's clock, so compare the two nodes' clocks`);
+    if (this.#isTaken(origin)(fingerprintSha256)) throw new Error("it belongs to another partner");
     const one: LearnedCertificate = {
       ...announced,
       fingerprintSha256,
@@ -209,7 +210,7 @@ export class PartnerCertificates {
       );
       if (others.length >= LEARNED_MAX)
         throw new Error(
-          `it has announced ${LEARNED_MAX} already: pin the current one in server.toml, and empty ${this.path}`,
+          `the partner has already announced ${LEARNED_MAX} certificates; pin its current one in server.toml, and empty ${this.path}`,
         );
       return [...others, one];
     });
@@ -222,7 +223,7 @@ export class PartnerCertificates {
         replaced: replaced.map((earlier) => earlier.fingerprintSha256),
         path: this.path,
       },
-      `${origin} is going over to the certificate ${fingerprintSha256}, signed with the one that it has: it is accepted from now on, and kept in ${this.path}. In server.toml it would be "${base64}"`,
+      `${origin} announced the certificate ${fingerprintSha256}, signed by its current one. It is now accepted and saved in ${this.path}. To pin it in server.toml, use "${base64}"`,
     );
     this.#effects.sayHelloAgain(origin);
   }

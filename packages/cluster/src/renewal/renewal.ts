@@ -133,7 +133,7 @@ export class Renewal {
     this.#having.add(origin);
     this.#context.logger.info(
       { event: "certificate_successor_accepted", origin, fingerprintSha256 },
-      `${origin} has this node's next certificate`,
+      `${origin} accepted this node's next certificate`,
     );
     this.#look();
   }
@@ -148,7 +148,7 @@ export class Renewal {
     }).catch((err: unknown) =>
       this.#context.logger.error(
         { event: "certificate_renewal_failed", err },
-        "the certificate could not be renewed; the current one stays, and it is tried again by itself",
+        "failed to renew the certificate; the node keeps the current one and will retry automatically",
       ),
     );
   }
@@ -168,7 +168,7 @@ export class Renewal {
     const { fingerprintSha256 } = identity.certificate;
     logger.info(
       { event: "certificate_renewal_begun", fingerprintSha256, partners: partners() },
-      `the next certificate, ${fingerprintSha256}, is announced to the partners; this node uses it when they have it`,
+      `announcing the next certificate ${fingerprintSha256}; this node will switch to it once its partners accept it`,
     );
     for (const origin of partners()) this.#effects.sayHelloAgain(origin);
   }
@@ -209,8 +209,8 @@ export class Renewal {
     logger.info(
       { event: "certificate_renewed", fingerprintSha256, why, without },
       without.length === 0
-        ? `shows the certificate ${fingerprintSha256} from now on; every partner has it`
-        : `shows the certificate ${fingerprintSha256} from now on; ${without.join(", ")} did not hear of it: put what show-replication-certificate prints here into the server.toml there`,
+        ? `switched to the certificate ${fingerprintSha256}, which every partner has accepted`
+        : `switched to the certificate ${fingerprintSha256}, which ${without.join(", ")} did not receive; copy the output of show-replication-certificate into server.toml there`,
     );
     // Partners that accept the new certificate reconnect without an interruption. The others are disconnected in both
     // directions so that they notice the change.

@@ -10,6 +10,6 @@ export const expectRuntime = ({ bun }: Readonly<Record<string, string | undefine
   if (bun === undefined) return;
   throw new ReplicaError(
     "invalid_argument",
-    `serve works on Node.js and on Deno, and this is Bun ${bun}, whose TLS ends the connections with partners: start this program by \`node\``,
+    `serve() does not work on Bun ${bun}, whose TLS implementation drops connections with partners. Run this application with Node.js or Deno.`,
   );
 };

@@ -17,6 +17,9 @@ export const withCalls = (text: string): string =>
   CALLS.reduce((before, [command, call]) => before.replace(command, call), text);
 
 const CALLS: readonly (readonly [command: RegExp, call: string])[] = [
+  [/ To see which tokens have been used, run `concordat invite list`\./, ""],
+  [/Revoke some with `concordat invite revoke`/, "Wait until some of them have expired"],
+  // The next two patterns match the wording of nodes up to version 0.4.0.
   [/; `concordat invite list` shows who used the others/, ""],
   [/revoke some with `concordat invite revoke`/, "wait until they have expired"],
   [

@@ -98,18 +98,21 @@ const joined = (outcome: JoinOutcome): JoinOutcome => {
       return outcome.missing === undefined ? outcome : { ...outcome, missing: withCalls(outcome.missing) };
     case "has-content":
       throw notJoined(
-        `it has content of its own, ${outcome.entries} ${outcome.entries === 1 ? "entry" : "entries"}`,
+        `it already has ${outcome.entries} ${outcome.entries === 1 ? "entry" : "entries"}`,
         outcome.isForSite,
       );
     case "would-discard":
-      throw notJoined("it has changes that the others lack");
+      throw notJoined("it has changes that the other members lack");
     default:
-      throw new MembershipError("join_refused", `this replica has not joined: ${outcome.reason}; ${outcome.remedy}`);
+      throw new MembershipError(
+        "join_refused",
+        `This replica did not join the cluster: ${outcome.reason} ${outcome.remedy}`,
+      );
   }
 };
 
 const notJoined = (reason: string, isForSite = false): MembershipError =>
   new MembershipError(
     "join_refused",
-    `this replica has not joined, since ${reason}: join with ${isForSite ? "" : "{ keepLocalChanges: true } to merge them, or with "}{ discardLocalChanges: true } to replace them`,
+    `This replica did not join the cluster, because ${reason}. Join with ${isForSite ? "" : "{ keepLocalChanges: true } to merge the local data, or with "}{ discardLocalChanges: true } to replace the local data.`,
   );

@@ -102,7 +102,7 @@ it("throws when a join fails, with a message that names library calls instead of
   expect(await b.served.members.join(token, { keepLocalChanges: true })).toMatchObject({ kind: "joined", entries: 2 });
   const c = await node("c");
   const refused = c.served.members.join(token);
-  await expect(refused).rejects.toThrow(/make a new one with `members.invite\(\)`$/);
+  await expect(refused).rejects.toThrow(/Create a new token with `members.invite\(\)`\.$/);
   await expect(c.served.members.join("hello")).rejects.not.toThrow(/concordat /);
 });
 
@@ -111,10 +111,10 @@ it("rejects invalid serve() options with the reason", async () => {
   const directory = join(folder, "other");
   const { certificate } = served;
   const wrong: [Parameters<typeof serve>[1], RegExp][] = [
-    [{ directory, origin: "127.0.0.1:8444" }, /write repl:\/\/127.0.0.1:8444/],
+    [{ directory, origin: "127.0.0.1:8444" }, /Did you mean repl:\/\/127.0.0.1:8444/],
     [{ directory, origin, partners: [{ origin, certificate }] }, /is this node/],
     [{ directory, origin, partners: [{ origin: "repl://b:1", certificate: "abc" }] }, /certificate of repl:\/\/b:1/],
-    [{ directory, origin }, /cannot listen on .*another program listens there/],
+    [{ directory, origin }, /Cannot listen on .*already in use/],
   ];
   for (const [options, message] of wrong)
     await expect(serve(replica, options)).rejects.toMatchObject({

@@ -110,7 +110,7 @@ export const serve = async (replica: Replica, options: ServeOptions): Promise<Se
   const listener = await (isCaller(origin) ? Promise.resolve(callPartners(certificates, onChannel)) : listen()).catch(
     (cause: unknown) => {
       const { message } = cannotListen(formatAddress(bindAddress), "bindAddress", cause);
-      throw new ReplicaError("invalid_argument", `${message}: choose another bindAddress`, { cause });
+      throw new ReplicaError("invalid_argument", `${message} Choose another bindAddress.`, { cause });
     },
   );
   let closing: Promise<void> | undefined;
@@ -172,5 +172,5 @@ const bindAddressOf = ({ bindAddress }: ServeOptions, { host, port }: BindAddres
   if (bindAddress === undefined) return { host: isLoopbackHost(host) ? host : "::", port };
   const parsed = parseBindAddress(bindAddress);
   if (parsed.ok) return parsed.address;
-  throw new ReplicaError("invalid_argument", `bindAddress is ${JSON.stringify(bindAddress)}, and ${parsed.reason}`);
+  throw new ReplicaError("invalid_argument", `Invalid bindAddress ${JSON.stringify(bindAddress)}: ${parsed.reason}.`);
 };

@@ -29,8 +29,8 @@ const BYTES_PER_SECOND_MIN = 32_000;
 export const originOf = (text: string, place: string): Origin => {
   const parsed = parseOrigin(text);
   if (parsed.ok) return parsed.origin;
-  const suggestion = parsed.suggestion === undefined ? "" : `: write ${parsed.suggestion}`;
-  throw invalid(`${place} is ${JSON.stringify(text)}, and ${parsed.reason}${suggestion}`);
+  const suggestion = parsed.suggestion === undefined ? "" : ` Did you mean ${parsed.suggestion}?`;
+  throw invalid(`Invalid ${place} ${JSON.stringify(text)}: ${parsed.reason}.${suggestion}`);
 };
 
 /**
@@ -40,7 +40,7 @@ export const originOf = (text: string, place: string): Origin => {
 export const callerOrigin = (name: string): Origin => {
   const parsed = parseCallerName(name);
   if (parsed.ok) return parsed.origin;
-  throw invalid(`the name ${JSON.stringify(name)} is none: ${parsed.reason}`);
+  throw invalid(`Invalid node name ${JSON.stringify(name)}: ${parsed.reason}.`);
 };
 
 /**
@@ -50,16 +50,20 @@ export const callerOrigin = (name: string): Origin => {
 export const partnerConfigs = (partners: readonly ServedPartner[], own: Origin): PartnerConfig[] => {
   const known = new Set([own.text]);
   return partners.map((partner): PartnerConfig => {
-    const origin = originOf(partner.origin, "the origin of a partner");
+    const origin = originOf(partner.origin, "partner origin");
     if (known.has(origin.text))
       throw invalid(
-        origin.text === own.text ? `${own.text} is this node, and no partner` : `${origin.text} is there twice`,
+        origin.text === own.text
+          ? `${own.text} is this node's own origin, so it cannot be a partner.`
+          : `The partner ${origin.text} is listed twice.`,
       );
     known.add(origin.text);
     const certificates = [partner.certificate].flat().map((text) => certificateOf(text, origin));
     const { type = "mutual-pull", automaticRefresh = false, bandwidthMax } = partner;
     if (bandwidthMax !== undefined && !(bandwidthMax >= BYTES_PER_SECOND_MIN))
-      throw invalid(`the bandwidthMax of ${origin.text} is ${bandwidthMax}: replication needs ${BYTES_PER_SECOND_MIN}`);
+      throw invalid(
+        `The bandwidthMax of ${origin.text} must be at least ${BYTES_PER_SECOND_MIN} bytes per second, but got ${bandwidthMax}.`,
+      );
     const shared = {
       origin,
       certificates,
@@ -75,7 +79,7 @@ const certificateOf = (text: string, { text: origin }: Origin): Uint8Array => {
     return readCertificate(text).der;
   } catch (cause) {
     throw invalid(
-      `the certificate of ${origin} is none: take what \`certificate\` of its \`serve\` gives, or what \`concordat show-replication-certificate\` prints there`,
+      `The certificate of ${origin} is not valid. Use the \`certificate\` that \`serve\` returns on that node, or the output of \`concordat show-replication-certificate\`.`,
       cause,
     );
   }

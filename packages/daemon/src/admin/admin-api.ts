@@ -81,7 +81,7 @@ export const createAdminApi = (context: AdminContext): Hono => {
   app.route("/", importRoutes(replica, imports));
   app.route("/", ruleRoutes(replica, membership));
   app.post("/compare", async (c) => {
-    const { with: partner } = await readBody(c.req.raw, COMPARE, '{"with": "repl://…"}, the origin of a partner');
+    const { with: partner } = await readBody(c.req.raw, COMPARE, '{"with": "repl://…"}, with the origin of a partner');
     return job(async (control) => {
       refuseSite(replica, named(partner));
       return replica.compareWith(named(partner), control);
@@ -121,7 +121,7 @@ export const createAdminApi = (context: AdminContext): Hono => {
   if (certificates !== undefined) {
     app.get("/renew-certificate", (c) => c.json(renewalAnswer(certificates)));
     app.post("/renew-certificate", async (c) => {
-      await certificates.renewal.renew(await readBody(c.req.raw, RENEW, '{"now": false}, which may be left out'));
+      await certificates.renewal.renew(await readBody(c.req.raw, RENEW, '{"now": false}, or an empty body'));
       return c.json(renewalAnswer(certificates));
     });
   }
@@ -141,8 +141,8 @@ export const createAdminApi = (context: AdminContext): Hono => {
 const refuseSite = (replica: Replica, partner: string): void => {
   const { partners, site } = replica.status();
   if (site === undefined && !partners.some((one) => one.origin === partner && one.site)) return;
-  const remedy = `concordat refresh-replication-consumer takes a new copy of that part${site ? "" : `, on ${partner}`}`;
-  throw new CommandError(`a site holds only a part of the data, and is not compared: ${remedy}`, {
+  const remedy = `To copy the site's data again, run \`concordat refresh-replication-consumer\`${site ? "" : ` on ${partner}`}.`;
+  throw new CommandError(`A site cannot be compared, because it holds only part of the data. ${remedy}`, {
     code: "unsupported",
   });
 };
@@ -156,7 +156,7 @@ const REFRESH = v.object({
   localDeletions: v.optional(v.picklist(["keep", "undo"])),
 });
 const REFRESH_SHAPE =
-  '{"from": "repl://…", "discardLocalChanges": false, "keepLocalChanges": false, "localDeletions": "keep" or "undo"}, all optional';
+  '{"from": "repl://…", "discardLocalChanges": false, "keepLocalChanges": false, "localDeletions": "keep" or "undo"}, in which every field is optional';
 const RESTORE = v.object({
   file: v.pipe(v.string(), v.check(isAbsolute)),
   discardLocalChanges: v.optional(v.boolean(), false),
@@ -175,9 +175,9 @@ async function* backupFile(file: string): AsyncGenerator<Uint8Array> {
   try {
     yield* createReadStream(file, { highWaterMark: 256 * 1024 });
   } catch (cause) {
-    throw new CommandError(`the daemon cannot read ${file}: ${systemReason(cause)}`, {
+    throw new CommandError(`The daemon cannot read ${file}: ${systemReason(cause)}.`, {
       code: "unreadable",
-      remedy: "put it where the daemon's user may read it, or stop the daemon first",
+      remedy: "Move the file to a place that the daemon's user can read, or stop the daemon first.",
       cause,
     });
   }

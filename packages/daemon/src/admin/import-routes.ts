@@ -50,7 +50,7 @@ export const importRoutes = (replica: Replica, ready?: Promise<void>): Hono => {
   const knownId = async ({ req }: Context): Promise<Uuid> => {
     const found = (await listImports(replica)).find(({ id }) => id === req.param("id"));
     if (found) return found.id;
-    throw new Problem("route_not_found", `there is no record of an import ${req.param("id")}`);
+    throw new Problem("route_not_found", `Import ${req.param("id")} is not on record.`);
   };
   app.use("/imports/*", async (_, next) => {
     await ready;

@@ -148,7 +148,7 @@ export const membershipRoutes = (
   app.post("/members/rename", async (c) => {
     const { name, origin } = await readBody(c.req.raw, RENAME, '{"name": "repl://…", "origin": "repl://…"}');
     const parsed = parseOrigin(origin);
-    if (!parsed.ok) throw new Problem("invalid_body", `${origin} is no origin: ${parsed.reason}`);
+    if (!parsed.ok) throw new Problem("invalid_body", `${origin} is not a valid origin: ${parsed.reason}.`);
     await asProblem(() => service.rename(name, parsed.origin.text));
     return c.json(members());
   });
@@ -172,7 +172,7 @@ export const membershipRoutes = (
     const { readOnly, ...options } = await readBody(
       c.req.raw,
       INVITE,
-      '{"ttlMs": 3600000, "origin": "repl://…", "name": "anna-laptop", "readOnly": false, "reads": ["all"], "writes": [], "attribute": "area"}, all optional; ttlMs up to 7 days',
+      '{"ttlMs": 3600000, "origin": "repl://…", "name": "anna-laptop", "readOnly": false, "reads": ["all"], "writes": [], "attribute": "area"}, in which every field is optional and ttlMs is at most 7 days',
     );
     const { token, invitation } = await asProblem(() =>
       inviteNode(service, replica, { ...definedOf(options), ...(readOnly === true && { role: "reader" as const }) }),
@@ -234,8 +234,8 @@ const asProblem = async <T>(work: () => Promise<T>): Promise<T> => {
     if (error instanceof MembershipError) throw new Problem("membership_refused", error.message, { cause: error });
     // A `CommandError` here means that the new origin could not be written to server.toml.
     if (error instanceof CommandError) {
-      const { message, remedy = "change the origin there by hand, then concordat reload" } = error;
-      throw new Problem("membership_refused", `${message}: ${remedy}`, { cause: error });
+      const { message, remedy = "Change the origin in server.toml manually, then run `concordat reload`." } = error;
+      throw new Problem("membership_refused", `${message} ${remedy}`, { cause: error });
     }
     throw error;
   }

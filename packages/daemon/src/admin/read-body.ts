@@ -15,5 +15,5 @@ export const readBody = async <T extends v.GenericSchema>(
   const text = await request.text();
   const parsed = v.safeParse(schema, text === "" ? {} : parseJson(text));
   if (parsed.success) return parsed.output;
-  throw new Problem("invalid_body", `write ${shape}`);
+  throw new Problem("invalid_body", `Expected a body such as ${shape}.`);
 };

@@ -52,7 +52,7 @@ export const ruleRoutes = (replica: Replica, membership: MembershipService | und
     expectSchemaIsShared(replica, membership);
     const change = changeOf(name, rules);
     if (change.attribute === membership?.areaAttribute && isUnfitForAreas(change))
-      throw new Problem("invalid_change", `${whyUnfit(change.attribute)}: write the area into the entries`);
+      throw new Problem("invalid_change", `${whyUnfit(change.attribute)} Store the area in each entry instead.`);
     const breaks = await all.breaksOf(change).catch((cause: unknown) => {
       if (!(cause instanceof ReplicaError && cause.code === "invalid_schema")) throw cause;
       throw new Problem("invalid_change", cause.message, { cause });

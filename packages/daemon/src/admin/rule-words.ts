@@ -26,7 +26,11 @@ export const wordsOf = ({ rules }: Pick<StatedRule, "rules">): string[] =>
 export const changeOf = (name: string, words: readonly string[] | undefined): RuleChange => {
   const dot = name.indexOf(".");
   const [kind, attribute] = [name.slice(0, Math.max(0, dot)), name.slice(dot + 1)];
-  if (attribute === "") throw new Problem("invalid_body", `${name} names no attribute: write product.price`);
+  if (attribute === "")
+    throw new Problem(
+      "invalid_body",
+      `${JSON.stringify(name)} has no attribute name. Use a name such as product.price.`,
+    );
   const rules = words && Object.fromEntries(words.map(ruleIn));
   return { attribute, rules, ...(kind !== "" && { kind }) };
 };

@@ -21,8 +21,9 @@ export const initializeNode = async (
   const directory = dirname(resolve(file));
   const parsed = parseConfig(text, { file, directory, ...homeFor(directory) });
   if (!parsed.ok) {
-    throw new CommandError(`no node can be made here: ${parsed.errors.map(({ message }) => message).join("; ")}`, {
-      remedy: "name a directory with a shorter path: --config for the file, --db-path for the database and its socket",
+    throw new CommandError(`Cannot create a node here: ${parsed.errors.map(({ message }) => message).join(" ")}`, {
+      remedy:
+        "Use a shorter path. --config sets the path of the file, and --db-path sets the directory for the database and its socket.",
     });
   }
   await mkdir(directory, { recursive: true });
@@ -48,7 +49,7 @@ const refuseExisting = async (file: string): Promise<void> => {
 };
 
 const existing = (file: string): CommandError =>
-  new CommandError(`${file} exists already, and nothing was changed`, {
+  new CommandError(`${file} already exists. Nothing was changed.`, {
     code: "config_exists",
-    remedy: "edit it, or name another file with --config",
+    remedy: "Edit the existing file, or choose another one with --config.",
   });

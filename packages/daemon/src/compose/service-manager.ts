@@ -19,7 +19,7 @@ const notify = async (state: string, logger: Logger): Promise<void> => {
   } catch (err) {
     logger.warn(
       { event: "service_not_notified", err },
-      "systemd could not be told how the node is: install systemd-notify, or write Type=exec in the unit",
+      "failed to notify systemd; install systemd-notify, or set Type=exec in the unit",
     );
   }
 };

@@ -47,7 +47,7 @@ export class BackupRecord {
   static async open(dbPath: string, file: string, logger: Logger): Promise<BackupRecord> {
     const path = pathIn(dbPath);
     const kept = await readKept(path).catch((err) => {
-      logger.warn({ event: "backup_record_failed", err }, `${path} does not read: this node makes a backup now`);
+      logger.warn({ event: "backup_record_failed", err }, `cannot read ${path}, so this node will make a backup now`);
       return undefined;
     });
     return new BackupRecord(path, join(dirname(resolve(file)), "backups"), logger, kept ?? { servers: [] });
@@ -99,7 +99,7 @@ export class BackupRecord {
   async #keep(kept: Kept): Promise<void> {
     this.#kept = kept;
     await writeKeptFile(this.#path, ABOUT, kept).catch((err) =>
-      this.#logger.warn({ event: "backup_record_failed", err }, `${this.#path} cannot be written`),
+      this.#logger.warn({ event: "backup_record_failed", err }, `failed to write ${this.#path}`),
     );
   }
 }
@@ -107,7 +107,10 @@ export class BackupRecord {
 const pathIn = (dbPath: string): string => join(dbPath, "backups.json");
 
 const readKept = (path: string): Promise<Kept | undefined> =>
-  readKeptFile(path, "backups", (content) => v.parse(KEPT, content), { code: "unreadable", remedy: "remove it" });
+  readKeptFile(path, "backups", (content) => v.parse(KEPT, content), {
+    code: "unreadable",
+    remedy: "Remove the file.",
+  });
 
 /** Returns the time of the latest non-empty backup in the node's record, in milliseconds since the Unix epoch. */
 export const lastNotedBackup = async (dbPath: string): Promise<number | undefined> => {
@@ -123,7 +126,7 @@ export const noteBackupByHand = async (dbPath: string, byHand: OwnBackup): Promi
 };
 
 const ABOUT =
-  "When the last backups of this node and of its topology were made. Without it, the node makes one at its start.";
+  "The times of the latest backups of this node and of its cluster. If this file is missing, the node makes a backup when it starts.";
 
 /**
  * Excludes backups dated in the future. They were made with a wrong clock, and would hide the fact that backups have

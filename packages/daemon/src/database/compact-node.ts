@@ -42,9 +42,9 @@ export const compactStopped = async (
   backupDirectory?: string,
 ): Promise<NodeCompactOutcome> => {
   if (await isReadOnly(dbPath))
-    throw new CommandError(`${dbPath} is mounted read-only, so nothing in it can be written anew`, {
+    throw new CommandError(`Cannot compact ${dbPath}, because it is mounted read-only.`, {
       code: "unwritable",
-      remedy: "mount it for writing",
+      remedy: "Remount it read-write.",
     });
   return compactNode(replica, { dbPath, backupDirectory }, options);
 };

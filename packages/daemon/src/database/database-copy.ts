@@ -35,9 +35,9 @@ export const copyOfDatabase = async (
   } catch (cause) {
     await remove();
     throw new CommandError(
-      `${dbPath} is on a read-only disk, and cannot be copied to ${path}: ${systemReason(cause)}`,
+      `${dbPath} is on a read-only disk, and copying it to ${path} failed: ${systemReason(cause)}.`,
       {
-        remedy: "name a directory with room for the database in the variable TMPDIR",
+        remedy: "Set TMPDIR to a directory with enough free space for the database.",
         cause,
       },
     );

@@ -53,7 +53,7 @@ export const PLACES_OF_FORMER_CONTENT = {
       const entries = await rewriteLines(path, async (line) =>
         (await wasDeleted(replica, JSON.parse(line).state)) ? undefined : line,
       );
-      const is = `still has ${entries === 1 ? "1 entry" : `${entries} entries`} that nobody has deleted: to have them again, import it`;
+      const is = `still contains ${entries === 1 ? "1 entry" : `${entries} entries`} that nobody deleted. Import the file to recover its contents.`;
       return entries === 0 ? undefined : { path, is, entries };
     },
   },
@@ -64,14 +64,14 @@ export const PLACES_OF_FORMER_CONTENT = {
   /** A damaged database that an operator or a restore has moved aside. */
   aside: {
     find: named(/^damaged|\.set-aside$/),
-    clear: async (path) => ({ path, is: "keeps a database that did not read, with all that was in it" }),
+    clear: async (path) => ({ path, is: "holds an unreadable database with all of its data." }),
   },
   backups: {
     find: async ({ backupDirectory }) => (backupDirectory === undefined ? [] : [backupDirectory]),
     clear: async (path) => {
       const count = (await readdir(path).catch(() => [])).filter((name) => name.endsWith(".backup")).length;
-      const [which, it] = count === 1 ? ["a backup", "it"] : [`${count} backups`, "them"];
-      const is = `has ${which} from before, until new ones take the place: to erase somebody at once, make a new one, then remove ${it}`;
+      const which = count === 1 ? "a backup" : `${count} backups`;
+      const is = `still holds ${which} from before the compaction. To erase deleted data immediately, make a new backup and then remove the old ${count === 1 ? "one" : "ones"}.`;
       return count === 0 ? undefined : { path, is };
     },
   },

@@ -73,14 +73,14 @@ const keepDiscarded =
   async (discarded, cause) => {
     if (cause === "removed") {
       const { path, entries } = await files.writeRemoved(discarded);
-      const message = `removed ${formatEntries(entries)} that others deleted while this node was away; ${path} keeps what was removed`;
+      const message = `removed ${formatEntries(entries)} that other nodes deleted while this node was offline, and saved a copy to ${path}`;
       logger.info({ event: "removed_exported", path, entries }, message);
       return;
     }
     const { path, entries } = await files.write(discarded);
     logger.warn(
       { event: "discarded_exported", path, entries },
-      `changes of ${formatEntries(entries)} that only this node has are discarded; they are kept in ${path}`,
+      `discarded changes to ${formatEntries(entries)} that only this node had, and saved them to ${path}`,
     );
   };
 

@@ -7,7 +7,7 @@ export const openFolder = async (folder: string): Promise<Replica> => {
   const names = await readdir(folder).catch((): string[] => []);
   // Check for database files first, because opening any other directory would create files in it.
   const schema = names.some((name) => /^(db-|CURRENT)/.test(name)) ? await schemaIn(folder) : undefined;
-  if (schema === undefined) throw new CommandError(`there is no database in ${folder}`, { code: "no_database" });
+  if (schema === undefined) throw new CommandError(`There is no database in ${folder}.`, { code: "no_database" });
   return openReplica({ storage: await storageIn(folder), ...schema });
 };
 
@@ -16,9 +16,9 @@ const schemaIn = async (folder: string): Promise<StoredSchema | undefined> => {
     return await storedSchema(await storageIn(folder));
   } catch (cause) {
     if (codeOf(cause) !== "storage_locked") throw cause;
-    throw new CommandError(`a program has the database in ${folder} open`, {
+    throw new CommandError(`Another process has the database in ${folder} open.`, {
       relayedCode: "storage_locked",
-      remedy: "stop it, or let it serve the page: console.log((await inspect(replica)).url)",
+      remedy: "Stop that application, or have it serve the web UI itself: console.log((await inspect(replica)).url)",
       cause,
     });
   }

@@ -86,7 +86,7 @@ export class ScheduledBackups {
       if (this.#isClosed) return;
       const message = systemFailure(err) ?? (err instanceof Error ? err.message : String(err));
       this.#failure = { message, code: codeOf(err) ?? codeOf(Object(err).cause) };
-      logger.error({ event: "backup_failed", err }, "no backup was made: the node tries again in a minute");
+      logger.error({ event: "backup_failed", err }, "backup failed, retrying in a minute");
     }
   }
 
@@ -118,7 +118,7 @@ export class ScheduledBackups {
     const check = (written: string) => checkBackup(createReadStream(written, { highWaterMark: READ_BYTES }));
     await writeWholeFile(path, { force: false, check }, async (append) => {
       for await (const bytes of replica.backup(withIdentity ? await identityBackup() : { origin: origin() })) {
-        if (this.#isClosed) throw new Error("the node stops");
+        if (this.#isClosed) throw new Error("The node is shutting down.");
         await append(bytes);
       }
     });
@@ -145,7 +145,7 @@ export class ScheduledBackups {
   #tellOf(others: readonly string[]): void {
     if (others.join() === this.#named) return;
     this.#named = others.join();
-    const message = "these backups are not this node's, or do not read: it neither counts nor removes them";
+    const message = "ignoring backups that belong to another node or cannot be read";
     if (others.length > 0) this.#node.logger.info({ event: "backups_of_others", paths: others }, message);
   }
 }

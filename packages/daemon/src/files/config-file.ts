@@ -36,7 +36,7 @@ export const loadConfig = async (file: string): Promise<Config> => {
 };
 
 export const badConfiguration = (file: string, details: readonly string[]): CommandError =>
-  new CommandError(`${file} has ${details.length === 1 ? "an error" : `${details.length} errors`}`, {
+  new CommandError(`${file} has ${details.length === 1 ? "an error" : `${details.length} errors`}.`, {
     exitCode: EXIT_CODE.badConfiguration,
     code: "bad_configuration",
     details,
@@ -45,14 +45,17 @@ export const badConfiguration = (file: string, details: readonly string[]): Comm
 const unreadable = (file: string, cause: unknown): CommandError => {
   const code = codeOf(cause);
   const isMissing = code === "ENOENT";
-  return new CommandError(isMissing ? `there is no ${file}` : `cannot read ${file}: ${systemReason(cause)}`, {
-    exitCode: EXIT_CODE.badConfiguration,
-    code: "configuration_unreadable",
-    remedy: isMissing
-      ? "name the file with --config or CONCORDAT_CONFIG, or make one: concordat init --origin repl://host:port"
-      : code === "EISDIR"
-        ? "name the server.toml in it with --config"
-        : "check the file's rights",
-    cause,
-  });
+  return new CommandError(
+    isMissing ? `The configuration file ${file} does not exist.` : `Cannot read ${file}: ${systemReason(cause)}.`,
+    {
+      exitCode: EXIT_CODE.badConfiguration,
+      code: "configuration_unreadable",
+      remedy: isMissing
+        ? "Specify the file with --config or CONCORDAT_CONFIG, or create one: concordat init --origin repl://host:port"
+        : code === "EISDIR"
+          ? "Pass the path of the server.toml file to --config, not its directory."
+          : "Check the file's permissions.",
+      cause,
+    },
+  );
 };

@@ -9,9 +9,9 @@ export const renameOrigin = async (file: string, from: string, to: string): Prom
   await editFile(file, (text) => {
     const renamed = withOrigin(text, from, to);
     if (renamed !== text) return renamed;
-    throw new CommandError(`${file} has no line origin = "${from}", and nothing was changed`, {
+    throw new CommandError(`${file} does not contain the line origin = "${from}". Nothing was changed.`, {
       code: "failed",
-      remedy: "change the origin in [replication] by hand",
+      remedy: "Change the origin in [replication] manually.",
     });
   });
 };

@@ -30,4 +30,4 @@ export const roomText = (
   { path, freeBytes, neededBytes }: { readonly path: string; readonly freeBytes: number; readonly neededBytes: number },
   job: string,
 ): string =>
-  `the disk is too full: ${job} needs ${formatBytes(neededBytes)} in ${path}, where ${formatBytes(freeBytes)} are free: make room for ${formatBytes(neededBytes - freeBytes)} more`;
+  `Not enough disk space: ${job} needs ${formatBytes(neededBytes)} in ${path}, but only ${formatBytes(freeBytes)} is free. Free up another ${formatBytes(neededBytes - freeBytes)}.`;

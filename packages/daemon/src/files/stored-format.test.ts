@@ -45,8 +45,8 @@ describe("files written by a newer version", () => {
     await writeFile(path, '{"format":2}');
     await expect(read()).rejects.toMatchObject({
       code: "newer_format",
-      message: expect.stringContaining(`a newer version has written ${path}`),
-      remedy: expect.stringContaining("run the version that wrote it"),
+      message: expect.stringContaining(`${path} was written by a newer version`),
+      remedy: expect.stringContaining("Run the version that wrote the file"),
     });
   });
 });

@@ -12,9 +12,9 @@ export const takeRules = (file: string, rules: Readonly<Record<string, readonly 
     const taken = withAttributes(text, rules);
     const result = parseConfig(Buffer.from(taken, "latin1"), { file, directory: dirname(resolve(file)) });
     if (result.ok) return taken;
-    throw new CommandError(`the rules do not suit ${file}, and nothing was changed`, {
+    throw new CommandError(`The schema cannot be used in ${file}. Nothing was changed.`, {
       code: "failed",
       details: result.errors.map(formatIssue),
-      remedy: "write the tables [attributes.…] by hand",
+      remedy: "Write the [attributes.…] tables manually.",
     });
   });

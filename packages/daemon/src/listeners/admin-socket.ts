@@ -12,9 +12,9 @@ export const freeAdminSocket = async (path: string): Promise<void> => {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   if (!(await checkAdminSocket(path))) return;
   if (await answers(path)) {
-    throw new CommandError(`a daemon already serves ${path}`, {
+    throw new CommandError(`A daemon is already listening on ${path}.`, {
       code: "daemon_already_running",
-      remedy: "stop it first, or give this node a db_path and an adminbindpath of its own",
+      remedy: "Stop it first, or give this node its own db_path and adminbindpath.",
     });
   }
   await unlink(path).catch(missingOnly);
@@ -29,10 +29,10 @@ export const checkAdminSocket = async (path: string): Promise<boolean> => {
   await refuseOpenDirectory(dirname(path));
   const found = await stat(path).catch(missingOnly);
   if (found === undefined || found.isSocket()) return found !== undefined;
-  throw new CommandError(`${path} exists and is no socket`, {
+  throw new CommandError(`${path} exists but is not a socket.`, {
     exitCode: EXIT_CODE.badConfiguration,
     code: "admin_socket_path",
-    remedy: "set adminbindpath to another path",
+    remedy: "Set adminbindpath to a different path.",
   });
 };
 
@@ -53,11 +53,14 @@ export const isAdminDirectoryOpen = async (path: string): Promise<boolean> =>
 const refuseOpenDirectory = async (directory: string): Promise<void> => {
   const { mode } = await stat(directory);
   if ((mode & 0o002) === 0 || (mode & 0o1000) !== 0) return;
-  throw new CommandError(`anybody may replace the admin socket: ${directory} has rights ${octal(mode)}`, {
-    exitCode: EXIT_CODE.denied,
-    code: "admin_directory_writable",
-    remedy: `run: chmod o-w ${directory}`,
-  });
+  throw new CommandError(
+    `Any user can replace the admin socket, because ${directory} has permissions ${octal(mode)}.`,
+    {
+      exitCode: EXIT_CODE.denied,
+      code: "admin_directory_writable",
+      remedy: `Run: chmod o-w ${directory}`,
+    },
+  );
 };
 
 const octal = (mode: number): string => (mode & 0o777).toString(8).padStart(4, "0");

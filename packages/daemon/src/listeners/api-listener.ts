@@ -36,7 +36,7 @@ export const listenForClients = async (
   let tls = await readApiTls(settings);
   let tokenFacts: readonly TokenFacts[] = [];
   const onNoteFailed = (err: unknown): void =>
-    logger.warn({ event: "token_use_not_noted", err }, "the last use of a token could not be noted");
+    logger.warn({ event: "token_use_not_noted", err }, "failed to record the last use of a token");
   const directory = new TokenDirectory(config.dbPath);
   const tokens = new TokenCheck(directory, () => Date.now(), onNoteFailed);
   const isKnownHost: KnownHost = (host) =>
@@ -62,7 +62,7 @@ export const listenForClients = async (
       if (renewed.certificate.fingerprintSha256 !== tls.certificate.fingerprintSha256) {
         const { fingerprintSha256, notAfterMs } = renewed.certificate;
         const fields = { fingerprintSha256, notAfter: new Date(notAfterMs).toISOString() };
-        logger.info({ event: "api_certificate_renewed", ...fields }, "the data API shows its renewed certificate");
+        logger.info({ event: "api_certificate_renewed", ...fields }, "the data API now uses its renewed certificate");
       }
       tls = renewed;
     };
@@ -90,7 +90,6 @@ const toProblem =
   (logger: Logger) =>
   (error: unknown): Response => {
     const problem = problemOfError(error);
-    if (problem.status >= 500)
-      logger.error({ event: "http_request_failed", err: error }, "a token could not be checked");
+    if (problem.status >= 500) logger.error({ event: "http_request_failed", err: error }, "failed to check a token");
     return problemResponse(problem);
   };

@@ -119,15 +119,15 @@ describe("files that are not a certificate with its key", () => {
   const encrypted = () => openssl("pkcs8", "-topk8", "-in", "leaf.key", "-passout", "pass:x");
   const publicKey = () => openssl("pkey", "-in", "leaf.key", "-pubout");
   it.each<[string, () => string | Uint8Array, () => string | Uint8Array, string]>([
-    ["cert.pem is empty", () => "", () => KEY, "anew"],
-    ["key.pem is empty", () => LEAF, () => "", "anew"],
-    ["tls_cert names the key, and tls_key the certificate", () => KEY, () => LEAF, "exchange them"],
-    ["key.pem is not the key of the certificate in cert.pem", () => LEAF, () => file("root.key"), "renewal"],
-    ["the certificate in cert.pem is cut off", () => LEAF.slice(0, 300), () => KEY, "copy"],
-    ["the key in key.pem is encrypted", () => LEAF, encrypted, "openssl pkey -in key.pem"],
-    ["cert.pem has no certificate in PEM", pkcs12, () => KEY, "openssl pkcs12 -in cert.pem -nokeys"],
-    ["key.pem has no private key in PEM", () => LEAF, pkcs12, "openssl pkcs12 -in key.pem -nocerts -nodes"],
-    ["key.pem has no private key, but: PUBLIC KEY", () => LEAF, publicKey, "private key"],
+    ["cert.pem is empty", () => "", () => KEY, "again"],
+    ["key.pem is empty", () => LEAF, () => "", "again"],
+    ["tls_cert points to the key", () => KEY, () => LEAF, "Swap"],
+    ["key.pem does not match the certificate in cert.pem", () => LEAF, () => file("root.key"), "renewal"],
+    ["certificate in cert.pem is truncated", () => LEAF.slice(0, 300), () => KEY, "Copy"],
+    ["The key in key.pem is encrypted", () => LEAF, encrypted, "openssl pkey -in key.pem"],
+    ["cert.pem does not contain a certificate in PEM", pkcs12, () => KEY, "openssl pkcs12 -in cert.pem -nokeys"],
+    ["key.pem does not contain a private key in PEM", () => LEAF, pkcs12, "openssl pkcs12 -in key.pem -nocerts -nodes"],
+    ["key.pem contains a PUBLIC KEY block instead of a private key", () => LEAF, publicKey, "private key"],
   ])("rejects unusable TLS files with a remedy and the message: %s", (message, certificate, key, remedy) => {
     let error: unknown;
     try {

@@ -33,8 +33,8 @@ export const readCertificateWithKey = (certificate: PemFile, key: PemFile): Cert
   const leaf = chain.find((one) => one.checkPrivateKey(privateKey));
   if (leaf === undefined) {
     throw new PemFileError(
-      `${key.path} is not the key of the certificate in ${certificate.path}, which is for ${chain[0]?.subject || "nobody"}`,
-      "name the key that was made with it; after a renewal, both files change",
+      `The key in ${key.path} does not match the certificate in ${certificate.path} (${chain[0]?.subject || "no subject"}).`,
+      "Use the key that was created with this certificate. A renewal usually changes both files.",
     );
   }
   return {
@@ -51,7 +51,11 @@ const certificatesIn = (file: PemFile, key: PemFile): readonly X509Certificate[]
   const der = blocks.length === 0 ? certificateFrom(file.bytes) : undefined;
   if (der !== undefined) return [der];
   const isSwapped = blocks.some(isKey) && blocksOf(key.bytes).some(({ label }) => label === "CERTIFICATE");
-  if (isSwapped) throw new PemFileError("tls_cert names the key, and tls_key the certificate", "exchange them");
+  if (isSwapped)
+    throw new PemFileError(
+      "tls_cert points to the key, and tls_key points to the certificate.",
+      "Swap the two settings.",
+    );
   throw noneIn(file, blocks, "certificate", "-nokeys");
 };
 
@@ -68,8 +72,8 @@ const keyIn = (file: PemFile): KeyObject => {
   const block = blocks.find(isKey);
   if (block?.isEncrypted) {
     throw new PemFileError(
-      `the key in ${file.path} is encrypted, and nobody types its passphrase when the node starts`,
-      `write it without one, for the node's user alone: openssl pkey -in ${file.path} -out plain.pem`,
+      `The key in ${file.path} is encrypted, and the node cannot ask for a passphrase.`,
+      `Decrypt it to a file that only the node's user can read: openssl pkey -in ${file.path} -out plain.pem`,
     );
   }
   const der = block?.der ?? (blocks.length === 0 ? file.bytes : undefined);
@@ -95,21 +99,24 @@ const noneIn = (
   what: string,
   pkcs12Options: string,
 ): PemFileError => {
-  if (bytes.length === 0) return new PemFileError(`${path} is empty`, `write the ${what} into it anew`);
+  if (bytes.length === 0) return new PemFileError(`${path} is empty.`, `Write the ${what} to it again.`);
   const [first] = blocks;
   if (first !== undefined)
-    return new PemFileError(`${path} has no ${what}, but: ${first.label}`, `name the file that has the ${what}`);
+    return new PemFileError(
+      `${path} contains a ${first.label} block instead of a ${what}.`,
+      `Specify the file that contains the ${what}.`,
+    );
   if (textOf(bytes).includes("-----BEGIN")) return broken({ path, bytes }, what);
   // PKCS #12 and other DER files start with an ASN.1 SEQUENCE tag.
   const remedy =
     bytes[0] === 0x30
-      ? `if it is PKCS #12 (.p12, .pfx): openssl pkcs12 -in ${path} ${pkcs12Options} -out new.pem`
-      : "name a file that has -----BEGIN in it";
-  return new PemFileError(`${path} has no ${what} in PEM`, remedy);
+      ? `If it is a PKCS #12 file (.p12, .pfx), convert it: openssl pkcs12 -in ${path} ${pkcs12Options} -out new.pem`
+      : "Specify a PEM file, which contains a -----BEGIN line.";
+  return new PemFileError(`${path} does not contain a ${what} in PEM format.`, remedy);
 };
 
 const broken = ({ path }: PemFile, what: string): PemFileError =>
-  new PemFileError(`the ${what} in ${path} is cut off or damaged`, "copy the file again");
+  new PemFileError(`The ${what} in ${path} is truncated or corrupt.`, "Copy the file again.");
 
 const fail = (error: Error): never => {
   throw error;

@@ -31,25 +31,25 @@ export const createNodeMetrics = (): NodeMetrics => {
   collectDefaultMetrics({ register: registry });
   const commits = new Histogram({
     name: "concordat_commit_duration_seconds",
-    help: "Commits of the store, local and from partners, until they were durable.",
+    help: "Time for local and replicated commits to become durable.",
     buckets: COMMIT_BUCKETS_SECONDS,
     registers,
   });
   const failedCommits = new Counter({
     name: "concordat_commit_failures_total",
-    help: "Commits that the store refused: nothing of them was applied.",
+    help: "Number of commits that the store rejected without applying anything.",
     registers,
   });
   const requests = new Histogram({
     name: "concordat_http_request_duration_seconds",
-    help: "Requests to the data API, until the answer began.",
+    help: "Time until the data API started its response.",
     labelNames: ["method", "route", "status"] as const,
     buckets: REQUEST_BUCKETS_SECONDS,
     registers,
   });
   const refusals = new Counter({
     name: "concordat_refused_connections_total",
-    help: "Connections to the replication port that were no partner's.",
+    help: "Number of connections to the replication port that were refused.",
     labelNames: ["code"] as const,
     registers,
   });
@@ -88,7 +88,7 @@ const registerSources = (registry: Registry, { status, countConflicts }: MetricS
   for (const metric of STATUS_METRICS) registerStatusMetric(registry, metric, status);
   new Gauge({
     name: "concordat_conflicts",
-    help: "Conflicts that nobody has settled; counted up to 1,000, and at most every 30 seconds.",
+    help: "Number of unresolved conflicts, capped at 1,000 and updated at most every 30 seconds.",
     registers,
     async collect() {
       this.set(await countConflicts());

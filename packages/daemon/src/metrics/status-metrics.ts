@@ -57,7 +57,7 @@ const lastExpiry = (certificates: readonly CertificateJson[]): number | undefine
 
 const STATE: StatusMetric = {
   name: "concordat_partner_state",
-  help: "1 for the state that the link to the partner is in; docs/guides/monitoring.md lists the states.",
+  help: "Always 1, labelled with the current state of the link to the partner. See docs/guides/monitoring.md.",
   kind: "gauge",
   labels: ["partner", "state"],
   read: ({ partners }) => partners.map(({ origin, state }) => ({ labels: { partner: origin, state }, value: 1 })),
@@ -65,7 +65,7 @@ const STATE: StatusMetric = {
 
 const BUILD: StatusMetric = {
   name: "concordat_build_info",
-  help: "1, with the version of this program.",
+  help: "Always 1, labelled with the Concordat version.",
   kind: "gauge",
   labels: ["version"],
   read: ({ version }) => [{ labels: { version }, value: 1 }],
@@ -74,7 +74,7 @@ const BUILD: StatusMetric = {
 /** The labels exclude the addresses of refused connections, because clients could create unlimited label values. */
 const CONDITION: StatusMetric = {
   name: "concordat_condition",
-  help: "1 for each condition that the node is in; docs/errors/README.md has a section for each code.",
+  help: "Always 1, with one series per active condition. See docs/errors/README.md for the codes.",
   kind: "gauge",
   labels: ["code", "severity", "partner"],
   read: ({ conditions = [] }) => [
@@ -92,117 +92,131 @@ const CONDITION: StatusMetric = {
  */
 export const STATUS_METRICS: readonly StatusMetric[] = [
   BUILD,
-  ofNode("healthy", "1 when nothing needs attention.", ({ health }) => Number(health === "ok")),
-  ofNode("ready", "1 when /readyz sends clients here.", ({ conditions = [] }) =>
+  ofNode("healthy", "1 if nothing needs attention, otherwise 0.", ({ health }) => Number(health === "ok")),
+  ofNode("ready", "1 if /readyz reports that the node is ready, otherwise 0.", ({ conditions = [] }) =>
     Number(conditions.every(({ severity }) => severity !== "unready")),
   ),
   CONDITION,
-  ofNode("read_only", "1 when local writes are refused.", ({ readOnly }) => Number(readOnly)),
-  ofNode("entries", "Live entries.", ({ totals }) => totals.liveEntries),
-  ofNode("tombstones", "Deleted entries that are still kept.", ({ totals }) => totals.tombstones),
+  ofNode("read_only", "1 if the node rejects local writes, otherwise 0.", ({ readOnly }) => Number(readOnly)),
+  ofNode("entries", "Number of live entries.", ({ totals }) => totals.liveEntries),
+  ofNode("tombstones", "Number of deleted entries that have not been purged yet.", ({ totals }) => totals.tombstones),
   ofNode(
     "records_size_bytes",
-    "Bytes of all entries and tombstones, without indexes.",
+    "Size of all entries and tombstones in bytes, excluding indexes.",
     ({ totals }) => totals.recordBytes,
   ),
-  ofNode("ruv_rows", "Servers in the update vector.", ({ servers }) => servers),
+  ofNode("ruv_rows", "Number of servers in the replication update vector (RUV).", ({ servers }) => servers),
   ofNode(
     "refresh_entries",
-    "Entries that the refresh that runs now has taken over.",
+    "Number of entries that the running refresh has copied so far.",
     ({ refresh }) => refresh?.entries ?? 0,
   ),
-  ofNode("certificate_expiry_timestamp_seconds", "When this node's certificate ends.", ({ certificate }) =>
-    seconds(certificate?.notAfter),
+  ofNode(
+    "certificate_expiry_timestamp_seconds",
+    "Expiry time of this node's replication certificate.",
+    ({ certificate }) => seconds(certificate?.notAfter),
   ),
   ofNode(
     "api_certificate_expiry_timestamp_seconds",
-    "When the certificate of the data API ends.",
+    "Expiry time of the data API's TLS certificate.",
     ({ apiCertificate }) => seconds(apiCertificate?.notAfter),
   ),
   ofDomain(
     "last_backup_timestamp_seconds",
-    "When the last backup of [backup] was made; 0 if there is none.",
+    "Time of the last scheduled backup, or 0 if none has been made.",
     ({ backups }) => seconds(backups?.lastAt),
   ),
-  ofDomain("backup_interval_seconds", "How often [backup] makes one.", ({ backups }) => backups?.everySeconds),
+  ofDomain(
+    "backup_interval_seconds",
+    "Configured interval between scheduled backups.",
+    ({ backups }) => backups?.everySeconds,
+  ),
   STATE,
-  ofPartners("healthy", "1 when the link does what it is for.", ({ state }) => Number(isWell(state))),
-  ofPartners("connected", "1 while this node's connection to the partner is open.", ({ connected }) =>
+  ofPartners("healthy", "1 if the link to the partner is healthy, otherwise 0.", ({ state }) => Number(isWell(state))),
+  ofPartners("connected", "1 if this node has an open connection to the partner, otherwise 0.", ({ connected }) =>
     Number(connected),
   ),
   ofPartners(
     "lag_seconds",
-    "Age of the oldest change that the partner is known to have and this node lacks; 0 when there is none.",
+    "Age of the oldest change that the partner is known to have and this node lacks, or 0 if nothing is missing.",
     ({ lag }) => lag?.seconds,
   ),
   ofPartners(
     "lag_max_seconds",
-    "What this node may lack of the partner without knowing is no older than this.",
+    "Upper bound on the age of any change that this node may be missing from the partner.",
     ({ lag }) => lag?.secondsMax,
   ),
-  ofPartners("lag_changes", "Entries that are still to come from the partner, at most.", ({ lag }) => lag?.changes),
+  ofPartners(
+    "lag_changes",
+    "Upper bound on the number of entries still to be pulled from the partner.",
+    ({ lag }) => lag?.changes,
+  ),
   ofPartners(
     "catching_up_entries",
-    "Entries that have come with the pull that brings changes now.",
+    "Number of entries received so far in the running pull.",
     ({ catchingUp }) => catchingUp?.entries,
   ),
   ofPartners(
     "catching_up_estimated_entries",
-    "Entries that come with it in all, as the partner estimates.",
+    "The partner's estimate of the total number of entries in the running pull.",
     ({ catchingUp }) => catchingUp?.entriesEstimate,
   ),
   ofPartners(
     "catching_up_remaining_seconds",
-    "How long that takes at the rate so far.",
+    "Estimated time until the running pull finishes, at the current rate.",
     ({ catchingUp }) => catchingUp?.secondsLeft,
   ),
   ofPartners(
     "behind_seconds",
-    "Age of the oldest change of this node that the partner has not acknowledged; 0 when there is none.",
+    "Age of this node's oldest change that the partner has not acknowledged, or 0 if the partner is up to date.",
     ({ behindBy }) => behindBy?.seconds,
   ),
   ofPartners(
     "behind_changes",
-    "Entries that changed here since what the partner has acknowledged, at most.",
+    "Upper bound on the number of changed entries that the partner has not acknowledged.",
     ({ behindBy }) => behindBy?.changes,
   ),
-  ofPartners("last_pull_timestamp_seconds", "When the last pull from the partner was complete.", ({ lastPullAt }) =>
-    seconds(lastPullAt),
+  ofPartners(
+    "last_pull_timestamp_seconds",
+    "Time at which the last pull from the partner completed.",
+    ({ lastPullAt }) => seconds(lastPullAt),
   ),
-  ofPartners("last_request_timestamp_seconds", "When the partner last asked this node.", ({ lastSuppliedAt }) =>
-    seconds(lastSuppliedAt),
+  ofPartners(
+    "last_request_timestamp_seconds",
+    "Time of the partner's last pull request to this node.",
+    ({ lastSuppliedAt }) => seconds(lastSuppliedAt),
   ),
   ofPartners(
     "forced_refresh_timestamp_seconds",
-    "From when on a pull may bring everything that the partner has, unless this node pulls before.",
+    "Time after which a pull may have to copy all of the partner's data, unless this node pulls before then.",
     ({ forcedRefreshAt }) => seconds(forcedRefreshAt),
   ),
   ofPartners(
     "clock_offset_seconds",
-    "How far the partner's clock was ahead of this node's when it last said hello.",
+    "How far the partner's clock was ahead of this node's clock at the last handshake.",
     ({ peer }) => peer?.clockAheadSeconds,
   ),
   ofPartners(
     "certificate_expiry_timestamp_seconds",
-    "When the last of the partner's pinned certificates ends.",
+    "Expiry time of the partner's longest-lived pinned certificate.",
     ({ certificates }) => lastExpiry(certificates),
   ),
-  ofPartners("pulls_total", "Pulls from the partner that were complete.", ({ pulls }) => pulls, "counter"),
+  ofPartners("pulls_total", "Number of completed pulls from the partner.", ({ pulls }) => pulls, "counter"),
   ofPartners(
     "entries_applied_total",
-    "Changed entries applied from the partner.",
+    "Number of changed entries applied from the partner.",
     ({ entriesApplied }) => entriesApplied,
     "counter",
   ),
   ofPartners(
     "received_bytes_total",
-    "Bytes received from the partner.",
+    "Number of bytes received from the partner.",
     ({ bytesReceived }) => bytesReceived,
     "counter",
   ),
   ofPartners(
     "failures_total",
-    "Tries to pull from the partner that failed, or that it refused.",
+    "Number of pulls from the partner that failed or were rejected.",
     ({ failuresTotal }) => failuresTotal,
     "counter",
   ),

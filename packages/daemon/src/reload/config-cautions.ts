@@ -38,7 +38,7 @@ const remoteDatabase = async ({ dbPath, storage }: Config): Promise<ConfigCautio
  * @param kind the file system type, such as NFS
  */
 export const onNetworkDisk = (dbPath: string, kind: string): string =>
-  `${dbPath} is on a network file system (${kind}), where the database's locks and mapped memory do not hold: it will be damaged; set db_path to a disk of this machine`;
+  `${dbPath} is on a network file system (${kind}), where unreliable locks and memory mapping will corrupt the database. Set db_path to a local disk.`;
 
 const shortChain = async ({ api }: Config): Promise<ConfigCaution | undefined> => {
   if (api.tls === undefined) return undefined;
@@ -48,7 +48,7 @@ const shortChain = async ({ api }: Config): Promise<ConfigCaution | undefined> =
   const issuer = found && (await missingIssuer(found.cert));
   if (issuer === undefined) return undefined;
   const { certificateFile: file } = api.tls;
-  const message = `${file} has no certificate of the authority that issued it (${issuer}), and programs that do not know that authority refuse to connect: name a file with the whole chain in tls_cert, which is fullchain.pem for certbot`;
+  const message = `${file} lacks the certificate of its issuer (${issuer}), so clients that do not already trust that issuer cannot connect. Set tls_cert to a file with the full chain, such as certbot's fullchain.pem.`;
   return { about: file, message };
 };
 
@@ -57,6 +57,6 @@ const openKey = async ({ api }: Config): Promise<ConfigCaution | undefined> => {
   const { isOpenToAll } = await import("../listeners/api-tls.js");
   const { keyFile: file } = api.tls;
   if (!(await isOpenToAll(file))) return undefined;
-  const message = `every user of this machine may read the private key ${file}: that is well in a container of one user; elsewhere, its owner runs chmod o= on it`;
+  const message = `The private key ${file} is readable by every user of this machine. Unless this is a single-user container, run chmod o= on it as its owner.`;
   return { about: file, message };
 };

@@ -158,5 +158,5 @@ const withoutSecrets = (url: string | undefined): string | null => {
   if (url === undefined) return null;
   // A password may contain any character, including those that normally end the host part.
   const [, server] = /^\w+:\/\/(?:.*@)?([^?]*)/s.exec(url) ?? [];
-  return server === undefined ? "(a url)" : `postgres://${server}`;
+  return server === undefined ? "(a URL)" : `postgres://${server}`;
 };

@@ -52,7 +52,7 @@ const refuseUnusableServer = async ({ storage }: Config): Promise<void> => {
   const { probePostgres } = await import("@concordat/storage-postgres");
   const found = await probePostgres(storage.url);
   if (found.kind !== "refused") return;
-  throw new CommandError(`url in [storage]: ${found.message}`, {
+  throw new CommandError(`Cannot use url in [storage]: ${found.message}`, {
     exitCode: EXIT_CODE.badConfiguration,
     code: "bad_configuration",
   });
@@ -95,7 +95,7 @@ export const refuseOwnCertificate = async ({ dbPath, replication }: Config): Pro
   const own = (await loadIdentity(dbPath))?.certificate.fingerprintSha256;
   const partner = replication.partners.find(({ certificates }) => certificates.some((der) => fingerprint(der) === own));
   if (partner === undefined) return;
-  throw refused(`the certificate under ${partner.origin.text} is this node's own`);
+  throw refused(`The certificate configured for ${partner.origin.text} is this node's own certificate.`);
 };
 
 /**
@@ -107,7 +107,8 @@ const refuseSharedCertificate = async ({ replication }: Config): Promise<void> =
   for (const { type, origin, certificates } of replication?.partners ?? []) {
     for (const known of type === "pull" ? [] : certificates.map(fingerprint)) {
       const holder = holders.get(known) ?? origin.text;
-      if (holder !== origin.text) throw refused(`one certificate stands under ${holder} and under ${origin.text}`);
+      if (holder !== origin.text)
+        throw refused(`The same certificate is configured for both ${holder} and ${origin.text}.`);
       holders.set(known, holder);
     }
   }
@@ -117,17 +118,18 @@ const refused = (message: string): CommandError =>
   new CommandError(message, {
     exitCode: EXIT_CODE.badConfiguration,
     code: "bad_configuration",
-    remedy: "each partner has its own: `concordat show-replication-certificate` prints it there",
+    remedy:
+      "Each partner has its own certificate. Run `concordat show-replication-certificate` on the partner to print it.",
   });
 
 const refuseFileAsDatabase = async ({ dbPath, storage, replication }: Config): Promise<void> => {
   if (storage.type !== "lmdb" && replication === undefined) return;
   const found = await stat(dbPath).catch(() => undefined);
   if (found === undefined || found.isDirectory()) return;
-  throw new CommandError(`${dbPath} exists and is no directory`, {
+  throw new CommandError(`${dbPath} exists but is not a directory.`, {
     exitCode: EXIT_CODE.badConfiguration,
     code: "bad_configuration",
-    remedy: "set db_path to another path",
+    remedy: "Set db_path to a different path.",
   });
 };
 

@@ -17,10 +17,13 @@ export const refuseOtherSpelling = async ({ dbPath }: Pick<Config, "dbPath">): P
     if (name === "" || names.includes(name)) continue;
     const other = names.find((one) => one.normalize("NFC") === name.normalize("NFC"));
     if (other === undefined) return;
-    throw new CommandError(`there is no ${path}, but a directory with that name in another Unicode spelling`, {
-      exitCode: EXIT_CODE.badConfiguration,
-      code: "bad_configuration",
-      remedy: `rename it: mv '${join(dirname(path), other)}' '${path}'`,
-    });
+    throw new CommandError(
+      `${path} does not exist, but a directory with the same name in a different Unicode normalisation does.`,
+      {
+        exitCode: EXIT_CODE.badConfiguration,
+        code: "bad_configuration",
+        remedy: `Rename it: mv '${join(dirname(path), other)}' '${path}'`,
+      },
+    );
   }
 };

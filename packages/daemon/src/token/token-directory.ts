@@ -44,7 +44,7 @@ export class TokenDirectory {
     const records = await Promise.all(
       names.sort().map(async (name) => {
         if (!isTokenName(name))
-          return onUnreadable(`${this.#file(name)} is no file of a token, and counts for nothing`);
+          return onUnreadable(`Ignoring ${this.#file(name)}, because its name is not a valid token name.`);
         return this.find(name).catch((error: unknown) => {
           if (codeOf(error) !== undefined) throw error;
           return onUnreadable(error instanceof Error ? error.message : String(error));
@@ -61,11 +61,11 @@ export class TokenDirectory {
     const record = recordIn(readableContent(parsed(bytes), "token", this.#file(name)));
     if (record?.expiresAt !== undefined && !isTime(record.expiresAt)) {
       throw new Error(
-        `${this.#file(name)} names ${JSON.stringify(record.expiresAt)} as the end of the token, which is no time: write it as 2027-01-31T12:00:00Z`,
+        `${this.#file(name)} has the invalid expiry time ${JSON.stringify(record.expiresAt)}. Use a format such as 2027-01-31T12:00:00Z.`,
       );
     }
     if (record?.name === name) return record;
-    throw new Error(`${this.#file(name)} does not hold a token: revoke ${name}, and create it anew`);
+    throw new Error(`${this.#file(name)} does not contain a valid token. Revoke ${name} and create it again.`);
   }
 
   /** Removes a token. Returns `false` if it does not exist. */

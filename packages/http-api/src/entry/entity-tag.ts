@@ -40,7 +40,10 @@ export const parseEntityTags = (text: string, source: string): EntityTags => {
     if (match[2] !== undefined) tags.push({ version: match[2].replace(OF_PROXY, ""), weak: match[1] !== undefined });
     if (pattern.lastIndex === text.length && tags.length > 0) return tags;
   }
-  throw new Problem("invalid_parameter", `${source} takes * or entity tags in double quotes, separated by commas`);
+  throw new Problem(
+    "invalid_parameter",
+    `${source} must be * or a comma-separated list of entity tags in double quotes.`,
+  );
 };
 
 export const preconditionOf = (
@@ -87,7 +90,11 @@ export const demandPrecondition = (
   if (failed === undefined) return;
   const tag = entry && entityTag(entry.version);
   const state = tag === undefined ? "the entry does not exist" : `the entry is at version ${tag}`;
-  throw new Problem("precondition_failed", `${state}, which ${failed} rules out: read it again, then decide`, {
-    ...(tag !== undefined && { headers: { ETag: tag } }),
-  });
+  throw new Problem(
+    "precondition_failed",
+    `The ${failed} condition failed because ${state}. Read the entry again before you retry.`,
+    {
+      ...(tag !== undefined && { headers: { ETag: tag } }),
+    },
+  );
 };

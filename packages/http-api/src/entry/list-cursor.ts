@@ -12,7 +12,7 @@ export const decodeListCursor = (cursor: string): Uuid => {
   if (isOurs) return uuidFromBytes<Uuid>(bytes, 1);
   throw new Problem(
     "invalid_cursor",
-    "cursor is not one that this API gave: take it from `next`, or leave it out to start anew",
+    "The cursor was not issued by this API. Use the `next` value of the previous page, or omit it to start over.",
   );
 };
 

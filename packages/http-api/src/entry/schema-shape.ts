@@ -6,7 +6,7 @@ const rule = v.exactOptional(v.boolean());
 const attributeRulesShape = shape({
   merge: v.pipe(
     v.string(),
-    v.description("How concurrent writes merge: register, set, map, counter, or a program's own."),
+    v.description("How concurrent writes are merged: register, set, map, counter, or a custom merge type."),
   ),
   type: v.exactOptional(v.string()),
   unique: rule,
@@ -20,13 +20,15 @@ export const schemaShape = shape({
   attributes: v.pipe(
     v.record(v.string(), attributeRulesShape),
     v.readonly(),
-    v.description("By name, in the order of the schema. Entries may have others."),
+    v.description(
+      "The settings of each attribute, in schema order. Entries may also have attributes that are not listed.",
+    ),
   ),
   kinds: v.exactOptional(
     v.pipe(
       v.record(v.string(), v.pipe(v.record(v.string(), attributeRulesShape), v.readonly())),
       v.readonly(),
-      v.description("Where a program declares kinds of entries: the rules for the attributes of each."),
+      v.description("The attribute settings of each kind, if any kinds are declared."),
     ),
   ),
 });
@@ -37,9 +39,12 @@ export const totalsShape = shape({
   totals: listOf(
     shape({
       value: v.exactOptional(
-        v.pipe(v.unknown(), v.description("Of the attribute that `by` names; absent for entries without one.")),
+        v.pipe(
+          v.unknown(),
+          v.description("The value of the `by` attribute. Absent for the group of entries that lack it."),
+        ),
       ),
-      count: v.pipe(v.number(), v.description("Of entries.")),
+      count: v.pipe(v.number(), v.description("The number of entries.")),
       sum: v.exactOptional(v.number()),
       min: shownValue,
       max: shownValue,
@@ -49,7 +54,9 @@ export const totalsShape = shape({
 
 export const kindPageShape = shape({
   kinds: listOf(shape({ kind: v.string(), entries: v.number() })),
-  unnamed: v.pipe(v.number(), v.description("Entries of no kind, or of none that is declared.")),
-  searched: v.pipe(v.number(), v.description("Entries that this page counts.")),
-  next: v.exactOptional(v.pipe(v.string(), v.description("To count the others, and add them to these."))),
+  unnamed: v.pipe(v.number(), v.description("The number of entries that have no kind or an undeclared kind.")),
+  searched: v.pipe(v.number(), v.description("The number of entries that this page covers.")),
+  next: v.exactOptional(
+    v.pipe(v.string(), v.description("The cursor for the next page. Add that page's counts to these.")),
+  ),
 });

@@ -31,6 +31,7 @@ export const sortedPages = (
 export const queryProblem = (error: ReplicaError, cursor: string | undefined): Error => {
   if (error.code === "not_indexed") return new Problem("invalid_parameter", `sort: ${error.message}`, { cause: error });
   if (error.code !== "invalid_argument" || cursor === undefined) return error;
-  const detail = "cursor is not one that this listing gave: take it from `next`, or leave it out to start anew";
+  const detail =
+    "The cursor was not issued for this listing. Use the `next` value of the previous page, or omit it to start over.";
   return new Problem("invalid_cursor", detail, { cause: error });
 };

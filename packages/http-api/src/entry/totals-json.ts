@@ -30,7 +30,10 @@ export const totalsToJson = async (replica: Replica, { filter, of, by }: TotalsO
     const attributes = shown(entry);
     if (accepts?.(attributes) ?? true) totals.add(attributes);
     if (totals.size > GROUPS_MAX)
-      throw new Problem("invalid_parameter", `by: ${by} has more than ${GROUPS_MAX} values`);
+      throw new Problem(
+        "invalid_parameter",
+        `Cannot group by ${by}, because it has more than ${GROUPS_MAX} distinct values.`,
+      );
   }
   return {
     totals: [...totals.groups].map(([value, { count, sum, min, max }]) => ({

@@ -124,7 +124,7 @@ export const applyOperation = async (transaction: Transaction, operation: EntryO
   if (operation.op === "save") {
     const { kind, attributes, by } = operation;
     const found = (transaction as KindTransaction<Kinds>).kinds[kind];
-    if (found === undefined) throw new ReplicaError("invalid_change", `the rules of this domain name no kind ${kind}`);
+    if (found === undefined) throw new ReplicaError("invalid_change", `The schema has no kind named ${kind}.`);
     return { uuid: await found.save(attributes, { by: by as never }), outcome: "saved" };
   }
   if (operation.op === "recover")

@@ -37,11 +37,11 @@ describe("parseFilter", () => {
     ["title eq hello", 10, "expected a value"],
     ['title eq "a" tags pr', 14, 'expected "and"'],
     ["(title pr", 10, 'expected "and", "or" or ")"'],
-    ["title co 5", 10, "co takes a string"],
-    ["title gt true", 10, "gt takes a string or a number"],
+    ["title co 5", 10, "co requires a string"],
+    ["title gt true", 10, "gt requires a string or a number"],
     ["title eq 1e999", 10, "too large"],
     ['emails[type eq "work"]', 7, "expected an operator"],
-    ['title eq "\\q"', 10, "not a JSON string"],
+    ['title eq "\\q"', 10, "expected a valid JSON string"],
   ])("rejects the filter %s at character %i", (text, position, message) => {
     expect(() => parseFilter(text)).toThrow(expect.objectContaining({ position }));
     expect(() => parseFilter(text)).toThrow(message);

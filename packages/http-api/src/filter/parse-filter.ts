@@ -53,7 +53,7 @@ class FilterParser {
 
   end(): void {
     this.#take(SPACE);
-    if (this.#offset < this.#text.length) throw this.#error('expected "and", "or" or the end');
+    if (this.#offset < this.#text.length) throw this.#error('expected "and", "or" or the end of the filter');
   }
 
   #chain(kind: "and" | "or", next: () => Filter): Filter {
@@ -71,7 +71,8 @@ class FilterParser {
   }
 
   #group(depth: number): Filter {
-    if (depth > FILTER_DEPTH_MAX) throw this.#error(`parentheses may be nested ${FILTER_DEPTH_MAX} deep`);
+    if (depth > FILTER_DEPTH_MAX)
+      throw this.#error(`parentheses can be nested at most ${FILTER_DEPTH_MAX} levels deep`);
     this.#offset += 1;
     const filter = this.disjunction(depth);
     this.#take(SPACE);
@@ -104,10 +105,10 @@ class FilterParser {
     const start = this.#offset;
     const operand = this.#json();
     const needsString = operator === "co" || operator === "sw" || operator === "ew";
-    if (needsString && typeof operand !== "string") throw this.#error(`${operator} takes a string`, start);
+    if (needsString && typeof operand !== "string") throw this.#error(`${operator} requires a string`, start);
     const needsOrder = operator === "gt" || operator === "ge" || operator === "lt" || operator === "le";
     if (needsOrder && (operand === null || typeof operand === "boolean")) {
-      throw this.#error(`${operator} takes a string or a number`, start);
+      throw this.#error(`${operator} requires a string or a number`, start);
     }
     return operand;
   }
@@ -127,7 +128,7 @@ class FilterParser {
     try {
       return JSON.parse(literal) as string;
     } catch {
-      throw this.#error("the string is not a JSON string", start);
+      throw this.#error("expected a valid JSON string", start);
     }
   }
 

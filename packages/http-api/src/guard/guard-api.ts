@@ -35,7 +35,7 @@ export const guardApi = async (
   const needed = neededScope(request.method, pathname);
   const token = bearerToken(request);
   if (needed === undefined) return token === undefined ? withoutReasons(await answer()) : answer();
-  if (token === undefined) throw unauthenticated("this address wants a token");
+  if (token === undefined) throw unauthenticated("This route requires a token.");
   await assertAllowed(tokens, token, needed);
   const response = await answer();
   if (!response.headers.get("content-type")?.startsWith("text/event-stream")) return response;
@@ -55,12 +55,15 @@ export const refuseWebPages = (request: Request, isKnownHost: KnownHost, proxyHo
   if (!/^[\d.]+$|^\[/.test(hostname) && !isKnownHost(hostname)) {
     throw new Problem(
       "foreign_host",
-      `this node does not answer to ${host}: use its address, or a name of its certificate; where a proxy passes this name on, write proxy_host = "${hostname}" in [api] of server.toml`,
+      `This node does not accept the host ${host}. Use its IP address or a name in its certificate. If a proxy forwards this name, set proxy_host = "${hostname}" in the [api] section of server.toml.`,
     );
   }
   const origin = request.headers.get("origin");
   if (origin !== null && origin !== `${protocol}//${host}` && !isPageOf(origin, proxyHost)) {
-    throw new Problem("foreign_origin", `pages of ${origin} may not use this node: send the request from a program`);
+    throw new Problem(
+      "foreign_origin",
+      `Cross-origin requests from ${origin} are not allowed. Send the request from a server-side application.`,
+    );
   }
 };
 
@@ -83,14 +86,18 @@ const neededScope = (method: string, path: string): TokenScope | undefined => {
 
 const assertAllowed = async (tokens: ApiGuard["tokens"], token: string, needed: TokenScope): Promise<void> => {
   const verdict = await tokens.check(token);
-  if (verdict.kind === "unknown") throw unauthenticated("this node does not know the token", "invalid_token");
+  if (verdict.kind === "unknown") throw unauthenticated("This node does not recognise the token.", "invalid_token");
   if (verdict.kind === "expired")
-    throw unauthenticated(`the token ${verdict.name} expired at ${verdict.expiresAt}`, "invalid_token");
+    throw unauthenticated(`The token ${verdict.name} expired at ${verdict.expiresAt}.`, "invalid_token");
   const { name, scope } = verdict.record;
   if (allows(scope, needed)) return;
-  throw new Problem("insufficient_scope", `the token ${name} has the scope ${scope}, and this takes ${needed}`, {
-    headers: { "WWW-Authenticate": `Bearer realm="concordat", error="insufficient_scope", scope="${needed}"` },
-  });
+  throw new Problem(
+    "insufficient_scope",
+    `The token ${name} has the scope ${scope}, but this request requires ${needed}.`,
+    {
+      headers: { "WWW-Authenticate": `Bearer realm="concordat", error="insufficient_scope", scope="${needed}"` },
+    },
+  );
 };
 
 const bearerToken = (request: Request): string | undefined =>
@@ -99,7 +106,7 @@ const bearerToken = (request: Request): string | undefined =>
 const unauthenticated = (what: string, error?: "invalid_token"): Problem =>
   new Problem(
     "unauthenticated",
-    `${what}: send "Authorization: Bearer TOKEN"; on the node, concordat token create NAME --scope read|write makes one`,
+    `${what} Send the header "Authorization: Bearer TOKEN". To create a token, run \`concordat token create NAME --scope read|write\` on the node.`,
     { headers: { "WWW-Authenticate": `Bearer realm="concordat"${error === undefined ? "" : `, error="${error}"`}` } },
   );
 

@@ -56,13 +56,13 @@ const ownConditions = ({ me, own, pins }: KnownCertificates, nowMs: number, isCl
   ];
   const remedies = {
     "not-yet-valid": isClockBehind
-      ? oneWay(doing("set-clock", "set this machine's clock, which is behind"))
+      ? oneWay(doing("set-clock", "correct this machine's clock, which is behind"))
       : setClockOr("behind", renewed),
     expired: setClockOr("ahead", renewed),
     // Connected partners receive the new certificate automatically.
     expiring: oneWay(run("renew-replication-certificate")),
   };
-  const message = `this node's certificate ${life.text}`;
+  const message = `This node's certificate ${life.text}.`;
   return [conditionOf("certificate", `own-certificate-${life.stage}`, message, remedies[life.stage])];
 };
 
@@ -80,7 +80,7 @@ const pinConditions = (
   if (theirs.length < accepted.length)
     return condition(
       "own-certificate-pinned",
-      `the certificate that is pinned for ${origin} is this node's own`,
+      `The certificate pinned for ${origin} is this node's own certificate.`,
       pinned,
     );
   const last = theirs.toSorted((one, other) => one.notAfterMs - other.notAfterMs).at(-1);
@@ -92,16 +92,16 @@ const pinConditions = (
     const renewed = renewedThere(origin, isStopped);
     const remedies = {
       "not-yet-valid": [
-        { when: "if one of the two clocks is wrong", steps: [doing("set-clock", "set it", origin)] },
-        { when: "if both are right", steps: renewed.flatMap(({ steps }) => steps) },
+        { when: "if either machine's clock is wrong", steps: [doing("set-clock", "correct the clock", origin)] },
+        { when: "if both clocks are correct", steps: renewed.flatMap(({ steps }) => steps) },
       ],
       expired: renewed,
       expiring: oneWay(runOn(origin, "renew-replication-certificate")),
     };
-    return condition(`pin-${life.stage}`, `the certificate of ${origin} ${life.text}`, remedies[life.stage]);
+    return condition(`pin-${life.stage}`, `The certificate of ${origin} ${life.text}.`, remedies[life.stage]);
   }
   if (!isOutdated) return [];
-  const message = `${origin} has renewed its certificate, and this node's server.toml still has an old one`;
+  const message = `${origin} has renewed its certificate, but this node's server.toml still pins an old one.`;
   return condition("pin-outdated", message, pinned);
 };
 
@@ -112,7 +112,7 @@ const sharedPins = ({ pins, isStopped }: KnownCertificates): Condition[] => {
       const other = first.get(fingerprintSha256) ?? origin;
       first.set(fingerprintSha256, other);
       if (other === origin) return [];
-      const message = `${origin} and ${other} have the same pinned certificate, ${fingerprintSha256}`;
+      const message = `${origin} and ${other} have the same pinned certificate, ${fingerprintSha256}.`;
       const steps = [origin, other].flatMap((one) => pinnedHere(one, isStopped).flatMap((way) => way.steps));
       // Reload only once, after both changes.
       const isLast = (index: number): boolean => index === steps.length - 1;

@@ -20,12 +20,12 @@ export const remediesShape = v.pipe(
       ),
     }),
   ),
-  v.description("What to do, step by step; several where a person has to decide."),
+  v.description("The remedies, each as a list of steps. There are several if the operator has to choose."),
 );
 
 export const conditionShape = shape({
-  code: v.pipe(textOf<ConditionCode>(), v.description("docs/errors/README.md has a section for each.")),
-  about: v.pipe(v.string(), v.description("A partner's origin, or another subject.")),
+  code: v.pipe(textOf<ConditionCode>(), v.description("A stable code. docs/errors/README.md has a section for each.")),
+  about: v.pipe(v.string(), v.description("The subject of the condition, such as a partner's origin.")),
   partner: optional(v.string()),
   severity: v.picklist(["unready", "degraded", "note"] satisfies Severity[]),
   message: v.string(),

@@ -55,13 +55,13 @@ it("reports one remedy for a cloned membership, which also covers the members th
 });
 
 describe("a node that is no longer a member", () => {
-  const again = "if it is to be a member again, on";
-  const alone = `if it is to stay on its own, concordat members remove ${A}`;
+  const again = "to rejoin the cluster, on";
+  const alone = `to keep running it as a standalone node, concordat members remove ${A}`;
 
   it("a removed node reports who removed it, and offers both rejoining and running standalone", () => {
     const facts = node({ removal: { atMs: NOW_MS, by: B } });
     const [condition] = healthOf({ status: status([]), node: facts }).conditions;
-    expect(condition?.message).toMatch(/^repl:..b:8444 removed this node from the topology at 2026-06-0/);
+    expect(condition?.message).toMatch(/^This node was removed from the cluster by repl:..b:8444 at 2026-06-0/);
     expect(reportedOf(status([]), facts)).toEqual([
       ["membership-ended", "unready", `${again} ${B}: concordat invite, then concordat join TOKEN; ${alone}`],
     ]);
@@ -193,23 +193,23 @@ describe("with three clocks", () => {
 
   it("identifies the wrong clock among three nodes", () => {
     expect(sentencesOf([clock(B, 1_200, "clock-skew"), clock(C, 1)])[0]).toBe(
-      `Other partners agree with this node: the clock of ${B} is wrong`,
+      `The other partners agree with this node, so the clock of ${B} is wrong.`,
     );
     const own = [clock(B, 1_200, "clock-skew"), clock(C, 1_201, "clock-skew")];
-    expect(sentencesOf(own)[0]).toBe(`Other partners agree with ${B}: this node's clock is wrong`);
+    expect(sentencesOf(own)[0]).toBe(`The other partners agree with ${B}, so this node's clock is wrong.`);
     expect(statusJson(status(own), "1", node()).verdict).toMatch(/^Attention: this node's clock is wrong; holding/);
   });
 
   it("identifies the wrong clock even if the clocks are only minutes apart", () => {
     expect(sentencesOf([clock(B, 120), clock(C, 1)])).toEqual([
-      `Other partners agree with this node: the clock of ${B} is wrong`,
+      `The other partners agree with this node, so the clock of ${B} is wrong.`,
     ]);
     expect(reportedOf(status([clock(B, -120), clock(C, -121)])).map(([, , remedy]) => remedy)).toEqual([
-      "let this machine follow a time service",
-      "let this machine follow a time service",
+      "synchronise this machine with NTP",
+      "synchronise this machine with NTP",
     ]);
     expect(reportedOf(status([clock(B, 120)])).map(([, , remedy]) => remedy)).toEqual([
-      "let both machines follow a time service",
+      "synchronise both machines with NTP",
     ]);
   });
 });

@@ -78,13 +78,21 @@ const nodeConditions = ({ status, node }: HealthFacts, links: readonly Condition
   const { refresh = pulled.find(({ state }) => state === "refreshing"), readOnly, stampedAhead } = status;
   const found: Condition[] = [];
   if (refresh) {
-    const message = `everything that ${refresh.origin} has is being pulled`;
+    const message = `Copying all data from ${refresh.origin}.`;
     // Nodes that were up to date stay ready. Otherwise one returning node could take all the others out of service
     // while they copy its data.
     found.push(conditionOf("node", "refreshing", message, WAIT, isInTouch(status) ? "note" : "unready"));
   } else if (pulled.length > 0 && isNew(status)) {
     const kept = links.find(({ about }) => pulled.some(({ origin }) => origin === about));
-    found.push(conditionOf("node", "nothing-pulled", "nothing was pulled yet", kept?.remedy ?? FIRST_PULL, "unready"));
+    found.push(
+      conditionOf(
+        "node",
+        "nothing-pulled",
+        "This node has not pulled any data yet.",
+        kept?.remedy ?? FIRST_PULL,
+        "unready",
+      ),
+    );
   }
   if (node)
     found.push(
@@ -97,15 +105,15 @@ const nodeConditions = ({ status, node }: HealthFacts, links: readonly Condition
     found.push(conditionOf("node", "stamped-ahead", stampedAhead.message, remedy));
   }
   if (node?.isDiskFull) {
-    const message = "the disk is full: every write is refused, and nothing is applied from partners";
+    const message = "The disk is full. All writes are rejected, and changes from partners are not applied.";
     found.push(conditionOf("node", "disk-full", message, ROOM));
   }
   if (status.indexProblem !== undefined)
-    found.push(conditionOf("node", "indexes-missing", `there are no indexes: ${status.indexProblem}`, ROOM));
-  const writable = doing("edit-configuration", "when it is to take writes again, set read_only = false");
-  if (readOnly) found.push(conditionOf("node", "read-only", "read_only is set", oneWay(writable, run("reload"))));
+    found.push(conditionOf("node", "indexes-missing", `The indexes are missing: ${status.indexProblem}`, ROOM));
+  const writable = doing("edit-configuration", "to allow writes again, set read_only = false");
+  if (readOnly) found.push(conditionOf("node", "read-only", "read_only is set.", oneWay(writable, run("reload"))));
   return found;
 };
 
-const FIRST_PULL = oneWay(doing("wait", "wait: the first pull is about to begin"));
-const WAIT = oneWay(doing("wait", "wait: status shows how far it is"));
+const FIRST_PULL = oneWay(doing("wait", "wait for the first pull, which is about to start"));
+const WAIT = oneWay(doing("wait", "wait (`concordat status` shows the progress)"));

@@ -129,7 +129,7 @@ it("blames the clock if both this node's and a partner's certificates are not va
   const found = (own: CertificateFacts) =>
     certificateConditions({ me: "a", own, pins: new Map([["b", pinned(early("theirs"))]]) }, NOW_MS);
   expect(found(early("own")).map(({ code, remedy }) => [code, remedyText(remedy)])).toEqual([
-    ["own-certificate-not-yet-valid", "set this machine's clock, which is behind"],
+    ["own-certificate-not-yet-valid", "correct this machine's clock, which is behind"],
   ]);
   expect(found(certificate(1_000, "own")).map(({ code }) => code)).toEqual(["pin-not-yet-valid"]);
 });

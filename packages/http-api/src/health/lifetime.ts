@@ -15,19 +15,19 @@ export interface Stage {
 
 /** Returns the stage of a certificate or token, or `undefined` if it is valid and does not expire within `noticeMs`. */
 export const stageOf = ({ notBeforeMs, notAfterMs }: Lifetime, nowMs: number, noticeMs: number): Stage | undefined => {
-  const clock = `and this node's clock shows ${timeText(nowMs)}`;
+  const clock = `(this node's clock shows ${timeText(nowMs)})`;
   if (nowMs < notBeforeMs)
-    return { stage: "not-yet-valid", text: `is not valid before ${timeText(notBeforeMs)}, ${clock}` };
-  if (notAfterMs <= nowMs) return { stage: "expired", text: `ended at ${timeText(notAfterMs)}, ${clock}` };
+    return { stage: "not-yet-valid", text: `is not valid before ${timeText(notBeforeMs)} ${clock}` };
+  if (notAfterMs <= nowMs) return { stage: "expired", text: `expired at ${timeText(notAfterMs)} ${clock}` };
   if (notAfterMs - nowMs > noticeMs) return undefined;
-  const text = `ends in ${durationText((notAfterMs - nowMs) * 1_000)}, at ${timeText(notAfterMs)}`;
+  const text = `expires in ${durationText((notAfterMs - nowMs) * 1_000)}, at ${timeText(notAfterMs)}`;
   return { stage: "expiring", text };
 };
 
 /** Returns a remedy with two options: correct this node's clock if it is wrong, or follow `steps` if it is right. */
 export const setClockOr = (wrong: "ahead" | "behind", steps: readonly Step[]): Remedy => [
-  { when: `if that clock is ${wrong}`, steps: [doing("set-clock", "set it")] },
-  { when: "if it is right", steps },
+  { when: `if this node's clock is ${wrong}`, steps: [doing("set-clock", "correct the clock")] },
+  { when: "if the clock is correct", steps },
 ];
 
 export const timeText = (ms: number): string => localTimeText(ms * 1_000);

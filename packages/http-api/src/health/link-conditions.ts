@@ -45,7 +45,7 @@ const linkCondition = (link: Link): Condition => {
     return { ...condition, ...clockAdvice(condition.message, status, partner, skewSeconds, false) };
   // An earlier pull succeeded, so the partner must once have belonged to this domain.
   if (state !== "domain-mismatch" || partner.lastPullAtMicros === undefined) return condition;
-  const replaced = `${origin} has another database than before, as after the loss of its disk; this node keeps the one that it has`;
+  const replaced = `${origin} now has a different database, possibly because it lost its disk. This node keeps its own data.`;
   return { ...condition, code: "partner-database-replaced", message: replaced };
 };
 
@@ -64,10 +64,10 @@ const decided = (link: Link): Remedy =>
     ? oneWay(refreshHere(link))
     : [
         {
-          when: `decide which of the two is right (what only the other one has is kept in a file there); if it is ${link.partner.origin}`,
+          when: `to keep the data on ${link.partner.origin} (entries that only this node has are saved to a file)`,
           steps: [refreshHere(link)],
         },
-        { when: "if it is this node", steps: [refreshThere(link)] },
+        { when: "to keep this node's data", steps: [refreshThere(link)] },
       ];
 
 const replaced = (words: string, origin: string): Remedy => oneWay(doing("replace-program", words, origin));
@@ -89,20 +89,20 @@ const REMEDIES: Readonly<Record<Trouble, (link: Link) => Remedy>> = {
     if (type === "pull") return oneWay(here);
     return [
       {
-        when: "to merge both databases and go on with the domain of this node",
+        when: "to merge both databases under this node's domain",
         steps: [runOn(origin, REFRESH, "--from", me, "--keep-local-changes")],
       },
-      { when: `with that of ${origin}`, steps: [here] },
+      { when: `to merge them under the domain of ${origin}`, steps: [here] },
     ];
   },
   /** A node repairs a fork automatically if it pulls from the partner. */
   "duplicate-server-uuid": (link) => {
     const { partner, me } = link;
     const { origin, type } = partner;
-    const when = "it mends itself as soon as the two can compare their histories; if it stays";
+    const when = "if this does not resolve automatically once the two nodes can compare their histories";
     if (type !== "allow-pull") return [{ when, steps: [refreshHere(link)] }];
     return oneWay(
-      doing("edit-configuration", `make the table of ${origin} in server.toml one of type mutual-pull`),
+      doing("edit-configuration", `set type = "mutual-pull" in the table for ${origin} in server.toml`),
       run("reload"),
       doing("edit-configuration", `do the same for ${me} in the server.toml of ${origin}`, origin),
       runOn(origin, "reload"),
@@ -112,54 +112,63 @@ const REMEDIES: Readonly<Record<Trouble, (link: Link) => Remedy>> = {
     const { origin, reason } = link.partner;
     if (reason === "paused-there") return oneWay(runOn(origin, "resume", link.me));
     if (reason === "partner-lags" || reason === "partner-empty") return oneWay(refreshThere(link));
-    return oneWay(doing("wait", "wait: it is tried again by itself"));
+    return oneWay(doing("wait", "wait for the automatic retry"));
   },
   /** This remedy is for changes with future timestamps. If a clock is currently wrong, `clockAdvice` says which one. */
   "clock-skew": ({ partner }) =>
-    oneWay(runOn(partner.origin, "status"), doing("wait", "do what that says: changes with a wrong time are there")),
+    oneWay(
+      runOn(partner.origin, "status"),
+      doing("wait", "follow its advice, because that node has changes with wrong timestamps"),
+    ),
   paused: ({ partner }) => oneWay(run("resume", partner.origin)),
   "name-not-resolved": ({ partner }) =>
     oneWay(doing("edit-configuration", `correct ${partner.origin} in server.toml`), run("reload")),
   unreachable: ({ partner: { origin } }) => {
-    const words = `see that ${origin} runs and still has this origin, and that its bindaddress and the firewall let this node in`;
+    const words = `check that ${origin} is running and still has this origin, and that its bindaddress and firewall allow this node to connect`;
     return oneWay(doing("make-reachable", words, origin));
   },
   "certificate-not-pinned": ({ partner }) => pinnedHere(partner.origin),
   /** The partner's configuration pins a different certificate for this node, or has no table for it. */
   "certificate-refused": ({ partner: { origin }, me }) => [
     {
-      when: `if ${origin} stays a partner`,
+      when: `if ${origin} should remain a partner`,
       steps: [run("show-replication-certificate"), ...pinnedThere([origin], me)],
     },
     {
-      when: "if not",
-      steps: [doing("edit-configuration", "take its table out of this node's server.toml"), run("reload")],
+      when: "otherwise",
+      steps: [doing("edit-configuration", "remove its table from this node's server.toml"), run("reload")],
     },
   ],
   "certificate-expired": ({ partner }) => renewedThere(partner.origin),
   "certificate-missing": ({ partner: { origin } }) =>
-    replaced(`see what listens at ${origin}: a node always shows a certificate`, origin),
+    replaced(
+      `check which service is listening at ${origin}, because a Concordat node always presents a certificate`,
+      origin,
+    ),
   "storage-full": () => ROOM,
   "protocol-error": ({ partner: { origin } }) =>
-    replaced(`run the same version here and on ${origin}; if it stays, report it with both logs`, origin),
+    replaced(
+      `run the same version on this node and ${origin}, and report a bug with both logs if the problem persists`,
+      origin,
+    ),
 };
 
 export const ROOM = oneWay(
-  doing("make-room", "free space on this node's disk, or give it more: it goes on by itself, and nothing is lost"),
+  doing("make-room", "free up disk space or enlarge the disk (the node recovers automatically, and no data is lost)"),
 );
 
 /** Returns the remedy that pins the partner's certificate on this node. */
 export const pinnedHere = (origin: string, isStopped = false): Remedy =>
   oneWay(
     runOn(origin, "show-replication-certificate"),
-    doing("pin-certificate", `put the line that it prints into this node's server.toml, in the table of ${origin}`),
+    doing("pin-certificate", `copy the printed certificate into this node's server.toml, in the table of ${origin}`),
     run(isStopped ? "server" : "reload"),
   );
 
 /** Returns the steps that pin this node's printed certificate on the given partners. */
 export const pinnedThere = (origins: readonly string[], me: string): readonly Step[] => [
   ...origins.map((origin) => {
-    const words = `put the line that it prints into the server.toml of ${origin}, in the table of ${me}`;
+    const words = `copy the printed certificate into the server.toml of ${origin}, in the table of ${me}`;
     return doing("pin-certificate", words, origin);
   }),
   ...origins.map((origin) => runOn(origin, "reload")),

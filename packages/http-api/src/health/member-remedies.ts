@@ -6,7 +6,7 @@ import { doing, oneWay, type Remedy, run, runOn } from "./remedy.js";
 /** Members exchange their certificates automatically, unless one of them has lost its membership. */
 const rejoined = (origin: string): Remedy => [
   {
-    when: "its certificate becomes known by itself within half a minute; if this stays",
+    when: "if the certificates are not exchanged automatically within half a minute",
     steps: [run("invite"), runOn(origin, "join", "TOKEN")],
   },
 ];
@@ -15,7 +15,7 @@ const rejoined = (origin: string): Remedy => [
 const rejoinedOrJoins = (origin: string): Remedy => [
   ...rejoined(origin),
   {
-    when: "if most members refuse this node",
+    when: "if most members reject this node",
     steps: [runOn(origin, "invite"), run("join", "TOKEN")],
   },
 ];
@@ -25,7 +25,7 @@ const renewed = (origin: string): Remedy => oneWay(runOn(origin, "renew-replicat
 /** A member announces its new origin automatically, unless all members have moved at the same time. */
 const reachedOrRenamed = (origin: string, when: string, words: string): Remedy => [
   { when, steps: [doing("make-reachable", words, origin)] },
-  { when: "if it has another one", steps: [run("members", "rename", origin, "NEW-ORIGIN")] },
+  { when: "if its origin has changed", steps: [run("members", "rename", origin, "NEW-ORIGIN")] },
 ];
 
 /** The remedies for members, which have no table in server.toml to edit. */
@@ -35,15 +35,15 @@ const OF_MEMBERS = {
   "certificate-expired": renewed,
   "pin-expired": renewed,
   "pin-not-yet-valid": (origin: string): Remedy =>
-    oneWay(doing("set-clock", `set the clock that is wrong, here or on ${origin}`, origin)),
+    oneWay(doing("set-clock", `correct whichever clock is wrong, on this machine or on ${origin}`, origin)),
   "name-not-resolved": (origin: string): Remedy =>
-    reachedOrRenamed(origin, "if that is its name", `see that this machine's name service knows ${origin}`),
+    reachedOrRenamed(origin, "if the host name is correct", `check that this machine can resolve ${origin}`),
   unreachable: (origin: string): Remedy => {
-    const words = `see that ${origin} runs, and that its bindaddress and the firewall let this node in`;
-    return reachedOrRenamed(origin, "if that is its origin", words);
+    const words = `check that ${origin} is running, and that its bindaddress and firewall allow this node to connect`;
+    return reachedOrRenamed(origin, "if the origin is correct", words);
   },
   "partner-does-not-pull": (origin: string, me: string): Remedy =>
-    oneWay(doing("make-reachable", `see that ${origin} runs, and reaches this node at ${me}`, origin)),
+    oneWay(doing("make-reachable", `check that ${origin} is running and can reach this node at ${me}`, origin)),
 } as const satisfies Partial<Record<ConditionCode, (origin: string, me: string) => Remedy>>;
 
 export type MemberCode = keyof typeof OF_MEMBERS;
@@ -56,7 +56,7 @@ export const forItsPartner = (condition: Condition, pins: ReadonlyMap<string, Pi
   const { code, partner = "" } = condition;
   const { isMember, movedTo } = pins.get(partner) ?? {};
   if (movedTo !== undefined && OF_LEFT_ORIGINS.includes(code)) {
-    const words = `write ${movedTo} in place of ${partner} in server.toml`;
+    const words = `replace ${partner} with ${movedTo} in server.toml`;
     return { ...condition, remedy: oneWay(doing("edit-configuration", words), run("reload")) };
   }
   if (!isMember || !(code in OF_MEMBERS)) return condition;

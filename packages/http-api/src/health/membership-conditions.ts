@@ -21,16 +21,17 @@ export const membershipConditions = (node: NodeFacts, partners: readonly Partner
 
 /** Creates the `copied-disk` condition, either for the cloned node or for a node that it connects to. */
 const copiedDisk = (name: string, subject: Parameters<typeof conditionOf>[0], steps: readonly Step[]): Condition => {
-  const message = `two machines connect as ${name}: both run on copies of one disk`;
-  return conditionOf(subject, "copied-disk", message, [{ when: "on one of the two machines alone", steps }]);
+  const message = `Two machines connect as ${name}, because both run on clones of one disk.`;
+  return conditionOf(subject, "copied-disk", message, [{ when: "on only one of the two machines", steps }]);
 };
 
 const copied = (original: string | undefined): Condition => {
   if (original === undefined) {
-    const message = "other members know this node by another origin or certificate: its disk was copied, or put back";
+    const message =
+      "Other members know this node under a different origin or certificate, because its disk was cloned or restored.";
     return conditionOf("node", "membership-copied", message, oneWay(...joinAgain("another member")));
   }
-  const message = `another machine answers at ${original} as this node: this one is a copy of it`;
+  const message = `This node is a clone of the machine that answers at ${original}.`;
   const remedy = oneWay(
     runOn("another member", "invite"),
     doing("replace-program", "stop this node"),
@@ -44,21 +45,21 @@ const ended = ({ atMs, by = "an administrator" }: RemovalFacts, origin: string):
   const hasLeft = by === "itself";
   const member = hasLeft || by === "an administrator" ? "a member" : by;
   const message = hasLeft
-    ? `this node left its topology at ${time}`
-    : `${by} removed this node from the topology at ${time}`;
+    ? `This node left its cluster at ${time}.`
+    : `This node was removed from the cluster by ${by} at ${time}.`;
   const remedy = [
-    { when: "if it is to be a member again", steps: joinAgain(member) },
-    { when: "if it is to stay on its own", steps: [run("members", "remove", origin)] },
+    { when: "to rejoin the cluster", steps: joinAgain(member) },
+    { when: "to keep running it as a standalone node", steps: [run("members", "remove", origin)] },
   ];
   return conditionOf("node", "membership-ended", message, remedy, hasLeft ? "note" : "unready");
 };
 
 const leaderless = (successor: string | undefined): Condition => {
   if (successor === undefined) {
-    const message = "the topology has no administrator: nobody can invite, approve or remove nodes";
+    const message = "The cluster has no administrator, so nodes cannot be invited, approved or removed.";
     return conditionOf("node", "administrator-missing", message, oneWay(run("members", "recover", "--yes")));
   }
-  const message = `${successor} made itself an administrator, since none was left, and waits for this node's approval`;
+  const message = `${successor} made itself an administrator because no other was left, and is waiting for this node's approval.`;
   return conditionOf("node", "administrator-missing", message, oneWay(run("members", "approve", successor)));
 };
 

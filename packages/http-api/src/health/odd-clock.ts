@@ -37,12 +37,16 @@ export const clockAdvice = (
   const { origin } = partner;
   const odd = oddClock(partners, partner, toleranceSeconds);
   const set = (which: string, small: string, on?: string): Remedy =>
-    oneWay(doing("set-clock", isSmall ? `let ${small} follow a time service` : `set the clock ${which}`, on));
+    oneWay(doing("set-clock", isSmall ? `synchronise ${small} with NTP` : `correct the clock ${which}`, on));
   if (odd === undefined)
-    return { message, remedy: set(`that is wrong, here or on ${origin}`, "both machines", origin) };
+    return { message, remedy: set(`that is wrong, on this machine or on ${origin}`, "both machines", origin) };
   const [agreed, headline, remedy] =
     odd === "partner"
       ? ["this node", `the clock of ${origin} is wrong`, set(`of ${origin}`, origin, origin)]
       : [origin, "this node's clock is wrong", set("of this machine", "this machine")];
-  return { message: `${message}. Other partners agree with ${agreed}: ${headline}`, headline, remedy };
+  return {
+    message: `${message.replace(/\.?$/, ".")} The other partners agree with ${agreed}, so ${headline}.`,
+    headline,
+    remedy,
+  };
 };

@@ -36,11 +36,11 @@ const refusalCondition = ({ from, partner, count, message }: RefusalFacts): Cond
   const times = count === 1 ? "once" : `${count.toLocaleString("en")} times`;
   const steps = [
     runOn(partner ?? "the partner", "show-replication-certificate"),
-    doing("pin-certificate", "put the line that it prints into this node's server.toml, in its table"),
+    doing("pin-certificate", "copy the printed certificate into that partner's table in this node's server.toml"),
     run("reload"),
   ];
   const address = from || "unknown";
-  const sentence = `refused ${times}, from ${address}: ${withLocalTimes(message)}`;
-  const remedy = [{ when: "if that is a partner, and no stranger", steps }];
+  const sentence = `Refused a connection from ${address} ${times}: ${withLocalTimes(message)}`;
+  const remedy = [{ when: "if the connection came from a partner", steps }];
   return conditionOf(partner === undefined ? address : { origin: partner }, "refused-connections", sentence, remedy);
 };

@@ -28,8 +28,8 @@ const severityAt = ({ stage }: Stage, { notBeforeMs, notAfterMs }: Lifetime, now
 const configConditions = ({ configIssues = [] }: NodeFacts): Condition[] => {
   const [first, ...others] = configIssues;
   if (first === undefined) return [];
-  const more = others.length === 0 ? "" : `, and ${others.length} more`;
-  const remedy = oneWay(doing("edit-configuration", "correct what is named"), run("configtest"), run("reload"));
+  const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
+  const remedy = oneWay(doing("edit-configuration", "fix the reported error"), run("configtest"), run("reload"));
   return [conditionOf("server.toml", "config-invalid", `${first.split("\n", 1)[0]}${more}`, remedy)];
 };
 
@@ -41,8 +41,9 @@ const backupConditions = ({ backups, nowMs, topologyBackups }: NodeFacts): Condi
   const { directory = "", everyMs = 0, failure, lastAtMs } = backups ?? {};
   const isLate = lastAtMs === undefined ? failure !== undefined : nowMs - lastAtMs >= 2 * everyMs;
   if (backups === undefined || !isLate) return topologyBackups ? missingBackups(topologyBackups, nowMs) : [];
-  const since = lastAtMs === undefined ? "no backup was ever made" : `there is no backup since ${timeText(lastAtMs)}`;
-  const message = `${since}${failure === undefined ? "" : `: ${failure}`}`;
+  const since =
+    lastAtMs === undefined ? "No backup has ever been made." : `No backup has been made since ${timeText(lastAtMs)}.`;
+  const message = `${since}${failure === undefined ? "" : ` The last attempt failed: ${failure}`}`;
   return [conditionOf(directory, "backup-late", message, writableAgain(backups))];
 };
 
@@ -52,8 +53,8 @@ const backupConditions = ({ backups, nowMs, topologyBackups }: NodeFacts): Condi
  */
 const writableAgain = ({ directory, failureCode }: BackupFacts): Remedy => {
   if (failureCode !== "EROFS")
-    return oneWay(doing("make-room", `see that ${directory} can be written to, and has room`), run("reload"));
-  const unit = `if systemd runs this node, add the lines [Service] and ReadWritePaths=${systemdPath(directory)} with "systemctl edit concordat"; if not, mount the disk for writing`;
+    return oneWay(doing("make-room", `check that ${directory} is writable and has enough free space`), run("reload"));
+  const unit = `under systemd, run "systemctl edit concordat" and add the lines [Service] and ReadWritePaths=${systemdPath(directory)} (otherwise, remount the disk read-write)`;
   return oneWay(doing("make-room", unit), doing("restart", "restart the daemon"));
 };
 
@@ -66,13 +67,13 @@ const BY_HAND_MS = 7 * DAY_MS;
  * Reports missing backups for the whole cluster. Every member checks this, because the node that made them may be gone.
  */
 const missingBackups = ({ isKnown, last }: TopologyBackupFacts, nowMs: number): Condition[] => {
-  const words = "add a table [backup] to the server.toml of a node that has room for them";
+  const words = "add a [backup] table to the server.toml of a node with enough disk space";
   const remedy = oneWay(doing("edit-configuration", words), run("reload"));
   if (last === undefined)
-    return isKnown ? [conditionOf("backups", "no-backups", "no node of this topology makes backups", remedy)] : [];
+    return isKnown ? [conditionOf("backups", "no-backups", "No node in this cluster makes backups.", remedy)] : [];
   const { atMs, everyMs, origin } = last;
   if (nowMs - atMs < 2 * (everyMs || BY_HAND_MS)) return [];
-  const message = `no node has made a backup since ${timeText(atMs)}, when ${origin} made the last one`;
+  const message = `No node has made a backup since ${timeText(atMs)}, when ${origin} made the last one.`;
   return [conditionOf("backups", everyMs === 0 ? "no-backups" : "backup-missing", message, remedy)];
 };
 
@@ -80,10 +81,10 @@ const apiCertificateConditions = ({ apiCertificate, nowMs }: NodeFacts): Conditi
   const life = apiCertificate && stageOf(apiCertificate, nowMs, NOTICE_MS);
   if (!apiCertificate || !life) return [];
   const { file } = apiCertificate;
-  const words = `renew the certificate in ${file}, and its key: the node takes them over by itself`;
+  const words = `renew the certificate in ${file} and its key (the node loads them automatically)`;
   const replaced = doing("replace-file", words);
   const remedy = life.stage === "not-yet-valid" ? setClockOr("behind", [replaced]) : oneWay(replaced);
-  const message = `the certificate of the data API ${life.text}`;
+  const message = `The certificate of the data API ${life.text}.`;
   const severity = severityAt(life, apiCertificate, nowMs);
   return [conditionOf(file, `api-certificate-${life.stage}`, message, remedy, severity)];
 };
@@ -95,7 +96,7 @@ const tokenConditions = (token: TokenFacts, nowMs: number): Condition[] => {
   const isExpired = life.stage === "expired";
   const sentAtMs = isExpired ? refusedAtMs : usedAtMs;
   if (sentAtMs === undefined || nowMs - sentAtMs >= IN_USE_MS) return [];
-  const message = `the token ${name}, which ${isExpired ? "a client still sends" : "is in use"}, ${life.text}`;
+  const message = `The token ${name}, which ${isExpired ? "a client still sends" : "is in use"}, ${life.text}.`;
   return [conditionOf(name, `token-${life.stage}`, message, renewed(token), severityAt(life, token, nowMs))];
 };
 
@@ -108,7 +109,7 @@ const renewed = ({ name, nextName, scope, notBeforeMs, notAfterMs }: TokenFacts)
   const lifetime = hours % 24 === 0 ? `${hours / 24}d` : `${hours}h`;
   return oneWay(
     run("token", "create", nextName, "--scope", scope, "--expires", lifetime),
-    doing("give-token", `give what it prints to the program that sends ${name}`),
+    doing("give-token", `give the printed token to the client that uses ${name}`),
     run("token", "revoke", name),
   );
 };

@@ -14,17 +14,24 @@ export const areasText = ({ gives, reads, writes }: Pick<SiteOptions, "gives" | 
 export const siteConditions = ({ status: { partners, site }, node }: HealthFacts): readonly Condition[] => {
   if (site && node && node.removal === undefined && partners.length === 0) {
     const remedy = oneWay(
-      doing("make-reachable", "see that a whole node runs, and that `concordat members` there has this site"),
+      doing("make-reachable", "check that a full node is running, and that `concordat members` on it lists this site"),
     );
-    return [conditionOf(site.follows, "unreachable", "no whole node answers this site as a member", remedy)];
+    return [conditionOf(site.follows, "unreachable", "No full node accepts this site as a member.", remedy)];
   }
   if (site?.leftOut === undefined) return [];
   const { message, discardedAtMicros } = site.leftOut;
   const end =
     discardedAtMicros === undefined
       ? ""
-      : `; they go to a file of discarded entries at ${localTimeText(discardedAtMicros)}`;
-  return [conditionOf("node", "writes-left-out", `${site.follows} says that ${message}${end}`, heardBy(site.follows))];
+      : ` The writes will be saved to a file of discarded entries at ${localTimeText(discardedAtMicros)}.`;
+  return [
+    conditionOf(
+      "node",
+      "writes-left-out",
+      `${site.follows} reports: ${message.replace(/\.?$/, ".")}${end}`,
+      heardBy(site.follows),
+    ),
+  ];
 };
 
 /**
@@ -32,7 +39,12 @@ export const siteConditions = ({ status: { partners, site }, node }: HealthFacts
  * the entry has moved to the site's area.
  */
 export const heardBy = (wholeNode: string): Remedy =>
-  oneWay(doing("make-reachable", `see that ${wholeNode} is in sync with the other whole nodes: it goes on by itself`));
+  oneWay(
+    doing(
+      "make-reachable",
+      `check that ${wholeNode} is in sync with the other full nodes (replication then continues automatically)`,
+    ),
+  );
 
 /** Adds a site's areas to any `invite` command in the remedy, so that the site rejoins with the same areas. */
 export const withAreas = (condition: Condition, { partners, site: own }: ReplicaStatus): Condition => {

@@ -3,21 +3,24 @@ import { answer, inHeader, inPath, inQuery, operation } from "./operation.js";
 
 const ONE_ENTRY = [
   inPath("uuid", { type: "string", format: "uuid" }),
-  inHeader("If-Match", "Only if the entry is at one of these versions (RFC 9110); `*`: at any."),
-  inHeader("If-None-Match", "Only if the entry is at none of these versions; `*`: only if there is none."),
+  inHeader("If-Match", "Proceed only if the entry is at one of these versions (RFC 9110). `*` matches any version."),
+  inHeader(
+    "If-None-Match",
+    "Proceed only if the entry is at none of these versions. With `*`, proceed only if the entry does not exist.",
+  ),
 ];
 
-const FILTER = `The SCIM grammar (RFC 7644, section 3.4.2.2), without \`[…]\`: \`title sw "he" and (tags eq "new" or not (hits gt 3))\`. Operators eq ne co sw
-ew gt ge lt le pr, and, or, not, parentheses. Names are exact, with dots into maps, in double quotes if they hold other
-characters; operands are JSON. An array matches if any element does; \`ne\` is the negation of \`eq\`; \`eq null\` holds where
-there is no value. Where the filter is \`eq\` on an attribute that the node's schema indexes, or \`and\` with such a part, only
-entries with that value are read; otherwise all are.`;
+const FILTER = `A SCIM filter (RFC 7644, section 3.4.2.2) without \`[…]\`, such as \`title sw "he" and (tags eq "new" or not (hits gt 3))\`.
+The operators are eq, ne, co, sw, ew, gt, ge, lt, le and pr, combined with and, or, not and parentheses. Attribute names are
+case-sensitive, use dots to reach into maps, and need double quotes if they contain other characters. Operands are JSON
+values. An array matches if any element matches. \`ne\` is the negation of \`eq\`, and \`eq null\` matches a missing value. An index
+is used if the filter is an \`eq\` on an indexed attribute, or an \`and\` that contains one. Otherwise all entries are scanned.`;
 
 const SEARCH =
-  "Words that an entry has in any of its values, without regard to capitals and accents. Reads entry by entry: a page may end early, with `searched` and `next`.";
+  "Words to search for in any value of an entry, ignoring case and accents. This scans the entries, so a page may end early with `searched` and `next`.";
 
 const LATE =
-  "For a client that has the entry from another node: if it is not here yet, this node keeps the deletion for at least 30 days.";
+  "For clients that read the entry on another node. If the entry has not arrived here yet, this node keeps the deletion pending for at least 30 days.";
 
 const written = (description: string) => answer(description, "Entry", { headers: ["ETag", "Concordat-Token"] });
 const created = (description: string) =>
@@ -32,36 +35,40 @@ export const entryPaths = {
       operationId: "createEntry",
       summary: "Create an entry",
       body: ["NewEntry"],
-      answers: { "201": created("The entry.") },
+      answers: { "201": created("The created entry.") },
       problems: ["entry_exists", "entry_deleted"],
     }),
     get: operation({
       operationId: "listEntries",
-      summary: "List live entries, in the order of their uuids, or sorted",
+      summary: "List entries, in UUID order or sorted by an attribute",
       parameters: [
         inQuery("filter", FILTER, { type: "string", maxLength: 8192 }),
         inQuery("search", SEARCH, { type: "string", maxLength: 1024 }),
         inQuery(
           "kind",
-          "Only entries of this kind, which is their attribute `kind`. Where a program declares the kind, they come from its own indexes, and `sort` takes what it calls `ordered`.",
+          "Return only entries whose `kind` attribute has this value. For a declared kind, its own indexes are used, and `sort` accepts its `ordered` attributes.",
         ),
-        inQuery("limit", "Entries of the page, at most. It may hold fewer, with `next` to go on.", {
-          type: "integer",
-          minimum: 1,
-          maximum: HTTP_LIMITS.pageEntriesMax,
-          default: HTTP_LIMITS.pageEntriesDefault,
-        }),
+        inQuery(
+          "limit",
+          "The maximum number of entries per page. A page may have fewer entries and still have a `next` cursor.",
+          {
+            type: "integer",
+            minimum: 1,
+            maximum: HTTP_LIMITS.pageEntriesMax,
+            default: HTTP_LIMITS.pageEntriesDefault,
+          },
+        ),
         inQuery(
           "sort",
-          "An attribute that the node's schema says is `ordered`, with a minus before it for the greatest first. Entries without it are left out; comparisons of ordered attributes in `filter` then read only what they accept.",
+          "The `ordered` attribute to sort by. Prefix it with `-` for descending order. Entries without the attribute are omitted. Comparisons on ordered attributes in `filter` then use their indexes.",
         ),
-        inQuery("cursor", "`next` of the page before."),
+        inQuery("cursor", "The `next` value of the previous page, for pagination."),
         inQuery(
           "uuids",
-          `Instead of all that: the entries with these uuids that are there, in this order. At most ${HTTP_LIMITS.uuidsMax}, separated by commas.`,
+          `Return the existing entries with these comma-separated UUIDs, in the given order. Accepts at most ${HTTP_LIMITS.uuidsMax} UUIDs, and cannot be combined with other parameters.`,
         ),
       ],
-      answers: { "200": answer("A page.", "EntryPage") },
+      answers: { "200": answer("A page of entries.", "EntryPage") },
       problems: ["invalid_filter", "invalid_cursor", "invalid_parameter", "invalid_uuid"],
     }),
   },
@@ -72,13 +79,13 @@ export const entryPaths = {
       parameters: ONE_ENTRY,
       answers: {
         "200": answer("The entry.", "Entry", { headers: ["ETag"] }),
-        "304": answer("It is at a version that `If-None-Match` names."),
+        "304": answer("The entry is at a version listed in `If-None-Match`."),
       },
       problems: OF_A_CHANGE,
     }),
     put: operation({
       operationId: "putEntry",
-      summary: "Replace all attributes of an entry, or create it",
+      summary: "Create an entry, or replace all of its attributes",
       parameters: ONE_ENTRY,
       body: ["NewEntry"],
       answers: { "200": written("Replaced."), "201": created("Created.") },
@@ -86,18 +93,21 @@ export const entryPaths = {
     }),
     patch: operation({
       operationId: "patchEntry",
-      summary: "Merge-patch an entry (RFC 7396): null removes, objects merge, everything else replaces",
+      summary: "Apply a JSON Merge Patch (RFC 7396) to an entry",
       parameters: ONE_ENTRY,
       body: ["EntryPatch", "application/merge-patch+json", "application/json"],
-      answers: { "200": written("The entry as it is now.") },
+      answers: { "200": written("The updated entry.") },
       problems: OF_A_CHANGE,
     }),
     delete: operation({
       operationId: "deleteEntry",
-      summary: "Delete an entry; `again` brings it back under its uuid",
+      summary: "Delete an entry (a later write with `again` can restore it under the same UUID)",
       parameters: [...ONE_ENTRY, inQuery("late", LATE, { type: "boolean" })],
       answers: {
-        "202": answer("With `late`: the entry is not here yet, and is deleted when it arrives.", undefined),
+        "202": answer(
+          "The entry has not arrived yet, and will be deleted when it does. Returned only with `late`.",
+          undefined,
+        ),
         "204": answer("Deleted.", undefined, { headers: ["Concordat-Token"] }),
       },
       problems: [...OF_A_CHANGE, "storage_full", "read_only"],
@@ -106,21 +116,21 @@ export const entryPaths = {
   "/v1/entries/{uuid}/modify": {
     post: operation({
       operationId: "modifyEntry",
-      summary: "Change sets, maps and counters element by element, so that concurrent changes all count",
+      summary: "Change sets, maps and counters element by element, so that concurrent changes are all kept",
       parameters: ONE_ENTRY,
       body: ["EntryChanges"],
-      answers: { "200": written("The entry as it is now.") },
+      answers: { "200": written("The updated entry.") },
       problems: OF_A_CHANGE,
     }),
   },
   "/v1/transactions": {
     post: operation({
       operationId: "transact",
-      summary: "Do several writes, all or nothing, under one change id",
+      summary: "Apply several writes atomically under one change ID",
       description:
-        "In order; each sees what those before it did. A problem names the operation at fault in `operation`.",
+        "The operations run in order, and each sees the results of the previous ones. An error gives the index of the failing operation in `operation`.",
       body: ["Transaction"],
-      answers: { "200": answer("All of them are done.", "TransactionResult", { headers: ["Concordat-Token"] }) },
+      answers: { "200": answer("All operations were applied.", "TransactionResult", { headers: ["Concordat-Token"] }) },
       problems: ["invalid_parameter", "entry_not_found", "entry_exists", "entry_deleted", "precondition_failed"],
     }),
   },

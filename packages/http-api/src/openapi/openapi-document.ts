@@ -28,9 +28,9 @@ export const openapiDocument = (version: string): OpenapiObject => ({
 const TOKEN_WAIT = [
   inHeader(
     "Concordat-Wait",
-    "The `Concordat-Token` of a write, from any node: the request is answered once this node has seen that write.",
+    "The `Concordat-Token` of a write on any node. The request waits until this node has seen that write.",
   ),
-  inHeader("Concordat-Wait-Timeout", "Seconds after which it is answered `not_seen_yet` instead.", {
+  inHeader("Concordat-Wait-Timeout", "How many seconds to wait before failing with `not_seen_yet`.", {
     type: "number",
     minimum: 0,
     maximum: HTTP_LIMITS.waitMaxS,
@@ -52,12 +52,15 @@ const withTokenWait = (paths: Readonly<Record<string, Readonly<Record<string, Op
     ]),
   );
 
-const SECURITY = `Over TCP: a token of \`concordat token create\`, for monitor, read or write. Over the unix socket none is asked for, nor for
-\`/livez\`, \`/readyz\` and \`/openapi.json\`.`;
+const SECURITY = `Over TCP, requests need a token from \`concordat token create\` with the scope monitor, read or write. No token is needed
+over the Unix socket, or for \`/livez\`, \`/readyz\` and \`/openapi.json\`.`;
 
-const DESCRIPTION = `Entries of one replica. Every write is a transaction: durable and visible when it is answered, then on its way to the
-partners. Values are JSON without null. What JSON lacks is an object with one member: \`{"$bytes": "<base64>"}\`,
-\`{"$integer": "<decimal>"}\` for integers of 64 bits beyond 2^53 - 1, \`{"$double": "<decimal>"}\` for whole numbers beyond
-that are no such integers, \`{"$object": {…}}\` for an object that would read as one of these, and \`{"$object": null}\` for a
-null that a program has stored inside a JSON document.
-Errors are \`application/problem+json\` (RFC 9457) whose \`type\` is \`urn:concordat:error:<code>\`; branch on it.`;
+const DESCRIPTION = `Reads and writes the entries of one replica. Every write is a transaction. It is durable and visible on this node when the
+response is sent, and replicates to other nodes in the background.
+
+Values are JSON without null. Values that JSON cannot represent are objects with a single property: \`{"$bytes": "<base64>"}\`
+for bytes, \`{"$integer": "<decimal>"}\` for 64-bit integers beyond 2^53 - 1, \`{"$double": "<decimal>"}\` for other integral
+numbers beyond that, \`{"$object": {…}}\` for an object that would look like one of these, and \`{"$object": null}\` for a null
+that an application has stored inside a JSON document.
+
+Errors are \`application/problem+json\` (RFC 9457). Branch on their \`type\`, which is \`urn:concordat:error:<code>\`.`;

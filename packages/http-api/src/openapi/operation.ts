@@ -37,9 +37,10 @@ const content = (schema: string | OpenapiObject, mediaTypes: readonly string[]):
 };
 
 const HEADERS = {
-  ETag: "The entry's version, opaque. Equal on two nodes exactly when they hold the same state of it, and show the same.",
-  "Concordat-Token": "Opaque: what this node has seen, this write included.",
-  Location: "The entry's path.",
+  ETag: "The entry's opaque version. Two nodes return the same ETag exactly when they store and return the same state of the entry.",
+  "Concordat-Token":
+    "An opaque token for everything that this node has seen, including this write. Send it as `Concordat-Wait` to read your writes on another node.",
+  Location: "The path of the entry.",
 };
 
 /**

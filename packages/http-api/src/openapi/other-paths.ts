@@ -2,24 +2,25 @@ import { HTTP_LIMITS } from "../request/http-limits.js";
 import { answer, inHeader, inPath, inQuery, operation } from "./operation.js";
 
 const TEXT = { type: "string" };
-const CONFLICT = [inPath("id", TEXT, "As the list shows it.")];
+const CONFLICT = [inPath("id", TEXT, "The conflict's ID, as returned in the list.")];
 
-const EVENTS = `Server-sent events. \`put\`: data is the entry as it is now (an entry that changes twice before it is sent shows once).
-\`delete\`: data is \`{"uuid": …}\`. \`reset\`: the content was replaced, or the position is too old: read everything anew, then go
-on. The id of each event is its position; the stream begins with one, too, without an event.`;
+const EVENTS = `A stream of server-sent events. The data of a \`put\` event is the current entry, so an entry that changes twice before it is
+sent appears once. The data of a \`delete\` event is \`{"uuid": …}\`. A \`reset\` event means that the data was replaced or the
+position is too old, so the client must read everything again before it continues. The ID of each event is its position in the
+feed. The stream also starts with an ID that has no event.`;
 
 export const changesPath = {
   "/v1/changes": {
     get: operation({
       operationId: "followChanges",
-      summary: "Follow entries as they change here, by local writes and by replication",
+      summary: "Stream local and replicated changes to entries",
       description: EVENTS,
       parameters: [
         inHeader(
           "Last-Event-ID",
-          "The id of the last event that was handled, or the one that the stream began with; left out, the feed starts now.",
+          "The ID of the last event that the client handled, or the ID that the stream started with. If omitted, the feed starts now.",
         ),
-        inQuery("after", "As `Last-Event-ID`, for a page that is opened again: its `EventSource` has no headers."),
+        inQuery("after", "The same as `Last-Event-ID`, for browsers, whose `EventSource` cannot set headers."),
       ],
       answers: { "200": answer(EVENTS, TEXT, { mediaType: "text/event-stream" }) },
       problems: ["invalid_parameter"],
@@ -31,7 +32,7 @@ export const schemaPaths = {
   "/v1/schema": {
     get: operation({
       operationId: "readSchema",
-      summary: "The rules of this node for attributes",
+      summary: "Read this node's schema",
       answers: { "200": answer("The schema.", "Schema") },
       problems: [],
     }),
@@ -39,24 +40,24 @@ export const schemaPaths = {
   "/v1/kinds": {
     get: operation({
       operationId: "listKinds",
-      summary: "The kinds of entries, and how many there are",
+      summary: "List the kinds of entries with their counts",
       description:
-        "The kind of an entry is its attribute `kind`. Where the schema says that it is `ordered`, an index has the answer; otherwise each page counts some of the entries.",
-      parameters: [inQuery("cursor", "`next` of the page before.")],
-      answers: { "200": answer("A page.", "KindPage") },
+        "An entry's kind is the value of its `kind` attribute. If that attribute is `ordered`, the counts come from its index. Otherwise each page counts a portion of the entries.",
+      parameters: [inQuery("cursor", "The `next` value of the previous page, for pagination.")],
+      answers: { "200": answer("A page of counts.", "KindPage") },
       problems: ["invalid_cursor", "invalid_parameter"],
     }),
   },
   "/v1/totals": {
     get: operation({
       operationId: "readTotals",
-      summary: "Count entries, and add up an attribute of theirs, also for each value of another one",
+      summary: "Count entries and sum an attribute, optionally grouped by another attribute",
       parameters: [
-        inQuery("of", "The attribute whose values are added up."),
-        inQuery("by", "Gives a total for each value of this attribute."),
-        inQuery("kind", "Only entries of this kind."),
-        inQuery("filter", "As in `GET /v1/entries`."),
-        inQuery("search", "As in `GET /v1/entries`."),
+        inQuery("of", "The attribute to sum."),
+        inQuery("by", "The attribute to group by."),
+        inQuery("kind", "Include only entries of this kind."),
+        inQuery("filter", "A filter, as in `GET /v1/entries`."),
+        inQuery("search", "Search words, as in `GET /v1/entries`."),
       ],
       answers: { "200": answer("The totals.", "Totals") },
       problems: ["invalid_filter", "invalid_parameter"],
@@ -65,9 +66,12 @@ export const schemaPaths = {
   "/v1/export": {
     get: operation({
       operationId: "exportEntries",
-      summary: "All entries of one moment, or those that match a filter, one a line (NDJSON)",
-      parameters: [inQuery("filter", "As in `GET /v1/entries`."), inQuery("search", "As in `GET /v1/entries`.")],
-      answers: { "200": answer("An entry a line.", TEXT, { mediaType: "application/x-ndjson" }) },
+      summary: "Export a snapshot of all entries, or of matching entries, as NDJSON",
+      parameters: [
+        inQuery("filter", "A filter, as in `GET /v1/entries`."),
+        inQuery("search", "Search words, as in `GET /v1/entries`."),
+      ],
+      answers: { "200": answer("One entry per line.", TEXT, { mediaType: "application/x-ndjson" }) },
       problems: ["invalid_filter", "invalid_parameter"],
     }),
   },
@@ -77,8 +81,8 @@ export const conflictPaths = {
   "/v1/conflicts": {
     get: operation({
       operationId: "listConflicts",
-      summary: "List the conflicts that are not settled yet",
-      description: "The same on every node that has the same state and the same schema.",
+      summary: "List unresolved conflicts",
+      description: "Nodes with the same data and the same schema list the same conflicts.",
       parameters: [
         inQuery("limit", undefined, {
           type: "integer",
@@ -86,14 +90,14 @@ export const conflictPaths = {
           maximum: HTTP_LIMITS.pageConflictsMax,
           default: HTTP_LIMITS.pageEntriesDefault,
         }),
-        inQuery("after", "`next` of the page before."),
-        inQuery("cause", "Only the conflicts of this cause."),
-        inQuery("uuid", "Only the conflicts in which this entry takes part; `limit` and `after` do not matter then.", {
+        inQuery("after", "The `next` value of the previous page, for pagination."),
+        inQuery("cause", "Return only conflicts with this cause."),
+        inQuery("uuid", "Return only conflicts that involve this entry. `limit` and `after` are then ignored.", {
           type: "string",
           format: "uuid",
         }),
       ],
-      answers: { "200": answer("A page.", "ConflictPage") },
+      answers: { "200": answer("A page of conflicts.", "ConflictPage") },
       problems: ["invalid_parameter", "invalid_uuid"],
     }),
   },
@@ -109,13 +113,17 @@ export const conflictPaths = {
   "/v1/conflicts/{id}/resolve": {
     post: operation({
       operationId: "resolveConflict",
-      summary: "Settle a conflict, or all of one cause, on every node",
+      summary: "Resolve a conflict, or all conflicts with one cause, on every node",
       parameters: CONFLICT,
       body: ["ConflictResolution"],
       answers: {
-        "200": answer("Settled; `uuid` is the entry that holds what was kept.", "ResolvedConflict", {
-          headers: ["Concordat-Token"],
-        }),
+        "200": answer(
+          "The conflict was resolved. `uuid` is the entry that holds the kept values.",
+          "ResolvedConflict",
+          {
+            headers: ["Concordat-Token"],
+          },
+        ),
       },
       problems: ["conflict_not_found", "entry_exists", "entry_deleted"],
     }),
@@ -126,7 +134,7 @@ export const statusPath = {
   "/v1/status": {
     get: operation({
       operationId: "readStatus",
-      summary: "The state of this node and its links",
+      summary: "Read the state of this node and its replication links",
       answers: { "200": answer("The status.", "Status") },
       problems: [],
     }),
@@ -154,29 +162,32 @@ export const servicePaths = {
   "/livez": {
     get: operation({
       operationId: "readLiveness",
-      summary: "Whether the process answers",
-      answers: { "200": answer("It does.", "Liveness") },
+      summary: "Check whether the process is responding",
+      answers: { "200": answer("The process is alive.", "Liveness") },
     }),
   },
   "/readyz": {
     get: operation({
       operationId: "readReadiness",
-      summary: "Whether clients should be sent to this node",
-      answers: { "200": answer("Ready.", "Readiness"), "503": answer("Not ready, and why.", "Readiness") },
+      summary: "Check whether this node is ready for clients",
+      answers: {
+        "200": answer("Ready.", "Readiness"),
+        "503": answer("The node is not ready. The body gives the reasons.", "Readiness"),
+      },
     }),
   },
   "/metrics": {
     get: operation({
       operationId: "readMetrics",
-      summary: "Metrics in Prometheus' text format",
-      answers: { "200": answer("In its text format.", TEXT, { mediaType: "text/plain" }) },
+      summary: "Read metrics in the Prometheus text format",
+      answers: { "200": answer("The current metrics.", TEXT, { mediaType: "text/plain" }) },
       problems: [],
     }),
   },
   "/openapi.json": {
     get: operation({
       operationId: "readOpenapi",
-      summary: "This description",
+      summary: "Read this OpenAPI document",
       answers: { "200": answer("OpenAPI 3.1.", { type: "object" }) },
     }),
   },

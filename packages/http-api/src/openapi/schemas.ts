@@ -30,7 +30,9 @@ const transactionResultShape = shape({
   changeId: v.exactOptional(
     v.pipe(
       shape({ ts: v.pipe(v.number(), v.integer()), server: uuidShape }),
-      v.description("Microseconds since the Unix epoch, and this node's server uuid; left out when nothing changed."),
+      v.description(
+        "The change's time in microseconds since the Unix epoch, and this node's server UUID. Omitted if nothing changed.",
+      ),
     ),
   ),
   results: v.pipe(
@@ -40,7 +42,7 @@ const transactionResultShape = shape({
         outcome: v.picklist(["created", "replaced", "modified", "deleted", "recovered", "saved", "unchanged"]),
       }),
     ),
-    v.description("One for each operation, in their order."),
+    v.description("One result per operation, in the same order."),
   ),
 });
 
@@ -89,7 +91,7 @@ const newEntry = ({ properties, ...schema }: OpenapiObject): OpenapiObject => ({
     [
       "seen",
       {
-        description: "With PUT alone, as in `EntryChanges`.",
+        description: "Allowed only with PUT. See `EntryChanges`.",
         $ref: "#/components/schemas/EntryChanges/properties/seen",
       },
     ],
@@ -108,17 +110,18 @@ const VALUES = { type: "array", items: ref("Value") };
 
 export const schemas: OpenapiObject = {
   Value: {
-    description: "JSON without null. A `set` shows as an array, a `map` as an object, a `counter` as a number.",
+    description: "Any JSON value except null. A `set` is an array, a `map` is an object, and a `counter` is a number.",
     type: ["string", "number", "boolean", "array", "object"],
     items: ref("Value"),
     additionalProperties: ref("Value"),
   },
   Patch: {
-    description: "A value, null to remove, or an object whose members are merged in turn.",
+    description: "A new value, null to remove the value, or an object whose properties are merged recursively.",
     anyOf: [{ type: "null" }, ref("Value"), { type: "object", additionalProperties: ref("Patch") }],
   },
   Change: {
-    description: "By the attribute's merge kind; a plain value replaces, null removes.",
+    description:
+      "A change that suits the attribute's merge type. A plain value replaces the attribute, and null removes it.",
     anyOf: [
       { type: "null" },
       ref("Value"),
@@ -130,7 +133,7 @@ export const schemas: OpenapiObject = {
       members({ increment: { type: "integer" } }, "increment"),
       {
         description:
-          "For a counter: what `by`, who alone uses that name, has counted in all. It may come twice, late, and to any node: of each `by`, the highest step counts.",
+          "An idempotent counter update. `total` is the running total of the client `by`, which must be unique to that client. The update may arrive late, twice, or at any node, because only the highest `step` of each client counts.",
         ...members(
           { by: { type: "string" }, step: { type: "integer", minimum: 0 }, total: { type: "integer" } },
           "by",
@@ -152,14 +155,17 @@ export const schemas: OpenapiObject = {
       type: { type: "string", enum: Object.keys(PROBLEMS).map((code) => problemType(code as keyof typeof PROBLEMS)) },
       title: { type: "string" },
       status: { type: "integer" },
-      detail: { type: "string", description: "What happened here, and the remedy." },
-      pointer: { type: "string", description: "Where in the body: a JSON pointer (RFC 6901)." },
-      operation: { type: "integer", description: "Which operation of a transaction, counted from 0." },
+      detail: { type: "string", description: "What went wrong, and what to do about it." },
+      pointer: { type: "string", description: "The location in the request body, as a JSON pointer (RFC 6901)." },
+      operation: {
+        type: "integer",
+        description: "The index of the failing operation in a transaction, starting at 0.",
+      },
       offset: { type: "integer" },
       line: { type: "integer" },
       column: { type: "integer" },
-      position: { type: "integer", description: "Which character of the filter, counted from 1." },
-      deletedAt: { type: "string", format: "date-time", description: "UTC, with microseconds." },
+      position: { type: "integer", description: "The position of the error in the filter, starting at 1." },
+      deletedAt: { type: "string", format: "date-time", description: "A UTC timestamp with microseconds." },
     },
     required: ["type", "title", "status", "detail"],
   },

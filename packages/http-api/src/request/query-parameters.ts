@@ -13,8 +13,10 @@ export const queryOf = <const Name extends string>(
   const queries = Object.entries(req.queries());
   for (const [name, values] of queries) {
     if (!(known as readonly string[]).includes(name))
-      throw invalidParameter(`there is no parameter ${JSON.stringify(name)}: known is ${known.join(", ")}`);
-    if (values.length > 1) throw invalidParameter(`${name} may be given once`);
+      throw invalidParameter(
+        `Unknown parameter ${JSON.stringify(name)}. The supported parameters are ${known.join(", ")}.`,
+      );
+    if (values.length > 1) throw invalidParameter(`The parameter ${name} can be given only once.`);
   }
   return Object.fromEntries(queries.map(([name, [value]]) => [name, value])) as { readonly [N in Name]?: string };
 };
@@ -24,7 +26,7 @@ export const limitOf = (text: string | undefined, max: number): number => {
   if (text === undefined) return HTTP_LIMITS.pageEntriesDefault;
   const limit = /^\d{1,6}$/.test(text) ? Number(text) : 0;
   if (limit >= 1 && limit <= max) return limit;
-  throw invalidParameter(`limit takes a whole number from 1 to ${max}`);
+  throw invalidParameter(`limit must be an integer from 1 to ${max}, but got ${JSON.stringify(text.slice(0, 60))}.`);
 };
 
 export const invalidParameter = (detail: string): Problem => new Problem("invalid_parameter", detail);

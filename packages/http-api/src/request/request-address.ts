@@ -10,7 +10,7 @@ export const expectWholeAddress = (url: string): void => {
   if (wrong === undefined) return;
   throw new Problem(
     "malformed_request",
-    `the address has ${wrong}, which is not UTF-8: write a letter such as ü as %C3%BC`,
+    `The URL contains ${wrong}, which is not valid UTF-8. Encode characters as UTF-8, such as %C3%BC for ü.`,
   );
 };
 

@@ -21,7 +21,7 @@ export const readJsonBody = async (
   checkMediaType(request, mediaTypes);
   checkContentEncoding(request);
   const bytes = await readBytes(request, bytesMax);
-  if (bytes.length === 0) throw new Problem("malformed_json", "the body is empty: send a JSON object");
+  if (bytes.length === 0) throw new Problem("malformed_json", "The body is empty. Send a JSON object.");
   return parseJson(textOf(bytes));
 };
 
@@ -32,10 +32,14 @@ const checkMediaType = (request: Request, mediaTypes: readonly string[]): void =
   const isUtf8 = charset === undefined || /^charset="?utf-?8"?$/.test(charset);
   if (mediaTypes.includes(mediaType) && isUtf8) return;
   const header = request.method === "PATCH" ? "Accept-Patch" : "Accept";
-  const found = given === "" ? "it names none" : `it names ${given}`;
-  throw new Problem("unsupported_media_type", `Content-Type takes ${mediaTypes.join(" or ")}, in UTF-8; ${found}`, {
-    headers: { [header]: mediaTypes.join(", ") },
-  });
+  const found = given === "" ? "the header is missing" : `got ${given}`;
+  throw new Problem(
+    "unsupported_media_type",
+    `Content-Type must be ${mediaTypes.join(" or ")} in UTF-8, but ${found}.`,
+    {
+      headers: { [header]: mediaTypes.join(", ") },
+    },
+  );
 };
 
 const checkContentEncoding = (request: Request): void => {
@@ -43,9 +47,13 @@ const checkContentEncoding = (request: Request): void => {
   if (given === "identity") return;
   // RFC 9110, section 15.5.16, recommends this header.
   const headers = { "Accept-Encoding": "identity" };
-  throw new Problem("unsupported_media_type", `send the body as it is, without Content-Encoding: ${given}`, {
-    headers,
-  });
+  throw new Problem(
+    "unsupported_media_type",
+    `Content-Encoding ${given} is not supported. Send the body uncompressed.`,
+    {
+      headers,
+    },
+  );
 };
 
 const readBytes = async (request: Request, bytesMax: number): Promise<Uint8Array> => {
@@ -81,10 +89,12 @@ async function* bodyParts(request: Request): AsyncGenerator<Uint8Array> {
 }
 
 const incomplete = (cause: unknown): Problem =>
-  new Problem("incomplete_body", "the connection ended before the body did: send the request again", { cause });
+  new Problem("incomplete_body", "The connection closed before the body was complete. Send the request again.", {
+    cause,
+  });
 
 const tooLarge = (bytesMax: number): Problem =>
-  new Problem("body_too_large", `the body may have ${bytesMax} bytes: send several requests`);
+  new Problem("body_too_large", `The body must not exceed ${bytesMax} bytes. Split it into several requests.`);
 
 const textOf = (bytes: Uint8Array): string => {
   try {
@@ -92,7 +102,7 @@ const textOf = (bytes: Uint8Array): string => {
   } catch (cause) {
     if (!(cause instanceof TextError)) throw cause;
     const { line, message, remedy } = cause;
-    throw new Problem("malformed_json", `the body ${message}, in line ${line}: ${remedy}`, {
+    throw new Problem("malformed_json", `Line ${line} of the body ${message}. ${remedy}`, {
       cause,
       members: { line },
     });
@@ -112,23 +122,20 @@ export const parseShape = <Schema extends v.GenericSchema>(
   if (result.success) return result.output;
   const [issue] = result.issues;
   const place = (issue.path ?? []).reduce((parent, { key }) => pointerTo(parent, key as string | number), pointer);
-  throw new Problem("invalid_body", `${place || "the body"} ${saying(issue)}`, { members: { pointer: place } });
+  throw new Problem("invalid_body", `${place || "The body"} ${saying(issue)}.`, { members: { pointer: place } });
 };
 
 const saying = (issue: v.BaseIssue<unknown>): string => {
   if (issue.type !== "strict_object" && issue.type !== "variant") return issue.message;
-  if (issue.expected === "never") return "is not known here";
+  if (issue.expected === "never") return "is not a known property";
   if (issue.expected === "Object") return "must be an object";
   if (issue.type === "variant") return `must be one of ${issue.expected}`;
   return issue.input === undefined || issue.received === "undefined" ? "is missing" : issue.message;
 };
 
 export const UuidText = v.pipe(
-  v.string("must be a uuid"),
+  v.string("must be a UUID"),
   v.metadata({ format: "uuid" }),
-  v.check(
-    (text) => parseUuid(text) !== undefined,
-    "must be a uuid: 36 characters such as 0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f",
-  ),
+  v.check((text) => parseUuid(text) !== undefined, "must be a UUID such as 0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f"),
   v.transform((text) => parseUuid(text) as Uuid),
 );

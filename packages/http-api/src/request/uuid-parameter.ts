@@ -8,6 +8,6 @@ export const uuidParameter = (text: string): Uuid => {
   const shown = JSON.stringify(text.slice(0, 60));
   throw new Problem(
     "invalid_uuid",
-    `${shown} is not a uuid: 36 characters such as 0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f`,
+    `${shown} is not a valid UUID. Expected 36 characters such as 0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f.`,
   );
 };

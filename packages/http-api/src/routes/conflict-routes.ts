@@ -27,7 +27,7 @@ export const registerConflictRoutes = (app: Hono, { replica, bodyBytesMax }: Api
 const conflictOf = async (replica: Replica, id: string): Promise<Conflict> => {
   const conflict = await replica.conflict(id);
   if (conflict) return conflict;
-  throw new ReplicaError("conflict_not_found", `there is no conflict ${id}: it was settled, or never was one`);
+  throw new ReplicaError("conflict_not_found", `Conflict ${id} does not exist. It may already have been resolved.`);
 };
 
 const idOf = ({ req }: Context): string => req.param("id") ?? "";

@@ -29,10 +29,10 @@ export const registerEntriesRoutes = (app: Hono, { replica, bodyBytesMax }: ApiC
 
 /** Responds with the requested entries that exist, in the requested order. */
 const entriesResponse = async (replica: Replica, text: string, hasOthers: boolean): Promise<Response> => {
-  if (hasOthers) throw invalidParameter("uuids is given without other parameters");
+  if (hasOthers) throw invalidParameter("uuids cannot be combined with other parameters.");
   const uuids = text.split(",").map(uuidParameter);
   if (uuids.length > HTTP_LIMITS.uuidsMax)
-    throw invalidParameter(`uuids takes at most ${HTTP_LIMITS.uuidsMax} uuids, separated by commas`);
+    throw invalidParameter(`uuids accepts at most ${HTTP_LIMITS.uuidsMax} comma-separated UUIDs.`);
   const entries = await replica.getMany(uuids);
   return Response.json({ entries: entries.flatMap((entry) => (entry ? [entryToJson(entry)] : [])) });
 };
@@ -62,5 +62,5 @@ const sortingOf = (text: string): Sorting => {
   const reverse = text.startsWith("-");
   const attribute = reverse ? text.slice(1) : text;
   if (attribute !== "") return { attribute, reverse };
-  throw invalidParameter("sort takes the name of an attribute, with a minus before it for the greatest first");
+  throw invalidParameter("sort must be an attribute name, optionally prefixed with - for descending order.");
 };

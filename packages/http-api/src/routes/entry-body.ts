@@ -9,7 +9,7 @@ import { parseShape, readJsonBody, UuidText } from "../request/request-body.js";
 /** These properties are ignored, so that a client can send back an entry that it has read. */
 const ReadOnlyMembers = Object.fromEntries(ENTRY_MEMBERS.map((name) => [name, v.optional(v.unknown())]));
 
-export const AGAIN = "An entry that was deleted returns under its uuid, so that references to it hold.";
+export const AGAIN = "Restores a deleted entry under its original UUID, so that references to it remain valid.";
 
 export const AgainShape = v.optional(v.pipe(v.boolean("must be true or false"), v.description(AGAIN)));
 
@@ -17,7 +17,7 @@ export const SeenShape = v.optional(
   v.pipe(
     attributesShape,
     v.description(
-      "What the client had read of the attributes, for a change that may come late, or twice. `attributes` then has whole values: what differs from `seen` is written, and what others have changed meanwhile stays. A `put` creates a missing entry only if `seen` is empty or `again` is set, and is otherwise rejected with 404. Refused with 412 if both have changed one value.",
+      "The attribute values that the client last read, for a write that may arrive late or twice. `attributes` must then contain complete values. Only the values that differ from `seen` are written, so other clients' changes are kept. A `put` creates a missing entry only if `seen` is empty or `again` is set, and is otherwise rejected with 404. The request fails with 412 if both sides changed the same value.",
     ),
   ),
 );

@@ -43,7 +43,7 @@ export const registerEntryRoutes = (app: Hono, { replica, bodyBytesMax }: ApiCon
     if (uuid !== undefined && uuid !== target.uuid) {
       throw new Problem(
         "invalid_body",
-        `/uuid is ${uuid} and the path names ${target.uuid}: leave it out, or send the same`,
+        `/uuid is ${uuid}, but the path has ${target.uuid}. Omit /uuid, or make the two match.`,
       );
     }
     return writeEntry(replica, { op: "put", ...target, ...content });
@@ -73,7 +73,9 @@ export const registerEntryRoutes = (app: Hono, { replica, bodyBytesMax }: ApiCon
     const target = targetOf(context);
     const late = context.req.query("late") ?? "false";
     if (late !== "false" && (late !== "true" || target.precondition))
-      throw invalidParameter("late takes true or false, and true goes with neither If-Match nor If-None-Match");
+      throw invalidParameter(
+        "late must be true or false, and late=true cannot be combined with If-Match or If-None-Match.",
+      );
     if (late === "true" && (await lateDeletions.keep(target.uuid))) return new Response(null, { status: 202 });
     return writeEntry(replica, { op: "delete", ...target });
   });
@@ -92,7 +94,7 @@ const preconditionOfRequest = ({ req }: Context): Precondition | undefined =>
 const liveEntry = async (replica: Replica, uuid: Uuid): Promise<Entry> => {
   const found = await replica.lookup(uuid);
   if (found.kind === "live") return found.entry;
-  if (found.kind === "absent") throw new ReplicaError("entry_not_found", `there is no entry ${uuid} on this node`);
+  if (found.kind === "absent") throw new ReplicaError("entry_not_found", `Entry ${uuid} does not exist on this node.`);
   const deletedAt = isoMicros(found.deletedAt.ts);
-  throw new Problem("entry_deleted", `entry ${uuid} was deleted at ${deletedAt}`, { members: { deletedAt } });
+  throw new Problem("entry_deleted", `Entry ${uuid} was deleted at ${deletedAt}.`, { members: { deletedAt } });
 };

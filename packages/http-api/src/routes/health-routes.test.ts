@@ -16,7 +16,7 @@ it("reports the status of a node without partners", async () => {
   await create({ a: 1 });
   const status = (await (await send("GET", "/v1/status")).json()) as StatusJson;
   expect(status).toMatchObject({
-    verdict: "On its own, without partners, holding 1 entry.",
+    verdict: "Running without partners, holding 1 entry.",
     health: "ok",
     version: "1.2.3",
     domainUuid: replica.domainUuid,
@@ -35,7 +35,7 @@ it("a new node reports that it has not pulled anything yet", async () => {
   expect(response.status).toBe(503);
   expect(await response.json()).toMatchObject({
     ready: false,
-    reasons: ["nothing was pulled yet", expect.any(String)],
+    reasons: ["This node has not pulled any data yet.", expect.any(String)],
   });
   expect((await send("GET", "/livez")).status).toBe(200);
   await expect
@@ -47,7 +47,7 @@ it("reports not ready but keeps serving while the application shuts down", async
   const { send, create } = await openApi({}, { isStopping: () => true });
   const response = await send("GET", "/readyz");
   expect(response.status).toBe(503);
-  expect(await response.json()).toEqual({ ready: false, reasons: ["the node is stopping"] });
+  expect(await response.json()).toEqual({ ready: false, reasons: ["The node is shutting down."] });
   expect(await create({ a: 1 })).toMatchObject({ attributes: { a: 1 } });
   expect((await send("GET", "/livez")).status).toBe(200);
 });

@@ -20,7 +20,7 @@ export const registerHealthRoutes = (app: Hono, { replica, status, isStopping, m
     const current = status();
     // A status that an application provides may have no conditions.
     const known = current.conditions ? readinessFrom(current) : readinessOf(replica.status());
-    const readiness = isStopping() ? { ready: false, reasons: ["the node is stopping"] } : known;
+    const readiness = isStopping() ? { ready: false, reasons: ["The node is shutting down."] } : known;
     return Response.json(readiness, { status: readiness.ready ? 200 : 503, headers: NEVER_STORED });
   });
 };

@@ -17,7 +17,7 @@ export const refuseOtherMethods = (app: Hono): void => {
   for (const [path, methods] of methodsByPath) {
     const allow = [...methods].join(", ");
     app.all(path, ({ req }) => {
-      throw new Problem("method_not_allowed", `${req.method} does not apply to ${req.path}: it takes ${allow}`, {
+      throw new Problem("method_not_allowed", `${req.path} does not support ${req.method}. It supports ${allow}.`, {
         headers: { Allow: allow },
       });
     });

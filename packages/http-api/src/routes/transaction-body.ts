@@ -21,12 +21,15 @@ import { AgainShape, SeenShape, seenFromJson } from "./entry-body.js";
 const Conditions = {
   ifMatch: v.optional(
     v.pipe(
-      v.string("must be a string as in the header If-Match"),
-      v.description('As the header If-Match: "\\"<version>\\"" or "*".'),
+      v.string("must be a string in the format of the If-Match header"),
+      v.description('A condition in the format of the If-Match header: "\\"<version>\\"" or "*".'),
     ),
   ),
   ifNoneMatch: v.optional(
-    v.pipe(v.string("must be a string as in the header If-None-Match"), v.description("As the header If-None-Match.")),
+    v.pipe(
+      v.string("must be a string in the format of the If-None-Match header"),
+      v.description("A condition in the format of the If-None-Match header."),
+    ),
   ),
 };
 
@@ -36,14 +39,16 @@ const Whole = {
     v.pipe(
       attributesShape,
       v.description(
-        "`hiddenValues` of the entry as it was read: written besides, and shown where the schema shows them. Unique values that others have are taken to have lost to them.",
+        "The `hiddenValues` that the entry had when it was read. They are written too, and become visible if the schema allows. A unique value that another entry holds is treated as having lost to that entry.",
       ),
     ),
   ),
   exported: v.optional(
     v.pipe(
       v.boolean("must be true or false"),
-      v.description("The entry is written as it was read, maybe elsewhere: it may be as large as merging makes one."),
+      v.description(
+        "Marks the entry as an unchanged copy, possibly from another node. It may then be as large as a merged entry can be.",
+      ),
     ),
   ),
   again: AgainShape,
@@ -60,7 +65,7 @@ export const OperationBody = v.variant("op", [
       by: v.optional(v.string()),
     }),
     v.description(
-      "Changes the entry of this kind that has the same unique value, or creates it. `by` names the unique attribute, if several are given.",
+      "An upsert: updates the entry of this kind that has the same unique value, or creates one. If several unique attributes are given, `by` selects the one to match on.",
     ),
   ),
   v.strictObject({ op: v.literal("patch"), uuid: UuidText, attributes: attributesOf("Patch"), ...Conditions }),
@@ -75,7 +80,7 @@ export const OperationBody = v.variant("op", [
   v.pipe(
     v.strictObject({ op: v.literal("recover"), uuid: UuidText, state: v.string("must be a string") }),
     v.description(
-      "Brings back an entry that a refresh or a restore discarded: `uuid` and `state` as its line in `discarded-*.ndjson` has them. Nothing takes the place of what is newer.",
+      "Recovers an entry that a refresh or restore discarded. Copy `uuid` and `state` from its line in `discarded-*.ndjson`. Newer values are never overwritten.",
     ),
   ),
 ]);
@@ -86,10 +91,10 @@ const Body = v.strictObject({
       v.custom<Json>(() => true),
       "must be an array of operations",
     ),
-    v.minLength(1, "must hold at least one operation"),
+    v.minLength(1, "must contain at least one operation"),
     v.maxLength(
       HTTP_LIMITS.operationsMax,
-      `must hold at most ${HTTP_LIMITS.operationsMax} operations: send several transactions`,
+      `must contain at most ${HTTP_LIMITS.operationsMax} operations. Split them into several transactions`,
     ),
   ),
 });

@@ -23,10 +23,10 @@ const waitFor = async (replica: Replica, token: string, timeoutMs: number, signa
   const outcome = await replica.waitFor(token, { timeoutMs, signal });
   if (outcome.kind === "seen") return;
   const missing = outcome.missing.map(({ server, seen }) => ({ server, seen: isoMicros(seen) }));
-  const servers = missing.map(({ server, seen }) => `of server ${server} up to ${seen}`).join(", ");
+  const servers = missing.map(({ server, seen }) => `from server ${server} up to ${seen}`).join(", ");
   throw new Problem(
     "not_seen_yet",
-    `after ${timeoutMs / 1000} s this node still lacks changes ${servers}: ask again, or ask the node that wrote; /v1/status says how the links are`,
+    `After ${timeoutMs / 1000} s, this node is still missing changes ${servers}. Retry, or use the node that made the write. /v1/status shows the state of the links.`,
     { members: { missing }, headers: { "Retry-After": "1" } },
   );
 };
@@ -36,5 +36,5 @@ export const timeoutOf = (text: string | undefined, name = WAIT_TIMEOUT_HEADER):
   if (text === undefined) return HTTP_LIMITS.waitDefaultS * 1_000;
   const seconds = /^\d{1,4}(\.\d{1,3})?$/.test(text) ? Number(text) : Number.NaN;
   if (seconds <= HTTP_LIMITS.waitMaxS) return Math.round(seconds * 1_000);
-  throw new Problem("invalid_parameter", `${name} takes a number of seconds from 0 to ${HTTP_LIMITS.waitMaxS}`);
+  throw new Problem("invalid_parameter", `${name} must be a number of seconds from 0 to ${HTTP_LIMITS.waitMaxS}.`);
 };

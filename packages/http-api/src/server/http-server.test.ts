@@ -37,12 +37,12 @@ const request = (path: string, ...headers: string[]): string =>
 
 describe("malformed requests", () => {
   it.each([
-    ["a token with a carriage return", request("/", "Authorization: Bearer secret\r"), 400, "the header Authorization"],
-    ["a control character", request("/", "X-Name: a\u0001b"), 400, "the header X-Name"],
-    ["a space in a header's name", request("/", "X Name: a"), 400, "not HTTP/1.1"],
-    ["no HTTP at all", "hello\r\n\r\n", 400, "not HTTP/1.1"],
+    ["a token with a carriage return", request("/", "Authorization: Bearer secret\r"), 400, "The Authorization header"],
+    ["a control character", request("/", "X-Name: a\u0001b"), 400, "The X-Name header"],
+    ["a space in a header's name", request("/", "X Name: a"), 400, "not valid HTTP/1.1"],
+    ["no HTTP at all", "hello\r\n\r\n", 400, "not valid HTTP/1.1"],
     ["no host", "GET / HTTP/1.1\r\nConnection: close\r\n\r\n", 400, "host"],
-    ["a host that is none", "GET / HTTP/1.1\r\nHost: a b\r\nConnection: close\r\n\r\n", 400, "names no address"],
+    ["an invalid host", "GET / HTTP/1.1\r\nHost: a b\r\nConnection: close\r\n\r\n", 400, "invalid URL or Host header"],
     ["too many headers", request("/", `X-Long: ${"x".repeat(200_000)}`), 431, "98304 bytes"],
   ])("responds with a problem that explains %s", async (_, text, status, detail) => {
     const answer = await answerTo(text);

@@ -75,7 +75,7 @@ export const listenHttp = async (fetch: Fetch, at: ListenAddress, key: string): 
 const toProblem = (error: unknown): Response =>
   problemResponse(
     error instanceof RequestError
-      ? new Problem("malformed_request", `the request names no address that can be read: ${error.message}`)
+      ? new Problem("malformed_request", `The request has an invalid URL or Host header: ${error.message}`)
       : problemOfError(error),
   );
 

@@ -69,6 +69,10 @@ export class RunningRequests {
   }
 }
 
-const SHUTTING_DOWN = new Problem("shutting_down", "send the request again when the node is back, or to another node", {
-  headers: { Connection: "close", "Retry-After": "5" },
-});
+const SHUTTING_DOWN = new Problem(
+  "shutting_down",
+  "Retry the request on another node, or after this node has restarted.",
+  {
+    headers: { Connection: "close", "Retry-After": "5" },
+  },
+);

@@ -19,18 +19,21 @@ interface ReadFailure {
 export const unreadRequestProblem = (error: Error & ReadFailure): Problem | undefined => {
   const code = codeOf(error) ?? "";
   if (code === "HPE_HEADER_OVERFLOW") {
-    const detail = `the address and the headers of a request may have ${HEADER_BYTES_MAX} bytes together: shorten the filter`;
+    const detail = `The URL and headers of a request must not exceed ${HEADER_BYTES_MAX} bytes in total. Shorten the filter.`;
     return new Problem("headers_too_large", detail);
   }
   if (code === "ERR_HTTP_REQUEST_TIMEOUT")
-    return new Problem("request_timeout", "the request did not arrive whole in time: send it again");
+    return new Problem("request_timeout", "The complete request did not arrive in time. Send it again.");
   if (!code.startsWith("HPE_")) return undefined;
   const header = headerAt(error);
   if (header === undefined)
-    return new Problem("malformed_request", `this is not HTTP/1.1 (${error.message.replace(/^Parse Error: /, "")})`);
+    return new Problem(
+      "malformed_request",
+      `The request is not valid HTTP/1.1 (${error.message.replace(/^Parse Error: /, "")}).`,
+    );
   return new Problem(
     "malformed_request",
-    `the header ${header} holds a line break or a control character, as a token does that was read from a file with the end of its line: remove it`,
+    `The ${header} header contains a line break or control character. If you read a token from a file, remove the trailing newline.`,
   );
 };
 

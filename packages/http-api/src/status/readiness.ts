@@ -18,7 +18,7 @@ export const readinessFrom = ({
   if (unready.length === 0) return { ready: true };
   const isEmpty = unready.some(({ code }) => code === "nothing-pulled");
   const reasons = unready.map(({ code, partner, message, remedy }) =>
-    sentence(partner && `${partner} is ${code}`, message, code === "nothing-pulled" ? undefined : remedy),
+    reasonText(partner && `${partner} is ${code}`, message, code === "nothing-pulled" ? undefined : remedy),
   );
   // An empty node is waiting for its first pull, so also report the state of each link.
   return { ready: false, reasons: isEmpty ? [...reasons, ...partners.filter(isPulled).map(linkReason)] : reasons };
@@ -32,6 +32,7 @@ const isPulled = ({ type, state }: PartnerJson): boolean =>
   type !== "allow-pull" && state !== "paused" && state !== "away";
 
 const linkReason = ({ origin, state, message, remedy }: PartnerJson): string =>
-  sentence(`${origin} is ${state}`, message, remedy);
+  reasonText(`${origin} is ${state}`, message, remedy);
 
-const sentence = (...parts: readonly (string | undefined)[]): string => parts.filter(Boolean).join(": ");
+const reasonText = (subject: string | undefined, message: string, remedy: string | undefined): string =>
+  `${subject ? `${subject}: ` : ""}${message}${remedy ? ` (${remedy})` : ""}`;

@@ -29,14 +29,18 @@ describe("statusJson", () => {
   it.each<[LinkState[], string, "ok" | "degraded"]>([
     [["in-sync"], "In sync with repl://b:8444, holding 1,234 entries.", "ok"],
     [["in-sync", "in-sync"], "In sync with all 2 partners, holding 1,234 entries.", "ok"],
-    [["in-sync", "catching-up"], "In sync with 1 of 2 partners, the rest on its way; holding 1,234 entries.", "ok"],
+    [
+      ["in-sync", "catching-up"],
+      "In sync with 1 of 2 partners and catching up with the rest, holding 1,234 entries.",
+      "ok",
+    ],
     [["in-sync", "away"], "In sync with repl://b:8444, holding 1,234 entries.", "ok"],
     [["away"], "No partner is connected at the moment, holding 1,234 entries.", "ok"],
     [["supply-only"], "Supplying 1 partner, holding 1,234 entries.", "ok"],
     [["in-sync", "unreachable"], "Attention: repl://c:8444 is unreachable; holding 1,234 entries.", "degraded"],
     [
       ["domain-mismatch", "clock-skew"],
-      "Attention: repl://b:8444 is of another domain, and 1 more needs attention; holding 1,234 entries.",
+      "Attention: repl://b:8444 belongs to a different domain (and 1 more problem); holding 1,234 entries.",
       "degraded",
     ],
   ])("summarises the link states %j", (states, verdict, health) => {
@@ -73,7 +77,7 @@ describe("readinessOf", () => {
     const refresh = partner("refresh-required", { message: "it has purged more", remedy: "refresh" });
     expect(readinessOf(status([refresh]))).toEqual({
       ready: false,
-      reasons: ["repl://b:8444 is refresh-required: it has purged more: refresh"],
+      reasons: ["repl://b:8444 is refresh-required: it has purged more (refresh)"],
     });
   });
 });

@@ -10,11 +10,14 @@ const optional = v.exactOptional;
 const origins = listOf(v.string());
 
 export const lagShape = shape({
-  seconds: v.pipe(seconds, v.description("The age of the oldest change known to be missing; 0 if there is none.")),
-  secondsMax: optional(
-    v.pipe(seconds, v.description("The partner has had any other missing changes for at most this long.")),
+  seconds: v.pipe(
+    seconds,
+    v.description("The age of the oldest change that is known to be missing, or 0 if nothing is missing."),
   ),
-  changes: optional(v.pipe(count, v.description("The most entries that are still to come."))),
+  secondsMax: optional(
+    v.pipe(seconds, v.description("An upper bound on how long the partner has had any other missing changes.")),
+  ),
+  changes: optional(v.pipe(count, v.description("An upper bound on the number of entries still to be pulled."))),
 });
 
 export const catchingUpShape = shape({
@@ -29,16 +32,19 @@ export const peerShape = shape({
   serverUuid: uuidShape,
   domainUuid: uuidShape,
   software: v.string(),
-  clockAheadSeconds: v.pipe(v.number(), v.description("Negative if its clock is behind this node's.")),
+  clockAheadSeconds: v.pipe(
+    v.number(),
+    v.description("How far the partner's clock is ahead of this node's. Negative if it is behind."),
+  ),
   saidAt: timeShape,
   serversMax: optional(
-    v.pipe(count, v.description("The most servers in a domain that the partner's version supports.")),
+    v.pipe(count, v.description("The maximum number of servers per domain that the partner's version supports.")),
   ),
   rules: optional(
     v.pipe(
       v.record(v.string(), listOf(v.string())),
       v.readonly(),
-      v.description("By attribute, the partner's rules, such as `unique` and `merge=set`."),
+      v.description("The partner's schema settings for each attribute, such as `unique` and `merge=set`."),
     ),
   ),
 });
@@ -50,7 +56,7 @@ export const certificateShape = shape({
 });
 
 const areas = {
-  attribute: v.pipe(v.string(), v.description("The attribute whose text is the area of an entry.")),
+  attribute: v.pipe(v.string(), v.description("The attribute that holds an entry's area (the partition key).")),
   reads: listOf(v.string()),
   writes: listOf(v.string()),
   gives: optional(
@@ -60,11 +66,11 @@ const areas = {
 
 const siteShape = shape({
   ...areas,
-  follows: v.pipe(v.string(), v.description("The origin of the whole node whose copy it holds.")),
+  follows: v.pipe(v.string(), v.description("The origin of the full node from which this site replicates.")),
   leftOut: optional(
     v.pipe(
       shape({ message: v.string(), since: timeShape, discardedAt: optional(timeShape) }),
-      v.description("Writes that this whole node does not take."),
+      v.description("Writes from this site that the full node does not accept."),
     ),
   ),
 });
@@ -72,12 +78,15 @@ const siteShape = shape({
 const partnerEntries = {
   origin: v.string(),
   type: v.picklist(["mutual-pull", "pull", "allow-pull"] satisfies PartnerType[]),
-  site: optional(v.pipe(shape(areas), v.description("Only if the partner is a site."))),
+  site: optional(v.pipe(shape(areas), v.description("The partner's areas. Present only if the partner is a site."))),
   direction: v.pipe(
     v.picklist(["both", "pull", "supply"]),
-    v.description("The direction of changes on this link: `pull` is to this node."),
+    v.description("The direction in which changes flow on this link. `pull` means towards this node."),
   ),
-  state: v.pipe(textOf<LinkState>(), v.description("docs/guides/monitoring.md tells what each means.")),
+  state: v.pipe(
+    textOf<LinkState>(),
+    v.description("The state of the link. docs/guides/monitoring.md explains each state."),
+  ),
   message: v.string(),
   remedy: optional(v.string()),
   remedies: optional(remediesShape),
@@ -91,16 +100,16 @@ const partnerEntries = {
     shape({
       seconds: v.pipe(
         seconds,
-        v.description("The age of the oldest change that the partner has not acknowledged; 0 if there is none."),
+        v.description("The age of the oldest change that the partner has not acknowledged, or 0 if it is up to date."),
       ),
-      changes: v.pipe(count, v.description("The most entries that changed here since.")),
+      changes: v.pipe(count, v.description("An upper bound on the number of entries that have changed since then.")),
     }),
   ),
   acknowledged: optional(
     v.pipe(
       v.record(v.string(), timeShape),
       v.readonly(),
-      v.description("By server uuid: the time up to which the partner has acknowledged changes."),
+      v.description("For each server UUID, the time up to which the partner has acknowledged changes."),
     ),
   ),
   catchingUp: optional(catchingUpShape),
@@ -115,7 +124,7 @@ const partnerEntries = {
   peer: optional(peerShape),
   entriesApplied: count,
   bytesReceived: count,
-  failures: v.pipe(count, v.description("Failed attempts since the last success.")),
+  failures: v.pipe(count, v.description("The number of failed attempts since the last success.")),
   pulls: count,
   failuresTotal: count,
 };
@@ -134,7 +143,7 @@ export const nodePartnerShape = shape({
   certificates: v.pipe(
     listOf(certificateShape),
     v.description(
-      "The certificates that the partner may show: pinned ones, and those announced with a pinned one's signature.",
+      "The certificates that the partner may present: the pinned ones, and successors that were signed by a pinned one.",
     ),
   ),
   learnedCertificates: optional(listOf(learnedCertificateShape)),
@@ -151,25 +160,32 @@ export const refreshShape = shape({
 const ruvRowShape = shape({ seen: timeShape, purged: optional(timeShape) });
 
 const statusEntries = {
-  verdict: v.pipe(v.string(), v.description("One sentence.")),
+  verdict: v.pipe(v.string(), v.description("A one-sentence summary of the node's state.")),
   health: v.picklist(["ok", "degraded"]),
-  conditions: optional(v.pipe(listOf(conditionShape), v.description("All conditions, worst first."))),
+  conditions: optional(v.pipe(listOf(conditionShape), v.description("All conditions, most severe first."))),
   version: v.string(),
   domainUuid: uuidShape,
   serverUuid: uuidShape,
-  readOnly: v.pipe(v.boolean(), v.description("Whether local writes are refused with `read_only`.")),
+  readOnly: v.pipe(v.boolean(), v.description("Whether local writes are rejected with `read_only`.")),
   totals: shape({ liveEntries: count, tombstones: count, recordBytes: count }),
-  site: optional(v.pipe(siteShape, v.description("Only if this node is a site, which holds some areas of the data."))),
+  site: optional(
+    v.pipe(
+      siteShape,
+      v.description("Present only if this node is a site (a partial replica that holds only some areas)."),
+    ),
+  ),
   refresh: optional(refreshShape),
   servers: v.pipe(
     count,
-    v.description("The number of servers that the domain has had. Each incarnation of a node counts."),
+    v.description(
+      "The number of servers that the domain has ever had. Each new server UUID of a node counts separately.",
+    ),
   ),
   ruv: v.pipe(
     v.record(v.string(), ruvRowShape),
     v.readonly(),
     v.description(
-      "By server uuid: up to when its changes are here, and purged here. Beyond 1,000 servers, only those that wrote last.",
+      "For each server UUID, the time up to which this node has seen and purged its changes. Only the 1,000 servers that wrote most recently are listed.",
     ),
   ),
 };
@@ -197,7 +213,10 @@ export const refusedConnectionShape = shape({
 const backupsShape = shape({
   directory: v.string(),
   everySeconds: v.number(),
-  lastAt: v.pipe(timeShape, v.description("Of the last whole backup; 1970-01-01T00:00:00.000Z if there is none.")),
+  lastAt: v.pipe(
+    timeShape,
+    v.description("The time of the last complete backup, or 1970-01-01T00:00:00.000Z if none has been made."),
+  ),
 });
 
 /** The response of `GET /v1/status`, which is the replica's status plus the daemon's additions. */
@@ -207,15 +226,18 @@ export const nodeStatusShape = shape({
   origin: optional(v.string()),
   startedAt: timeShape,
   certificate: optional(certificateShape),
-  apiCertificate: optional(v.pipe(certificateShape, v.description("Of the data API over TCP."))),
-  backups: optional(v.pipe(backupsShape, v.description("Those that the node makes by itself."))),
+  apiCertificate: optional(v.pipe(certificateShape, v.description("The TLS certificate of the data API."))),
+  backups: optional(v.pipe(backupsShape, v.description("The node's scheduled backups."))),
   renewal: optional(renewalShape),
   learnedCertificatesFile: optional(v.string()),
   discardedFiles: optional(
     v.pipe(
       listOf(v.string()),
-      v.description("Files of entries that a refresh or a restore discarded, for `concordat import`."),
+      v.description("The files of entries that a refresh or restore discarded. `concordat import` can recover them."),
     ),
   ),
-  refusedConnections: v.pipe(listOf(refusedConnectionShape), v.description("Latest first.")),
+  refusedConnections: v.pipe(
+    listOf(refusedConnectionShape),
+    v.description("Recently refused connections, newest first."),
+  ),
 });

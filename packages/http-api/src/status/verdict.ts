@@ -15,7 +15,7 @@ export const verdictOf = (
 
   const [worst, ...others] = conditions.filter(isTrouble);
   if (worst) return `Attention: ${headlineOf(worst)}${andMore(otherTasks(worst, others))}; ${holding}.`;
-  if (partners.length === 0) return `On its own, without partners, ${holding}.`;
+  if (partners.length === 0) return `Running without partners, ${holding}.`;
 
   const present = partners.filter(({ state }) => state !== "away");
   if (present.length === 0) return `No partner is connected at the moment, ${holding}.`;
@@ -26,7 +26,7 @@ export const verdictOf = (
   const all = counted(pulled.length, "partner", "partners");
   if (inSync === pulled.length)
     return `In sync with ${pulled.length === 1 ? pulled[0]?.origin : `all ${all}`}, ${holding}.`;
-  return `In sync with ${inSync} of ${all}, the rest on its way; ${holding}.`;
+  return `In sync with ${inSync} of ${all} and catching up with the rest, ${holding}.`;
 };
 
 /** The maximum number of areas to list by name in the summary. */
@@ -47,7 +47,7 @@ const otherTasks = (worst: Condition, others: readonly Condition[]): number =>
   new Set([worst, ...others].map(({ remedy }) => remedyText(remedy))).size - 1;
 
 const andMore = (count: number): string =>
-  count === 0 ? "" : `, and ${count} more ${count === 1 ? "needs" : "need"} attention`;
+  count === 0 ? "" : ` (and ${count} more ${count === 1 ? "problem" : "problems"})`;
 
 const counted = (count: number, one: string, many: string): string =>
   `${count.toLocaleString("en")} ${count === 1 ? one : many}`;

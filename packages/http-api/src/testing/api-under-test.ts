@@ -62,10 +62,10 @@ const NO_METRICS: ApiMetrics = { text: async () => "", observeRequest: () => und
 /** Checks that the response is a complete problem, and returns its status, code and members. */
 export const problemOf = async (response: Response): Promise<{ status: number; code: string; detail: string }> => {
   if (response.headers.get("Content-Type") !== "application/problem+json") {
-    throw new Error(`${response.status} is no problem: ${await response.text()}`);
+    throw new Error(`Expected a problem+json response, but got status ${response.status}: ${await response.text()}`);
   }
   const { type, title, status, detail, ...members } = (await response.json()) as Record<string, string | number>;
-  if (status !== response.status || !title || !detail) throw new Error(`an incomplete problem: ${type}`);
+  if (status !== response.status || !title || !detail) throw new Error(`The problem ${type} is incomplete.`);
   const code = String(type).replace("urn:concordat:error:", "");
   return { status: response.status, code, detail: String(detail), ...members };
 };

@@ -19,28 +19,28 @@ export const cellFault = (column: Column, cell: string, { type }: Cell): CellFau
   column.type ??= found;
   if (type === "shortened")
     return [
-      `has ${quoted(cell)}: a spreadsheet has shortened the number, and its last digits are lost`,
-      `give the column the format "0" or "Text" there and save it again, or keep it as it is: ${asText(column)}`,
+      `has ${quoted(cell)}, a number whose last digits were lost when a spreadsheet rounded it`,
+      `Format the column as "0" or "Text" in the spreadsheet and save it again, or ${keep(column)}.`,
     ];
   if (column.isSet && found === "text" && /[;,|\n]/.test(cell))
     return [
-      `has ${quoted(cell)}, and is a set`,
-      `write several elements as a list in the cell, ["a","b"], and one with such a sign as ["${cell.slice(0, 20)}"]`,
+      `has ${quoted(cell)}, which could be one element of a set or several`,
+      `Write several elements as a JSON array, such as ["a","b"], or a single element as ["${cell.slice(0, 20)}"].`,
     ];
   if (column.type === "text") return undefined;
   if (type === "ambiguous")
     return [
-      `has ${quoted(cell)}, which countries read differently`,
-      `add --decimal comma or --decimal point, or ${keep(column)}`,
+      `has the ambiguous number ${quoted(cell)}, whose value depends on the locale`,
+      `Add --decimal comma or --decimal point, or ${keep(column)}.`,
     ];
   if (found === undefined || found === column.type) return undefined;
   const before = column.type === "boolean" ? "true or false" : "numbers";
-  return [`has ${quoted(cell)}, where earlier lines have ${before}`, `mend it, or ${keep(column)}`];
+  return [`has ${quoted(cell)}, but earlier lines have ${before}`, `Correct the cell, or ${keep(column)}.`];
 };
 
 const asText = ({ name }: Column): string => `--text ${JSON.stringify(name)}`;
 
-const keep = (column: Column): string => `keep the column as it is written: ${asText(column)}`;
+const keep = (column: Column): string => `import the column as strings with ${asText(column)}`;
 
 /**
  * Detects the decimal separator from numbers that can be read in only one way. Returns `undefined` if the cells are
@@ -63,7 +63,7 @@ export const decimalOf = (cells: readonly string[]): DecimalSign | undefined => 
  */
 export const typeOf = (column: Column, cells: readonly string[]): CellType | undefined => {
   const unclear = (message: string, remedy: string): UnclearFile =>
-    new UnclearFile(`its column ${quoted(column.name)} ${message}`, remedy);
+    new UnclearFile(`column ${quoted(column.name)} ${message}`, remedy);
   const plain: Record<CellType, string[]> = { text: [], number: [], boolean: [] };
   for (const cell of cells) {
     const read = readCell(cell, column);
@@ -75,13 +75,13 @@ export const typeOf = (column: Column, cells: readonly string[]): CellType | und
   if (column.isText || odd === undefined) return column.type;
   if (plain.text.every((cell) => truthOf(cell) !== undefined))
     throw unclear(
-      `has ${quoted(odd)} alone, which spreadsheets also write for true or false`,
-      `${keep(column)}, or write TRUE and FALSE in it`,
+      `has only ${quoted(odd)}, which could be a string or a spreadsheet's word for true or false`,
+      `Write TRUE and FALSE instead, or ${keep(column)}.`,
     );
   const isMeantAsText = plain.text.some((cell) => /^[+0]\d/.test(cell));
   if (isMeantAsText || plain.number.length <= plain.text.length + plain.boolean.length) return column.type;
-  const above = odd === cells[0] ? "take out the lines above, if that is the name of the column; or " : "";
-  throw unclear(`has ${quoted(odd)} among numbers`, `${above}empty that cell, or ${keep(column)}`);
+  const above = odd === cells[0] ? "If that cell is the column name, remove the lines above it. " : "";
+  throw unclear(`has ${quoted(odd)} among numbers`, `${above}To import the rest, empty that cell or ${keep(column)}.`);
 };
 
 /** Returns warnings about a column whose values a spreadsheet may have reformatted. */
@@ -89,9 +89,15 @@ export const columnNotes = (name: string, type: CellType | undefined, cells: rea
   const [first] = cells;
   if (first === undefined) return [];
   if (type === "text" && cells.every((cell) => /\p{Sc}/u.test(cell) && /^[^\p{L}]*\d[^\p{L}]*$/u.test(cell)))
-    return [`${name} stays text, since its numbers have a sign, as in ${quoted(first)}`];
+    return [
+      `Column ${name} is imported as strings, because its numbers have a currency symbol, as in ${quoted(first)}.`,
+    ];
   const isDay = type === "number" && DAY.test(name) && cells.every((cell) => /^[2-5]\d{4}$/.test(cell));
-  return isDay ? [`${name} has numbers such as ${first}: if they were dates, save the column as dates`] : [];
+  return isDay
+    ? [
+        `Column ${name} contains numbers such as ${first}. If they are dates, format the column as dates and save it again.`,
+      ]
+    : [];
 };
 
 /** Matches column names that suggest dates, in several languages. */
@@ -103,6 +109,6 @@ export const totalNotes = (sample: readonly (readonly string[])[]): readonly str
   const name = last.find((cell) => cell !== "") ?? "";
   const isTotal = /^(?:grand )?(?:total|sum|summe|gesamt|somme|suma|totale|totaal|summa|celkem|razem)\b/i.test(name);
   return isTotal && last.includes("")
-    ? [`its last line begins with ${quoted(name)}: if that is no entry, take it out`]
+    ? [`The last line starts with ${quoted(name)}. Remove it if it is a total rather than an entry.`]
     : [];
 };

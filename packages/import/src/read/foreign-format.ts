@@ -18,7 +18,7 @@ export const expectNoOtherText = (head: string): void => refuse(formatOf(TEXTS, 
 export const expectNoYaml = (head: string): void => refuse(formatOf([LOOSE_YAML], head));
 
 const refuse = (format: Format | undefined): void => {
-  if (format) throw new UnclearFile(`this is ${format[0]}, which import does not take`, format[2]);
+  if (format) throw new UnclearFile(`this file is ${format[0]}, which cannot be imported`, format[2]);
 };
 
 /** Throws a `CommandError` if the first bytes show that the file is not a backup or is damaged. */
@@ -32,55 +32,55 @@ export const expectBackup = (head: Buffer): void => {
 
 const MAGIC = "concordat-backup\n";
 const ZIP = "PK\x03\x04";
-const WRITE_JSON = 'write JSON in UTF-8, one entry a line: {"attributes": {"title": "hello"}}';
-const WRITE_TABLE = "have its program write a table (CSV)";
+const WRITE_JSON = 'Convert it to UTF-8 JSON with one entry per line, such as {"attributes": {"title": "hello"}}.';
+const WRITE_TABLE = "Export it as CSV from the application that created it.";
 
 const packed = (subject: string, command: string): readonly Format[] =>
   Object.entries({ zstd: "\x28\xb5\x2f\xfd", bzip2: "BZh", xz: "\xfd7zXZ", lz4: "\x04\x22\x4d\x18" }).map(
-    ([tool, magic]) => [`${subject}packed by ${tool}`, magic, `run: ${tool} -dc FILE | concordat ${command} -`],
+    ([tool, magic]) => [`${subject}compressed with ${tool}`, magic, `Run: ${tool} -dc FILE | concordat ${command} -`],
   );
 
 const BINARY: readonly Format[] = [
-  ["a backup of a node", MAGIC, "run: concordat restore FILE"],
-  ["a zip archive or a spreadsheet", ZIP, "save the sheet as CSV, or take the file out of the archive"],
-  ["a spreadsheet of an old kind", "\xd0\xcf\x11\xe0", "save it as CSV"],
+  ["a Concordat backup", MAGIC, "Run: concordat restore FILE"],
+  ["a zip archive or a spreadsheet", ZIP, "Save the sheet as CSV, or extract the file from the archive."],
+  ["a spreadsheet in a legacy format", "\xd0\xcf\x11\xe0", "Save it as CSV."],
   ...packed("", "import"),
-  ["an SQLite database", "SQLite format 3", "run: sqlite3 -csv -header FILE 'SELECT * FROM …' | concordat import -"],
-  ["Parquet", "PAR1", "write it as CSV"],
+  ["an SQLite database", "SQLite format 3", "Run: sqlite3 -csv -header FILE 'SELECT * FROM …' | concordat import -"],
+  ["Parquet", "PAR1", "Convert it to CSV."],
 ];
-const BSON: Format = ["BSON", "", "run: bsondump FILE | concordat import --bare -"];
+const BSON: Format = ["BSON", "", "Run: bsondump FILE | concordat import --bare -"];
 
 /** The unsupported text formats. The order matters, because a pattern may also match later formats. */
 const TEXTS: readonly Format[] = [
-  ["a code block of Markdown", /^\s*(?:```|~~~)/, "take out the lines that have ``` or ~~~"],
-  ["a phone book (vCard)", /^\s*BEGIN:VCARD/i, WRITE_TABLE],
+  ["a Markdown code block", /^\s*(?:```|~~~)/, "Remove the lines that contain ``` or ~~~."],
+  ["an address book (vCard)", /^\s*BEGIN:VCARD/i, WRITE_TABLE],
   ["a calendar (iCalendar)", /^\s*BEGIN:VCALENDAR/i, WRITE_TABLE],
   ["YAML", /^\s*(?:---|%YAML|- )/, WRITE_JSON],
   [
-    "a dump of an SQL database",
+    "an SQL dump",
     /^\s*(?:--[ \r\n]|\/\*|(?:BEGIN|CREATE|DROP|INSERT|PRAGMA|SET|USE)\b[^\n]*;\s*(?:\n|$))/i,
-    "have the database write a table, as psql --csv -c 'SELECT …' does",
+    "Export CSV from the database instead, for example with psql --csv -c 'SELECT …'.",
   ],
   ["XML or HTML", /^\s*</, WRITE_JSON],
 ];
 const LOOSE_YAML: Format = ["YAML", /^\s*(?:#[^\n]*\n\s*)*(?:---|%YAML|- |[\w"' -]+:(?:\s|$))/, WRITE_JSON];
 
 const NO_BACKUPS: readonly Format[] = [
-  ["this file is empty", /^$/, "take another backup: this one was never written"],
+  ["This file is empty.", /^$/, "Use a different backup. This one was never written."],
   [
-    "this backup was copied as text, which changed its bytes",
+    "This backup was corrupted by being copied as text.",
     /^(?:\xef\xbb\xbf|\xff\xfe)?c\0?o\0?n\0?c\0?o\0?r\0?d\0?a\0?t\0?-\0?b/,
-    "copy it again, as binary, and let the command write the file itself: `concordat backup FILE`, not `backup - > FILE` in PowerShell",
+    "Copy it again in binary mode. In PowerShell, use `concordat backup FILE` rather than `concordat backup - > FILE`.",
   ],
-  ...packed("this backup is ", "restore"),
-  ["this is a zip archive", ZIP, "run: unzip -p FILE | concordat restore -"],
-  ["this is an archive of tar", /^.{257}ustar/s, "run: tar -xOf FILE | concordat restore -"],
-  ["this backup is in base64", "Y29uY29yZGF0LWJhY2t1c", "run: base64 -d FILE | concordat restore -"],
-  ["this is an export, not a backup", /^\{"(?:uuid|attributes)"/, "run: concordat import FILE"],
+  ...packed("This backup is ", "restore").map(([name, ...rest]): Format => [`${name}.`, ...rest]),
+  ["This file is a zip archive.", ZIP, "Run: unzip -p FILE | concordat restore -"],
+  ["This file is a tar archive.", /^.{257}ustar/s, "Run: tar -xOf FILE | concordat restore -"],
+  ["This backup is base64-encoded.", "Y29uY29yZGF0LWJhY2t1c", "Run: base64 -d FILE | concordat restore -"],
+  ["This file is an export, not a backup.", /^\{"(?:uuid|attributes)"/, "Run: concordat import FILE"],
   [
-    "this is the file of a database, not a backup",
+    "This file is a database file, not a backup.",
     /^.{16}\xde\xc0\xef\xbe/s,
-    "copy it back into the db_path that it comes from, with CURRENT and all else that was there; restore takes what `concordat backup` writes",
+    "Copy it back to its original db_path, together with CURRENT and the other files. Only files written by `concordat backup` can be restored.",
   ],
 ];
 

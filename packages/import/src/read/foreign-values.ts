@@ -40,8 +40,8 @@ const mongoValue = (json: Json): Json => {
 
 const textIn = (json: Json): Json | undefined => (typeof json === "string" ? json : undefined);
 const number = (json: Json): Json | undefined => (typeof json === "string" ? numberIn(json) : undefined);
-const unread = (type: string, remedy = "take it out"): never => {
-  throw new UnclearFile(`has a ${type} of MongoDB, which is no value here: ${remedy}`);
+const unread = (type: string, remedy = "Remove the value."): never => {
+  throw new UnclearFile(`has a MongoDB ${type}, which cannot be imported`, remedy);
 };
 
 /**
@@ -69,7 +69,11 @@ const MONGO_TYPES: Readonly<Record<string, (value: Json, object: JsonObject) => 
     const { base64, subType } = isJsonObject(json) ? json : { base64: json, subType: $type };
     if (typeof base64 !== "string") return undefined;
     const type = Number.parseInt(String(subType), 16);
-    if (type === 3) unread("$binary with subType 03", "it is a uuid whose order of bytes only its program knows");
+    if (type === 3)
+      unread(
+        "$binary with subType 03",
+        "This is a legacy UUID whose byte order depends on the driver. Convert it to a string first.",
+      );
     const digits = Buffer.from(base64, "base64").toString("hex");
     return type === 4 ? digits.replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-") : { $bytes: base64 };
   },

@@ -30,7 +30,7 @@ export const rulesOfAll = ({ attributes, kinds = {} }: NodeSchema): Schema =>
   Object.assign({}, ...Object.values(kinds), attributes);
 
 /** The default remedy, for errors whose message already explains what is wrong. */
-export const CORRECT = "correct it";
+export const CORRECT = "Correct the file.";
 
 /**
  * An error about a file or row that cannot be read until the user corrects it or passes more options. The message is a

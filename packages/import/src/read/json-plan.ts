@@ -32,26 +32,29 @@ export const planJson = (head: string, isWhole: boolean, { bare = false, rows }:
   const plan: JsonPlan = { kind: "json", layout: DOCUMENTS.test(head) ? "documents" : "lines", isBare: bare, rows: [] };
   if (!isOneObject || /^\s*\{\s*"(?:uuid|attributes)"\s*:/.test(head)) return plan;
   if (/^\s*\{\s*"[^"]*"\s*:\s*\{\s*"0"\s*:/.test(head))
-    throw oneObject("a member for each column", 'write it by rows: in pandas, to_json(orient="records")');
+    throw oneObject(
+      "one property per column",
+      'Write one object per row instead. In pandas, use to_json(orient="records").',
+    );
   // With --bare, a nested array may just be part of one entry, unless it makes up most of the file.
   const taken = lists.filter(({ path, length }) => !bare || !path.includes(".") || length > 0.8 * head.length);
   const [list, table] = ["{", "["].map((sign) => taken.find(({ first }) => first === sign)?.path);
   if (list) {
-    const remedy = `to import each member of the list, add --rows ${list}; to import the object as one entry, write it in [ ]`;
-    throw oneObject(`a list in ${JSON.stringify(list)}`, remedy);
+    const remedy = `To import each element of the array, add --rows ${list}\nTo import the whole object as one entry, wrap it in [ ].`;
+    throw oneObject(`an array in ${JSON.stringify(list)}`, remedy);
   }
   if (table) {
-    const remedy = `write that as CSV: jq -r '.${table}[] | @csv' FILE | concordat import -`;
-    throw oneObject(`a table in ${JSON.stringify(table)}`, remedy);
+    const remedy = `Convert it to CSV: jq -r '.${table}[] | @csv' FILE | concordat import -`;
+    throw oneObject(`an array of arrays in ${JSON.stringify(table)}`, remedy);
   }
   const keyed = isWhole && !bare ? keyedRows(jsonIn(head)) : undefined;
   if (keyed === undefined) return plan;
   const command = `jq -c '.${keyed} | to_entries[] | {key} + .value' FILE | concordat import --bare -`;
-  throw oneObject("a member for each entry", `write them one a line: ${command}`);
+  throw oneObject("one property per entry", `Convert it to one entry per line: ${command}`);
 };
 
 const oneObject = (content: string, remedy: string): UnclearFile =>
-  new UnclearFile(`this is one large object, with ${content}`, remedy);
+  new UnclearFile(`this file is a single JSON object with ${content}`, remedy);
 
 /** Returns the jq path of the entries in a document such as `{"users": {"u1": {…}, "u2": {…}}}`. */
 const keyedRows = (json: Json | undefined, path = ""): string | undefined => {
@@ -100,7 +103,8 @@ export async function* listInMember(pieces: AsyncIterable<string>, member?: stri
   };
   for await (const piece of pieces)
     yield Buffer.from(member === undefined ? piece : Array.from(piece, keptOrBlank).join(""));
-  if (!isFound) throw new TextError(`has no list in ${JSON.stringify(member)}`, 1, "name its member: --rows MEMBER");
+  if (!isFound)
+    throw new TextError(`has no array at ${JSON.stringify(member)}`, 1, "Pass the path of the array with --rows.");
 }
 
 /** Tracks the current property path in a JSON document, one character at a time. It does not descend into arrays. */

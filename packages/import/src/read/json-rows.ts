@@ -47,14 +47,14 @@ export const jsonRow = (text: string, plan: JsonPlan, line: number, columnsBefor
   } catch (error) {
     if (!(error instanceof JsonError)) throw error;
     const column = error.line === 1 ? columnsBefore + error.column : error.column;
-    const message = `is not valid JSON, at column ${column}: ${slipIn(text) ?? error.reason}`;
+    const message = `is not valid JSON at column ${column}: ${slipIn(text) ?? error.reason}`;
     throw new TextError(message, line + error.line - 1, CORRECT);
   }
 };
 
 const entryIn = (document: Json, { isBare, rows }: JsonPlan): JsonObject => {
   const json = rows.slice(1).reduce((outer, member) => (isJsonObject(outer) && outer[member]) || null, document);
-  if (!isJsonObject(json)) throw new UnclearFile('is no object: write {"attributes": {…}}');
+  if (!isJsonObject(json)) throw new UnclearFile('is not a JSON object of the form {"attributes": {…}}');
   if (!isBare || (isJsonObject(json.attributes) && strayMember(json) === undefined)) return json;
   const { uuid = null, ...attributes } = json;
   const isUuid = typeof uuid !== "string" || typedUuid(uuid) !== undefined;
@@ -64,15 +64,15 @@ const entryIn = (document: Json, { isBare, rows }: JsonPlan): JsonObject => {
 const rowOf = (json: JsonObject, text: string, line: number): Row => {
   const { attributes, hiddenValues, createdAt, modifiedAt, state, conflictOf, uuid: typed = null } = json;
   const stray = strayMember(json);
-  if (stray !== undefined) throw new UnclearFile(strayWords(json, JSON.stringify(stray)));
+  if (stray !== undefined) throw unknownProperty(json, JSON.stringify(stray));
   if (!isJsonObject(attributes)) throw new UnclearFile('has no "attributes" object');
   if (hiddenValues !== undefined && !isJsonObject(hiddenValues))
-    throw new UnclearFile('has "hiddenValues" that are no object');
-  if (typed !== null && typeof typed !== "string") throw new UnclearFile('has a "uuid" that is no string');
+    throw new UnclearFile('has a "hiddenValues" property that is not an object');
+  if (typed !== null && typeof typed !== "string") throw new UnclearFile('has a "uuid" that is not a string');
   const uuid = typed === null ? undefined : typedUuid(typed);
-  if (typed !== null && !uuid) throw new UnclearFile(`has the "uuid" ${JSON.stringify(typed)}, ${NO_UUID}`);
+  if (typed !== null && !uuid) throw new UnclearFile(`has the invalid "uuid" ${JSON.stringify(typed)}`, NO_UUID);
   if (state !== undefined && (uuid === undefined || typeof state !== "string"))
-    throw new UnclearFile('has a "state" that is no string, or no "uuid"');
+    throw new UnclearFile('has a "state" that is not a string or is not accompanied by a "uuid"');
   const formerOf = state === undefined && typeof conflictOf === "string" ? typedUuid(conflictOf) : undefined;
   const isWhole = uuid !== undefined && state === undefined && hiddenValues === undefined && !formerOf;
   const [, seconds, micros] = (isWhole && /^(.*)\.(\d{6})Z$/.exec(String(modifiedAt))) || [];
@@ -102,21 +102,30 @@ const MEMBERS: ReadonlySet<string> = new Set([...ENTRY_MEMBERS, "deletedAt", "st
 
 const strayMember = (json: JsonObject): string | undefined => Object.keys(json).find((name) => !MEMBERS.has(name));
 
-const strayWords = (json: JsonObject, name: string): string => {
+const unknownProperty = (json: JsonObject, name: string): UnclearFile => {
   const { modifiedAt, attributes } = json;
   const [list] = Object.entries(json).find(([, member]) => Array.isArray(member) && isJsonObject(member[0])) ?? [];
-  const rows = list === undefined ? "" : `; if the entries are in its list, add --rows ${list} instead`;
+  const rows = list === undefined ? "" : ` If the entries are in its array, add --rows ${list} instead.`;
   if (modifiedAt !== undefined)
-    return `was exported by a newer version, which says ${name} of an entry: import it with that version, or take ${name} out of every line`;
+    return new UnclearFile(
+      `has the unknown property ${name}, so it was probably exported by a newer version`,
+      `Import the file with that version, or remove ${name} from every line.`,
+    );
   return attributes === undefined
-    ? `has no "attributes", but ${name}: if its members are the attributes, run concordat import --bare FILE${rows}`
-    : `has ${name} beside "attributes": what belongs to the entry goes inside "attributes", or, if all of it does, run concordat import --bare FILE`;
+    ? new UnclearFile(
+        `has ${name} but no "attributes"`,
+        `If the object's properties are the attributes, add --bare.${rows}`,
+      )
+    : new UnclearFile(
+        `has the unknown property ${name} next to "attributes"`,
+        `Move it into "attributes", or add --bare if all of the object's properties are attributes.`,
+      );
 };
 
 /** Recognises syntax that other formats allow but JSON does not, and returns a hint. */
 const slipIn = (text: string): string | undefined => {
-  if (/^\s*(?:#|\/\/|\/\*)/.test(text)) return "this is a comment, and JSON has none: take it out";
-  if (/\r(?!\n|$)/.test(text)) return "lines end as on an old Mac: tr '\\r' '\\n' < FILE | concordat import -";
-  if (/[:[,]\s*-?(?:NaN|Infinity)\b/.test(text)) return "NaN and Infinity are no JSON: write null";
-  return /,\s*[}\]]/.test(text) ? "nothing may follow the last comma: take it out" : undefined;
+  if (/^\s*(?:#|\/\/|\/\*)/.test(text)) return "JSON does not allow comments";
+  if (/\r(?!\n|$)/.test(text)) return "the file has classic Mac line endings (convert them with tr '\\r' '\\n')";
+  if (/[:[,]\s*-?(?:NaN|Infinity)\b/.test(text)) return "JSON does not allow NaN or Infinity (use null instead)";
+  return /,\s*[}\]]/.test(text) ? "JSON does not allow a trailing comma" : undefined;
 };

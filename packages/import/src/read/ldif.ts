@@ -77,22 +77,23 @@ const readRecord = ({ line, fields }: LdifRecord, { lists }: LdifPlan): Row => {
     const failure = fields.find(isFailure);
     if (failure)
       throw new UnclearFile(
-        `says that entries are missing (${failure})`,
-        "search again, page by page: ldapsearch -E pr=500/noprompt",
+        `reports that the search results are incomplete (${failure})`,
+        "Repeat the search with paging: ldapsearch -E pr=500/noprompt",
       );
-    throw new UnclearFile("begins an entry of LDIF without its dn");
+    throw new UnclearFile("starts an LDIF entry that has no dn");
   }
   const values = new Map<string, readonly Json[]>();
   for (const field of fields) {
     const [, name, form, value = ""] = /^([\w.;=*-]+):([:<]?) *(.*)$/s.exec(field) ?? [];
-    if (!name) throw new UnclearFile(`begins an entry with ${JSON.stringify(field.slice(0, 40))}, which is no LDIF`);
+    if (!name)
+      throw new UnclearFile(`starts an entry that contains invalid LDIF: ${JSON.stringify(field.slice(0, 40))}`);
     if (/^(?:changetype|control)$/i.test(name) && value !== "add") {
-      const message = `begins a change (${name}: ${value}), and import takes entries`;
-      throw new UnclearFile(message, "export them, as ldapsearch does");
+      const message = `starts a change record (${name}: ${value}), but only entries can be imported`;
+      throw new UnclearFile(message, "Export the entries instead, for example with ldapsearch.");
     }
     if (form === "<") {
-      const message = `begins an entry whose ${name} is at ${value}, which import does not read`;
-      throw new UnclearFile(message, `write it as ${name}:: in base64`);
+      const message = `starts an entry whose ${name} refers to the URL ${value}, which is not supported`;
+      throw new UnclearFile(message, `Include the value in base64, as "${name}:: …".`);
     }
     if (!/^changetype$/i.test(name))
       values.set(name, [...(values.get(name) ?? []), form ? bytesIn(value) : value.trimEnd()]);

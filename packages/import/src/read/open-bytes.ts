@@ -18,10 +18,10 @@ export const sizeOf = async (file: string): Promise<number | undefined> => {
   if (file === "-") return undefined;
   const options = { exitCode: EXIT_CODE.usage, code: "unreadable" } as const;
   const [found] = await Promise.all([stat(file), access(file, constants.R_OK)]).catch((cause: unknown) => {
-    throw new CommandError(`cannot read ${file}: ${systemReason(cause)}`, { ...options, cause });
+    throw new CommandError(`Cannot read ${file}: ${systemReason(cause)}.`, { ...options, cause });
   });
   if (!found.isDirectory()) return found.isFile() ? found.size : undefined;
-  throw new CommandError(`cannot read ${file}: it is a directory`, { ...options, remedy: "name a file in it" });
+  throw new CommandError(`Cannot read ${file}: it is a directory.`, { ...options, remedy: "Specify a file instead." });
 };
 
 export interface StreamHead {
@@ -70,7 +70,7 @@ export async function* unpacked(chunks: AsyncIterable<Uint8Array>): AsyncGenerat
     yield* unpacked(gunzip);
   } catch (cause) {
     if (!codeOf(cause)?.startsWith("Z_")) throw cause;
-    const remedy = "compare it with where it was copied from: gzip -t FILE checks it";
-    throw new CommandError("the gzip file is damaged or cut off", { code: "unreadable", remedy, cause });
+    const remedy = "Check it with gzip -t FILE, and copy it again from its source.";
+    throw new CommandError("The gzip file is corrupt or truncated.", { code: "unreadable", remedy, cause });
   }
 }

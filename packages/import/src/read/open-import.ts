@@ -54,7 +54,7 @@ export const openImport = async (file: string, options: OpenOptions, schema: Sch
   async function* again(): AsyncGenerator<Uint8Array> {
     if (bytesTotal !== undefined) return yield* unpacked(openBytes(file));
     yield* first;
-    if (!isWhole) throw new TextError("is not read yet", 0, "");
+    if (!isWhole) throw new TextError("has not been read yet", 0, "");
   }
   return {
     ...planned,

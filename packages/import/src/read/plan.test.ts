@@ -97,46 +97,40 @@ it.each<[string, string, Partial<ImportOptions>?]>([
 });
 
 it.each<[string, string | RegExp, Partial<ImportOptions>?]>([
-  ["Dear Anna,\n\nthank you for the list.\nBest regards\nBo\n", "is no table"],
+  ["Dear Anna,\n\nthank you for the list.\nBest regards\nBo\n", "no columns separated by"],
   ["email\nanna@example.com\nbo@example.com\n", "--separator"],
-  [
-    "--\n-- PostgreSQL database dump\n--\nSET a = 0;\nCOPY people (id, name) FROM stdin;\n",
-    "a dump of an SQL database",
-  ],
-  ["INSERT INTO `people` VALUES (1,'Anna');\nINSERT INTO `people` VALUES (2,'Bo');\n", "a dump of an SQL database"],
-  ["BEGIN:VCARD\r\nVERSION:3.0\r\nN:Ek;Anna;;;\r\n", "a phone book"],
+  ["--\n-- PostgreSQL database dump\n--\nSET a = 0;\nCOPY people (id, name) FROM stdin;\n", "an SQL dump"],
+  ["INSERT INTO `people` VALUES (1,'Anna');\nINSERT INTO `people` VALUES (2,'Bo');\n", "an SQL dump"],
+  ["BEGIN:VCARD\r\nVERSION:3.0\r\nN:Ek;Anna;;;\r\n", "an address book"],
   ["1,Anna,1980-03-12\n2,Bo,1991-11-02\n", "--columns NAME1,NAME2,NAME3"],
   ["a;b,c\n1;2,3\n4;5,6\n", "--separator"],
-  ["name,name\nAnna,Bo\n", 'two of its columns are called "name"'],
-  ["Members,2024-03-31\nname,town\nAnna,Lund\n", "take that line out if it is a title"],
+  ["name,name\nAnna,Bo\n", 'two columns are named "name"'],
+  ["Members,2024-03-31\nname,town\nAnna,Lund\n", "Remove the line if it is a title"],
   ["Present:;01.12.2024;08.12.2024\nAnna;yes;no\nBo;no;no\n", "--columns"],
   ["day;visitors\n24.12;1.200\n25.12;2.350\n", "--decimal comma"],
   ["uuid,a,exported\n0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f,SAND,e\n", '--text "a"'],
-  ["Members,As of:,March 2024\nname,town,fee\nAnna,Lund,1\n", "take that line out if it is a title"],
-  ["Name:,Town\nAnna,Lund\n", "take that line out if it is a title"],
-  ["Members,March\nname,town,phone\nAnna,Lund,a\n", "column 3 has values and no name in line 1"],
-  ["name,town\nAnna,Lund,x\nBo,Oslo,y\n", "column 3 has values and no name"],
+  ["Members,As of:,March 2024\nname,town,fee\nAnna,Lund,1\n", "Remove the line if it is a title"],
+  ["Name:,Town\nAnna,Lund\n", "Remove the line if it is a title"],
+  ["Members,March\nname,town,phone\nAnna,Lund,a\n", "column 3 has values, but no name in line 1"],
+  ["name,town\nAnna,Lund,x\nBo,Oslo,y\n", "column 3 has values, but no name"],
   ["town\tpeople\nBern\t133.883\nZug\t30.618\n", "--decimal comma"],
   ["article;material\nA;SAND\nB;SAND\n", '--text "material"'],
-  ["name,town,\nAnna,Lund,\n,,\nBo,Oslo,ask\nCy,Zug,\n", "column 3 has values and no name"],
-  ['name,town\nAnna,Lund,"two\nlines"\nBo,Oslo,y\n', "column 3 has values and no name"],
-  ["name,\nAnna,Bo\n", "column 2 has values and no name"],
-  ["name,version\nA,1.10\n", "its columns are name, version", { text: ["size"] }],
-  ["Sales,2024,EUR\nName,Town,Sum\nAnna,Lund,12.5\nBo,Oslo,8\n", "take out the lines above"],
+  ["name,town,\nAnna,Lund,\n,,\nBo,Oslo,ask\nCy,Zug,\n", "column 3 has values, but no name"],
+  ['name,town\nAnna,Lund,"two\nlines"\nBo,Oslo,y\n', "column 3 has values, but no name"],
+  ["name,\nAnna,Bo\n", "column 2 has values, but no name"],
+  ["name,version\nA,1.10\n", "The columns are name, version", { text: ["size"] }],
+  ["Sales,2024,EUR\nName,Town,Sum\nAnna,Lund,12.5\nBo,Oslo,8\n", "remove the lines above"],
   ["name\tstock\nA\t1.200\nB\t850\n", "--decimal comma"],
   ["name,stock\nA,1.200\nB,850\n", "--decimal comma"],
   ["name;stock\nA;1.200\n", "--decimal comma"],
-  [
-    "city,zip\na,12345\nb,01234\n",
-    'where earlier lines have numbers: mend it, or keep the column as it is written: --text "zip"',
-  ],
+  ["city,zip\na,12345\nb,01234\n", 'import the column as strings with --text "zip"'],
   ["name,pay\nA,n/a\nB,2\nC,3\nD,4\n", '"n/a" among numbers'],
-  ["name;serial\nA;4,90154E+14\n", "a spreadsheet has shortened the number"],
+  ["name;serial\nA;4,90154E+14\n", "a spreadsheet rounded it"],
   ["name,groups\nAnna,staff;choir\n", '["a","b"]'],
   ['{"total_rows":1,"rows":[{"doc":{"name":"Anna"}}]}', "--rows rows"],
   ['{"data":{"users":[{"name":"Anna"}]}}', "--rows data.users"],
   [`{"data":{"users":[${'{"name":"Anna"},'.repeat(9)}{"name":"Bo"}]}}`, "--rows data.users", { bare: true }],
-  ['{"schema":{"fields":[{"name":"a"}]},"data":[{"a":"Anna"},{"a":"Bo"}]}', "--rows data;"],
+  ['{"schema":{"fields":[{"name":"a"}]},"data":[{"a":"Anna"},{"a":"Bo"}]}', "--rows data\n"],
   ['{"users":{"u1":{"name":"Anna"},"u2":{"name":"Bo"}},"groups":{"g":{"name":"x"}}}', `jq -c '.["users"] |`],
   ['{"meta":{"tags":["x"]},"data":{"users":[{"name":"Anna"}]}}', "--rows data.users"],
   ['{"values":[["name"],["Anna"]]}', "jq -r '.values[] | @csv' FILE"],
@@ -183,14 +177,14 @@ it.each<[string, string, unknown, Partial<ImportOptions>?]>([
 });
 
 it("reports an error when --rows names an array that does not exist", async () => {
-  expect(await read('{"data":[{"a":1}]}', { rows: "dat" })).toEqual([expect.stringContaining('has no list in "dat"')]);
+  expect(await read('{"data":[{"a":1}]}', { rows: "dat" })).toEqual([expect.stringContaining('has no array at "dat"')]);
   expect(await read('{"data":[]}', { rows: "data" })).toEqual([]);
 });
 
 it.each([
-  ["name,pay,town\nA,1,x\nB,2,y\nTotal,3,\n", 'its last line begins with "Total"'],
-  ["name,pay\nA,$1.50\nB,$2.50\n", "pay stays text"],
-  ["name,birthday\nA,29292\nB,33543\n", "if they were dates"],
+  ["name,pay,town\nA,1,x\nB,2,y\nTotal,3,\n", 'The last line starts with "Total"'],
+  ["name,pay\nA,$1.50\nB,$2.50\n", "pay is imported as strings"],
+  ["name,birthday\nA,29292\nB,33543\n", "If they are dates"],
 ])("warns about content that may be unintended: %j", (text, expected) => {
   expect(planOf(text)).toMatchObject({ notes: [expect.stringContaining(expected)] });
 });
@@ -241,11 +235,17 @@ it.each(["\n", "\r\n"])("reads LDIF with %j line endings", async (end) => {
 });
 
 it.each([
-  ["dn: a=b\ncn: x\n\ndn: a=c\njpegPhoto:< file:///photo.jpg\n", "line 4 begins an entry whose jpegPhoto is at file:"],
-  ["dn: a=b\nchangetype: modify\nreplace: cn\ncn: x\n-\n", "line 1 begins a change (changetype: modify)"],
-  ["dn: a=b\n\nsearch: 2\nresult: 4 Size limit exceeded\n", "line 3 says that entries are missing (result: 4 Size"],
-  ["dn: a=b\ncn: x\n\ncn: y\n", "line 4 begins an entry of LDIF without its dn"],
-  ["dn: a=b\n\n\tcn: y\n", "line 3 begins an entry of LDIF without its dn"],
+  [
+    "dn: a=b\ncn: x\n\ndn: a=c\njpegPhoto:< file:///photo.jpg\n",
+    "line 4 starts an entry whose jpegPhoto refers to the URL file:",
+  ],
+  ["dn: a=b\nchangetype: modify\nreplace: cn\ncn: x\n-\n", "line 1 starts a change record (changetype: modify)"],
+  [
+    "dn: a=b\n\nsearch: 2\nresult: 4 Size limit exceeded\n",
+    "line 3 reports that the search results are incomplete (result: 4 Size",
+  ],
+  ["dn: a=b\ncn: x\n\ncn: y\n", "line 4 starts an LDIF entry that has no dn"],
+  ["dn: a=b\n\n\tcn: y\n", "line 3 starts an LDIF entry that has no dn"],
 ])("reports unsupported or invalid LDIF: %j", async (text, expected) => {
   expect(await read(text)).toContainEqual(expect.stringContaining(expected));
 });
@@ -298,13 +298,13 @@ it("converts every DynamoDB type", async () => {
 it("reports the line number of a row that does not match the column types", async () => {
   const plan = planOf("a,b\n1,x\n");
   expect(await rowsIn('a,b\n1,x\n2,"x\ny"\nn/a,y\n', plan)).toContain(
-    'line 5 has "n/a", where earlier lines have numbers, in column "a": mend it, or keep the column as it is written: --text "a": correct it',
+    'line 5 has "n/a", but earlier lines have numbers (column "a"). Correct the cell, or import the column as strings with --text "a".',
   );
-  expect(await rowsIn("a,b\n1,x\nb,a\nx,1\n", plan)).toContainEqual(expect.stringMatching(/^line 3 .*another order/));
+  expect(await rowsIn("a,b\n1,x\nb,a\nx,1\n", plan)).toContainEqual(expect.stringMatching(/^line 3 .*different order/));
   expect(await rowsIn("a,b\n1,x\n1.200,x\n", plan)).toContainEqual(expect.stringContaining("--decimal comma"));
   expect(await rowsIn('a,b\n1,x\n2,"x\n', plan)).toEqual([
     { a: 1, b: "x" },
-    expect.stringMatching(/^line 3 .*close it/),
+    expect.stringMatching(/^line 3 .*never closed/),
   ]);
 });
 

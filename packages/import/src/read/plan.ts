@@ -36,8 +36,8 @@ export const planImport = (head: string, isWhole: boolean, options: ImportOption
   expectNoYaml(head);
   if (!head.trimEnd().includes("\n")) return lines;
   throw new UnclearFile(
-    "this is no table with columns between commas, semicolons, tabs or bars",
-    "name what separates them, as in --separator ^, or --separator , if there is a single one",
+    "no columns separated by commas, semicolons, tabs or vertical bars were found",
+    "Specify the separator, as in --separator ^. For a file with a single column, use --separator ,",
   );
 };
 

@@ -40,5 +40,4 @@ const otherSpelling = (text: string): Uuid | undefined => {
   return match.slice(2, 7).join("-").toLowerCase() as Uuid;
 };
 
-export const NO_UUID =
-  "which is none: write 36 characters such as 0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f, or leave it out";
+export const NO_UUID = "Use a 36-character UUID such as 0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f, or omit it.";

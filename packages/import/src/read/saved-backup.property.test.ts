@@ -66,24 +66,24 @@ it("reads an intact backup however it was copied, and leaves no temporary file",
 describe("a file that is not a usable backup", () => {
   const asText = (encoding: "latin1" | "utf8"): string => backup.toString(encoding);
   it.each<[string, () => Uint8Array]>([
-    ["this file is empty", () => new Uint8Array(0)],
+    ["This file is empty", () => new Uint8Array(0)],
     ["copied as text", () => Buffer.from(asText("latin1").replaceAll("\n", "\r\n"), "latin1")],
     ["copied as text", () => Buffer.from(asText("latin1"))],
     ["copied as text", () => Buffer.from(asText("utf8"))],
     ["copied as text", () => Buffer.from(`\ufeff${asText("latin1")}`, "utf16le")],
     ["an export", () => Buffer.from('{"uuid":"0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f","attributes":{}}\n')],
     ["cut off", () => backup.subarray(0, -40)],
-    ["the gzip file is damaged or cut off", () => gzipSync(backup).subarray(0, -40)],
+    ["gzip file is corrupt or truncated", () => gzipSync(backup).subarray(0, -40)],
   ])("rejects an unusable backup with the message: %s", async (message, bytes) => {
     await expect(read(bytes())).rejects.toThrow(message);
   });
 
   const tools: readonly (readonly [string, string, string])[] = [
-    ["packed by zstd", "zstd", "zstd -qc"],
-    ["packed by bzip2", "bzip2", "bzip2 -c"],
-    ["packed by xz", "xz", "xz -c"],
-    ["in base64", "base64", "base64"],
-    ["an archive of tar", "tar", "cat > b && tar -c b && rm b"],
+    ["compressed with zstd", "zstd", "zstd -qc"],
+    ["compressed with bzip2", "bzip2", "bzip2 -c"],
+    ["compressed with xz", "xz", "xz -c"],
+    ["base64-encoded", "base64", "base64"],
+    ["a tar archive", "tar", "cat > b && tar -c b && rm b"],
     ["a zip archive", "zip", "zip -q - -"],
   ];
   it.each(tools.filter(([, tool]) => spawnSync("sh", ["-c", `command -v ${tool}`]).status === 0))(
@@ -92,7 +92,7 @@ describe("a file that is not a usable backup", () => {
       const packed = execFileSync("sh", ["-c", pack], { input: backup, cwd: directory });
       const error = (await read(packed).catch((cause: unknown) => cause)) as { message: string; remedy: string };
       expect(error.message).toContain(message);
-      const [, command = ""] = /^run: (.*) \| concordat restore -$/.exec(error.remedy) ?? [];
+      const [, command = ""] = /^Run: (.*) \| concordat restore -$/.exec(error.remedy) ?? [];
       const unpacked = execFileSync("sh", ["-c", command.replace("FILE", `"it's a backup"`)], { cwd: directory });
       expect(unpacked.equals(backup)).toBe(true);
     },

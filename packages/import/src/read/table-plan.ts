@@ -35,7 +35,10 @@ export const planTable = (head: string, options: ImportOptions, schema: Schema):
   if (layout === undefined) return undefined;
   if (other === undefined) return columnsOf(layout, options, schema);
   const [one, two] = [layout, other].map(({ separator }) => JSON.stringify(separator));
-  throw new UnclearFile(`${one} and ${two} both may separate its columns`, `say which does: --separator ${one}`);
+  throw new UnclearFile(
+    `the column separator could be either ${one} or ${two}`,
+    `Specify the separator, as in --separator ${one}.`,
+  );
 };
 
 const columnsOf = (layout: TableLayout, options: ImportOptions, schema: Schema): TablePlan => {
@@ -77,7 +80,7 @@ const columnsOf = (layout: TableLayout, options: ImportOptions, schema: Schema):
     columns.push({ ...column, type, isWhole });
     if (notes.length < NOTES_MAX) notes.push(...columnNotes(name, type, cells));
     if (use === "attribute" && schema[path[0] ?? ""]?.merge === "counter")
-      notes.push(`${name} is a counter, to which each import adds: import the list on one node alone`);
+      notes.push(`${name} is a counter, and every import adds to it. Import this file on only one node.`);
   }
   const lengths = sample.map(({ length }) => length);
   const hasShortRows =
@@ -97,25 +100,25 @@ const expectNames = (
   const width = sample.reduce((most, { length }) => Math.max(most, length), 0);
   if (columns && sample.length > 0 && !sample.some((record) => record.length === columns.length))
     throw new UnclearFile(
-      `--columns names ${columns.length} columns, and the table has ${width}`,
-      "name each, in its order",
+      `--columns lists ${columns.length} columns, but the file has ${width}`,
+      "List every column, in order.",
     );
   const value = columns ? undefined : strangeName(names);
   if (value !== undefined)
     throw new UnclearFile(
-      `its first line has ${quoted(value)} where the names of the columns belong`,
-      `take that line out if it is a title, or name them: --columns ${Array.from({ length: Math.min(names.length, 3) }, (_, index) => `NAME${index + 1}`).join()}${names.length > 3 ? ",…" : ""}`,
+      `the first line contains ${quoted(value)}, so it does not look like a header row`,
+      `Remove the line if it is a title, or name the columns with --columns ${Array.from({ length: Math.min(names.length, 3) }, (_, index) => `NAME${index + 1}`).join()}${names.length > 3 ? ",…" : ""}`,
     );
   const seen = new Set<string>();
   const twice = names.find((name) => name !== "" && seen.size === seen.add(name).size);
-  if (twice) throw new UnclearFile(`two of its columns are called ${quoted(twice)}`, "give each a name of its own");
+  if (twice) throw new UnclearFile(`two columns are named ${quoted(twice)}`, "Give each column a unique name.");
   const unnamed = Array.from({ length: width }, (_, index) => index).find(
     (index) => !names[index] && sample.filter((record) => record[index]).length > sample.length / 10,
   );
   if (unnamed !== undefined && !columns)
     throw new UnclearFile(
-      `column ${unnamed + 1} has values and no name in line ${linesAbove}`,
-      "name it there, or take out what is above the names",
+      `column ${unnamed + 1} has values, but no name in line ${linesAbove}`,
+      "Add a name to that line, or remove the lines above the header row.",
     );
 };
 
@@ -124,8 +127,8 @@ export const columnCalled = (wanted: string, names: readonly string[], option = 
   if (names.includes(wanted)) return wanted;
   const [name, other] = names.filter((one) => one.toLowerCase() === wanted.trim().toLowerCase());
   if (name !== undefined && other === undefined) return name;
-  const known = `its columns are ${names.slice(0, LISTED_MAX).join(", ")}${names.length > LISTED_MAX ? ", …" : ""}`;
-  throw new UnclearFile(`it has no column ${JSON.stringify(wanted)}, which ${option} names`, known);
+  const known = `The columns are ${names.slice(0, LISTED_MAX).join(", ")}${names.length > LISTED_MAX ? ", …" : "."}`;
+  throw new UnclearFile(`the column ${JSON.stringify(wanted)} given in ${option} does not exist`, known);
 };
 
 const NOTES_MAX = 5;

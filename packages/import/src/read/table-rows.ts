@@ -51,8 +51,8 @@ async function* withEnd(text: AsyncIterable<string>): AsyncGenerator<string | un
 
 const firstWord = (cell: string): string => cell.split(/[\s:]/, 1)[0] ?? "";
 
-const OPEN_QUOTE = "begins a value in quotes that does not end: close it, or write two quotes for one inside it";
-const TOO_LARGE = `has more than ${formatBytes(ENTRY_BYTES_MAX)}, more than an entry may have`;
+const OPEN_QUOTE = "starts a quoted value that is never closed (write a literal quote as two quotes)";
+const TOO_LARGE = `is larger than ${formatBytes(ENTRY_BYTES_MAX)}, which exceeds the size limit for an entry`;
 
 const rowReader = ({ columns, decimal, hasShortRows }: TablePlan) => {
   const names = new Set(columns.map(({ name }) => name));
@@ -64,30 +64,31 @@ const rowReader = ({ columns, decimal, hasShortRows }: TablePlan) => {
     .sort((one, other) => one.path.length - other.path.length);
   return (record: readonly string[], line: number): Row => {
     if (record.length === 1 && columns.length > 2 && !hasShortRows)
-      throw new UnclearFile(`has 1 column, and the table has ${columns.length}`);
+      throw new UnclearFile(`has 1 column, but the file has ${columns.length}`);
     if (record.length > 1 && record.every((cell) => names.has(cell)))
-      throw new UnclearFile("has the names of the columns in another order: import what follows as a file of its own");
+      throw new UnclearFile(
+        "repeats the header row with the columns in a different order",
+        "Import the rows from this line onwards as a separate file.",
+      );
     const stray = record.findIndex((cell, index) => cell !== "" && !columns[index]?.name);
     if (stray >= 0)
       throw new UnclearFile(`has ${quoted(record[stray] ?? "")} in column ${stray + 1}, which has no name`);
     const given = uuidIndex >= 0 && record[uuidIndex];
     const uuid = given ? typedUuid(given) : undefined;
-    if (given && uuid === undefined) throw new UnclearFile(`has the uuid ${quoted(given)}, ${NO_UUID}`);
+    if (given && uuid === undefined) throw new UnclearFile(`has the invalid uuid ${quoted(given)}`, NO_UUID);
     const base = (uuid && record[markIndex]) || undefined;
     if (base && !isMarkCell(base))
-      throw new UnclearFile(
-        `has ${quoted(base)} where the export noted what the row had: put that back, or empty the cell`,
-      );
+      throw new UnclearFile(`has ${quoted(base)} in the "exported" column, which must be left unchanged or emptied`);
     const attributes: Record<string, Json> = {};
     let [identity, name]: (string | undefined)[] = [];
     for (const column of ofAttributes) {
       const text = record[column.index] ?? "";
       const cell = readCell(text, column);
       const fault = cellFault(column, text, cell);
-      if (fault) throw new UnclearFile(`${fault[0]}, in column ${quoted(column.name)}: ${fault[1]}`);
+      if (fault) throw new UnclearFile(`${fault[0]} (column ${quoted(column.name)})`, fault[1]);
       if (!place(attributes, column.path, valueIn(column, text, cell)))
         throw new UnclearFile(
-          `has a value in column ${quoted(column.name)}, and one for all of ${quoted(column.path[0] ?? "")}`,
+          `has values in both column ${quoted(column.name)} and its parent column ${quoted(column.path[0] ?? "")}`,
         );
       if (cell.json === null || uuid) continue;
       const canonical = canonicalCell(text, column.isText ? readCell(text, { ...column, isText: false }) : cell);

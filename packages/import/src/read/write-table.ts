@@ -37,7 +37,8 @@ export async function* tableOf(
       for (const [name, json, path] of places.get(attribute)?.leavesOf(value) ?? []) {
         prints.push(...printsOfColumn(uuid, path, json));
         const types = columns.get(name);
-        if (types === undefined) throw new Error(`the attribute ${name} is new since the export began: run it again`);
+        if (types === undefined)
+          throw new Error(`The attribute ${name} was added while the export was running. Run the export again.`);
         cells.set(name, writeCell(json, types, decimal));
       }
     rows += row([uuid, ...cells.values(), ...mark.map(() => prints.join(" "))]);

@@ -118,5 +118,5 @@ export const readImportRequest = (body: Json): ImportRequest => {
   const isRow = (row: Partial<ImportRow> | null) => parseUuid(String(row?.uuid)) && isJsonObject(row?.attributes);
   const hasHead = parseUuid(String(id)) && typeof file === "string" && Number.isSafeInteger(line);
   if (hasHead && Array.isArray(rows) && rows.every(isRow)) return body as unknown as ImportRequest;
-  throw new Problem("invalid_body", "write {id, file, line, rows: [{uuid, attributes}]}");
+  throw new Problem("invalid_body", "Expected a body such as {id, file, line, rows: [{uuid, attributes}]}.");
 };

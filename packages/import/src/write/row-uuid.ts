@@ -53,7 +53,7 @@ export class RowUuid {
       if (key.finds(row, await notes.transaction.get(uuid))) live.push(uuid);
     const [only, other] = live;
     if (other) {
-      const message = `${key.column} ${looseText(key.valueIn(row))} is in several entries: it is no key`;
+      const message = `${key.column} cannot be the key, because several entries have the value ${looseText(key.valueIn(row))}.`;
       throw new Problem("invalid_body", message);
     }
     if (only) return only;

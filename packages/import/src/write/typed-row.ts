@@ -37,7 +37,10 @@ export const typedRow = (
     const json = isOpen ? typedCell(given, name, memberOf(current, name), rules) : given;
     const isElement = row.isPart && rules?.merge === "set" && json !== null && !Array.isArray(json);
     if (isElement && base && /^\[|[;,|\n]/.test(String(json)) && !base(name, json))
-      throw new Problem("invalid_body", `${name} is a set: write its elements as a list in the cell, ["a","b"]`);
+      throw new Problem(
+        "invalid_body",
+        `${name} is a set. Write its elements in the cell as a JSON array, such as ["a","b"].`,
+      );
     const whole = isElement ? [json] : json;
     return rules?.type === "date" || rules?.type === "uuid" ? storedTexts(whole, rules.type) : whole;
   });

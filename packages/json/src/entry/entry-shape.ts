@@ -5,18 +5,16 @@ export const unreadShape = v.pipe(
   v.record(
     v.string(),
     shape({
-      merge: v.pipe(v.string(), v.description("The name of the kind.")),
+      merge: v.pipe(v.string(), v.description("The name of the merge type.")),
       versions: v.pipe(
         listOf(valueShape),
-        v.description(
-          "What was written, the newest first; several, where they were written without knowing of each other.",
-        ),
+        v.description("The written values, newest first. There are several if they were written concurrently."),
       ),
     }),
   ),
   v.readonly(),
   v.description(
-    "Attributes of merge kinds that this node does not know: kept and passed on, not to be written here, but removed by null.",
+    "Attributes whose merge types this node does not know. They are stored and replicated, but cannot be written on this node except to remove them with null.",
   ),
 );
 
@@ -24,7 +22,7 @@ const writtenShape = v.pipe(
   v.record(v.string(), shape({ at: timeShape, server: uuidShape })),
   v.readonly(),
   v.description(
-    "By attribute: when its value was written, and the uuid of the server where that was. Only where one entry is read or written, not in lists.",
+    "For each attribute, when and on which server its value was written. Included for single entries, but not in lists.",
   ),
 );
 
@@ -33,17 +31,21 @@ export const entryShape = shape({
   attributes: attributesShape,
   createdAt: timeShape,
   modifiedAt: timeShape,
-  conflictOf: v.exactOptional(v.pipe(uuidShape, v.description("Only in answers of earlier versions."))),
+  conflictOf: v.exactOptional(v.pipe(uuidShape, v.description("Only older versions return this field."))),
   hidden: v.exactOptional(
     v.pipe(
       listOf(v.string()),
-      v.description("Attributes of which a constraint of the schema hides something: the conflicts say what."),
+      v.description(
+        "The attributes in which a schema constraint hides a value. The entry's conflicts give the details.",
+      ),
     ),
   ),
   hiddenValues: v.exactOptional(
     v.pipe(
       attributesShape,
-      v.description("What is hidden of them: of a set the elements, of a register the value. A `PUT` leaves it alone."),
+      v.description(
+        "The hidden values: the hidden elements of a set, or the value of a register. A `PUT` does not change them.",
+      ),
     ),
   ),
   unread: v.exactOptional(unreadShape),
@@ -54,6 +56,9 @@ export const entryPageShape = shape({
   entries: listOf(entryShape),
   next: v.exactOptional(v.string()),
   searched: v.exactOptional(
-    v.pipe(v.number(), v.description("How many entries were compared with the filter, if there is one.")),
+    v.pipe(
+      v.number(),
+      v.description("The number of entries that were tested against the filter. Present only if there is a filter."),
+    ),
   ),
 });

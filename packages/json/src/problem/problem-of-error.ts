@@ -38,15 +38,16 @@ const RENAMED: Readonly<Partial<Record<ReplicaErrorCode | StorageErrorCode, Prob
 
 /** The details that clients receive for server errors. The log has the original error. */
 const OWN_FAILURES: Partial<Record<ProblemCode, { readonly detail: string; readonly retryAfterS?: number }>> = {
-  internal_error: { detail: "something went wrong inside the node: its log says what" },
+  internal_error: { detail: "An internal error occurred. Check the node's log for the cause." },
   database_corrupt: {
-    detail: "the node's log names the damage: run `concordat verify`, then restore a backup or refresh from a partner",
+    detail:
+      "The node's log describes the corruption. Run `concordat verify`, then restore a backup or refresh from a partner.",
   },
   storage_failed: {
-    detail: "the storage did not do what was asked, and the request may not be assumed done: the node's log says why",
+    detail: "A storage operation failed, so the request may not have been applied. Check the node's log for the cause.",
   },
-  storage_full: { detail: "nothing was written; free or add space, then send the request again", retryAfterS: 60 },
-  shutting_down: { detail: "send the request again when the node is back, or to another node", retryAfterS: 5 },
+  storage_full: { detail: "Nothing was written. Free up disk space, then retry the request.", retryAfterS: 60 },
+  shutting_down: { detail: "Retry the request on another node, or after this node has restarted.", retryAfterS: 5 },
 };
 
 const ofValue = (error: InvalidValue): Problem =>

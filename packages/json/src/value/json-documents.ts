@@ -77,9 +77,9 @@ export async function* jsonDocuments(
     if (isInside) pendingBytes += chunk.length - from;
     if (pendingBytes > bytesMax)
       throw new TextError(
-        `begins a value with more than ${Math.round(bytesMax / 2 ** 20)} MiB, more than an entry may have`,
+        `starts a value larger than ${Math.round(bytesMax / 2 ** 20)} MiB, which exceeds the size limit for an entry`,
         place.line,
-        "keep large files elsewhere, and their names here",
+        "Store large files elsewhere, and put only their names in the entries.",
       );
     bytesBefore += chunk.length;
   }

@@ -20,7 +20,7 @@ describe("parseJson", () => {
       line: 3,
       column: 3,
     });
-    expect(refusal('{"a": 1').message).toContain("the text ends here (line 1, column 8)");
+    expect(refusal('{"a": 1').message).toContain("reached the end of the input (line 1, column 8)");
     expect(refusal("[1] 2")).toMatchObject({ code: "malformed_json", offset: 4 });
     expect(refusal('"\\x"')).toMatchObject({ code: "malformed_json", offset: 0 });
   });

@@ -36,7 +36,7 @@ class JsonReader {
 
   document(): Json {
     const json = this.#value(0);
-    if (!Number.isNaN(this.#peek())) throw this.#malformed("something follows the end of the JSON value");
+    if (!Number.isNaN(this.#peek())) throw this.#malformed("unexpected content after the JSON value");
     return json;
   }
 
@@ -75,11 +75,11 @@ class JsonReader {
   }
 
   #member(object: Record<string, Json>, depth: number): void {
-    if (this.#peek() !== QUOTE) throw this.#malformed("expected a name in double quotes");
+    if (this.#peek() !== QUOTE) throw this.#malformed("expected a property name in double quotes");
     const start = this.#offset;
     const name = this.#string();
     if (Object.hasOwn(object, name))
-      throw this.#error("ambiguous_json", `the name ${JSON.stringify(name)} occurs twice in one object`, start);
+      throw this.#error("ambiguous_json", `duplicate property name ${JSON.stringify(name)}`, start);
     if (this.#peek() !== COLON) throw this.#malformed("expected a colon");
     this.#offset += 1;
     const value = this.#value(depth);
@@ -102,7 +102,7 @@ class JsonReader {
       escaped = true;
       index += 1;
     }
-    throw this.#error("malformed_json", "the string does not end", start);
+    throw this.#error("malformed_json", "unterminated string", start);
   }
 
   #unescape(start: number, end: number): string {
@@ -110,11 +110,11 @@ class JsonReader {
     try {
       string = JSON.parse(this.text.slice(start, end)) as string;
     } catch {
-      throw this.#error("malformed_json", "the string holds an escape that JSON does not know", start);
+      throw this.#error("malformed_json", "invalid escape sequence in string", start);
     }
     // Only an escape can produce an unpaired surrogate, because the input was decoded from valid UTF-8.
     if (!LONE_SURROGATE.test(string)) return string;
-    throw this.#error("ambiguous_json", "the string holds one half of a surrogate pair", start);
+    throw this.#error("ambiguous_json", "unpaired surrogate in string", start);
   }
 
   #scalar(): Json {
@@ -136,8 +136,8 @@ class JsonReader {
     const isStorable = integer >= INTEGER_MIN && integer <= INTEGER_MAX;
     if (this.isTyped && isStorable) return { $integer: literal };
     const reason = this.isTyped
-      ? `has more than 64 bits and would be rounded: write it in quotes to keep every digit, or as ${value.toExponential()}`
-      : `is beyond 2^53 - 1 and would be rounded: write {"$integer": "${literal}"}`;
+      ? `exceeds 64 bits and would be rounded; quote it to keep every digit, or write ${value.toExponential()}`
+      : `exceeds 2^53 - 1 and would be rounded; write it as {"$integer": "${literal}"}`;
     throw this.#error("unsafe_integer", `${literal} ${reason}`, start);
   }
 
@@ -159,7 +159,11 @@ class JsonReader {
 
   #malformed(expectation: string): JsonError {
     const atEnd = this.#offset >= this.text.length;
-    return this.#error("malformed_json", atEnd ? `${expectation}, but the text ends here` : expectation, this.#offset);
+    return this.#error(
+      "malformed_json",
+      atEnd ? `${expectation}, but reached the end of the input` : expectation,
+      this.#offset,
+    );
   }
 
   #error(code: JsonErrorCode, what: string, offset: number): JsonError {

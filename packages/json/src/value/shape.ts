@@ -22,7 +22,7 @@ export const textOf = <Text extends string>() =>
 export const uuidShape = v.pipe(v.string(), v.metadata({ format: "uuid" }));
 export const timeShape = v.pipe(
   v.string(),
-  v.metadata({ format: "date-time", description: "UTC, with microseconds." }),
+  v.metadata({ format: "date-time", description: "A UTC timestamp with microseconds." }),
 );
 
 const isJson = (json: unknown): json is Json => json !== undefined;

@@ -19,8 +19,7 @@ const INTEGER = /^-?\d{1,20}$/;
 const DOUBLE = /^-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?$/;
 const BASE64 = /^[A-Za-z0-9+/_-]*={0,2}$/;
 
-const NOT_A_VALUE =
-  'null is not a value: leave it out, remove what holds it, or write the null of a JSON document as {"$object": null}';
+const NOT_A_VALUE = 'null is not a valid value. Omit it, or write a null inside a JSON document as {"$object": null}.';
 
 export class InvalidValue extends Error {
   override readonly name = "InvalidValue";
@@ -100,30 +99,30 @@ const tagged = (tag: string, content: Json, pointer: string): Value => {
     if (isJsonObject(content)) return objectFromJson(content, pointer);
     // The `Value` type does not include null.
     if (content === null) return content as unknown as Value;
-    throw new InvalidValue(pointer, "$object takes an object, or null");
+    throw new InvalidValue(pointer, "$object must be an object or null.");
   }
-  if (typeof content !== "string") throw new InvalidValue(pointer, `${tag} takes a string`);
+  if (typeof content !== "string") throw new InvalidValue(pointer, `${tag} must be a string.`);
   if (tag === "$bytes") return bytesOf(content, pointer);
   return tag === "$integer" ? integerOf(content, pointer) : doubleOf(content, pointer);
 };
 
 const bytesOf = (text: string, pointer: string): Uint8Array => {
   const digits = text.replace(/=+$/, "");
-  if (!BASE64.test(text) || digits.length % 4 === 1) throw new InvalidValue(pointer, "$bytes takes base64");
+  if (!BASE64.test(text) || digits.length % 4 === 1) throw new InvalidValue(pointer, "$bytes must be valid base64.");
   return new Uint8Array(Buffer.from(digits, "base64"));
 };
 
 const integerOf = (text: string, pointer: string): number | bigint => {
   const value = INTEGER.test(text) ? BigInt(text) : undefined;
   if (value === undefined || value < INTEGER_MIN || value > INTEGER_MAX) {
-    throw new InvalidValue(pointer, `$integer takes a decimal integer from ${INTEGER_MIN} to ${INTEGER_MAX}`);
+    throw new InvalidValue(pointer, `$integer must be a decimal integer from ${INTEGER_MIN} to ${INTEGER_MAX}.`);
   }
   return isSafe(value) ? Number(value) : value;
 };
 
 const doubleOf = (text: string, pointer: string): number => {
   const value = DOUBLE.test(text) ? Number(text) : Number.NaN;
-  if (!Number.isFinite(value)) throw new InvalidValue(pointer, "$double takes a finite decimal number");
+  if (!Number.isFinite(value)) throw new InvalidValue(pointer, "$double must be a finite decimal number.");
   return value;
 };
 

@@ -8,18 +8,18 @@ import { EXIT_CODE } from "./exit-code.js";
  */
 export const cannotListen = (address: string, key: string, cause: unknown): CommandError => {
   const code = codeOf(cause) ?? "";
-  const [reason, remedy] = REASONS[code] ?? [cause instanceof Error ? cause.message : code, "choose another address"];
-  return new CommandError(`cannot listen on ${address}: ${reason}`, {
+  const [reason, remedy] = REASONS[code] ?? [cause instanceof Error ? cause.message : code, "Choose another address"];
+  return new CommandError(`Cannot listen on ${address}: ${reason}.`, {
     exitCode: code === "EACCES" ? EXIT_CODE.denied : EXIT_CODE.failed,
     code: "cannot_listen",
-    remedy: `${remedy} (${key.startsWith("--") ? key : `${key} in server.toml`})`,
+    remedy: `${remedy} (${key.startsWith("--") ? key : `${key} in server.toml`}).`,
     cause,
   });
 };
 
 const REASONS: Readonly<Record<string, readonly [string, string]>> = {
-  EADDRINUSE: ["another program listens there", "stop it, or choose another address"],
-  EADDRNOTAVAIL: ["this machine has no such address", "choose one that it has"],
-  EACCES: ["this user may not listen there", "choose a port above 1023"],
-  ENOTFOUND: ["the name does not resolve", "write an address of this machine"],
+  EADDRINUSE: ["the address is already in use", "Stop the process that is using it, or choose another address"],
+  EADDRNOTAVAIL: ["this machine does not have that address", "Choose an address of this machine"],
+  EACCES: ["permission denied", "Choose a port above 1023"],
+  ENOTFOUND: ["the host name does not resolve", "Choose an address of this machine"],
 };

@@ -18,7 +18,7 @@ export const describeFailure = (error: unknown): Failure => {
   if (error instanceof CommandError) return error;
   const code = codeOf(error);
   const message = systemFailure(error) ?? (error instanceof Error ? error.message : String(error));
-  if (code === undefined) return failure(EXIT_CODE.failed, "unexpected", `unexpected error: ${message}`);
+  if (code === undefined) return failure(EXIT_CODE.failed, "unexpected", `Unexpected error: ${message}`);
   if (code === "EACCES" || code === "EPERM") return failure(EXIT_CODE.denied, code, message, DENIED_REMEDY);
   if (code === "key_file_permissions") return failure(EXIT_CODE.denied, code, message);
   return failure(EXIT_CODE.failed, code, message);
@@ -28,7 +28,7 @@ export const describeFailure = (error: unknown): Failure => {
 export const codeOf = (error: unknown): string | undefined =>
   error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : undefined;
 
-const DENIED_REMEDY = "run it as the user that owns the node's files";
+const DENIED_REMEDY = "Run the command as the user that owns the node's files.";
 
 const failure = (exitCode: ExitCode, code: string, message: string, remedy?: string): Failure => ({
   exitCode,

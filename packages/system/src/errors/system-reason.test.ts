@@ -28,11 +28,11 @@ test("describes operating system errors in words, with their code", async () => 
       failureOf(connecting),
     ]);
     expect(failures.map(({ code, message }) => [code, message.replaceAll(directory, "")])).toEqual([
-      ["EISDIR", "cannot read: it is a directory (EISDIR)"],
-      ["EISDIR", "cannot rename /file: it is a directory (EISDIR)"],
-      ["ENOTDIR", "cannot open /file/below: a part of the path is no directory (ENOTDIR)"],
-      ["ENOENT", "cannot open /nothing: there is no such file or directory (ENOENT)"],
-      ["ENOENT", "cannot connect /socket: there is no such file or directory (ENOENT)"],
+      ["EISDIR", "Cannot read: it is a directory (EISDIR)."],
+      ["EISDIR", "Cannot rename /file: it is a directory (EISDIR)."],
+      ["ENOTDIR", "Cannot open /file/below: part of the path is not a directory (ENOTDIR)."],
+      ["ENOENT", "Cannot open /nothing: no such file or directory (ENOENT)."],
+      ["ENOENT", "Cannot connect /socket: no such file or directory (ENOENT)."],
     ]);
   } finally {
     await rm(directory, { recursive: true });

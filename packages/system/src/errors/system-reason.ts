@@ -15,7 +15,7 @@ export const systemFailure = (error: unknown): string | undefined => {
   if (!isSystemError(error)) return undefined;
   const { syscall, path, address, port } = error;
   const target = path ?? (port === undefined ? address : `${address}:${port}`);
-  return `cannot ${syscall}${target === undefined ? "" : ` ${target}`}: ${systemReason(error)}`;
+  return `Cannot ${syscall}${target === undefined ? "" : ` ${target}`}: ${systemReason(error)}.`;
 };
 
 interface SystemError extends Error {
@@ -36,10 +36,10 @@ const isSystemError = (error: unknown): error is SystemError =>
   typeof error.code === "string";
 
 const WORDS: Readonly<Record<string, string>> = {
-  EACCES: "this user has no right to it",
+  EACCES: "permission denied",
   EISDIR: "it is a directory",
-  ENOENT: "there is no such file or directory",
+  ENOENT: "no such file or directory",
   ENOSPC: "the disk is full",
-  ENOTDIR: "a part of the path is no directory",
+  ENOTDIR: "part of the path is not a directory",
   EROFS: "the file system is read-only",
 };

@@ -28,7 +28,7 @@ export const readKeptFile = async <T>(
     if (codeOf(cause) === "ENOENT") return undefined;
     if (cause instanceof CommandError) throw cause;
     const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new CommandError(`cannot read ${path}: ${reason}`, {
+    throw new CommandError(`Cannot read ${path}: ${reason}`, {
       ...unreadable,
       exitCode: EXIT_CODE.badConfiguration,
       cause,

@@ -43,12 +43,12 @@ export const readableContent = (stored: unknown, kind: StoredKind, path: string)
   if (outcome.kind === "readable") return outcome.content;
   const { format, formatMax } = outcome;
   throw new CommandError(
-    `a newer version has written ${path}: it has format ${format}, and this version reads up to ${formatMax}`,
+    `${path} was written by a newer version. It has format ${format}, but this version supports formats up to ${formatMax}.`,
     {
       // Use this exit code so that a supervisor does not keep restarting the node.
       exitCode: EXIT_CODE.badConfiguration,
       code: "newer_format",
-      remedy: "run the version that wrote it; nothing was changed",
+      remedy: "Run the version that wrote the file. Nothing was changed.",
     },
   );
 };

@@ -50,7 +50,7 @@ test("rejects a directory as the target before writing, with or without force", 
     await expect(writeWholeFile(directory, { force }, write)).rejects.toMatchObject({
       code: "unwritable",
       message: expect.stringContaining("it is a directory"),
-      remedy: "name a file in it",
+      remedy: "Specify a file name instead.",
     });
   }
   expect(write).not.toHaveBeenCalled();

@@ -75,13 +75,16 @@ const renameToNew = async (from: string, to: string): Promise<void> => {
 };
 
 const exists = (file: string): CommandError =>
-  new CommandError(`${file} is there already, and was not touched`, {
+  new CommandError(`${file} already exists and was not changed.`, {
     code: "file_exists",
-    remedy: "choose another name, or pass --force to replace it",
+    remedy: "Choose another name, or pass --force to overwrite it.",
   });
 
 const isDirectory = (file: string): CommandError =>
-  new CommandError(`cannot write ${file}: it is a directory`, { code: "unwritable", remedy: "name a file in it" });
+  new CommandError(`Cannot write ${file}: it is a directory.`, {
+    code: "unwritable",
+    remedy: "Specify a file name instead.",
+  });
 
 const cannotWrite = (file: string, cause: unknown): CommandError =>
-  new CommandError(`cannot write ${file}: ${systemReason(cause)}`, { code: "unwritable", cause });
+  new CommandError(`Cannot write ${file}: ${systemReason(cause)}.`, { code: "unwritable", cause });

@@ -22,9 +22,9 @@ export async function* textLines(
     }
     if (rest.length > charactersMax)
       throw new TextError(
-        `has more than ${Math.round(charactersMax / 2 ** 20)} MiB, more than an entry may have`,
+        `is larger than ${Math.round(charactersMax / 2 ** 20)} MiB, which exceeds the size limit for an entry`,
         number,
-        "keep large files elsewhere, and their names here",
+        "Store large files elsewhere, and put only their names in the entries.",
       );
   }
   if (rest !== "") yield [withoutReturn(rest)];

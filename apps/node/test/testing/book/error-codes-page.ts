@@ -79,7 +79,7 @@ const sectionOf = (code: string, { cause, meaning, remedy }: Explanation): strin
 
 const meaningOfFinding = (code: keyof typeof FINDINGS): string => {
   const { degrades, meaning } = FINDINGS[code];
-  return `${degrades ? "" : "*Notice.* "}${meaning.charAt(0).toUpperCase()}${meaning.slice(1)}.`;
+  return `${degrades ? "" : "*Notice.* "}${meaning}`;
 };
 
 /** The tables of all error codes of commands and libraries. */
