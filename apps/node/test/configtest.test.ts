@@ -181,7 +181,7 @@ describe("configtest warns about likely problems", () => {
       await storage(server.url);
       expect(await node.run("configtest")).toMatchObject({ exitCode: 0, stderr: "" });
       await storage(`${server.url}x`);
-      const refusal = expect.stringMatching(/url in \[storage\].*create the database/);
+      const refusal = expect.stringMatching(/url in \[storage\].*Create the database/);
       expect(await node.run("configtest")).toMatchObject({ exitCode: 78, stderr: refusal });
       await server.stop();
     }

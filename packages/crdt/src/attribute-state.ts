@@ -7,26 +7,28 @@ import { mergeRegisters, type RegisterState, valuesIn, versionsOf } from "./regi
 import { mergeSets, newestOfSet, type SetState } from "./set-state.js";
 import type { ValueBytes } from "./value.js";
 
-/** Merge kinds that every replica knows. */
+/** The built-in merge types, which every replica supports. */
 export type MergeKind = "register" | "set" | "map" | "counter";
 
 export const MERGE_KINDS: readonly MergeKind[] = ["counter", "map", "register", "set"];
 
 /**
- * The states of one attribute by merge kind. It carries its own kind, so that nodes with different schemas merge alike.
- * States of different kinds stay side by side, because replacing the older one would not be associative. The kind with
- * the latest change is visible. Model, section 2.
+ * The states of one attribute, by merge type. Each state carries its own type, so that nodes with different schemas
+ * merge it identically.
+ *
+ * States of different types are all kept, because replacing the older one would not be associative. The type with the
+ * latest change is the visible one. See section 2 of the data model.
  */
 export interface AttributeState {
   readonly register?: RegisterState | undefined;
   readonly set?: SetState | undefined;
   readonly map?: MapState | undefined;
   readonly counter?: CounterState | undefined;
-  /** A program's own merge kinds. */
+  /** The states of custom merge types. */
   readonly named?: NamedStates | undefined;
 }
 
-/** Joins two states of one attribute; returns `local` itself if it already contains `incoming`. */
+/** Merges two states of one attribute. Returns `local` itself if it already contains `incoming`. */
 export const mergeAttributes = (local: AttributeState, incoming: AttributeState): AttributeState => {
   const register = joined(local.register, incoming.register, mergeRegisters);
   const set = joined(local.set, incoming.set, mergeSets);
@@ -42,7 +44,7 @@ export const mergeAttributes = (local: AttributeState, incoming: AttributeState)
   return unchanged ? local : { register, set, map, counter, named };
 };
 
-/** Every change in `state` with its causal context. Set elements and counter totals merge without one. */
+/** Yields every change in `state` with its causal context. Set elements and counter totals have an empty context. */
 export function* causalChangesOfAttribute(state: AttributeState): Generator<CausalChange> {
   if (state.register) yield* versionsOf(state.register);
   for (const register of state.map?.keys.values() ?? []) yield* versionsOf(register);
@@ -54,11 +56,11 @@ export function* causalChangesOfAttribute(state: AttributeState): Generator<Caus
 export const kindsOf = ({ register, set, map, counter, named }: AttributeState): number =>
   (register ? 1 : 0) + (set ? 1 : 0) + (map ? 1 : 0) + (counter ? 1 : 0) + (named?.size ?? 0);
 
-/** Sorted by name. */
+/** Returns the built-in merge types and the state's custom ones, sorted by name. */
 export const kindsByName = ({ named }: AttributeState): readonly (MergeKind | NamedKind)[] =>
   named ? [...MERGE_KINDS, ...named.keys()].sort() : MERGE_KINDS;
 
-/** The visible kind: the one with the latest change; of several, the first by name. */
+/** Returns the visible merge type, which is the one with the latest change. On a tie, the first by name wins. */
 export const visibleKind = (state: AttributeState): MergeKind | NamedKind | undefined => {
   if (isRegisterAlone(state)) return "register";
   let kind: MergeKind | NamedKind | undefined;
@@ -72,17 +74,17 @@ export const visibleKind = (state: AttributeState): MergeKind | NamedKind | unde
   return kind;
 };
 
-/** True for most attributes. */
+/** Returns whether the state consists of only a register, as most attributes do. */
 const isRegisterAlone = ({ register, set, map, counter, named }: AttributeState): boolean =>
   register !== undefined && set === undefined && map === undefined && counter === undefined && named === undefined;
 
-/** A visible program's own kind, with its current values, newest first. */
+/** A visible custom merge type with its current values, newest first. */
 export interface ShownNamed {
   readonly kind: NamedKind;
   readonly values: readonly [ValueBytes, ...ValueBytes[]];
 }
 
-/** `undefined` if a built-in kind is visible, or none. */
+/** Returns the visible custom merge type and its values, or `undefined` if no custom type with a value is visible. */
 export const shownNamed = (state: AttributeState): ShownNamed | undefined => {
   const kind = state.named && visibleKind(state);
   const register = kind && state.named?.get(kind as NamedKind);

@@ -3,9 +3,10 @@ import type { Seen } from "./ruv.js";
 import type { ServerUuid } from "./uuid.js";
 
 /**
- * The changes that a writer had seen at the place that it wrote to: per server, the time of the latest one, in
- * microseconds. Omits the writer's own server, whose earlier changes it always knows. Model, section 2; compare the
- * dotted version vectors of Preguiça, Baquero, Almeida and others (2010).
+ * The changes that a writer had seen at the location that it wrote to, as the latest timestamp per server in
+ * microseconds. The writer's own server is omitted, because a server has always seen its own earlier changes.
+ *
+ * See section 2 of the data model, and the dotted version vectors of Preguiça, Baquero, Almeida and others (2010).
  */
 export type CausalContext = ReadonlyMap<ServerUuid, number>;
 
@@ -16,18 +17,24 @@ export interface CausalChange {
   readonly context: CausalContext;
 }
 
-/** Up to when the writer of `change` had seen each server's changes, including this one. */
+/**
+ * Returns a function that gives, for each server, the latest timestamp that a change's writer had seen, including the
+ * change itself.
+ */
 export const knownTo =
   ({ changeId, context }: CausalChange): Seen =>
   (server) =>
     server === changeId.server ? changeId.ts : (context.get(server) ?? 0);
 
-/** Whether the writer of `later` had seen `earlier`, and so replaced it. True for a change and itself. */
+/**
+ * Returns whether the writer of `later` had seen `earlier`, and therefore replaced it. A change counts as having seen
+ * itself.
+ */
 export const isKnownTo = (later: CausalChange, earlier: ChangeId): boolean =>
   earlier.ts <=
   (earlier.server === later.changeId.server ? later.changeId.ts : (later.context.get(earlier.server) ?? 0));
 
-/** The context of a change by `writer` that replaces `known`. */
+/** Returns the causal context for a change by `writer` that replaces the changes in `known`. */
 export const contextOver = (known: Iterable<CausalChange>, writer: ServerUuid): CausalContext => {
   let context: Map<ServerUuid, number> | undefined;
   const note = (server: ServerUuid, ts: number): void => {

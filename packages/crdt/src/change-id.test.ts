@@ -13,7 +13,7 @@ import {
 
 const server = (seed: number): ServerUuid => randomUuid<ServerUuid>(new Uint8Array(16).fill(seed));
 
-test("change ids are in the order of their times, then of the servers' bytes", () => {
+test("orders change IDs by timestamp, then by server UUID", () => {
   const sorted = [
     { ts: 2, server: server(1) },
     { ts: 1, server: server(9) },
@@ -23,13 +23,13 @@ test("change ids are in the order of their times, then of the servers' bytes", (
   expect(sorted[0]?.server).toBe(server(1));
 });
 
-test("a slow or jumping clock never reuses a time, and writes after what it has read", () => {
+test("never reuses a timestamp, even if the wall clock is slow or jumps backwards", () => {
   expect(nextTimestamp(100, 50)).toBe(100);
   expect(nextTimestamp(100, 100)).toBe(101);
   expect(nextTimestamp(1, 1_000_000)).toBe(1_000_001);
 });
 
-test("uuids are parsed from text in either case and from bytes", () => {
+test("parses UUIDs from upper-case or lower-case strings and from bytes", () => {
   const uuid = parseUuid("A0B1C2D3-0102-4304-8506-0708090A0B0C");
   expect(uuid).toBe("a0b1c2d3-0102-4304-8506-0708090a0b0c");
   expect(uuid && uuidFromBytes(uuidToBytes(uuid))).toBe(uuid);
@@ -43,7 +43,7 @@ test("uuids are parsed from text in either case and from bytes", () => {
   }
 });
 
-test("random and derived uuids have the right version and variant", () => {
+test("gives random and derived UUIDs the correct version and variant", () => {
   const random = randomUuid<Uuid>(new Uint8Array(16).fill(0xff));
   expect(random).toBe("ffffffff-ffff-4fff-bfff-ffffffffffff");
   const derived = conflictUuid(random, { ts: 7, server: server(1) });

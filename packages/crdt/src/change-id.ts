@@ -1,15 +1,15 @@
 import type { ServerUuid } from "./uuid.js";
 
 /**
- * Time and server of a transaction (CID). `ts` is in microseconds since the Unix epoch, exact until the year 2255. Each
- * write transaction takes exactly one. Model, section 1.
+ * A change ID (CID), which identifies a write transaction by its timestamp and server. `ts` is in microseconds since
+ * the Unix epoch, and is exact until the year 2255. See section 1 of the data model.
  */
 export interface ChangeId {
   readonly ts: number;
   readonly server: ServerUuid;
 }
 
-/** Sorts by `ts`, then by the bytes of the server uuid: a total order. */
+/** Compares change IDs by timestamp, then by server UUID. This is a total order. */
 export const compareChangeIds = (left: ChangeId, right: ChangeId): number => {
   if (left.ts !== right.ts) return left.ts - right.ts;
   if (left.server === right.server) return 0;
@@ -20,14 +20,14 @@ export const laterChangeId = (left: ChangeId, right: ChangeId): ChangeId =>
   compareChangeIds(left, right) >= 0 ? left : right;
 
 /**
- * The time of the next transaction, in microseconds. It is later than any change that this replica has issued or
- * applied (`seenMicros`), so a slow or jumping clock never reuses a change id, and can still replace what it has read.
- * Model, section 1; Lamport's receive rule.
+ * Returns the timestamp for the next transaction, in microseconds. As in a Lamport clock, it is later than every change
+ * that this replica has written or applied (`seenMicros`). A slow or jumping clock therefore never reuses a change ID,
+ * and can still overwrite the values that it has read.
  */
 export const nextTimestamp = (wallMicros: number, seenMicros: number): number => Math.max(wallMicros, seenMicros + 1);
 
 /**
- * The time of values that their writer calls defaults, in microseconds: any other change to their place is later. Each
- * creation has them of one server, which has written nothing else at that time.
+ * The timestamp of values that are written as defaults, so that any other write to the same location wins. Within one
+ * creation of an entry, all defaults come from one server, which has written nothing else at this timestamp.
  */
 export const DEFAULT_MICROS = 1;

@@ -24,7 +24,7 @@ const text = (state: EntryState): string => JSON.stringify(state, plain);
 const renewer = randomUuid<ServerUuid>(new Uint8Array(16).fill(99));
 const later: ChangeId = { ts: 1_000, server: renewer };
 
-/** The state that another replica has of the same creation, under either uuid. */
+/** Returns another replica's state of the same creation, under either its original or its derived UUID. */
 const heldBy = ({ entries }: ToyReplica, state: EntryState): EntryState | undefined =>
   [state, underOtherUuid(state)]
     .map(({ uuid }) => entries.get(uuid))
@@ -43,7 +43,7 @@ const pairs = toyHistory.map((steps) => {
 });
 
 describe("changes beyond a version vector", () => {
-  test("make of the other's state what the merge of both is, and hold nothing that the vector covers", () => {
+  test("returns exactly the changes that the other replica needs to reach the merged state", () => {
     let beyondCount = 0;
     fc.assert(
       fc.property(pairs, (all) => {
@@ -65,14 +65,14 @@ describe("changes beyond a version vector", () => {
   });
 });
 
-describe("removals written anew", () => {
-  /** The entry after purging all its removals, as text. */
+describe("renewed removals", () => {
+  /** Returns the entry as JSON after purging all of its removals. */
   const withoutRemovals = (entry: EntryState): string | undefined => {
     const left = withoutMarks(entry);
     return left && text(left);
   };
 
-  test("show what was shown, and are younger: a purge of what is old finds nothing", () => {
+  test("renewing removals keeps the visible values, and protects the removals from a purge of old changes", () => {
     fc.assert(
       fc.property(pairs, (all) => {
         for (const { ours } of all) {
@@ -87,7 +87,7 @@ describe("removals written anew", () => {
     );
   });
 
-  test("take the place of the old ones wherever those are", () => {
+  test("renewed removals replace the original removals when the states are merged", () => {
     fc.assert(
       fc.property(pairs, (all) => {
         for (const { ours } of all) {
@@ -100,7 +100,7 @@ describe("removals written anew", () => {
     );
   });
 
-  test("after a purge, remove at the other what the old ones would have removed", () => {
+  test("removals recreated after a purge remove the same values on the other replica as the originals", () => {
     let removed = 0;
     fc.assert(
       fc.property(pairs, (all) => {

@@ -6,22 +6,22 @@ import { filteredRegister, type RegisterState } from "./register-state.js";
 import { isUnseen, type Seen } from "./ruv.js";
 
 /**
- * The individual changes of `entry` that a replica with `seen` lacks; `undefined` if there are none. The result is a
- * tombstone if a deletion is among them, otherwise live.
+ * Returns the individual changes in `entry` that a replica with `seenThere` lacks, or `undefined` if there are none.
+ * The result is a tombstone only if one of those changes is a deletion.
  *
- * `unseenPart` adds states that a consumer may have purged. This function does not: its result goes into another
- * replica's copy, where purged states must not return. Pure. Model, section 6.
+ * Unlike `unseenPart`, this adds no states that the other replica may have purged, because they must not reappear in
+ * its copy. See section 6 of the data model.
  */
 export const changesBeyond = (entry: EntryState, seenThere: Seen): EntryState | undefined => {
-  // Defaults are older than their creation, and come with it.
+  // Defaults have an earlier timestamp than their creation, so include them whenever the creation is unseen.
   const { server: creator } = isUnseen(entry.createdAt, seenThere) ? entry.createdAt : {};
   const seen: Seen = (server) => (server === creator ? 0 : seenThere(server));
   return keptChanges(entry, (change) => isUnseen(change, seen));
 };
 
 /**
- * `entry` without the changes that a replica with `seen` has withdrawn, and holds under another server uuid;
- * `undefined` if nothing else is in it. Pure. Model, section 6.
+ * Returns `entry` without the changes that a replica with `seen` has withdrawn and reissued under another server UUID.
+ * Returns `undefined` if nothing remains. See section 6 of the data model.
  */
 export const withoutWithdrawn = (
   entry: EntryState,
@@ -29,10 +29,10 @@ export const withoutWithdrawn = (
   seen: Seen,
 ): EntryState | undefined => {
   if (!isWithdrawn(entry.createdAt)) return keptChanges(entry, (change) => !isWithdrawn(change));
-  // The new creation has the defaults, and all that the replica has seen of this one.
+  // The reissued creation already has the defaults, and every change to this creation that the replica has seen.
   const isNew = (change: ChangeId): boolean => change.ts !== DEFAULT_MICROS && isUnseen(change, seen);
   const left = keptChanges(entry, (change) => isNew(change) && !isWithdrawn(change));
-  // Without its deletion, the rest would live.
+  // Keep the whole entry if its deletion was filtered out, because the remainder would otherwise become live again.
   return left && left.kind !== entry.kind ? entry : left;
 };
 

@@ -4,8 +4,9 @@ import type { Ruv, RuvRow } from "./ruv.js";
 import type { ServerUuid } from "./uuid.js";
 
 /**
- * The rows of `ours` that rise after applying a whole snapshot with the version vector `theirs`. Adopting them earlier
- * loses data (model, section 5). `purged` belongs to each replica and does not rise.
+ * Returns the rows of `ours` that advance after a whole snapshot with the version vector `theirs` has been applied.
+ * Adopting them any earlier would lose data (data model, section 5). `purged` is specific to each replica, and does not
+ * change.
  */
 export const claimedRows = (ours: Ruv, theirs: Ruv): Map<ServerUuid, RuvRow> => {
   const risen = new Map<ServerUuid, RuvRow>();

@@ -3,8 +3,8 @@ import type { ChangeId } from "./change-id.js";
 import { hashedUuid, UUID_BYTES, type Uuid, writeUuid } from "./uuid.js";
 
 /**
- * The uuid of the later of two creations of `uuid` (RFC 9562, version 5, in the namespace `uuid`). All nodes derive the
- * same one, so no node has to write it. Model, section 3.
+ * Returns the UUID that an entry gets when it loses `uuid` to an entry created earlier. It is a version 5 UUID (RFC
+ * 9562) in the namespace `uuid`. Every node derives the same value, so it needs no replication.
  */
 export const conflictUuid = (uuid: Uuid, createdAt: ChangeId): Uuid => {
   const name = new Uint8Array(UUID_BYTES + 8 + UUID_BYTES);

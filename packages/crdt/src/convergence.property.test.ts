@@ -7,7 +7,7 @@ import type { ToyReplica } from "./testing/toy-replica.js";
 
 const text = (state: EntryState): string => JSON.stringify(state, plain);
 
-/** States of one creation from random histories, in any number and order. */
+/** Generates the states that different replicas hold for one creation of an entry after a random history. */
 const statesOfOneCreation = toyHistory
   .map((steps) => play(steps).flatMap((replica) => [...replica.entries.values()]))
   .map((states) =>
@@ -17,8 +17,8 @@ const statesOfOneCreation = toyHistory
   )
   .filter((states) => states.length > 0);
 
-describe("the merge is a join", () => {
-  test("commutative, associative and idempotent on states that histories reach", () => {
+describe("mergeEntry as a semilattice join", () => {
+  test("merges commutatively, associatively and idempotently for all reachable states", () => {
     fc.assert(
       fc.property(statesOfOneCreation, fc.nat(), fc.nat(), fc.nat(), (states, i, j, k) => {
         const [a, b, c] = [i, j, k].map((index) => states[index % states.length] as EntryState) as [
@@ -34,7 +34,7 @@ describe("the merge is a join", () => {
     );
   });
 
-  test("a state that brings nothing new leaves the local one as it is, the same object", () => {
+  test("returns the same local object if the incoming state contains nothing new", () => {
     fc.assert(
       fc.property(statesOfOneCreation, (states) => {
         const all = states.reduce(mergeEntry);
@@ -44,8 +44,8 @@ describe("the merge is a join", () => {
   });
 });
 
-describe("replicas that relay in any order, with any clocks", () => {
-  test("are equal, byte by byte, once everybody has pulled", () => {
+describe("replicas with arbitrary clocks that relay changes in any order", () => {
+  test("replicas become identical once all of them have pulled from each other", () => {
     fc.assert(
       fc.property(toyHistory, (steps) => {
         const replicas = play(steps);
@@ -57,7 +57,7 @@ describe("replicas that relay in any order, with any clocks", () => {
     );
   });
 
-  test("show the same, whatever was purged before a late value came", () => {
+  test("replicas converge on the same visible values, even if a removal was purged before a late value arrived", () => {
     let late = 0;
     fc.assert(
       fc.property(purgedHistory, (steps) => {
@@ -72,7 +72,7 @@ describe("replicas that relay in any order, with any clocks", () => {
     expect(late).toBeGreaterThan(1_000);
   });
 
-  test("never claim what they lack: a claimed change is there, or something later stands in its place", () => {
+  test("a replica holds every change that its version vector covers, or a later change to the same location", () => {
     fc.assert(
       fc.property(toyHistory, (steps) => {
         const replicas = play(steps);
@@ -82,7 +82,7 @@ describe("replicas that relay in any order, with any clocks", () => {
     );
   });
 
-  test("never bring a deleted entry back to life", () => {
+  test("replication never resurrects a deleted entry", () => {
     fc.assert(
       fc.property(toyHistory, (steps) => {
         const replicas = play(steps);
@@ -96,7 +96,7 @@ describe("replicas that relay in any order, with any clocks", () => {
     );
   });
 
-  test("give the later of two creations the same derived uuid everywhere, with the change ids that it had", () => {
+  test("all replicas derive the same UUID for the loser of a UUID conflict, and keep its change IDs", () => {
     fc.assert(
       fc.property(toyHistory, (steps) => {
         const before = play(steps);
@@ -112,7 +112,7 @@ describe("replicas that relay in any order, with any clocks", () => {
   });
 });
 
-/** What readers see. */
+/** Returns the values that are visible to readers, as JSON. */
 const shownText = ({ entries }: ToyReplica): string => {
   const live = [...entries.values()].filter(({ kind }) => kind === "live");
   const shown = live.map((state): [string, unknown] => [
@@ -122,7 +122,7 @@ const shownText = ({ entries }: ToyReplica): string => {
   return JSON.stringify(shown.sort(), plain);
 };
 
-/** `undefined` if nothing is there. */
+/** Returns an attribute's visible value, or `undefined` if it has none. */
 const shownIn = (state: AttributeState): unknown => {
   const kind = visibleKind(state);
   if (kind === "counter") return counterValue(state.counter as CounterState);
@@ -135,11 +135,14 @@ const shownIn = (state: AttributeState): unknown => {
   return (kind === "register" ? state.register : state.named?.get(kind as NamedKind))?.value;
 };
 
-/** Identifies a creation under either uuid. */
+/** Returns a key that identifies a creation under both its original and its derived UUID. */
 const identityText = ({ uuid, conflictOf, createdAt }: EntryState): string =>
   `${conflictOf ?? uuid} ${createdAt.ts} ${createdAt.server}`;
 
-/** Checks that `claimer` has every change of `holder` that its version vector covers, or a later one in its place. */
+/**
+ * Checks that `claimer` has every change of `holder` that its version vector covers, or a later one at the same
+ * location.
+ */
 const expectClaimsHeld = (claimer: ToyReplica, holder: ToyReplica): void => {
   for (const theirs of holder.entries.values()) {
     for (const [place, change] of newestByPlace(theirs)) {
@@ -154,7 +157,7 @@ const expectClaimsHeld = (claimer: ToyReplica, holder: ToyReplica): void => {
   }
 };
 
-/** The latest change at every place of an entry where later changes replace earlier ones. */
+/** Returns the latest change at each location in an entry, such as a register, set element or map key. */
 const newestByPlace = (state: EntryState): Map<string, ChangeId> => {
   const places = new Map<string, ChangeId>([["creation", state.createdAt]]);
   if (state.kind === "tombstone") places.set("deletion", state.deletion.changeId);
@@ -173,11 +176,11 @@ const expectDead = (entries: ReadonlyMap<Uuid, EntryState>, tombstone: EntryStat
   if (state) expect(state.kind).toBe("tombstone");
 };
 
-/** One replica may hold a creation under its own uuid, another under the derived one. */
+/** Finds a creation, which one replica may hold under its original UUID and another under the derived one. */
 const stateOfCreation = (entries: ReadonlyMap<Uuid, EntryState>, wanted: EntryState): EntryState | undefined =>
   [...entries.values()].find((state) => identityText(state) === identityText(wanted));
 
-test("histories are worth running: they reach deletions, conflicts and every kind", () => {
+test("the generated histories cover deletions, conflicts and every merge type", () => {
   const seen = new Set<string>();
   fc.assert(
     fc.property(toyHistory, (steps) => {

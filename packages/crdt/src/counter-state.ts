@@ -3,19 +3,22 @@ import { DuplicateChangeError } from "./duplicate-change-error.js";
 import { mergedMap } from "./keyed-state.js";
 import type { ServerUuid } from "./uuid.js";
 
-/** Totals by server; the value is the sum of them all. */
+/** The state of a counter, with one total per server. The counter's value is the sum of all totals. */
 export interface CounterState {
   readonly totals: ReadonlyMap<ServerUuid, CounterTotal>;
 }
 
 export interface CounterTotal {
-  /** When that server last changed its total, in microseconds. */
+  /** The time at which the server last changed its total, in microseconds. */
   readonly ts: number;
   readonly increments: number;
   readonly decrements: number;
 }
 
-/** Keeps the later total of each server. @throws DuplicateChangeError if one change has two totals. */
+/**
+ * Merges two counters by keeping the later total of each server. Throws `DuplicateChangeError` if one change has two
+ * totals.
+ */
 export const mergeCounters = (local: CounterState, incoming: CounterState): CounterState => {
   const totals = mergedMap(local.totals, incoming.totals, mergeTotals);
   return totals === local.totals ? local : { totals };
@@ -34,13 +37,14 @@ export const counterValue = (state: CounterState): number => {
 };
 
 /**
- * A total after `amount` more at `ts`. Additions and subtractions are counted apart, and lose what they have in common
- * before one of them gets inexact: a server's later total replaces its earlier one, and only their difference shows.
+ * Returns a server's total after adding `amount` at `ts`. Increments and decrements are counted separately. If either
+ * would exceed the safe integer range, their common part is subtracted from both, which is safe because only their
+ * difference is visible.
  */
 export const countedTotal = (total: CounterTotal | undefined, amount: number, ts: number): CounterTotal =>
   exactTotal(ts, (total?.increments ?? 0) + Math.max(amount, 0), (total?.decrements ?? 0) + Math.max(-amount, 0));
 
-/** What `total` has counted since `base`. */
+/** Returns the increments and decrements that a total has gained since `base`. */
 export const countedSince = (
   { ts, increments, decrements }: CounterTotal,
   base: CounterTotal | undefined,

@@ -3,27 +3,30 @@ import type { Ruv } from "./ruv.js";
 import { isEmptyRuv } from "./ruv.js";
 import type { ServerUuid } from "./uuid.js";
 
-/** What a supplier may send to a consumer, or which of them needs a refresh. */
+/** The result of comparing two version vectors: the ranges to supply, or which replica needs a refresh. */
 export type RuvDifference =
   /** The supplier sends `ranges`, which may be empty. */
   | { readonly kind: "supply"; readonly ranges: readonly ChangeRange[] }
-  /** The supplier has purged deletions that the consumer has not seen: refresh the consumer. */
+  /** The supplier has purged deletions that the consumer has not seen, so the consumer needs a refresh. */
   | { readonly kind: "consumer-lags"; readonly lags: readonly ServerLag[] }
-  /** The consumer has purged deletions that the supplier has not seen: refresh the supplier. */
+  /** The consumer has purged deletions that the supplier has not seen, so the supplier needs a refresh. */
   | { readonly kind: "supplier-lags"; readonly lags: readonly ServerLag[] }
-  /** Both of the above: neither may supply the other, and an operator decides which one to refresh. */
+  /** Each side has purged deletions that the other has not seen, so neither can supply the other incrementally. */
   | { readonly kind: "critical"; readonly lags: readonly ServerLag[] }
-  /** The histories have no server in common: they are different topologies. */
+  /** The version vectors have no server in common, so the replicas belong to different clusters. */
   | { readonly kind: "no-overlap" };
 
-/** Changes of one server after `after`, up to and including `through`, in microseconds. */
+/** The changes of one server after `after`, up to and including `through`. Both are timestamps in microseconds. */
 export interface ChangeRange {
   readonly server: ServerUuid;
   readonly after: number;
   readonly through: number;
 }
 
-/** One side has seen the changes of `server` up to `seen`, the other has purged up to `purged`, in microseconds. */
+/**
+ * One replica has seen the changes of `server` only up to `seen`, but the other has purged up to `purged`
+ * (microseconds).
+ */
 export interface ServerLag {
   readonly server: ServerUuid;
   readonly seen: number;
@@ -31,10 +34,10 @@ export interface ServerLag {
 }
 
 /**
- * What `supplier` has to send so that `consumer` has seen the same changes.
+ * Computes the changes that `supplier` must send to bring `consumer` up to date. It corresponds to Kanidm's
+ * `range_diff`. See section 4 of the data model.
  *
- * Pure; never throws. O(rows of both), without those that two `PartedRuv` share. Model, section 4; compare Kanidm's
- * `range_diff`.
+ * The running time is linear in the number of rows, excluding the parts that two `PartedRuv` objects share.
  */
 export const diffRuv = (consumer: Ruv, supplier: Ruv): RuvDifference => {
   const consumerLags = lagsBehind(consumer, supplier);
@@ -48,10 +51,10 @@ export const diffRuv = (consumer: Ruv, supplier: Ruv): RuvDifference => {
   return { kind: "supply", ranges: rangesBeyond(consumer, supplier) };
 };
 
-/** What `purger` has purged and `reader` has never seen. */
+/** Returns the servers for which `purger` has purged changes that `reader` has never seen. */
 export const lagsBehind = (reader: Ruv, purger: Ruv): ServerLag[] => {
   const lags: ServerLag[] = [];
-  // A replica purges only what it has seen, so shared rows never lag.
+  // A replica purges only changes that it has seen, so rows that both vectors share cannot lag.
   for (const [server, { purged }] of rowsBeside(purger, reader)) {
     const seen = reader.get(server)?.seen ?? 0;
     if (seen < purged) lags.push({ server, seen, purged });

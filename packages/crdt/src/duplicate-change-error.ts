@@ -1,14 +1,16 @@
 import type { ChangeId } from "./change-id.js";
 
 /**
- * Two values under one change id: two replicas write with one server uuid, because a disk was cloned or went back in
- * time. The link must stop rather than pick one. Model, section 3.
+ * Thrown when one change ID has two different values. This means that two replicas wrote with the same server UUID,
+ * because a disk was cloned or rolled back. Replication must stop instead of picking one value.
  */
 export class DuplicateChangeError extends Error {
   override readonly name = "DuplicateChangeError";
   readonly code = "duplicate_server_uuid";
 
   constructor(readonly changeId: ChangeId) {
-    super(`change ${changeId.ts} of server ${changeId.server} comes with two different values`);
+    super(
+      `Change ${changeId.ts} of server ${changeId.server} has two different values, so that server's data was probably cloned or rolled back.`,
+    );
   }
 }

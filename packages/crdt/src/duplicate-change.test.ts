@@ -6,7 +6,7 @@ const register = (value: number | undefined) => ({
   register: writtenRegister(undefined, changeId, value === undefined ? undefined : Uint8Array.of(value)),
 });
 
-test("one change with two values is refused", () => {
+test("rejects a merge in which one change ID has two different values", () => {
   expect(() => mergeAttributes(register(1), register(2))).toThrow(DuplicateChangeError);
   expect(() => mergeAttributes(register(1), register(undefined))).toThrow(DuplicateChangeError);
   const counter = (increments: number) => ({
@@ -15,7 +15,7 @@ test("one change with two values is refused", () => {
   expect(() => mergeAttributes(counter(1), counter(2))).toThrow(DuplicateChangeError);
 });
 
-test("receiving the same change again is no conflict", () => {
+test("ignores a change that is received a second time", () => {
   const state = register(1);
   expect(mergeAttributes(state, register(1))).toBe(state);
 });

@@ -4,25 +4,28 @@ import { filteredRegister, mergeRegisters, registerOf } from "./register-state.j
 import type { ServerUuid } from "./uuid.js";
 
 /**
- * Signs the deletion by which a site hides an entry that has left its areas. No server has this uuid, and no such
- * deletion ever travels. Model, section 10.
+ * The server UUID of the local deletion with which a site (a partial replica) hides an entry that has left its areas.
+ * No real server has this UUID, and such a deletion is never replicated. See section 10 of the data model.
  */
 export const ELSEWHERE = "00000000-0000-0000-0000-000000000000" as ServerUuid;
 
-/** The time of the deletion above content that a whole node may still lack: before every change, and never purged. */
+/**
+ * The timestamp of a hiding deletion while a full node may still lack the content. It precedes all changes, and is
+ * never purged.
+ */
 export const HANDING_OVER_MICROS = 1;
 
 export const isElsewhere = (entry: EntryState): boolean =>
   entry.kind === "tombstone" && (entry.deletion.siblings.at(-1) ?? entry.deletion).changeId.server === ELSEWHERE;
 
-/** Hides `entry`, and keeps all that it holds. Pure. */
+/** Hides `entry` behind a local deletion, and keeps all of its content. */
 export const asElsewhere = (entry: EntryState, ts = HANDING_OVER_MICROS): Tombstone => {
   const hiding = registerOf([{ changeId: { ts, server: ELSEWHERE }, value: undefined, context: NO_CONTEXT }]);
   const deletion = entry.kind === "tombstone" ? mergeRegisters(entry.deletion, hiding) : hiding;
   return { ...entry, kind: "tombstone", deletion };
 };
 
-/** What is hidden in `entry`, or `entry` itself if it is not elsewhere. Pure. */
+/** Reverses `asElsewhere`. Returns `entry` itself if it is not hidden. */
 export const withoutElsewhere = (entry: EntryState): EntryState => {
   if (entry.kind === "live" || !isElsewhere(entry)) return entry;
   const { deletion: all, ...others } = entry;

@@ -4,10 +4,10 @@ import { lostUpdates } from "./lost-updates.js";
 import { type RegisterState, sameValue, type Version } from "./register-state.js";
 import type { Uuid } from "./uuid.js";
 
-/** A change that lost a merge, listed until a later write settles it. Model, section 3. */
+/** A change that lost a merge. It is listed until a later write resolves it. See section 3 of the data model. */
 export type EntryConflict = CreationConflict | DeletionConflict | OverwriteConflict;
 
-/** The entry lost its uuid to an earlier creation. */
+/** The entry lost its UUID to an entry that was created earlier. */
 export interface CreationConflict {
   readonly kind: "creation";
   readonly lostUuid: Uuid;
@@ -16,22 +16,22 @@ export interface CreationConflict {
 /** The entry was updated on one node while another deleted it. */
 export interface DeletionConflict {
   readonly kind: "deletion";
-  /** The states with changes that the deletion had not seen. */
+  /** The attribute states that contain changes that the deletion had not seen. */
   readonly lost: ReadonlyMap<string, AttributeState>;
 }
 
-/** Several writers set one place to different values without having seen each other's change. */
+/** Concurrent writers set the same register or map key to different values. */
 export interface OverwriteConflict {
   readonly kind: "overwrite";
   readonly attribute: string;
-  /** The key in a map. */
+  /** The map key, or `undefined` if the attribute is a register. */
   readonly key: string | undefined;
   readonly winner: Version;
-  /** Versions with other values, newest first. */
+  /** The concurrent versions whose values differ from the winner's, newest first. */
   readonly losers: readonly Version[];
 }
 
-/** The conflicts in the merged state of `entry`, equal on all nodes with the same state. Pure. */
+/** Returns the conflicts in `entry`. All nodes with the same state return the same conflicts. */
 export const conflictsIn = (entry: EntryState): EntryConflict[] => {
   if (entry.kind === "tombstone") {
     const lost = lostUpdates(entry);
@@ -43,7 +43,7 @@ export const conflictsIn = (entry: EntryState): EntryConflict[] => {
     : [{ kind: "creation", lostUuid: entry.conflictOf }, ...overwrites];
 };
 
-/** The places with values that lost to a concurrent write. */
+/** Returns the registers and map keys that have values that lost to a concurrent write. */
 export const overwritesIn = (attributes: LiveEntry["attributes"]): OverwriteConflict[] => {
   const conflicts: OverwriteConflict[] = [];
   for (const [attribute, state] of attributes) {
@@ -56,7 +56,7 @@ export const overwritesIn = (attributes: LiveEntry["attributes"]): OverwriteConf
   return conflicts;
 };
 
-/** A quick check: most places have no concurrent writes. */
+/** Checks for concurrent writes. This is a fast path, because most attributes have none. */
 const hasSiblings = ({ register, map }: AttributeState): boolean => {
   if (register && register.siblings.length > 0) return true;
   for (const one of map?.keys.values() ?? NO_REGISTERS) if (one.siblings.length > 0) return true;

@@ -5,8 +5,8 @@ import { type RegisterState, registerOf, versionsOf } from "./register-state.js"
 import type { ServerUuid, Uuid } from "./uuid.js";
 
 /**
- * What replicas exchange and merge about one entry. A state may have only some attributes (a delta): merging it is
- * safe. Model, section 2.
+ * The replicated state of one entry. It may be a delta with only some of the attributes, which is safe to merge. See
+ * section 2 of the data model.
  */
 export type EntryState = LiveEntry | Tombstone;
 
@@ -16,23 +16,23 @@ export interface LiveEntry extends EntryIdentity {
 }
 
 /**
- * Marks a deleted entry, and keeps its content: an update that the deletion had not seen can be restored until the
- * tombstone is purged. Model, section 3.
+ * A deleted entry. It keeps its content, so that an update that the deletion had not seen can be restored until the
+ * tombstone is purged. See section 3 of the data model.
  */
 export interface Tombstone extends EntryIdentity {
   readonly kind: "tombstone";
-  /** The latest deletion, with concurrent ones as siblings. None has a value. */
+  /** The latest deletion, with concurrent deletions as its siblings. None of them has a value. */
   readonly deletion: RegisterState;
   readonly attributes: ReadonlyMap<string, AttributeState>;
 }
 
-/** When the entry was deleted: the earliest of its concurrent deletions. */
+/** Returns the change that deleted the entry, which is the earliest of its concurrent deletions. */
 export const deletedAtOf = ({ deletion }: Tombstone): ChangeId => (deletion.siblings.at(-1) ?? deletion).changeId;
 
 export interface EntryIdentity {
   readonly uuid: Uuid;
   readonly createdAt: ChangeId;
-  /** The original uuid, if this creation lost it to an earlier one and now has a derived uuid. Model, section 3. */
+  /** The original UUID, if this entry lost it to an entry created earlier and now has a derived UUID. */
   readonly conflictOf: Uuid | undefined;
 }
 
@@ -46,8 +46,8 @@ export const newestChangeOfEntry = (entry: EntryState): ChangeId => {
 };
 
 /**
- * The tombstone of `entry` after a deletion at `changeId` by a writer that has seen all of it. If `entry` is a
- * tombstone, the new deletion also covers what the earlier ones had not seen.
+ * Returns the tombstone for a deletion at `changeId` by a writer that has seen all of `entry`. If `entry` is already a
+ * tombstone, the new deletion also covers the updates that the earlier deletions had not seen.
  */
 export const deletedEntry = (entry: EntryState, changeId: ChangeId): Tombstone => {
   const { uuid, createdAt, conflictOf, attributes } = entry;
@@ -56,7 +56,7 @@ export const deletedEntry = (entry: EntryState, changeId: ChangeId): Tombstone =
   return { kind: "tombstone", uuid, createdAt, conflictOf, deletion, attributes };
 };
 
-/** The time of each server's latest change in `entry`, in microseconds. */
+/** Returns the timestamp of each server's latest change in `entry`, in microseconds. */
 export const newestChangesByServer = (entry: EntryState): Map<ServerUuid, number> => {
   const newest = new Map<ServerUuid, number>();
   for (const { changeId } of causalChangesOf(entry)) {
@@ -66,7 +66,7 @@ export const newestChangesByServer = (entry: EntryState): Map<ServerUuid, number
   return newest;
 };
 
-/** The time of each server's earliest change in `attributes`, in microseconds. */
+/** Returns the timestamp of each server's earliest change in `attributes`, in microseconds. */
 export const oldestChangesByServer = (attributes: EntryState["attributes"]): Map<ServerUuid, number> => {
   const oldest = new Map<ServerUuid, number>();
   for (const state of attributes.values())

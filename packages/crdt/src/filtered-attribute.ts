@@ -6,16 +6,16 @@ import { type RegisterState, unseenRegister } from "./register-state.js";
 import { isUnseen, type Seen } from "./ruv.js";
 import type { SetElement } from "./set-state.js";
 
-/** What to keep of an attribute. `other` is the same part of another state of it. */
+/** Selects the parts of an attribute to keep. `other` is the corresponding part of a second state of the attribute. */
 export interface AttributeFilter {
-  /** Returns what stays of a register, a key, or a program's own kind. */
+  /** Returns the part to keep of a register, a map key or a custom merge type. */
   register(state: RegisterState, other: RegisterState | undefined): RegisterState | undefined;
   element(element: SetElement, other: SetElement | undefined): SetElement | undefined;
-  /** Of a counter. */
+  /** Returns whether to keep a counter total. */
   total(change: ChangeId, other: CounterTotal | undefined): boolean;
 }
 
-/** What `keep` leaves of `state`: `state` itself if everything, `undefined` if nothing. */
+/** Filters an attribute state. Returns `state` itself if everything is kept, and `undefined` if nothing is. */
 export const filteredAttribute = (
   state: AttributeState,
   keep: AttributeFilter,
@@ -49,7 +49,8 @@ export const filteredAttribute = (
 };
 
 /**
- * The part of `state` that a consumer with `seen` lacks; `undefined` if there is none. Checks every change id inside.
+ * Returns the part of `state` that a consumer with `seen` lacks, or `undefined` if there is none. Every change ID is
+ * checked.
  */
 export const unseenAttribute = (state: AttributeState, seen: Seen): AttributeState | undefined => {
   const unseen = filteredAttribute(state, {
@@ -57,6 +58,6 @@ export const unseenAttribute = (state: AttributeState, seen: Seen): AttributeSta
     element: (element) => (isUnseen(element.changeId, seen) ? element : undefined),
     total: (change) => isUnseen(change, seen),
   });
-  // Send all kinds: a consumer that lacks the hidden kind may have purged the marks that hide it.
+  // Send the states of all merge types, because the consumer may have purged the tombstones that hide an older type.
   return unseen && kindsOf(state) > 1 ? state : unseen;
 };

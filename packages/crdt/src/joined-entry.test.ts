@@ -11,12 +11,12 @@ const remove: ToyWrite = { kind: "delete" };
 
 type Replicas = readonly [ToyReplica, ToyReplica, ToyReplica, ToyReplica];
 
-/** What stays below the deletion once everything is purged that ever will be. */
+/** Returns the data that remains on a replica after everything purgeable has been purged, as JSON. */
 const kept = ({ entries }: ToyReplica): string => JSON.stringify([...entries.values()].map(withoutMarks), plain);
 
 test.each<readonly [why: string, history: (replicas: Replicas) => void, isConflict: boolean]>([
   [
-    "a value that a purged deletion had seen is lost to no other deletion",
+    "a value that a purged deletion had seen does not become a lost update",
     ([a, b, c]) => {
       a.write(uuid, create, 1);
       b.pull(a);
@@ -29,7 +29,7 @@ test.each<readonly [why: string, history: (replicas: Replicas) => void, isConfli
     false,
   ],
   [
-    "a removal that only one node remembers after a purge counts nowhere",
+    "a removal that only one node still has is ignored everywhere",
     ([a, b, , d]) => {
       a.write(uuid, create, 1);
       d.pull(a);
@@ -57,7 +57,7 @@ test.each<readonly [why: string, history: (replicas: Replicas) => void, isConfli
     false,
   ],
   [
-    "a removal goes with an entry that was deleted elsewhere, and reaches a node that has the deletion",
+    "a removal is dropped with an entry that another node deleted, and reaches a node that has the deletion",
     ([a, b, c, d]) => {
       a.write(uuid, create, 1);
       d.pull(a);
@@ -72,7 +72,7 @@ test.each<readonly [why: string, history: (replicas: Replicas) => void, isConfli
     false,
   ],
   [
-    "a deletion that was written anew replaces the purged one, also where that is kept",
+    "a rewritten deletion replaces the purged one, even on nodes that still have it",
     ([a, b, , d]) => {
       a.write(uuid, create, 1);
       d.pull(a);
@@ -86,7 +86,7 @@ test.each<readonly [why: string, history: (replicas: Replicas) => void, isConfli
     true,
   ],
   [
-    "increments that a purged deletion had seen are lost to no other deletion",
+    "increments that a purged deletion had seen do not become lost updates",
     ([a, b, c, d]) => {
       a.write(uuid, create, 1);
       c.pull(a);
@@ -113,7 +113,7 @@ test.each<readonly [why: string, history: (replicas: Replicas) => void, isConfli
     },
     true,
   ],
-])("%s", (_, play, isConflict) => {
+])("replicas converge after a purge: %s", (_, play, isConflict) => {
   const replicas = toyReplicas() as unknown as Replicas;
   play(replicas);
   heal(replicas);

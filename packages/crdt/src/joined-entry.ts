@@ -18,13 +18,15 @@ export interface BothSeen {
 }
 
 /**
- * Joins the whole states that two replicas have of one creation, though each may have purged removals that the other
- * has never seen: a value that one side has seen and no longer has was removed or replaced there. Removals and
- * deletions are never left out, because only a purge removes them, nor are totals that a live entry lacks. Returns
- * `ours` itself if it has everything. Pure. Model, section 6.
+ * Merges two replicas' complete states of one creation, even if each has purged removals that the other has never seen.
+ * Returns `ours` itself if it already contains everything. See section 6 of the data model.
  *
- * @param missed to write the values anew that came too late for the other side.
- * @throws DuplicateChangeError as `mergeEntry`.
+ * A value that one side has seen but no longer has must have been removed or replaced there, so it is dropped. Removals
+ * and deletions are always kept, because only a purge discards them. Counter totals that a live entry lacks are kept
+ * too.
+ *
+ * @param missed If given, values that arrived too late for the other side are rewritten with a new change ID.
+ * @throws DuplicateChangeError if one change ID has two values.
  */
 export const joinedEntry = (
   ours: EntryState,
@@ -42,15 +44,16 @@ export const joinedEntry = (
 };
 
 /**
- * A deletion written anew at `nextChange`, if the supplier that `sent` it would keep other lost updates below it than
- * `held`, the merged state: it does not ask again for what `seen`, its version vector, covers. Pure. Model, section 6.
+ * Rewrites a deletion at `nextChange` if the supplier would otherwise end up with different lost updates than `held`,
+ * the merged state. `sent` is the supplier's tombstone. The rewrite is needed because the supplier never requests
+ * changes that its version vector `seen` covers. See section 6 of the data model.
  */
 export const settledDeletion = (
   held: Tombstone,
   { sent, seen }: { readonly sent: Tombstone; readonly seen: Seen },
   nextChange: () => ChangeId,
 ): EntryState | undefined => {
-  // Without a lost update, it came in part.
+  // A tombstone without a lost update may be only a delta, so it cannot be compared.
   if (!lostUpdates(sent)) return undefined;
   const coming = changesBeyond(held, seen);
   const there = withoutMarks(coming ? mergeEntry(sent, coming) : sent);
@@ -61,11 +64,13 @@ export const settledDeletion = (
 };
 
 /**
- * What stays of an entry that the other side has seen, deleted and purged; `undefined` if nothing does. If a value,
- * element or increment came later, it becomes a lost update: the deletion is written anew at `nextChange`, whose server
- * must have written none of those. Pure. Model, section 6.
+ * Returns the state to keep for an entry that the other replica has seen, deleted and purged, or `undefined` to drop
+ * it.
  *
- * @param seen what the other side has seen.
+ * A value, element or increment that the other replica had not seen becomes a lost update. The deletion is then
+ * rewritten at `nextChange`, whose server must not have written any of those updates. See section 6 of the data model.
+ *
+ * @param seen The changes that the other replica has seen.
  */
 export const deletedElsewhere = (
   entry: EntryState,
@@ -78,13 +83,16 @@ export const deletedElsewhere = (
   return entry.kind === "tombstone" ? entry : undefined;
 };
 
-/** Whether a deletion by a replica with `seen` loses a value, element or increment of `entry`, or one before did. */
+/**
+ * Returns whether a deletion by a replica with `seen` would lose an update to `entry`, or an existing deletion already
+ * has.
+ */
 export const losesUpdates = (entry: EntryState, seen: Seen): boolean =>
   entry.kind === "tombstone"
     ? lostUpdates(entry) !== undefined
     : [...entry.attributes.values()].some((state) => hasUnseenValue(state, seen));
 
-/** Without the values that `seen` covers and `other` lacks. Returns `entry` itself if there are none. */
+/** Drops the values that `seen` covers but `other` lacks. Returns `entry` itself if there are none. */
 const withoutRemoved = (entry: EntryState, other: EntryState, seen: Seen): EntryState => {
   const isLeft = (changeId: ChangeId, held: readonly Pick<CausalChange, "changeId">[]): boolean =>
     isUnseen(changeId, seen) || held.some((one) => compareChangeIds(one.changeId, changeId) === 0);

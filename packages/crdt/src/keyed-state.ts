@@ -1,4 +1,4 @@
-/** Joins two maps key by key; returns `local` itself if nothing changes. */
+/** Merges two maps key by key. Returns `local` itself if nothing changes. */
 export const mergedMap = <K, V>(
   local: ReadonlyMap<K, V>,
   incoming: ReadonlyMap<K, V>,
@@ -15,7 +15,9 @@ export const mergedMap = <K, V>(
   return merged ?? local;
 };
 
-/** What `keep` leaves of the values: `map` itself if all, `undefined` if nothing. */
+/**
+ * Filters a map's values with `keep`. Returns `map` itself if all are kept unchanged, and `undefined` if none are kept.
+ */
 export const filteredMap = <K, V>(
   map: ReadonlyMap<K, V>,
   keep: (value: V, key: K) => V | undefined,

@@ -26,10 +26,7 @@ import {
 } from "./testing/toy-history.js";
 import type { ToyReplica } from "./testing/toy-replica.js";
 
-/**
- * A write to a register, map key or program's own kind, or a deletion, with all changes that its replica had received
- * by then, directly or not.
- */
+/** A write or deletion, together with all changes that its replica had received by then, directly or indirectly. */
 interface RecordedWrite {
   readonly place: string;
   readonly change: string;
@@ -46,7 +43,7 @@ const creationText = ({ uuid, conflictOf, createdAt }: EntryState): string =>
 
 const DELETION = "(deletion)";
 
-/** The registers of an entry and its deletion by name, each with its change ids. */
+/** Lists an entry's registers and its deletion by name, each with its change IDs. */
 const placesOf = (state: EntryState): [string, string[], RegisterState][] => {
   const places: [string, RegisterState][] = [];
   for (const [name, { register, map, named }] of state.attributes) {
@@ -96,7 +93,7 @@ const playAndRecord = (steps: readonly ToyStep[]): { replicas: ToyReplica[]; all
   return { replicas, allWrites };
 };
 
-/** For each place, the writes that no other write had seen: exactly these must remain. */
+/** Returns, for each location, the writes that no other write had seen. Exactly these writes must survive. */
 const unknownToOthers = (allWrites: readonly RecordedWrite[]): Map<string, string[]> => {
   const left = new Map<string, string[]>();
   for (const { place, change } of allWrites) {
@@ -108,7 +105,7 @@ const unknownToOthers = (allWrites: readonly RecordedWrite[]): Map<string, strin
   return left;
 };
 
-test("exactly the writes stay that no other writer knew of, on every replica, whatever the relays and clocks", () => {
+test("every replica keeps exactly the writes that no other writer had seen, for any relay order and clocks", () => {
   let siblings = 0;
   fc.assert(
     fc.property(histories, (steps) => {
@@ -128,7 +125,7 @@ test("exactly the writes stay that no other writer knew of, on every replica, wh
   expect(siblings).toBeGreaterThan(100);
 });
 
-test("an update is lost to a deletion exactly when no deletion of the entry knew of it", () => {
+test("an update is listed as lost exactly when no deletion of the entry had seen it", () => {
   let lost = 0;
   fc.assert(
     fc.property(histories, (steps) => {
@@ -147,7 +144,7 @@ test("an update is lost to a deletion exactly when no deletion of the entry knew
           .map(([name]) => name)
           .filter((name) => left.get(`${creation} ${name}`)?.some((change) => !isKnown(change)));
         const found = [...(lostUpdates(state) ?? [])].filter(([, { register }]) => register).map(([name]) => name);
-        // Other kinds of an attribute are listed with it.
+        // A lost update is listed together with the attribute's states of other merge types.
         expect(found.filter((name) => onlyRegister(state, name))).toEqual(
           expected.filter((name) => onlyRegister(state, name)),
         );
@@ -159,14 +156,14 @@ test("an update is lost to a deletion exactly when no deletion of the entry knew
   expect(lost).toBeGreaterThan(30);
 });
 
-/** The conflicts on a replica as text that does not depend on their order. */
+/** Returns a replica's conflicts as a string that does not depend on their order. */
 const conflictsText = ({ entries }: ToyReplica): string =>
   [...entries.values()]
     .flatMap((state) => conflictsIn(state).map((conflict) => `${state.uuid} ${JSON.stringify(conflict, plain)}`))
     .sort()
     .join("\n");
 
-/** What is kept below deletions, once everything is purged that ever will be. */
+/** Returns the tombstones that remain after everything purgeable has been purged, as JSON. */
 const deletionsText = ({ entries }: ToyReplica): string => {
   const kept = [...entries.values()].map(withoutMarks).filter((state) => state?.kind === "tombstone");
   return JSON.stringify(kept.sort(byUuid), plain);
@@ -179,7 +176,7 @@ const onlyRegister = (state: EntryState, name: string): boolean => {
   return !set && !map && !counter && !named;
 };
 
-test("whatever was purged, exactly the values stay that no other writer knew of, and no deleted entry returns", () => {
+test("after any purges, exactly the values that no other writer had seen remain, and no deleted entry returns", () => {
   let rejoined = 0;
   let exact = 0;
   fc.assert(
@@ -194,7 +191,7 @@ test("whatever was purged, exactly the values stay that no other writer knew of,
         replicas.map(({ server }) => server),
         "writes no deletion anew for ever",
       ).toEqual(servers);
-      // Values that came too late have other change ids now, which no writer knew.
+      // Late values have been rewritten with new change IDs, which no writer had seen.
       if (replicas.some(({ lateChanges }) => lateChanges > 0)) return;
       exact += 1;
       const removals = new Set(allWrites.flatMap(({ change, isRemoval }) => (isRemoval ? [change] : [])));

@@ -9,23 +9,28 @@ import { type RegisterState, registerOf } from "./register-state.js";
 import { isUnseen, type Ruv, type Seen } from "./ruv.js";
 import type { ServerUuid } from "./uuid.js";
 
-/** Removals that one of two replicas has purged, and the other has never seen. */
+/** The removals that one of two replicas has purged and the other has never seen. */
 export interface MissedRemovals {
   readonly byUs: readonly ServerLag[];
   readonly byThem: readonly ServerLag[];
-  /** The time of the newest one, in microseconds. */
+  /** The timestamp of the newest missed removal, in microseconds. */
   readonly until: number;
-  /** Where values that came too late are written anew: right after `until`. */
+  /** Returns the change ID for rewriting late values, which is immediately after `until`. */
   readonly lateChange: () => ChangeId;
 }
 
-/** @param use called with `lateChange`, a change of `server`, if a value came too late. */
+/**
+ * Determines the missed removals from two version vectors.
+ *
+ * @param use Called with the change ID, which belongs to `server`, whenever a late value is rewritten.
+ */
 export const missedRemovals = (
   { ours, theirs }: Readonly<Record<"ours" | "theirs", Ruv>>,
   server: ServerUuid,
   use: (lateChange: ChangeId) => void,
 ): MissedRemovals => {
-  const [byUs, byThem] = [lagsBehind(ours, theirs), lagsBehind(theirs, ours)];
+  const byUs = lagsBehind(ours, theirs);
+  const byThem = lagsBehind(theirs, ours);
   const until = [...byUs, ...byThem].reduce((newest, { purged }) => Math.max(newest, purged), 0);
   const lateChange = (): ChangeId => {
     const change = { server, ts: until + 1 };
@@ -35,18 +40,18 @@ export const missedRemovals = (
   return { byUs, byThem, until, lateChange };
 };
 
-/** The other replica, which has purged what `lags` says. */
+/** The other replica, which has purged the changes listed in `lags`. */
 export interface Purger {
-  /** What it has of the entry. */
+  /** The other replica's state of the entry. */
   readonly held: EntryState;
   readonly seen: Seen;
   readonly lags: readonly ServerLag[];
 }
 
 /**
- * The values of `entry` that came too late for the other replica: it may have purged a removal that would beat them,
- * and others may still have that. Written anew, they show on all replicas. `undefined` if there are none. Pure. Model,
- * section 6.
+ * Rewrites the values of `entry` that arrived too late for the other replica, or returns `undefined` if there are none.
+ * That replica may have purged a removal that beats them, while other replicas still have the removal. With a new
+ * change ID, the values are visible on all replicas. See section 6 of the data model.
  */
 export const lateValues = (
   entry: LiveEntry,
@@ -66,7 +71,7 @@ export const lateValues = (
   for (const [name, state] of entry.attributes) {
     const there = held.attributes.get(name);
     const late = filteredAttribute(state, filter, there);
-    // A removal of another kind would hide a counter.
+    // A late counter needs a new change too, because a removal of another merge type would otherwise hide it.
     const isCounted = !there && [...(state.counter?.totals ?? [])].some(([server, { ts }]) => isLate({ server, ts }));
     if (isCounted) attributes.set(name, { ...late, counter: nothingCounted(lateChange()) });
     else if (late) attributes.set(name, late);

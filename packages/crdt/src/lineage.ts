@@ -1,6 +1,6 @@
 /**
- * A running hash over one server's commits. Only that server computes it; others copy it. Equal times with different
- * hashes reveal a disk that went back in time or was copied. Model, sections 4 and 6.
+ * A running hash over one server's commits. Only that server computes it, and other replicas copy it. Different hashes
+ * for the same timestamp reveal a disk that was rolled back or cloned. See sections 4 and 6 of the data model.
  */
 export interface Lineage {
   /** The time of the last change in the hash, in microseconds. */
@@ -11,10 +11,10 @@ export interface Lineage {
 export const NO_LINEAGE: Lineage = { at: 0, hash: 0n };
 
 /**
- * Adds a change at `ts`, in microseconds.
+ * Extends a lineage with a change at `ts`, in microseconds.
  *
- * @param commitName the first 8 bytes of the commit's random name, which distinguish two histories even if their times
- * are equal.
+ * @param commitName The commit's random ID. Its first 8 bytes distinguish two histories even if their timestamps are
+ * equal.
  */
 export const extendLineage = (lineage: Lineage, ts: number, commitName: Uint8Array): Lineage => {
   const name = new DataView(commitName.buffer, commitName.byteOffset).getBigUint64(0);
@@ -23,7 +23,7 @@ export const extendLineage = (lineage: Lineage, ts: number, commitName: Uint8Arr
 
 export const laterLineage = (left: Lineage, right: Lineage): Lineage => (right.at > left.at ? right : left);
 
-/** The finalizer of SplitMix64 (Steele, Lea and Flood, 2014): each input bit changes about half of the output. */
+/** The finalizer of SplitMix64 (Steele, Lea and Flood, 2014). Each input bit changes about half of the output bits. */
 const mix = (input: bigint): bigint => {
   const first = BigInt.asUintN(64, input + 0x9e3779b97f4a7c15n);
   const second = BigInt.asUintN(64, (first ^ (first >> 30n)) * 0xbf58476d1ce4e5b9n);

@@ -8,8 +8,8 @@ import { filteredRegister, type RegisterState, type Version, versionsOf } from "
 import { isUnseen, type Seen } from "./ruv.js";
 
 /**
- * The attributes with values, elements or increments that none of the entry's deletions had seen; `undefined` if there
- * are none. A removal loses nothing to a deletion. Model, section 3.
+ * Returns the attributes that have values, elements or increments that none of the entry's deletions had seen, or
+ * `undefined` if there are none. Removals never count as lost updates. See section 3 of the data model.
  */
 export const lostUpdates = (tombstone: Tombstone): ReadonlyMap<string, AttributeState> | undefined => {
   if (isElsewhere(tombstone)) return undefined;
@@ -25,8 +25,8 @@ export const lostUpdates = (tombstone: Tombstone): ReadonlyMap<string, Attribute
 };
 
 /**
- * The entry as it was for those who did not want it deleted: where a deletion had not seen a value, that one shows, and
- * not one that only its writer wanted. Pure.
+ * Returns a tombstone's content as a live entry. Where a register has values that no deletion had seen, only those are
+ * kept, so that they win over the values that the deleting writer knew.
  */
 export const undeletedEntry = ({ deletion, ...tombstone }: Tombstone): LiveEntry => {
   const known = knownToAny({ deletion, ...tombstone });
@@ -40,14 +40,14 @@ export const undeletedEntry = ({ deletion, ...tombstone }: Tombstone): LiveEntry
   return { ...tombstone, kind: "live", attributes };
 };
 
-/** Those of the creations of one uuid that were deleted together with `tombstone`, with it. */
+/** Returns the creations of a UUID that were deleted by the same change as `tombstone`, including that one. */
 export const deletedWith = (tombstone: Tombstone, creations: readonly EntryState[]): Tombstone[] => {
   const isSame = ({ changeId }: Version) =>
     versionsOf(tombstone.deletion).some((one) => compareChangeIds(one.changeId, changeId) === 0);
   return creations.filter((one): one is Tombstone => one.kind === "tombstone" && versionsOf(one.deletion).some(isSame));
 };
 
-/** Whether `state` has a value, element or increment that a replica with `seen` lacks. */
+/** Returns whether `state` has a value, element or increment that a replica with `seen` lacks. */
 export const hasUnseenValue = (state: AttributeState, seen: Seen): boolean =>
   filteredAttribute(state, {
     register: (one) => filteredRegister(one, ({ changeId, value }) => value !== undefined && isUnseen(changeId, seen)),

@@ -6,7 +6,7 @@ export interface MapState {
   readonly keys: ReadonlyMap<string, RegisterState>;
 }
 
-/** @throws DuplicateChangeError as `mergeRegisters`. */
+/** Merges two maps, treating each key as a register. Throws `DuplicateChangeError` if one change ID has two values. */
 export const mergeMaps = (local: MapState, incoming: MapState): MapState => {
   const keys = mergedMap(local.keys, incoming.keys, mergeRegisters);
   return keys === local.keys ? local : { keys };

@@ -9,13 +9,15 @@ export const sameCreation = (left: Pick<EntryState, "createdAt">, right: Pick<En
   compareChangeIds(left.createdAt, right.createdAt) === 0;
 
 /**
- * Joins two states of one creation; returns `local` itself if it already contains `incoming`.
+ * Merges two states of the same creation of an entry. Returns `local` itself if it already contains `incoming`.
  *
- * A tombstone wins over a live entry. Concurrent deletions stay side by side. Attributes merge even under a tombstone,
- * so that updates that the deletion had not seen are kept. Commutative, associative, idempotent, pure. Takes time in
- * the size of `incoming` unless `local` changes. Model, section 3.
+ * A tombstone wins over a live entry, and concurrent deletions are all kept. Attributes are merged even in a tombstone,
+ * so that updates that the deletion had not seen are preserved.
  *
- * @throws DuplicateChangeError if one change id has two values.
+ * The merge is commutative, associative and idempotent. Unless `local` changes, it takes time proportional to the size
+ * of `incoming`. See section 3 of the data model.
+ *
+ * @throws DuplicateChangeError if one change ID has two values.
  */
 export const mergeEntry = (local: EntryState, incoming: EntryState): EntryState => {
   const attributes = mergedMap<string, AttributeState>(local.attributes, incoming.attributes, mergeAttributes);
@@ -28,8 +30,8 @@ export const mergeEntry = (local: EntryState, incoming: EntryState): EntryState 
 };
 
 /**
- * How a later creation is stored after an earlier one took its uuid: same change ids, a derived uuid that is equal on
- * all nodes, and the lost uuid in `conflictOf`. Model, section 3.
+ * Returns the state under which an entry is stored after it loses its UUID to an entry created earlier. It keeps its
+ * change IDs, gets a derived UUID that is the same on all nodes, and records the lost UUID in `conflictOf`.
  */
 export const asConflict = <E extends EntryState>(state: E): E => ({
   ...state,
@@ -37,7 +39,7 @@ export const asConflict = <E extends EntryState>(state: E): E => ({
   conflictOf: state.uuid,
 });
 
-/** Moves `state` between the two uuids that its creation may have: the original and the derived one. */
+/** Switches `state` between the two UUIDs that it can have, the original one and the derived one. */
 export const underOtherUuid = <E extends EntryState>(state: E): E =>
   state.conflictOf === undefined ? asConflict(state) : { ...state, uuid: state.conflictOf, conflictOf: undefined };
 

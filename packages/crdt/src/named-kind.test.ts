@@ -2,10 +2,13 @@ import { describe, expect, test } from "vitest";
 import { type AttributeState, isNamedKind, KIND_NAME_BYTES_MAX, type ServerUuid, visibleKind } from "./index.js";
 import { writtenRegister } from "./register-state.js";
 
-describe("the name of a program's own merge kind", () => {
-  test.each(["example.com/max", "a.b/c", "x-1.co.uk/list_2.v3", "0.0/0"])("can be %s", (name) => {
-    expect(isNamedKind(name)).toBe(true);
-  });
+describe("names of custom merge types", () => {
+  test.each(["example.com/max", "a.b/c", "x-1.co.uk/list_2.v3", "0.0/0"])(
+    "accepts %s as the name of a custom merge type",
+    (name) => {
+      expect(isNamedKind(name)).toBe(true);
+    },
+  );
   test.each([
     ["a built-in kind", "register"],
     ["a name like a built-in kind", "register2"],
@@ -18,18 +21,18 @@ describe("the name of a program's own merge kind", () => {
     ["a second slash", "example.com/max/min"],
     ["a look-alike letter", "ex\u0430mple.com/max"],
     ["a trailing line break", "example.com/max\n"],
-    ["an empty text", ""],
-  ])("cannot have %s: %s", (_, name) => {
+    ["an empty string", ""],
+  ])("rejects an invalid merge type name (%s): %s", (_, name) => {
     expect(isNamedKind(name)).toBe(false);
   });
 
-  test("has a maximum length", () => {
+  test("limits the length of a custom merge type's name", () => {
     const longest = `example.com/${"m".repeat(KIND_NAME_BYTES_MAX - 12)}`;
     expect([isNamedKind(longest), isNamedKind(`${longest}m`)]).toEqual([true, false]);
   });
 });
 
-test("of kinds with the same latest change, the first by name is visible", () => {
+test("makes the first merge type by name visible if several have the same latest change", () => {
   const server = "11111111-1111-4111-8111-111111111111" as ServerUuid;
   const at = (ts: number) => writtenRegister(undefined, { ts, server }, Uint8Array.of(1));
   const state: AttributeState = {

@@ -1,23 +1,28 @@
 import { mergedMap } from "./keyed-state.js";
 import { mergeRegisters, type RegisterState } from "./register-state.js";
 
-/** The name of a program's own merge kind, such as `example.com/max`. Built-in kinds have no slash. */
+/** The name of a custom merge type, such as `example.com/max`. The names of built-in types contain no slash. */
 export type NamedKind = `${string}.${string}/${string}`;
 
-/** Limited because every state of the kind contains the name, in ASCII. */
+/** The maximum length of a custom merge type's name. It is limited because every state of that type stores the name. */
 export const KIND_NAME_BYTES_MAX = 100;
 
-/** A domain name of at least two labels, a slash, and a name. Only lower case, so that names cannot look alike. */
+/**
+ * Matches a domain with at least two labels, a slash and a name. Only lower-case ASCII is allowed, to prevent
+ * look-alikes.
+ */
 const FORM = /^[a-z0-9-]+(?:\.[a-z0-9-]+)+\/[a-z0-9._-]+$/;
 
 export const isNamedKind = (text: string): text is NamedKind => text.length <= KIND_NAME_BYTES_MAX && FORM.test(text);
 
 /**
- * States of a program's own kinds. Each merges like a register: concurrent versions stay side by side. Only a program
- * that knows the kind combines their values. Model, section 2.
+ * The states of custom merge types. Each is merged like a register, so all concurrent versions are kept. Only an
+ * application that knows the type combines their values. See section 2 of the data model.
  */
 export type NamedStates = ReadonlyMap<NamedKind, RegisterState>;
 
-/** @throws DuplicateChangeError as `mergeRegisters`. */
+/**
+ * Merges the states of custom merge types as registers. Throws `DuplicateChangeError` if one change ID has two values.
+ */
 export const mergeNamed = (local: NamedStates, incoming: NamedStates): NamedStates =>
   mergedMap(local, incoming, mergeRegisters);

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { claimedRows, diffRuv, NO_LINEAGE, PartedRuv, type Ruv, type RuvRow, type ServerUuid } from "./index.js";
 
-/** Few servers, some of them in the same part. */
+/** Generates a few server UUIDs, some of which fall into the same part. */
 const server = fc
   .tuple(fc.constantFrom("00", "0f", "a0", "ff"), fc.constantFrom("1", "2", "3"))
   .map(([part, last]) => `${part}000000-0000-4000-8000-00000000000${last}` as ServerUuid);
@@ -16,7 +16,7 @@ const rows = fc.array(fc.tuple(server, row), { maxLength: 12 });
 const sorted = (ruv: Ruv): unknown => [...ruv].sort(([one], [other]) => (one < other ? -1 : 1));
 
 describe("PartedRuv", () => {
-  test("contains the rows of a map, and never changes after it is created", () => {
+  test("a PartedRuv holds the same rows as a Map, and is immutable", () => {
     fc.assert(
       fc.property(rows, rows, (first, then) => {
         const before = PartedRuv.EMPTY.with(first);
@@ -29,7 +29,7 @@ describe("PartedRuv", () => {
     );
   });
 
-  test("gives the same differences as maps, whatever rows are shared", () => {
+  test("a PartedRuv gives the same differences as a Map, regardless of which parts are shared", () => {
     fc.assert(
       fc.property(rows, rows, rows, (shared, ours, theirs) => {
         const common = PartedRuv.EMPTY.with(shared);

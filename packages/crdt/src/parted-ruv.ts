@@ -1,18 +1,18 @@
 import type { Ruv, RuvRow } from "./ruv.js";
 import type { ServerUuid } from "./uuid.js";
 
-/** The parts of a version vector: one for each first byte of a server uuid. */
+/** The number of parts in a version vector, one for each possible first byte of a server UUID. */
 export const RUV_PARTS = 256;
 
-/** The rows of one part. Immutable: if two vectors share the object, their rows are equal. */
+/** The rows of one part. Parts are immutable, so two vectors that share the object have equal rows in that part. */
 export type RuvPart = ReadonlyMap<ServerUuid, RuvRow>;
 
 const NO_ROWS: RuvPart = new Map();
 const NO_PARTS: readonly RuvPart[] = new Array<RuvPart>(RUV_PARTS).fill(NO_ROWS);
 
 /**
- * An immutable version vector that shares unchanged parts with the one it was made from. Commits and comparisons cost
- * only what changed, not all servers that a domain has ever had.
+ * An immutable version vector that shares unchanged parts with the vector that it was derived from. The cost of a
+ * commit or comparison therefore depends on the changed rows, and not on how many servers the domain has ever had.
  */
 export class PartedRuv implements ReadonlyMap<ServerUuid, RuvRow> {
   static readonly EMPTY = new PartedRuv(NO_PARTS, 0, []);
@@ -20,7 +20,10 @@ export class PartedRuv implements ReadonlyMap<ServerUuid, RuvRow> {
   private constructor(
     readonly parts: readonly RuvPart[],
     readonly size: number,
-    /** The indexes of the parts that have rows, ascending. Most domains have few servers. */
+    /**
+     * The indexes of the non-empty parts, in ascending order. This speeds up iteration, because most domains have few
+     * servers.
+     */
     readonly filled: readonly number[],
   ) {}
 
@@ -28,7 +31,7 @@ export class PartedRuv implements ReadonlyMap<ServerUuid, RuvRow> {
     return rows instanceof PartedRuv ? rows : PartedRuv.EMPTY.with(rows);
   }
 
-  /** The caller must have sorted the rows into the right parts. */
+  /** Creates a vector from its parts. The caller must have put each row into the correct part. */
   static ofParts(parts: readonly RuvPart[]): PartedRuv {
     return new PartedRuv(
       parts,
@@ -45,7 +48,7 @@ export class PartedRuv implements ReadonlyMap<ServerUuid, RuvRow> {
     return this.#partOf(server).has(server);
   }
 
-  /** Replaces or adds `rows`. */
+  /** Returns a vector in which `rows` are added or replaced. */
   with(rows: Iterable<readonly [ServerUuid, RuvRow]>): PartedRuv {
     const changed = new Map<number, Map<ServerUuid, RuvRow>>();
     let { size } = this;
@@ -93,13 +96,13 @@ export class PartedRuv implements ReadonlyMap<ServerUuid, RuvRow> {
   }
 }
 
-/** The index of the part of `server`: the first byte of its uuid. */
+/** Returns the index of the part that contains `server`, which is the first byte of its UUID. */
 export const partIndexOf = (server: ServerUuid): number =>
   (digitOf(server.charCodeAt(0)) << 4) | digitOf(server.charCodeAt(1));
 
 const digitOf = (character: number): number => (character < 58 ? character - 48 : character - 87);
 
-/** The rows of `ruv` that may differ from `other`: skips parts that both share. */
+/** Yields the rows of `ruv` that may differ from `other`, skipping the parts that both share. */
 export function* rowsBeside(ruv: Ruv, other: Ruv): Generator<readonly [ServerUuid, RuvRow]> {
   if (!(ruv instanceof PartedRuv && other instanceof PartedRuv)) {
     yield* ruv;

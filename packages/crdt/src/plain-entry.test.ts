@@ -37,7 +37,7 @@ const entry = (state: AttributeState, conflictOf?: Uuid): EntryState => ({
   ]),
 });
 
-test("an entry of registers with one value each is plain", () => {
+test("treats an entry whose registers each have one value as plain", () => {
   const plain = entry({ register: register() });
   expect(isPlainEntry(plain)).toBe(true);
   expect(isPlainEntry({ ...plain, attributes: new Map() } as EntryState)).toBe(true);
@@ -57,7 +57,7 @@ const others: readonly (readonly [string, EntryState])[] = [
       attributes: new Map(),
     },
   ],
-  ["a later creation", entry({ register: register() }, uuid)],
+  ["the loser of a UUID conflict", entry({ register: register() }, uuid)],
   ["a removed attribute", entry({ register: register({ value: undefined }) })],
   [
     "an attribute with siblings",
@@ -66,16 +66,16 @@ const others: readonly (readonly [string, EntryState])[] = [
   ["a set", entry({ set: { elements: new Map() } })],
   ["a map", entry({ map: { keys: new Map() } })],
   ["a counter", entry({ counter: { totals: new Map() } })],
-  ["a program's own kind", entry({ named: new Map([["example.com/max", register()]]) })],
+  ["a custom merge type", entry({ named: new Map([["example.com/max", register()]]) })],
   [
-    "a program's own kind beside a register",
+    "a custom merge type next to a register",
     entry({ register: register(), named: new Map([["example.com/max", register()]]) }),
   ],
-  ["two kinds side by side", entry({ register: register(), set: { elements: new Map() } })],
+  ["two merge types in one attribute", entry({ register: register(), set: { elements: new Map() } })],
 ];
 
 for (const [name, state] of others) {
-  test(`${name} is not`, () => {
+  test(`does not treat an entry as plain if it is or contains ${name}`, () => {
     expect(isPlainEntry(state)).toBe(false);
   });
 }

@@ -2,8 +2,8 @@ import { type AttributeState, kindsOf } from "./attribute-state.js";
 import type { EntryState } from "./entry-state.js";
 
 /**
- * Whether an entry is live, lost no uuid conflict, and has only registers with one value. Most entries are plain: they
- * have nothing to purge and no conflicts. Pure; allocates nothing.
+ * Returns whether an entry is live, has no UUID conflict, and has only registers with a single value. Most entries are
+ * plain, which means that they have nothing to purge and no conflicts.
  */
 export const isPlainEntry = (entry: EntryState): boolean => {
   if (entry.kind !== "live" || entry.conflictOf !== undefined) return false;

@@ -32,7 +32,7 @@ const live = (attributes: Record<string, AttributeState>): LiveEntry => ({
 const through = (micros: number) => (change: ChangeId) => change.ts <= micros;
 const always = () => true;
 
-test("due marks are purged and counted by server; later marks and values stay", () => {
+test("purges due element tombstones and reports them by server, but keeps later tombstones and values", () => {
   const entry = live({
     gone: { register: writtenRegister(undefined, at(3), undefined) },
     young: { register: writtenRegister(undefined, at(9), undefined) },
@@ -69,13 +69,13 @@ test("due marks are purged and counted by server; later marks and values stay", 
   expect(purgeableSince(entry)).toBe(2);
 });
 
-test("an entry with nothing due stays the same, and one without marks is never due", () => {
+test("finds nothing to purge in an entry without removals", () => {
   const entry = live({ kept: { register: writtenRegister(undefined, at(2), value) } });
   expect(purgeEntry(entry, always)).toBeUndefined();
   expect(purgeableSince(entry)).toBeUndefined();
 });
 
-test("a tombstone is purged as a whole, once all its deletions are due", () => {
+test("purges a deleted entry entirely once all of its deletions are due", () => {
   const entry = live({ name: { register: writtenRegister(undefined, at(2), value) } });
   const both = mergeEntry(deletedEntry(entry, at(4)), deletedEntry(entry, at(7, b)));
   expect(purgeableSince(both)).toBe(7);
@@ -89,7 +89,7 @@ test("a tombstone is purged as a whole, once all its deletions are due", () => {
   });
 });
 
-test("a deletion that is not due is purged with a due one of the same time", () => {
+test("purges a deletion that is not due together with a due deletion that has the same timestamp", () => {
   const entry = live({ name: { register: writtenRegister(undefined, at(2), value) } });
   const twice = mergeEntry(deletedEntry(entry, at(4)), deletedEntry(entry, at(4, b)));
   const ofA = ({ server }: ChangeId) => server === a;
@@ -97,7 +97,7 @@ test("a deletion that is not due is purged with a due one of the same time", () 
   expect(purgeEntry(mergeEntry(deletedEntry(entry, at(4)), deletedEntry(entry, at(3, b))), ofA)).toBeUndefined();
 });
 
-test("a tombstone with a lost update stays until a later deletion has seen the update", () => {
+test("keeps a tombstone with a lost update until a later deletion has seen the update", () => {
   const entry = live({ name: { register: writtenRegister(undefined, at(2), value) } });
   const updated = live({
     name: { register: writtenRegister(entry.attributes.get("name")?.register, at(3, b), value) },
@@ -109,7 +109,7 @@ test("a tombstone with a lost update stays until a later deletion has seen the u
   expect(purgeEntry(settled, always)?.purged).toEqual(new Map([[a, 8]]));
 });
 
-test("a mark that beat a concurrent write stays, and so does one that may hide another kind", () => {
+test("keeps an element tombstone that beat a concurrent write or may hide another merge type", () => {
   const name = { register: writtenRegister(undefined, at(2), value) };
   const concurrent = mergeEntry(
     live({ name }),
@@ -121,7 +121,7 @@ test("a mark that beat a concurrent write stays, and so does one that may hide a
   expect(purgeableSince(hiding)).toBeUndefined();
 });
 
-test("a mark under a tombstone goes like any other, and a removal loses nothing to a deletion", () => {
+test("purges element tombstones inside a deleted entry, and does not count removals as lost updates", () => {
   const removed = live({
     known: { register: writtenRegister(undefined, at(3), undefined) },
     lost: { register: writtenRegister(undefined, at(4, b), undefined) },
@@ -139,7 +139,7 @@ test("a mark under a tombstone goes like any other, and a removal loses nothing 
   expect([...(withoutMarks(updated)?.attributes.keys() ?? [])]).toEqual(["new"]);
 });
 
-test("a program's own kind is purged like a register, unless it has siblings or another kind beside it", () => {
+test("purges a custom merge type like a register, unless it has siblings or shares its attribute with another type", () => {
   const removed = writtenRegister(undefined, at(3), undefined);
   const other = mergeEntry(
     live({ high: { named: new Map([["example.com/max", writtenRegister(undefined, at(2, b), value)]]) } }),

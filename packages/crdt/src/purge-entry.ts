@@ -10,37 +10,41 @@ import { versionsOf } from "./register-state.js";
 import type { ServerUuid } from "./uuid.js";
 
 export interface PurgedEntry {
-  /** `undefined` if the whole entry is purged. */
+  /** The remaining state, or `undefined` if the whole entry was purged. */
   readonly entry: EntryState | undefined;
-  /** For each server, the latest time among the purged deletions and marks, in microseconds. */
+  /** For each server, the latest timestamp among the purged deletions and element tombstones, in microseconds. */
   readonly purged: ReadonlyMap<ServerUuid, number>;
 }
 
-/** Whether a deletion or mark may go. `context`: what its writer had seen, and so removed. */
+/** Decides whether a deletion or element tombstone may be purged. `context` holds the changes that it removed. */
 export type IsDue = (change: ChangeId, context: CausalContext) => boolean;
 
 /**
- * Removes the tombstone or those removal marks that `isDue`; returns `undefined` if nothing is purged.
+ * Purges a deleted entry, or those of its element tombstones that are due. An element tombstone records the removal of
+ * a value, set element or map key. Returns `undefined` if nothing is purged.
  *
- * - A tombstone is purged as a whole, once all its deletions are due, and not while it contains a lost update.
- * - A deletion that is not due is purged together with a due one of the same time: it may have returned under a server
- *   uuid that it was withdrawn from, and no version vector will ever cover it there.
- * - A mark that beat a concurrent write stays until a later write settles the conflict.
- * - All marks stay in an attribute with several kinds, because they may hide another kind.
- * - Under a tombstone, marks are purged like others: a node may have purged them before the deletion arrived.
+ * - A deleted entry is purged entirely once all of its deletions are due, unless it contains a lost update.
+ * - A deletion that is not due is purged along with a due one that has the same timestamp. It may have reappeared under
+ *   a server UUID from which it was withdrawn, and then no version vector would ever cover it.
+ * - An element tombstone that beat a concurrent write is kept until a later write resolves the conflict.
+ * - Element tombstones are kept in an attribute with several merge types, because they may hide another type.
+ * - Element tombstones are also purged inside a deleted entry, because another node may have purged them before the
+ *   deletion arrived.
  *
- * Model, section 7.
+ * See section 7 of the data model.
  */
 export const purgeEntry = (entry: EntryState, isDue: IsDue): PurgedEntry | undefined =>
   (entry.kind === "tombstone" && purgeTombstone(entry, isDue)) || purgeMarks(entry, isDue);
 
-/** What is left of `entry` once everything is purged that ever will be; `undefined` if nothing is. */
+/** Returns `entry` after purging everything that can ever be purged, or `undefined` if nothing remains. */
 export const withoutMarks = (entry: EntryState): EntryState | undefined => {
   const purged = isPlainEntry(entry) ? undefined : purgeEntry(entry, () => true);
   return purged ? purged.entry : entry;
 };
 
-/** The earliest time, in microseconds, at which a purge finds something; `undefined` if it never will. */
+/**
+ * Returns the timestamp of the oldest purgeable change in `entry`, in microseconds, or `undefined` if there is none.
+ */
 export const purgeableSince = (entry: EntryState): number | undefined => {
   if (entry.kind === "tombstone" && isElsewhere(entry)) return deletedAtOf(entry).ts;
   let oldest = entry.kind === "live" || lostUpdates(entry) ? undefined : entry.deletion.changeId.ts;
@@ -48,7 +52,7 @@ export const purgeableSince = (entry: EntryState): number | undefined => {
     if (isMark) oldest = Math.min(change.ts, oldest ?? change.ts);
     return true;
   };
-  // Most attributes have no marks, and need no work.
+  // Skip plain attributes, which are the majority and have no element tombstones.
   for (const state of entry.attributes.values()) if (!isPlainAttribute(state)) unpurged(state, note);
   return oldest;
 };
@@ -60,7 +64,7 @@ const purgeTombstone = (entry: Tombstone, isDue: IsDue): PurgedEntry | undefined
   return { entry: undefined, purged: newestRemovals(entry, isDue) };
 };
 
-/** For each server, the latest time among the deletions and marks that `isDue`, in microseconds. */
+/** Returns, for each server, the latest timestamp among the due deletions and element tombstones, in microseconds. */
 export const newestRemovals = (entry: EntryState, isDue: IsDue = () => true): Map<ServerUuid, number> => {
   const newest = new Map<ServerUuid, number>();
   const note = ({ changeId, context }: CausalChange): void => {
@@ -98,7 +102,7 @@ const purgeMarks = (entry: EntryState, isDue: IsDue): PurgedEntry | undefined =>
   return purged.size === 0 ? undefined : { entry: { ...entry, attributes }, purged };
 };
 
-/** The remaining state of one attribute; `undefined` if none remains. */
+/** Returns the state of one attribute that remains after purging, or `undefined` if nothing remains. */
 const unpurged = (
   state: AttributeState,
   keep: (change: ChangeId, context: CausalContext, isMark: boolean) => boolean,

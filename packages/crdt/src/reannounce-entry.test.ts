@@ -51,12 +51,12 @@ const values = (state: EntryState): (number | undefined)[] => {
 };
 
 describe("reannouncedEntry", () => {
-  test("returns undefined if nothing is later than the parting", () => {
+  test("returns undefined if the entry has no change after the fork point", () => {
     expect(reannouncedEntry(shared, how)).toBeUndefined();
     expect(reannouncedEntry(withTitle(shared, at(900, OTHER), 2), how)).toBeUndefined();
   });
 
-  test("keeps replacing the values that a write after the parting had replaced", () => {
+  test("a reissued write still replaces the values that the original write replaced", () => {
     const again = reannouncedEntry(withTitle(shared, at(200), 2), how) as EntryState;
     expect(again.createdAt).toEqual(at(1));
     expect(again.attributes.get("title")?.register?.changeId).toEqual(at(200, TO));
@@ -64,14 +64,14 @@ describe("reannouncedEntry", () => {
     expect(values(mergeEntry(again, shared))).toEqual([2]);
   });
 
-  test("keeps both histories' concurrent values", () => {
+  test("keeps the concurrent values from both branches of a fork", () => {
     const again = reannouncedEntry(withTitle(shared, at(200), 2), how) as EntryState;
     const other = withTitle(shared, at(150), 3);
     expect(values(mergeEntry(other, again))).toEqual([2, 3]);
     expect(mergeEntry(again, other)).toEqual(mergeEntry(other, again));
   });
 
-  test("does not change other servers' changes", () => {
+  test("leaves changes by other servers unchanged when reissuing an entry", () => {
     const over = withTitle(withTitle(shared, at(200), 2), at(300, OTHER), 3);
     const created = { ...over, createdAt: at(150) };
     const again = reannouncedEntry(created, how);
@@ -79,7 +79,7 @@ describe("reannouncedEntry", () => {
     expect(again?.attributes.get("title")?.register).toEqual(over.attributes.get("title")?.register);
   });
 
-  test("splits a counter that both histories have increased", () => {
+  test("splits a counter total at the fork point", () => {
     const counter = { totals: new Map([[FROM, { ts: 200, increments: 15, decrements: 2 }]]) };
     const base = { ts: 60, increments: 10, decrements: 1 };
     const again = reannouncedEntry(entry(new Map([["hits", { counter }]])), { ...how, baseOf: () => base });
@@ -93,7 +93,7 @@ describe("reannouncedEntry", () => {
     expect(split && counterValue(split)).toBe(counterValue(counter));
   });
 
-  test("moves set elements, map keys and deletions", () => {
+  test("reissues set elements, map keys and deletions under the new server UUID", () => {
     const set = { elements: new Map([["x", { changeId: at(200), present: true }]]) };
     const map = { keys: new Map([["k", writtenRegister(undefined, at(201), bytes(1))]]) };
     const gone = deletedEntry(
@@ -111,7 +111,7 @@ describe("reannouncedEntry", () => {
     expect(again?.attributes.get("more")?.map?.keys.get("k")?.changeId).toEqual(at(201, TO));
   });
 
-  test("moves a later creation to the uuid that its new change id derives", () => {
+  test("derives a new UUID for a conflict entry whose creation is reissued", () => {
     const lost = asConflict(entry(new Map(), at(200)));
     const again = reannouncedEntry(lost, how);
     expect(again).toMatchObject({ uuid: conflictUuid(uuid, at(200, TO)), conflictOf: uuid, createdAt: at(200, TO) });
@@ -123,7 +123,7 @@ describe("commonChanges", () => {
     [...commonChanges(left, right, FROM)].sort((one, other) => one - other);
   const valued = (name: string, state: AttributeState): LiveEntry => entry(new Map([[name, state]]));
 
-  test("returns changes of the server that both states have at one place", () => {
+  test("returns the server's changes that both states have at the same location", () => {
     const mine = withTitle(shared, at(70), 2);
     expect(common(mine, withTitle(shared, at(80), 3))).toEqual([1]);
     expect(common(mine, withTitle(shared, at(70), 2))).toEqual([1, 70]);
@@ -131,11 +131,11 @@ describe("commonChanges", () => {
     expect(common(withTitle(shared, at(70, OTHER), 2), withTitle(shared, at(70, OTHER), 2))).toEqual([1]);
   });
 
-  test("returns nothing for two creations of one uuid", () => {
+  test("finds no common changes between two separate creations of a UUID", () => {
     expect(common(shared, { ...shared, createdAt: at(2) })).toEqual([]);
   });
 
-  test("includes set elements, map keys, counter totals and deletions", () => {
+  test("finds common changes in set elements, map keys, counter totals and deletions", () => {
     const set = { elements: new Map([["x", { changeId: at(10), present: true }]]) };
     expect(common(valued("t", { set }), valued("t", { set }))).toEqual([1, 10]);
     const map = { keys: new Map([["k", writtenRegister(undefined, at(11), bytes(1))]]) };
@@ -147,7 +147,7 @@ describe("commonChanges", () => {
   });
 });
 
-test("a program's own kind is reannounced and compared like a register", () => {
+test("reissues and compares a custom merge type like a register", () => {
   const kind = "example.com/max";
   const high = (changeId: ChangeId, value: number, over?: LiveEntry): LiveEntry =>
     entry(new Map([["high", { named: new Map([[kind, written(changeId, value, over)]]) }]]));

@@ -13,16 +13,19 @@ import { isUnseen, type Seen } from "./ruv.js";
 import type { ServerUuid, Uuid } from "./uuid.js";
 
 export interface RecoveryContext {
-  /** For a withdrawn server, only up to the parting of its histories. */
+  /** The changes that this replica has seen. For a withdrawn server, this ends at the fork point. */
   readonly seen: Seen;
   readonly changeId: ChangeId;
-  /** In microseconds. An entry with later changes is copied into another one. */
+  /**
+   * The latest acceptable timestamp, in microseconds. An entry with later changes is recovered as a copy with a new
+   * UUID.
+   */
   readonly changeMicrosMax: number;
-  /** What the discarded entry shows, as if the change `changeId` had written it. */
+  /** Returns the visible attributes of the discarded entry, as if `changeId` had written them. */
   readonly shownCopy: () => ReadonlyMap<string, AttributeState>;
 }
 
-/** Where `recoveredStates` has to look. */
+/** Returns the UUIDs whose states `recoveredStates` needs in order to recover `discarded`. */
 export const placesOfRecovery = (discarded: EntryState): readonly Uuid[] => {
   const again = announcedAgain(discarded);
   const places = [discarded, underOtherUuid(discarded), again, asConflict(again)].map(({ uuid }) => uuid);
@@ -30,11 +33,13 @@ export const placesOfRecovery = (discarded: EntryState): readonly Uuid[] => {
 };
 
 /**
- * The states to write so that a discarded entry is there again; none if nothing is missing, or a write that had seen it
- * has replaced it. Changes keep their times, and get the same ids wherever and however often this is done, so that
- * newer values stay and nothing counts twice. Pure.
+ * Returns the states to write in order to recover a discarded entry. The result is empty if nothing is missing, or if a
+ * write that had seen the entry has replaced it.
  *
- * @param held the states under `placesOfRecovery`.
+ * Changes keep their timestamps, and get the same IDs on every node and in every attempt. Newer values therefore
+ * survive, and no increment is counted twice.
+ *
+ * @param held The existing states for the UUIDs from `placesOfRecovery`.
  */
 export const recoveredStates = (
   discarded: EntryState,
@@ -46,7 +51,7 @@ export const recoveredStates = (
   const same = held.find((state) => sameCreation(state, discarded));
   if (same) return withLacking(same, discarded, context);
   if (isUnseen(discarded.createdAt, seen)) return placed(discarded, held);
-  // It was deleted, and nobody remembers: its changes count as known everywhere, and need other ids.
+  // The entry was deleted and purged. All nodes consider its changes already seen, so they need new change IDs.
   if (!losesUpdates(discarded, seen)) return [];
   const again = announcedAgain(discarded);
   const before = held.find((state) => sameCreation(state, again));
@@ -61,26 +66,32 @@ const withLacking = (
   { changeId, seen }: RecoveryContext,
 ): readonly EntryState[] => {
   const { uuid, conflictOf } = same;
-  // Changes that this replica has seen are here, or were replaced, removed or purged.
+  // Changes that this replica has seen are either present, or were replaced, removed or purged.
   const lacking = changesBeyond({ ...discarded, uuid, conflictOf }, seen);
   const merged = lacking ? mergeUnlessContradictory(same, lacking) : same;
   if (merged === same) return [];
-  // A removal of a value keeps its id: with a later one, it would beat what was written since.
+  // A removed value keeps its change ID, because with a later ID the removal would beat newer writes.
   if (merged.kind === "live") return [merged];
-  // No version vector will cover the old id of a deletion, and an uncovered one is never purged.
+  // Renew the deletion, because no version vector will cover its old ID, and it could then never be purged.
   const isNew = same.kind === "live";
   const isDue = (deletion: ChangeId): boolean => deletion.ts < changeId.ts && (isNew || isUnseen(deletion, seen));
   return [renewedRemovals(merged, isDue, changeId)];
 };
 
-/** Beside another creation of its uuid; the commit gives that to the earliest. */
+/**
+ * Stores a state under its original UUID, or as a conflict if that is taken. The commit later gives the UUID to the
+ * earliest entry.
+ */
 const placed = (state: EntryState, held: readonly EntryState[]): readonly EntryState[] => {
   const uuid = state.conflictOf ?? state.uuid;
   const own: EntryState = { ...state, uuid, conflictOf: undefined };
   return [held.some((one) => one.uuid === uuid) ? asConflict(own) : own];
 };
 
-/** The same entry, as if other servers had written it at the same times. Without removals, which nobody could purge. */
+/**
+ * Reissues an entry's changes under derived server UUIDs with the same timestamps. Removals are dropped, because they
+ * could never be purged.
+ */
 const announcedAgain = (discarded: EntryState): EntryState => {
   let again: EntryState = withoutMarks({ ...discarded, kind: "live" }) ?? discarded;
   for (const from of newestChangesByServer(again).keys()) {
@@ -90,7 +101,7 @@ const announcedAgain = (discarded: EntryState): EntryState => {
   return { ...again, uuid: discarded.conflictOf ?? discarded.uuid, conflictOf: undefined };
 };
 
-/** Partners would refuse changes that are ahead of their clocks. */
+/** Recovers an entry as a copy with a new change ID, because partners would reject its future timestamps. */
 const copied = (
   discarded: EntryState,
   held: readonly EntryState[],
@@ -101,7 +112,7 @@ const copied = (
   return [{ kind: "live", uuid, createdAt: changeId, conflictOf: undefined, attributes: shownCopy() }];
 };
 
-/** Derived twice, because the entry itself has the derived uuid where an earlier one took its own. */
+/** Derives the UUID of a copy. It is derived twice, because a single derivation may be in use after a UUID conflict. */
 const uuidOfCopy = (discarded: EntryState): Uuid => {
   const newest = newestChangeOfEntry(discarded);
   return conflictUuid(conflictUuid(discarded.uuid, newest), newest);

@@ -4,22 +4,26 @@ import { DuplicateChangeError } from "./duplicate-change-error.js";
 import { isUnseen, type Seen } from "./ruv.js";
 import { sameBytes, type ValueBytes } from "./value.js";
 
-/** One write and its causal context. Without a value, the write removed the previous one. */
+/** One write to a register, with its causal context. A version without a value is a removal. */
 export interface Version extends CausalChange {
   readonly value: ValueBytes | undefined;
 }
 
 /**
- * The latest write, which is visible, and its concurrent writes, which lost. A write that has seen them replaces them.
+ * A last-writer-wins register: the latest write, which is visible, and the concurrent writes that lost to it. A write
+ * that has seen all of them replaces them.
  */
 export interface RegisterState extends Version {
-  /** Newest first. */
+  /** The concurrent writes that lost, newest first. */
   readonly siblings: readonly Version[];
 }
 
 const NO_SIBLINGS: readonly Version[] = [];
 
-/** The state after writing `value`, or removing it, by a writer that has seen all of `before`. */
+/**
+ * Returns the state after a writer that has seen all of `before` writes `value`, or removes the value if it is
+ * `undefined`.
+ */
 export const writtenRegister = (
   before: RegisterState | undefined,
   changeId: ChangeId,
@@ -30,8 +34,9 @@ export const writtenRegister = (
 };
 
 /**
- * The state after a write that leaves all versions but those with the value `gone`; without one, after a write of the
- * value that shows. Returns `state` itself if other values wait beside that one: a write could replace them.
+ * Returns the state after a write that removes the versions with the value `gone` and keeps the other values. Without
+ * `gone`, the write repeats the visible value. In that case, `state` itself is returned if it has other concurrent
+ * values, which the write could replace.
  */
 export const settledRegister = (
   state: RegisterState,
@@ -41,7 +46,7 @@ export const settledRegister = (
   const versions = versionsOf(state);
   const left = versions.filter(({ value }) => value && !sameValue(value, gone));
   if (gone === undefined && left.some(({ value }) => !sameValue(value, left[0]?.value))) return state;
-  // A server's next version replaces its last one.
+  // Rewrite this server's own version if it has one, because its next write implicitly replaces that version.
   const next = left.find((version) => version.changeId.server === changeId.server) ?? left[0];
   return writtenBeside(
     state,
@@ -51,7 +56,7 @@ export const settledRegister = (
   );
 };
 
-/** The state after a write that replaces all versions of `state` but `others`. */
+/** Returns the state after a write that replaces all versions of `state` except `others`. */
 export const writtenBeside = (
   state: RegisterState,
   others: readonly Version[],
@@ -62,28 +67,28 @@ export const writtenBeside = (
   return registerOf([{ changeId, value, context: contextOver(seen, changeId.server) }, ...others]);
 };
 
-/** Newest first. */
+/** Returns all concurrent versions of a register, newest first. */
 export const versionsOf = (state: RegisterState): readonly Version[] =>
   state.siblings.length === 0 ? [state] : [state, ...state.siblings];
 
-/** Newest first. */
+/** Returns the values of all concurrent versions of a register, newest first. */
 export const valuesIn = (state: RegisterState | undefined): readonly ValueBytes[] =>
   state ? versionsOf(state).flatMap(({ value }) => value ?? []) : [];
 
-/** Expects concurrent versions, newest first. */
+/** Builds a register from concurrent versions, which must be sorted newest first. */
 export const registerOf = ([newest, ...siblings]: readonly [Version, ...Version[]]): RegisterState => ({
   ...plain(newest),
   siblings: siblings.length === 0 ? NO_SIBLINGS : siblings.map(plain),
 });
 
-/** Drops the siblings of a version that was the newest of another state. */
+/** Copies a version without the siblings that it had as the newest version of another state. */
 const plain = ({ changeId, value, context }: Version): Version => ({ changeId, value, context });
 
 /**
- * Keeps, of both states, the versions that no other one had seen, and shows the latest. A join, because having seen a
- * change is transitive.
+ * Merges two registers, keeping the versions that no other version had seen. The latest one is visible. This is a
+ * semilattice join, because having seen a change is transitive.
  *
- * @throws DuplicateChangeError if one change id has two values: two replicas share a server uuid.
+ * @throws DuplicateChangeError if one change ID has two values, which means that two replicas share a server UUID.
  */
 export const mergeRegisters = (local: RegisterState, incoming: RegisterState): RegisterState => {
   if (local.siblings.length === 0 && incoming.siblings.length === 0) return mergeSingles(local, incoming);
@@ -102,7 +107,9 @@ export const mergeRegisters = (local: RegisterState, incoming: RegisterState): R
   return registerOf(left as [Version, ...Version[]]);
 };
 
-/** The versions that `keep` accepts: `state` itself if all, `undefined` if none. */
+/**
+ * Keeps the versions that `keep` accepts. Returns `state` itself if it accepts all, and `undefined` if it accepts none.
+ */
 export const filteredRegister = (
   state: RegisterState,
   keep: (version: Version) => boolean,
@@ -114,7 +121,7 @@ export const filteredRegister = (
 };
 
 /**
- * Returns the whole state if any version is unseen: a consumer that lacks one may have purged the mark that beat it.
+ * Returns the whole register if any version is unseen, because the consumer may have purged the removal that beat it.
  */
 export const unseenRegister = (state: RegisterState, seen: Seen): RegisterState | undefined =>
   isUnseen(state.changeId, seen) || state.siblings.some(({ changeId }) => isUnseen(changeId, seen)) ? state : undefined;

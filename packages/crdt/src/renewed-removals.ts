@@ -12,10 +12,11 @@ import type { ElementKey, SetElement } from "./set-state.js";
 import type { ServerUuid } from "./uuid.js";
 
 /**
- * Rewrites each deletion and removal mark that `isDue` at `changeId`, which must be later than all changes in `entry`.
- * Otherwise the old ones might be purged before all nodes have received them. Marks that beat a concurrent write stay,
- * because they are not purged, as do those under a tombstone, which its deletion covers. Returns `entry` itself if
- * nothing is due. Pure. Model, section 6.
+ * Rewrites each due deletion and element tombstone at `changeId`, which must be later than all changes in `entry`. This
+ * prevents them from being purged before all nodes have received them. Returns `entry` itself if nothing is due.
+ *
+ * An element tombstone that beat a concurrent write is left unchanged, because it is not purged. So are those in a
+ * deleted entry, because the deletion covers them. See section 6 of the data model.
  */
 export const renewedRemovals = (
   entry: EntryState,
@@ -30,7 +31,10 @@ export const renewedRemovals = (
   return attributes === entry.attributes ? entry : { ...entry, attributes };
 };
 
-/** Marks beside another kind stay: they may hide it, or would do so if they were later. */
+/**
+ * Renews an attribute's element tombstones, unless it has several merge types, where a newer tombstone could hide
+ * another type.
+ */
 const renewedMarks = (
   state: AttributeState,
   isDue: (changeId: ChangeId) => boolean,
@@ -56,10 +60,12 @@ const renewedMarks = (
 };
 
 /**
- * Writes removals that a replica has purged anew, by the server of `changeId`. Whatever that replica has seen of
- * `theirs` and no longer has in `ours` was removed. Without `ours`, the whole entry was deleted. Changes that the
- * replica had not seen remain, or become lost updates. A removed value is removed right after it was written: a later
- * removal would beat what others wrote since. Returns `undefined` if nothing was removed. Pure. Model, section 6.
+ * Recreates the removals that a replica has purged, as changes by the server of `changeId`. Returns `undefined` if
+ * nothing was removed. See section 6 of the data model.
+ *
+ * Any value in `theirs` that the replica has seen but no longer has in `ours` must have been removed. If `ours` is
+ * missing, the whole entry was deleted. Changes that the replica had not seen survive or become lost updates. Each
+ * removal is timestamped immediately after the value that it removes, so that it does not beat later writes.
  */
 export const purgedRemovals = (
   theirs: EntryState,
@@ -77,7 +83,7 @@ export const purgedRemovals = (
   return attributes.size === 0 ? undefined : { ...theirs, attributes };
 };
 
-/** `entry` as deleted at `changeId` by a writer that has `seen` it, and all deletions that are there. */
+/** Returns `entry` as deleted at `changeId`. The deletion covers the changes in `seen` and all existing deletions. */
 export const deletedAnew = (entry: EntryState, seen: Seen, changeId: ChangeId): EntryState => {
   const known: CausalChange[] = [{ changeId: entry.createdAt, context: NO_CONTEXT }];
   if (entry.kind === "tombstone") known.push(...versionsOf(entry.deletion));
@@ -87,8 +93,8 @@ export const deletedAnew = (entry: EntryState, seen: Seen, changeId: ChangeId): 
 };
 
 /**
- * `entry` as deleted at `changeId` by who deleted `before`: the same creation, until its server was healed, which
- * announced it anew under another server uuid. Pure. Model, section 6.
+ * Deletes `entry` at `changeId`, covering the same changes as the deletion of `before`. `before` is the same creation
+ * before it was reissued under a new server UUID to heal a fork. See section 6 of the data model.
  */
 export const deletedAsBefore = (entry: EntryState, before: Tombstone, changeId: ChangeId): EntryState => {
   const known = knownToAny(before);
@@ -97,9 +103,9 @@ export const deletedAsBefore = (entry: EntryState, before: Tombstone, changeId: 
 };
 
 /**
- * Removes the values from `entry` that were removed from `before`, its creation under a withdrawn server uuid: readers
- * see both as one, and a removal hides values of its own creation only. Returns `entry` itself if there are none. Pure.
- * Model, section 6.
+ * Applies the removals in `before` to `entry`, where `before` is the same creation under a withdrawn server UUID. This
+ * is needed because readers see both as one entry, but a removal hides only the values of its own creation. Returns
+ * `entry` itself if nothing is removed. See section 6 of the data model.
  */
 export const removedAsBefore = (entry: EntryState, before: EntryState, nextChange: () => ChangeId): EntryState => {
   const isRemovedBy = (removal: CausalChange, { ts, server }: ChangeId): boolean =>
@@ -123,7 +129,7 @@ export const removedAsBefore = (entry: EntryState, before: EntryState, nextChang
   return mergeEntry(entry, { ...entry, attributes });
 };
 
-/** Replaces the due deletions by one that has seen the same changes. */
+/** Replaces the due deletions with a single deletion that has seen the same changes. */
 const renewedDeletion = (
   deletion: RegisterState,
   isDue: (changeId: ChangeId) => boolean,
@@ -133,7 +139,7 @@ const renewedDeletion = (
   return due.length === 0 ? deletion : mergeRegisters(deletion, removalOver(due, changeId));
 };
 
-/** Removals for one attribute. Counters are never purged. */
+/** Recreates the purged removals of one attribute. Counters are skipped, because they are never purged. */
 const removedFrom = (
   theirs: AttributeState,
   ours: AttributeState,
@@ -174,13 +180,13 @@ const removedFrom = (
   return kindsOf(removed) === 0 ? undefined : removed;
 };
 
-/** A removal by a writer that has seen `known`. */
+/** Returns a removal by a writer that has seen the changes in `known`. */
 const removalOver = (known: readonly CausalChange[], changeId: ChangeId): RegisterState => {
   const version: Version = { changeId, value: undefined, context: contextOver(known, changeId.server) };
   return registerOf([version]);
 };
 
-/** Returns `map` itself if `change` changes no value. */
+/** Applies `change` to every value. Returns `map` itself if no value changes. */
 const replaced = <K, V>(map: ReadonlyMap<K, V>, change: (value: V) => V): ReadonlyMap<K, V> => {
   const changed = new Map<K, V>();
   for (const [key, value] of map) {

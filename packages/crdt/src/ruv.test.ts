@@ -38,7 +38,7 @@ describe("diffRuv", () => {
     });
   });
 
-  test("requires a refresh of an empty consumer only if something was purged", () => {
+  test("requires a refresh of an empty consumer only if the supplier has purged changes", () => {
     expect(diffRuv(ruv({}), ruv({ [a]: { seen: 9 } })).kind).toBe("supply");
     expect(diffRuv(ruv({}), ruv({ [a]: { seen: 9, purged: 3 } }))).toEqual({
       kind: "consumer-lags",
@@ -56,7 +56,7 @@ describe("diffRuv", () => {
     );
   });
 
-  test("reports no lag if the other side has seen exactly what was purged", () => {
+  test("reports no lag if the other side has seen changes exactly up to the purge point", () => {
     expect(diffRuv(ruv({ [a]: { seen: 3 } }), ruv({ [a]: { seen: 9, purged: 3 } })).kind).toBe("supply");
   });
 
@@ -67,7 +67,7 @@ describe("diffRuv", () => {
 });
 
 describe("claimedRows", () => {
-  test("raises seen, never lowers it, and does not change purged", () => {
+  test("advances seen without ever lowering it, and leaves purged unchanged", () => {
     const ours = ruv({ [a]: { seen: 5, purged: 2 } });
     const rows = claimedRows(ours, ruv({ [a]: { seen: 9, purged: 8 }, [b]: { seen: 1 } }));
     expect([...rows].map(([server, { seen, purged }]) => [server, seen, purged])).toEqual([
@@ -78,12 +78,12 @@ describe("claimedRows", () => {
   });
 });
 
-test("a version vector with only zeros belongs to a new replica", () => {
+test("treats a version vector with only zeros as empty", () => {
   expect(isEmptyRuv(ruv({ [a]: {} }))).toBe(true);
   expect(isEmptyRuv(ruv({ [a]: { seen: 1 } }))).toBe(false);
 });
 
-test("a lineage depends on every earlier change and their order", () => {
+test("a lineage hash depends on every earlier change and on their order", () => {
   const lineageOf = (times: readonly number[], name: number): bigint =>
     times.reduce((before, ts) => extendLineage(before, ts, new Uint8Array(8).fill(name)), NO_LINEAGE).hash;
   const lineage = (...times: number[]): bigint => lineageOf(times, 7);

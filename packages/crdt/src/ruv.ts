@@ -2,19 +2,23 @@ import type { ChangeId } from "./change-id.js";
 import type { Lineage } from "./lineage.js";
 import type { ServerUuid } from "./uuid.js";
 
-/** What a replica has of one server. Model, section 4. */
+/**
+ * One row of a version vector, which describes a replica's knowledge of one server. See section 4 of the data model.
+ */
 export interface RuvRow {
-  /** All changes of that server up to this time (microseconds) are applied here or were replaced. */
+  /**
+   * All of the server's changes up to this timestamp (microseconds) have been applied or superseded on this replica.
+   */
   readonly seen: number;
-  /** The latest time (microseconds) of that server's deletions and removal marks that were purged here. */
+  /** The latest timestamp (microseconds) among the server's deletions and removals that this replica has purged. */
   readonly purged: number;
   readonly lineage: Lineage;
 }
 
-/** The version vector (replication update vector). A missing row counts as zeros. */
+/** A version vector, which Kanidm calls the replication update vector (RUV). A missing row counts as all zeros. */
 export type Ruv = ReadonlyMap<ServerUuid, RuvRow>;
 
-/** Returns up to when a server's changes have been seen. */
+/** Returns the timestamp up to which a server's changes have been seen. */
 export type Seen = (server: ServerUuid) => number;
 
 export const seenIn =
@@ -24,7 +28,7 @@ export const seenIn =
 
 export const isUnseen = (changeId: ChangeId, seen: Seen): boolean => changeId.ts > seen(changeId.server);
 
-/** True for a new replica. */
+/** Returns whether a version vector covers no changes, as is the case for a new replica. */
 export const isEmptyRuv = (ruv: Ruv): boolean => {
   for (const row of ruv.values()) if (row.seen > 0) return false;
   return true;

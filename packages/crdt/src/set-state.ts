@@ -2,7 +2,7 @@ import { type ChangeId, compareChangeIds, laterChangeId } from "./change-id.js";
 import { mergedMap } from "./keyed-state.js";
 import type { ValueBytes } from "./value.js";
 
-/** An element's canonical encoding with one character per byte (latin1), so that equal elements have equal keys. */
+/** A set element's canonical encoding as a Latin-1 string, so that equal elements have equal keys. */
 export type ElementKey = string;
 
 export const elementKey = (bytes: ValueBytes): ElementKey => {
@@ -16,7 +16,7 @@ export const elementKey = (bytes: ValueBytes): ElementKey => {
   return key;
 };
 
-/** Up to this size, a loop is faster than one call with many arguments, whose number is limited. */
+/** Up to this size, a loop is faster than passing all bytes to one `String.fromCharCode` call. */
 const SHORT_ELEMENT_BYTES = 64;
 const ARGUMENTS_MAX = 8_192;
 
@@ -26,7 +26,9 @@ export const elementBytes = (key: ElementKey): ValueBytes => {
   return bytes;
 };
 
-/** Every element added since the last purge, with its latest addition or removal. */
+/**
+ * The state of a set, which holds the latest addition or removal of each element. Removals stay until they are purged.
+ */
 export interface SetState {
   readonly elements: ReadonlyMap<ElementKey, SetElement>;
 }
@@ -36,7 +38,7 @@ export interface SetElement {
   readonly present: boolean;
 }
 
-/** Keeps the later change of each element. If one transaction removed and added it, the addition wins. */
+/** Merges two sets by keeping the later change to each element. If both have the same change ID, the addition wins. */
 export const mergeSets = (local: SetState, incoming: SetState): SetState => {
   const elements = mergedMap(local.elements, incoming.elements, mergeElements);
   return elements === local.elements ? local : { elements };

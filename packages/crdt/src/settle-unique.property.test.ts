@@ -4,7 +4,7 @@ import { compareChangeIds, randomUuid, type ServerUuid, settleUnique, type Uniqu
 
 const uuid = <U extends Uuid | ServerUuid>(seed: number): U => randomUuid<U>(new Uint8Array(16).fill(seed));
 
-/** Claims of different entries with few distinct times and servers, so that ties are common. */
+/** Generates claims by different entries, with few distinct timestamps and servers so that ties are common. */
 const claims: fc.Arbitrary<UniqueClaim[]> = fc.uniqueArray(
   fc
     .record({ entry: fc.nat(9), ts: fc.nat(2), server: fc.nat(1) })
@@ -18,7 +18,7 @@ const shuffled = claims.chain((some) =>
 
 const policy = fc.constantFrom("earliest", "all");
 
-test("the order in which claims come does not matter", () => {
+test("resolves claims to a unique value identically in any order", () => {
   fc.assert(
     fc.property(shuffled, policy, ([some, others], chosen) => {
       expect(settleUnique(others, chosen)).toEqual(settleUnique(some, chosen));
@@ -26,7 +26,7 @@ test("the order in which claims come does not matter", () => {
   );
 });
 
-test("every claim is either kept or masked, once, and the arguments stay as they were", () => {
+test("keeps or masks each claim to a unique value exactly once, without modifying its arguments", () => {
   fc.assert(
     fc.property(claims, policy, (some, chosen) => {
       const before = [...some];
@@ -39,7 +39,7 @@ test("every claim is either kept or masked, once, and the arguments stay as they
   );
 });
 
-test("earliest: exactly one of them keeps the value, and none was written before it", () => {
+test("with the earliest policy, exactly one claim keeps the value and no claim is older than it", () => {
   fc.assert(
     fc.property(claims, (some) => {
       const { holder, masked } = settleUnique(some, "earliest");
@@ -50,7 +50,7 @@ test("earliest: exactly one of them keeps the value, and none was written before
   );
 });
 
-test("all: one alone keeps it, of several none does", () => {
+test("with the all policy, a claim keeps the value only if there is no other claim", () => {
   fc.assert(
     fc.property(claims, (some) => {
       const { holder, masked } = settleUnique(some, "all");
@@ -60,7 +60,7 @@ test("all: one alone keeps it, of several none does", () => {
   );
 });
 
-test("the masked are listed with the newest first", () => {
+test("lists masked claims newest first", () => {
   fc.assert(
     fc.property(claims, policy, (some, chosen) => {
       const { masked } = settleUnique(some, chosen);

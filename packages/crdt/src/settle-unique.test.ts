@@ -8,18 +8,18 @@ const claim = (entry: number, ts: number, server = 1): UniqueClaim => ({
   changeId: { ts, server: uuid<ServerUuid>(server) },
 });
 
-describe("earliest", () => {
-  test("the earliest claim keeps the value; the others are masked, newest first", () => {
+describe("the earliest policy", () => {
+  test("gives a unique value to the earliest claim, and masks the others, newest first", () => {
     const [first, second, third] = [claim(3, 10), claim(1, 20), claim(2, 30)];
     expect(settleUnique([second, third, first], "earliest")).toEqual({ holder: first, masked: [third, second] });
   });
 
-  test("the lower server uuid wins at equal times", () => {
+  test("gives a unique value to the lower server UUID if the timestamps are equal", () => {
     const [lower, higher] = [claim(2, 10, 1), claim(1, 10, 2)];
     expect(settleUnique([higher, lower], "earliest")).toEqual({ holder: lower, masked: [higher] });
   });
 
-  test("the lower entry uuid wins within one transaction", () => {
+  test("gives a unique value to the lower entry UUID within one transaction", () => {
     const [lower, higher] = [claim(1, 10), claim(2, 10)];
     for (const claims of [
       [higher, lower],
@@ -29,19 +29,19 @@ describe("earliest", () => {
   });
 });
 
-describe("all", () => {
-  test("no entry keeps the value if several claim it", () => {
+describe("the all policy", () => {
+  test("gives a unique value to no entry if several claim it", () => {
     const [first, second] = [claim(1, 10), claim(2, 20)];
     expect(settleUnique([first, second], "all")).toEqual({ holder: undefined, masked: [second, first] });
   });
 });
 
-describe.each(["earliest", "all"] as const)("%s, without a conflict", (policy) => {
-  test("a single claim keeps the value", () => {
+describe.each(["earliest", "all"] as const)("the %s policy without a conflict", (policy) => {
+  test("lets a single claim keep its unique value", () => {
     expect(settleUnique([claim(1, 10)], policy)).toEqual({ holder: claim(1, 10), masked: [] });
   });
 
-  test("no claims have no holder", () => {
+  test("returns no holder if there are no claims", () => {
     expect(settleUnique([], policy)).toEqual({ holder: undefined, masked: [] });
   });
 });

@@ -1,25 +1,25 @@
 import { type ChangeId, compareChangeIds } from "./change-id.js";
 import type { Uuid } from "./uuid.js";
 
-/** A live entry that has a given value of a unique attribute, and when the value was written. */
+/** A live entry that has a given value of a unique attribute, with the change that wrote the value. */
 export interface UniqueClaim {
   readonly uuid: Uuid;
   readonly changeId: ChangeId;
 }
 
-/** `earliest`: the earliest claim keeps the value. `all`: none keeps it if there are several. */
+/** With `earliest`, the earliest claim keeps a contested unique value. With `all`, every claim loses it. */
 export type UniquePolicy = "earliest" | "all";
 
 export interface SettledClaims {
-  /** `undefined` if no entry keeps the value. */
+  /** The claim that keeps the value, or `undefined` if no entry keeps it. */
   readonly holder: UniqueClaim | undefined;
-  /** Newest first. */
+  /** The claims whose value is hidden, newest first. */
   readonly masked: readonly UniqueClaim[];
 }
 
 /**
- * Decides which entry shows a value that several claim. Depends only on the claims, so that all nodes decide alike, in
- * whatever order the claims arrived. Pure. Model, section 3.
+ * Decides which entry keeps a unique value that several entries claim. The result does not depend on the order of the
+ * claims, so all nodes reach the same decision. See section 3 of the data model.
  */
 export const settleUnique = (claims: readonly UniqueClaim[], policy: UniquePolicy): SettledClaims => {
   const newestFirst = [...claims].sort(later);
@@ -28,6 +28,6 @@ export const settleUnique = (claims: readonly UniqueClaim[], policy: UniquePolic
   return { holder: newestFirst.at(-1), masked: newestFirst.slice(0, -1) };
 };
 
-/** Claims of one transaction share a change id; then the uuid decides. */
+/** Sorts claims newest first. Claims from one transaction share a change ID, and are then ordered by UUID. */
 const later = (left: UniqueClaim, right: UniqueClaim): number =>
   compareChangeIds(right.changeId, left.changeId) || (left.uuid < right.uuid ? 1 : -1);

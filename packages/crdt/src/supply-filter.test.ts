@@ -16,7 +16,7 @@ const setOf = (toy: ToyReplica): string[] => {
 const add = (toy: ToyReplica, element: string, wallMicros: number): void =>
   toy.write(uuid, { kind: "element", name: "tags", element, present: true }, wallMicros);
 
-test("every change in a set is checked, so merged changes are passed on (model, section 2)", () => {
+test("checks every element of a set for unseen changes, so that merged changes are relayed", () => {
   const [a, b, c] = [replica(1), replica(2), replica(3)];
   a.write(uuid, { kind: "create" }, 1);
   for (const toy of [b, c]) toy.pull(a);
@@ -28,7 +28,7 @@ test("every change in a set is checked, so merged changes are passed on (model, 
   expect(setOf(c).sort()).toEqual(["x", "y"]);
 });
 
-test("only the unseen part of an entry is sent, and nothing if all is seen", () => {
+test("sends only the unseen part of an entry, and nothing if all of it has been seen", () => {
   const [a, b] = [replica(1), replica(2)];
   a.write(uuid, { kind: "create" }, 1);
   a.write(uuid, { kind: "register", name: "kept", value: 1 }, 2);
@@ -40,7 +40,7 @@ test("only the unseen part of an entry is sent, and nothing if all is seen", () 
   expect(entry && unseenPart(entry, seenIn(a.ruv))).toBeUndefined();
 });
 
-test("an unseen creation is sent as a whole, and of an unseen deletion the unseen part", () => {
+test("sends an entry with an unseen creation in full, and only the unseen part of a deleted entry", () => {
   const a = replica(1);
   a.write(uuid, { kind: "create" }, 1);
   const created = a.entries.get(uuid);
@@ -51,7 +51,7 @@ test("an unseen creation is sent as a whole, and of an unseen deletion the unsee
   expect(tombstone && unseenPart(tombstone, before)).toEqual(tombstone);
 });
 
-test("a tombstone with both a seen and an unseen deletion is sent as a whole, because the consumer may have purged the rest", () => {
+test("sends a tombstone in full if it has both a seen and an unseen deletion, because the consumer may have purged it", () => {
   const [a, b, c] = [replica(1), replica(2), replica(3)];
   a.write(uuid, { kind: "create" }, 1);
   a.write(uuid, { kind: "register", name: "title", value: 1 }, 2);

@@ -6,9 +6,11 @@ import { unseenRegister, versionsOf } from "./register-state.js";
 import { isUnseen, type Seen } from "./ruv.js";
 
 /**
- * The part of `entry` that a consumer with `seen` lacks; `undefined` if there is none. It contains every state with an
- * unseen change. An entry whose creation is unseen is sent as a whole. So is a tombstone with a lost update, or with
- * both a seen and an unseen deletion: the consumer may have purged the rest. Model, section 5.
+ * Returns the part of `entry` that a consumer with `seen` lacks, or `undefined` if there is none. The result contains
+ * every state with an unseen change. See section 5 of the data model.
+ *
+ * An entry whose creation is unseen is returned in full. So is a tombstone that has a lost update or a deletion that
+ * the consumer has seen, because the consumer may have purged the rest.
  */
 export const unseenPart = (entry: EntryState, seen: Seen): EntryState | undefined => {
   if (isUnseen(entry.createdAt, seen)) return entry;

@@ -1,28 +1,31 @@
-/** 36 lower-case characters, so that text and bytes sort alike. */
+/** A UUID as 36 lower-case characters, so that UUIDs sort in the same order as strings and as bytes. */
 export type Uuid = string & { readonly uuid: "entry" | "server" | "domain" };
 
-/** Identifies one incarnation of a replica. A refresh or a restore takes a new one. */
+/** Identifies one incarnation of a replica. A replica gets a new server UUID after a refresh or restore. */
 export type ServerUuid = string & { readonly uuid: "server" };
 
-/** Identifies a domain: one database and all its copies. */
+/** Identifies a domain, which is one database together with all of its replicas. */
 export type DomainUuid = string & { readonly uuid: "domain" };
 
 export const UUID_BYTES = 16;
 
 const DIGITS = "0123456789abcdef";
-/** Marks the places of digits with a zero. */
+/** The layout of a UUID, with a zero at the position of each digit. */
 const FORM = "00000000-0000-0000-0000-000000000000";
 
 const startsGroup = (index: number): boolean => index === 4 || index === 6 || index === 8 || index === 10;
 
-/** Parses a uuid in upper or lower case; returns `undefined` for other text. */
+/** Parses a UUID in upper or lower case. Returns `undefined` for any other string. */
 export const parseUuid = <U extends Uuid | ServerUuid | DomainUuid = Uuid>(text: string): U | undefined => {
   if (isUuid(text)) return text as U;
   const lower = text.toLowerCase();
   return isUuid(lower) ? (lower as U) : undefined;
 };
 
-/** A regular expression takes several times as long, and each read of an entry begins here. */
+/**
+ * Checks the format with a loop, because this runs on every entry read and a regular expression is several times
+ * slower.
+ */
 const isUuid = (text: string): boolean => {
   if (text.length !== FORM.length) return false;
   for (let at = 0; at < FORM.length; at += 1) {
@@ -33,10 +36,12 @@ const isUuid = (text: string): boolean => {
   return true;
 };
 
-/** Reused for each uuid: a string built from parts makes later map lookups four times slower. */
+/**
+ * A scratch array for building each UUID in one call. A concatenated string would make map lookups four times slower.
+ */
 const characters = new Array<number>(36).fill("-".charCodeAt(0));
 
-/** Reads 16 bytes from `offset` on, which the caller has checked to exist. */
+/** Reads a UUID from the 16 bytes at `offset`. The caller must ensure that they exist. */
 export const uuidFromBytes = <U extends Uuid | ServerUuid | DomainUuid = Uuid>(bytes: Uint8Array, offset = 0): U => {
   let position = 0;
   for (let index = 0; index < UUID_BYTES; index += 1) {
@@ -70,11 +75,11 @@ export const uuidToBytes = (uuid: Uuid | ServerUuid | DomainUuid): Uint8Array =>
   return bytes;
 };
 
-/** A random uuid (RFC 9562, version 4) from 16 random bytes, which are not kept. */
+/** Creates a version 4 UUID (RFC 9562) from 16 random bytes. */
 export const randomUuid = <U extends Uuid | ServerUuid | DomainUuid = Uuid>(randomBytes: Uint8Array): U =>
   uuidFromBytes<U>(withVersion(randomBytes.slice(0, UUID_BYTES), 4));
 
-/** A name-based uuid (RFC 9562, version 5) from a SHA-1 hash. */
+/** Creates a name-based version 5 UUID (RFC 9562) from a SHA-1 hash. */
 export const hashedUuid = (sha1: Uint8Array): Uuid => uuidFromBytes<Uuid>(withVersion(sha1.slice(0, UUID_BYTES), 5));
 
 const withVersion = (bytes: Uint8Array, version: number): Uint8Array => {

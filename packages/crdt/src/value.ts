@@ -1,6 +1,6 @@
 /**
- * The value of an attribute: JSON types except null, plus bytes and 64-bit integers. Numbers are finite. A missing
- * value is a missing attribute. Model, section 2.
+ * The value of an attribute: any JSON type except null, bytes, or a 64-bit integer. Numbers must be finite. An
+ * attribute without a value is absent.
  */
 export type Value =
   | string
@@ -11,7 +11,9 @@ export type Value =
   | readonly Value[]
   | { readonly [key: string]: Value };
 
-/** A canonically encoded value. Merges only compare it for equality, so a replica need not decode what it passes on. */
+/**
+ * A canonically encoded value. Merging only compares values for equality, so a replica can relay them without decoding.
+ */
 export type ValueBytes = Uint8Array;
 
 export const sameBytes = (left: Uint8Array, right: Uint8Array): boolean => {

@@ -1,20 +1,20 @@
 import { later } from "./system-time.js";
 
-/**
- * A session whose server may stop answering while the connection stays open, for example behind a firewall that dropped
- * it.
- */
+/** A session whose server may stop responding while the connection stays open, for example if a firewall drops it. */
 export interface WatchedSession {
   /** Asks the server, over another connection, whether it is still working on this session's query. Never rejects. */
   isBusy(): Promise<boolean>;
-  /** Closes the connection here, so that pending queries reject. */
+  /** Closes the connection locally, so that pending queries reject. */
   cut(): void;
 }
 
-/** Lets an answer arrive that was sent before the server was asked. */
+/** A final grace period for a response that the server sent just before it reported being idle. */
 const FINAL_WAIT_MS = 1_000;
 
-/** Awaits `answer`. Every `waitMs`, asks whether the server is still working on it, and cuts the session if not. */
+/**
+ * Awaits `answer`. Every `waitMs`, it checks whether the server is still working on the query, and closes the session
+ * if not.
+ */
 export const watched = async <T>(session: WatchedSession, waitMs: number, answer: Promise<T>): Promise<T> => {
   let isAnswered = false;
   let cancel = later(waitMs, () => void check(false));

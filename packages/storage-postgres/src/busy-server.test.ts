@@ -14,10 +14,10 @@ const write = (store: Store, value = "value"): Promise<void> =>
 type Reader = Pick<Store, "getMany">;
 const read = async (from: Reader): Promise<string> => Buffer.from((await from.getMany([key]))[0] ?? []).toString();
 
-/** No entries: only the table and its view matter here. */
+/** A projection that returns no entries, because these tests only need the table and its view. */
 const entries = async () => () => [];
 
-describe.runIf(postgresUrl !== "")("a server with other work", () => {
+describe.runIf(postgresUrl !== "")("a server with other workloads", () => {
   let administrator: Connection;
   const closing: (() => Promise<unknown>)[] = [];
   let count = 0;
@@ -45,7 +45,7 @@ describe.runIf(postgresUrl !== "")("a server with other work", () => {
     return { storage, schema };
   };
 
-  /** Another client that keeps a lock until the function that it returns is called. */
+  /** Runs statements in another client's transaction, which holds its locks until the returned function is called. */
   const holding = async (...statements: string[]): Promise<() => Promise<void>> => {
     const client = await Connection.open({ address: parseAddress(postgresUrl), answerWaitMs: 60_000 }, "report");
     for (const statement of ["BEGIN", ...statements]) await client.run(statement);
@@ -53,7 +53,7 @@ describe.runIf(postgresUrl !== "")("a server with other work", () => {
     return () => client.run("COMMIT");
   };
 
-  test("a report on the view holds up neither a new database nor a write", async () => {
+  test("a long query on the entries view blocks neither a new database nor a write", async () => {
     const { storage, schema } = await opened(postgresUrl, { entries });
     const old = await storage.openStore("old");
     await storage.makeCurrent("old");
@@ -66,13 +66,13 @@ describe.runIf(postgresUrl !== "")("a server with other work", () => {
     await Promise.all([write(old), write(refreshed)]);
     expect(await shown()).toBe(before);
     await end();
-    // What could not be done is done at the next occasion.
+    // The deferred work is retried at the next opportunity.
     await old.close();
     await storage.drop("old");
     expect(await shown()).not.toBe(before);
   });
 
-  test("a reader that stands still gives its session to whoever waits, and others keep theirs", async () => {
+  test("gives a stalled snapshot's session to a waiting reader, and leaves active snapshots open", async () => {
     const { storage } = await opened(postgresUrl, { snapshotsMax: 2 });
     const store = await storage.openStore("main");
     await write(store, "first");
@@ -92,7 +92,7 @@ describe.runIf(postgresUrl !== "")("a server with other work", () => {
     await Promise.all([still, busy, next].map((one) => one.close()));
   });
 
-  test("a write waits for an index, also through a pool that hides the session, and without track_activities", async () => {
+  test("lets a write wait for an index lock, even behind a connection pooler and without track_activities", async () => {
     const pool = await sessionPool(Number(new URL(postgresUrl).port));
     const url = new URL(postgresUrl);
     url.port = String(pool);
@@ -101,14 +101,14 @@ describe.runIf(postgresUrl !== "")("a server with other work", () => {
     const store = await storage.openStore("main");
     const end = await holding(`LOCK TABLE ${schema}.rows_1 IN SHARE MODE`);
     const writing = write(store);
-    // Twice as long as a silent server would be given.
+    // Wait twice as long as the timeout for an unresponsive server.
     await administrator.run("SELECT pg_sleep(2.5)");
     await end();
     await writing;
     expect(await read(store)).toBe("value");
   });
 
-  test("reads and writes share the sessions that there are when no more are to be had", async () => {
+  test("shares the existing sessions between reads and writes when the connection limit is reached", async () => {
     const role = `few_${process.pid}`;
     await administrator.run(`CREATE ROLE ${role} LOGIN CONNECTION LIMIT 4`);
     closing.push(() => administrator.run(`DROP ROLE ${role}`));
@@ -126,7 +126,7 @@ describe.runIf(postgresUrl !== "")("a server with other work", () => {
     await snapshot.close();
   });
 
-  test("a database whose encoding lacks characters is refused for entries, and named", async () => {
+  test("rejects SQL entries in a database whose encoding is not Unicode, and names the encoding", async () => {
     const name = `latin_${process.pid}`;
     await administrator.run(`CREATE DATABASE ${name} ENCODING 'LATIN1' TEMPLATE template0 LC_COLLATE 'C' LC_CTYPE 'C'`);
     onTestFinished(() => administrator.run(`DROP DATABASE ${name} WITH (FORCE)`));
@@ -139,14 +139,14 @@ describe.runIf(postgresUrl !== "")("a server with other work", () => {
   });
 });
 
-/** A pool in session mode: it tells each client another process id than the server's. Returns its port. */
+/** Starts a session-mode pooler that reports a different process ID than the server's, and returns its port. */
 const sessionPool = async (port: number): Promise<number> => {
   const server = createServer((client) => {
     const session = connect(port, "127.0.0.1");
     client.pipe(session);
     let isTold = false;
     session.on("data", (bytes: Buffer) => {
-      // BackendKeyData: the letter K, its length 12, the process id and a secret.
+      // BackendKeyData consists of the letter K, the length 12, the process ID and a secret key.
       const at = isTold ? -1 : bytes.indexOf(Buffer.from([0x4b, 0, 0, 0, 12]));
       if (at >= 0) bytes.writeInt32BE(2_000_000_000, at + 5);
       isTold ||= at >= 0;

@@ -1,10 +1,10 @@
-/** Parses `\x…` to a plain array, whose `slice` copies. */
+/** Parses the `\x…` form of `bytea` into a plain `Uint8Array`, whose `slice` copies. */
 export const parseBytea = (text: string): Uint8Array => {
   const { buffer, byteOffset, length } = Buffer.from(text.slice(2), "hex");
   return new Uint8Array(buffer, byteOffset, length);
 };
 
-/** Does not copy. */
+/** Wraps bytes in a `Buffer` for the driver, without copying them. */
 export const byteaParameter = (bytes: Uint8Array): Buffer =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 
@@ -12,8 +12,8 @@ const BYTEA_OID = 17;
 const HEADER_BYTES = 20;
 
 /**
- * Encodes `bytea[]` in the binary form that the server's `array_recv` reads: dimensions, null flag, type, length and
- * lower bound, then each value with its length. Text would be twice as long, and parsed twice.
+ * Encodes `bytea[]` in the binary format of the server's `array_recv`: dimensions, null flag, element type, length and
+ * lower bound, followed by each value with its length. The text format would be twice as long, and parsed twice.
  */
 export const byteaArrayParameter = (values: readonly Uint8Array[]): Buffer => {
   const bytes = values.reduce((sum, value) => sum + 4 + value.length, HEADER_BYTES);

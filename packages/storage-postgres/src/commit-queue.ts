@@ -7,10 +7,10 @@ import { toStorageError } from "./medium-error.js";
 import type { PlaceNames } from "./place.js";
 import type { Writer } from "./writer.js";
 
-/** Limits the memory that the server needs for a statement and its changes. */
+/** Limits the size of a commit group, and therefore the server memory that one statement needs. */
 const GROUP_BYTES_MAX = 8 << 20;
 
-/** Writes one statement per group. */
+/** Groups the commits of one database, and writes each group with a single statement. */
 export class CommitQueue {
   readonly #groups = new GroupQueue<Batch>(GROUP_BYTES_MAX, (group) => this.#write(group));
   #statement: Statement;
@@ -26,24 +26,24 @@ export class CommitQueue {
     this.#statement = commitStatement(names, id, false);
   }
 
-  /** Later commits also write the entry table. */
+  /** Makes all later commits update the entry table too. */
   keepEntries(project: ProjectEntries): void {
     this.#project = project;
     this.#statement = commitStatement(this.names, this.id, true);
   }
 
-  /** The number of settled groups. If it has grown, an earlier snapshot may be out of date. */
+  /** The number of finished commit groups. If it has increased, an earlier snapshot may be out of date. */
   get settled(): number {
     return this.#settled;
   }
 
-  /** Keeps `batch`. */
+  /** Queues a commit. `batch` is not copied. */
   commit(batch: Batch): Promise<void> {
     const bytes = batch.operations.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0);
     return this.#groups.commit(batch, bytes);
   }
 
-  /** Resolves when all commits so far are settled. */
+  /** Resolves when all queued commits have resolved or rejected. */
   idle(): Promise<void> {
     return this.#groups.idle();
   }
@@ -56,7 +56,7 @@ export class CommitQueue {
       this.#settled += 1;
       for (const { resolve } of group) resolve();
     } catch (error) {
-      const { code, message, cause, isFinal } = toStorageError(error, `cannot commit to database ${this.name}`);
+      const { code, message, cause, isFinal } = toStorageError(error, `Cannot commit to database ${this.name}`);
       this.#settled += 1;
       for (const { reject } of group) reject(new StorageError(code, message, { cause, isFinal }));
     }

@@ -5,7 +5,7 @@ import { entryDeletes, entryPuts } from "./entry-table.js";
 import type { PlaceNames } from "./place.js";
 import { FENCE } from "./writer.js";
 
-/** One statement for all puts and deletions: one transaction, one round trip, and one wait for the disk. */
+/** Builds one statement for all puts and deletions, so that a commit needs only one round trip and one disk sync. */
 export const commitStatement = (names: PlaceNames, id: number, withEntries: boolean): Statement => ({
   name: `commit_${id}${withEntries ? "_entries" : ""}`,
   text: `WITH fence AS (${FENCE(names)} RETURNING 1),
@@ -23,8 +23,8 @@ const entryTables = (table: string): string => `,
     entries_put AS (${entryPuts(table, "fence, ", 7)})`;
 
 /**
- * Keeps only the last operation on each key, because a statement may change a row only once. Sorts by key, like the
- * index.
+ * Builds a commit's parameters, sorted by key like the index. Only the last operation on each key is kept, because a
+ * statement may change a row only once.
  */
 export const commitParameters = (operations: Iterable<Operation>): Parameter[] => {
   const last = new Map<string, Operation>();
@@ -41,5 +41,5 @@ export const commitParameters = (operations: Iterable<Operation>): Parameter[] =
 const isPut = (operation: Operation): operation is Operation & { readonly value: Uint8Array } =>
   operation.value !== undefined;
 
-/** One character per byte, so that texts compare like keys. */
+/** Converts a key to a Latin-1 string, which sorts in the same order as the key. */
 const textOf = (key: Uint8Array): string => Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString("latin1");

@@ -9,12 +9,12 @@ const CONNECT_TIMEOUT_MS = 10_000;
 const PORT_DEFAULT = 5432;
 const BYTEA = 17;
 
-/** Returns numbers as text, and `bytea` as bytes. */
+/** Type parsers that return `bytea` as bytes and everything else as strings. */
 const TYPES = { getTypeParser: (oid: number) => (oid === BYTEA ? parseBytea : (text: string) => text) };
 
 /**
- * Connects as libpq does: to the first host that takes writes, with TLS if `sslmode` wants it or the server has it.
- * Rejects with the error that says most: that of a server, if one answered.
+ * Connects like libpq, to the first host that accepts writes, with TLS as `sslmode` specifies. If all attempts fail, it
+ * rejects with the most informative error, preferring one from a server that responded.
  */
 export const connectedClient = async (
   address: ServerAddress,
@@ -44,7 +44,7 @@ export const connectedClient = async (
 
 const isThisMachine = (host: string): boolean => /^(localhost|127\.[\d.]+|::1)$/.test(host);
 
-/** What libpq takes if the url names none: the variables, then the unix socket. */
+/** Returns the hosts to try. Like libpq, it falls back to the environment variables and then to the Unix socket. */
 const hostsOf = ({ hosts, parameters }: ServerAddress): readonly { readonly host: string; readonly port: number }[] => {
   const portGiven = Number(parameters.get("port") || variable("PGPORT") || PORT_DEFAULT);
   const named = hosts.filter(({ host }) => host !== "");
@@ -53,16 +53,19 @@ const hostsOf = ({ hosts, parameters }: ServerAddress): readonly { readonly host
   return others.map((host) => ({ host, port: portGiven }));
 };
 
-/** Without an SQLSTATE, so that callers try again: one of the hosts will take over. */
+/** Rejects a standby server. The error has no SQLSTATE, so callers retry until one of the hosts is promoted. */
 const refuseStandby = async (client: pg.Client, host: string): Promise<void> => {
   const { rows } = await client.query({ text: "SELECT pg_is_in_recovery()", rowMode: "array" });
-  if (rows[0]?.[0] === "t") throw new Error(`${host} is a standby, and no other host takes writes`);
+  if (rows[0]?.[0] === "t") throw new Error(`${host} is a standby, and no other host accepts writes`);
 };
 
-/** `pg_hba.conf` has no entry for this user, database, address and encryption. */
+/** The SQLSTATE for a connection that `pg_hba.conf` does not allow for this user, database, address and encryption. */
 const REFUSED_BY_RULES = "28000";
 
-/** 0 for an error of a server that would have let this user in; the most for no server, or none with TLS. */
+/**
+ * Ranks an error, with 0 as the most informative. Server errors rank first, and network errors or missing TLS support
+ * last.
+ */
 const saysLess = (error: unknown): number => {
   const state = sqlState(error);
   if (state !== undefined) return state === REFUSED_BY_RULES ? 2 : 0;
@@ -70,7 +73,9 @@ const saysLess = (error: unknown): number => {
   return code !== undefined || /not support SSL|timeout/.test(message) ? 3 : 1;
 };
 
-/** The server does not offer TLS, or `pg_hba.conf` wants it, or refuses it. */
+/**
+ * Returns whether an error may be due to TLS: the server does not offer it, or `pg_hba.conf` requires or forbids it.
+ */
 const isAboutEncryption = (error: unknown): boolean =>
   sqlState(error) === REFUSED_BY_RULES || /\b(ssl|tls)\b/i.test(error instanceof Error ? error.message : "");
 
@@ -80,7 +85,8 @@ const clientFor = (
   { purpose, timeoutMs }: { readonly purpose: string; readonly timeoutMs: number },
 ): pg.Client => {
   const user = parameters.get("user") || variable("PGUSER") || userName();
-  const [password, options] = [parameters.get("password"), parameters.get("options")];
+  const password = parameters.get("password");
+  const options = parameters.get("options");
   const config = {
     ...server,
     ...(user && { user }),

@@ -18,7 +18,7 @@ export class ConnectionPool {
     private readonly verify: (connection: Connection) => Promise<void>,
   ) {}
 
-  /** Reads with a session of the pool; retries with another if the server went away. */
+  /** Runs a read on a pooled session, and retries on another session if the server becomes unavailable. */
   run<T>(read: (connection: Connection) => Promise<T>): Promise<T> {
     return retryWhileUnavailable(this.reconnectMs, async () => {
       const connection = await this.#take();
@@ -30,7 +30,7 @@ export class ConnectionPool {
     });
   }
 
-  /** Like `run`, but the caller has to return the session with `give`. */
+  /** Takes a session and runs `begin` on it, retrying like `run`. The caller must return the session with `give`. */
   takeFor(begin: (connection: Connection) => Promise<void>): Promise<Connection> {
     return retryWhileUnavailable(this.reconnectMs, async () => {
       const connection = await this.#take();
@@ -53,7 +53,7 @@ export class ConnectionPool {
     } catch (error) {
       this.#release();
       if (sqlState(error) !== NO_CONNECTION_FREE || this.#taken === 0) throw error;
-      // The server has no more for this pool: wait for a session that it has.
+      // The server has no free connection slots, so wait for one of this pool's existing sessions.
       await new Promise<void>((resolve) => this.#waiting.push(resolve));
       return this.#take();
     }
@@ -70,7 +70,7 @@ export class ConnectionPool {
     }
   }
 
-  /** Whether the next caller has to wait. */
+  /** Whether any caller is waiting for a session. */
   get isExhausted(): boolean {
     return this.#waiting.length > 0;
   }
@@ -81,7 +81,7 @@ export class ConnectionPool {
     this.#release();
   }
 
-  /** Sessions in use are closed when they are returned. */
+  /** Closes the idle sessions. Sessions in use are closed when they are returned. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await Promise.all(this.#idle.splice(0).map((connection) => connection.close()));

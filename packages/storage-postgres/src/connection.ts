@@ -17,35 +17,39 @@ const SESSION = `
   SET jit = off;
   SET enable_seqscan = off; SET enable_hashjoin = off; SET enable_mergejoin = off; SET enable_bitmapscan = off;
   SET plan_cache_mode = force_generic_plan`;
-// The last lines make the server always find rows by key, even with a plan from when the table was small.
+// The planner settings above force index lookups, even with a plan that was cached while the table was small.
 
 const CLOSE_TIMEOUT_MS = 10_000;
 
 export type Parameter = Buffer | string | number | null | readonly string[];
 
-/** The server prepares it once under its name. */
+/** A statement that the server prepares once per session, under its name. */
 export interface Statement {
   readonly name: string;
   readonly text: string;
 }
 
-/** Idle sessions must keep their lock and snapshot. Since PostgreSQL 14. */
+/**
+ * Disables the idle and transaction timeouts where they exist, because idle sessions must keep their lock and snapshot.
+ */
 const NO_IDLE_LIMIT =
   "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('idle_session_timeout', 'transaction_timeout')";
 
 export interface ConnectionOptions {
   readonly address: ServerAddress;
-  /** After this time without an answer, ask the server whether it is still working on it. */
+  /** After this long without a response, the client checks whether the server is still working on the query. */
   readonly answerWaitMs: number;
 }
 
-/** Runs queries one after another. */
+/** One session with the server, which runs queries sequentially. */
 export class Connection {
   readonly #client: pg.Client;
-  /** The server's process. A pool between tells clients a number of its own when they connect. */
+  /**
+   * The server's process ID. It is queried, because a connection pooler reports a different ID when a client connects.
+   */
   #processId: string | undefined;
   #lost: Error | undefined;
-  /** For any reason. */
+  /** Resolves when the connection has closed for any reason. */
   readonly ended: Promise<void>;
 
   private constructor(
@@ -55,7 +59,7 @@ export class Connection {
     this.#client = client;
     this.ended = new Promise((resolve) => {
       client.once("end", () => {
-        this.#lost ??= new Error("the connection has ended");
+        this.#lost ??= new Error("the connection was closed");
         resolve();
       });
     });
@@ -64,7 +68,10 @@ export class Connection {
     });
   }
 
-  /** Rejects with the error of the driver or server, and for a writer also if a pool shares its session with others. */
+  /**
+   * Opens a session. Rejects with the driver's or server's error, or for a writer if a pooler shares the session with
+   * others.
+   */
   static async open(options: ConnectionOptions, purpose: string): Promise<Connection> {
     const client = await connectedClient(options.address, purpose);
     const connection = new Connection(client, options);
@@ -116,15 +123,16 @@ export class Connection {
   }
 
   #cut(): void {
-    this.#lost ??= new Error("the server has stopped answering, and the connection was ended here");
+    this.#lost ??= new Error("the server stopped responding, so the connection was closed");
     (this.#client as unknown as DriverInternals).connection.stream.destroy();
-    // Otherwise the server might keep the session and its lock for hours.
+    // Terminate the backend, because the server might otherwise keep the session and its lock for hours.
     void this.#askAboutSession("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid = $1");
   }
 
   /**
-   * A server that does its work waits for no message of this client. Its column `state` would say less: with
-   * `track_activities = off` it has no value. A server that has no connection left for the question is not silent.
+   * Returns whether the server is still working, which means that it is not waiting for this client. This uses
+   * `wait_event`, because `state` is unavailable with `track_activities = off`. A server that refuses the extra
+   * connection counts as working.
    */
   async #isBusy(): Promise<boolean> {
     const working = "SELECT 1 FROM pg_stat_activity WHERE pid = $1 AND wait_event IS DISTINCT FROM 'ClientRead'";
@@ -132,7 +140,7 @@ export class Connection {
     return rows === "refused" || rows.length > 0;
   }
 
-  /** Runs a query about this session on another connection. Returns no rows if the server does not answer. */
+  /** Runs a query about this session on another connection. Returns no rows if the server does not respond. */
   async #askAboutSession(text: string): Promise<readonly unknown[] | "refused"> {
     let client: pg.Client | undefined;
     try {

@@ -9,15 +9,13 @@ import type { Writer } from "./writer.js";
 
 const LOCK_NOT_AVAILABLE = "55P03";
 const STILL_IN_USE = "2BP01";
-/**
- * A change of a table or a view waits until no query reads it, and blocks writes meanwhile: wait briefly, and retry.
- */
+/** The lock timeout for changing a table or view. It is short, because waiting for readers blocks all writes. */
 const LOCK_WAIT_MS = 50;
 const RETRY_MS = 10_000;
 
 /**
- * Makes the view `entries` show the current database, and removes the tables of dropped ones, once no report or dump
- * reads them.
+ * Points the `entries` view at the current database and removes the tables of dropped databases, once no query or dump
+ * is reading them.
  */
 export class DroppedTables {
   #cancel: () => void = () => undefined;
@@ -29,7 +27,7 @@ export class DroppedTables {
     private readonly reads: ConnectionPool,
   ) {}
 
-  /** Does what it can now, and retries the rest later. Never rejects. */
+  /** Performs the changes that are possible now, and schedules a retry for the rest. Never rejects. */
   async sweep(): Promise<void> {
     this.#cancel();
     const isShown = await this.#showCurrent().catch(() => false);
@@ -42,7 +40,7 @@ export class DroppedTables {
     this.#cancel();
   }
 
-  /** @returns whether no table is left. */
+  /** Drops the tables of dropped databases, and returns whether all of them are gone. */
   async #dropAll(): Promise<boolean> {
     const { databases, schema } = this.names;
     const tables = await this.reads.run((connection) =>
@@ -58,13 +56,13 @@ export class DroppedTables {
     return isDone;
   }
 
-  /** @returns whether the view shows the current database, or is not kept. */
+  /** Points the view at the current database. Returns `false` if that has to be retried. */
   async #showCurrent(): Promise<boolean> {
     const { databases, entriesView, place } = this.names;
     const id = await this.reads.run(async (connection) => {
       const current = `SELECT d.id, pg_get_viewdef(to_regclass($1)) AS shown FROM ${databases} d JOIN ${place} p ON p.current = d.name`;
       const [row] = await connection.rows<{ id: string; shown: string | null }>(current, [entriesView]);
-      // Earlier versions had no column `shown`.
+      // Also replace a view from an earlier version, which has no `shown` column.
       if (row === undefined || new RegExp(` AS shown\\b[^]*\\bentries_${row.id}\\b`).test(row.shown ?? ""))
         return undefined;
       return (await hasEntryTable(connection, this.names, Number(row.id))) ? Number(row.id) : undefined;
@@ -77,7 +75,7 @@ export class DroppedTables {
     return this.#change((connection) => connection.run(`DROP TABLE IF EXISTS ${name}`));
   }
 
-  /** @returns `false` without a change if somebody reads the table or the view. */
+  /** Runs a schema change. Returns `false` without changing anything if another session is using the table or view. */
   async #change(change: (connection: Connection) => Promise<void>): Promise<boolean> {
     try {
       await this.writer.transact(async (connection) => {

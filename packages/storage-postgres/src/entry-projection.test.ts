@@ -4,7 +4,7 @@ import { jsonbText } from "./entry-projection.js";
 
 const hasRoom = (text: string): boolean => !text.includes("\0") && !/\p{Surrogate}/u.test(text);
 
-it("replaces only what jsonb cannot store", () => {
+it("replaces only the characters that jsonb cannot store", () => {
   const text = fc.string({ unit: fc.constantFrom("a", "\\", "\0", "u0000", "\ud800", "\udc00", "\u00e9", '"', "\n") });
   fc.assert(
     fc.property(fc.dictionary(text, text), (value) => {

@@ -1,8 +1,8 @@
 import type { Operation, Store } from "@concordat/storage";
 
 /**
- * The row with this uuid is no entry: its attributes are, by kind, what entries show where they have no value; "" is
- * for those without an attribute `kind`.
+ * The UUID of a special row that holds default values instead of an entry. Its attributes map each kind (a collection)
+ * to that kind's defaults. The key "" is for entries without a `kind` attribute.
  */
 export const DEFAULTS_UUID = "00000000-0000-0000-0000-000000000000";
 
@@ -12,20 +12,20 @@ export type ProjectedEntry = LiveProjectedEntry | { readonly uuid: string; reado
 export interface LiveProjectedEntry {
   readonly uuid: string;
   readonly isDeleted?: false;
-  /** A JSON object. */
+  /** The attributes as a JSON object. */
   readonly attributes: string;
-  /** ISO 8601; PostgreSQL stores microseconds. */
+  /** The creation time in ISO 8601 format. PostgreSQL stores it with microsecond precision. */
   readonly createdAt: string;
   readonly modifiedAt: string;
 }
 
 /**
- * Converts rows of the store to entries, whose format the store does not know. Called once for each opened database.
- * The returned function is called with the operations of each commit, in order.
+ * Converts the store's rows to entries, because the store does not know their format. It is called once for each opened
+ * database, and the returned function is called with the operations of each commit, in order.
  */
 export type EntryProjection = (store: Pick<Store, "snapshot">) => Promise<ProjectEntries>;
 export type ProjectEntries = (operations: readonly Operation[]) => readonly ProjectedEntry[];
 
-/** Replaces U+0000 and lone surrogates, which `jsonb` cannot store, by U+FFFD. */
+/** Replaces U+0000 and lone surrogates in JSON with U+FFFD, because `jsonb` cannot store them. */
 export const jsonbText = (json: string): string =>
   json.replace(/(\\\\)|\\u(?:0000|d[89a-f][0-9a-f]{2})/gi, (_, backslash?: string) => backslash ?? "\ufffd");

@@ -4,7 +4,10 @@ import { DEFAULTS_UUID, type ProjectEntries, type ProjectedEntry } from "./entry
 import type { PlaceNames } from "./place.js";
 import { RowReader } from "./row-reader.js";
 
-/** SQL to delete or put entries. `source` names common tables; the first parameter is `$first`. */
+/**
+ * Returns the SQL that deletes entries. `source` lists extra tables for the join, and `first` numbers the first
+ * parameter.
+ */
 export const entryDeletes = (table: string, source: string, first: number): string =>
   `DELETE FROM ${table} AS e USING ${source}unnest($${first}::text[]) AS d(uuid) WHERE e.uuid = d.uuid::uuid`;
 
@@ -17,7 +20,9 @@ export const entryPuts = (table: string, source: string, first: number): string 
       modified_at = excluded.modified_at`;
 };
 
-/** Parameters for `entryDeletes`, then `entryPuts`. Keeps only the last row of each entry. */
+/**
+ * Returns the parameters for `entryDeletes` followed by those for `entryPuts`. Only the last row of each entry is kept.
+ */
 export const entryParameters = (projected: readonly ProjectedEntry[]): readonly Parameter[] => {
   const last = [...new Map(projected.map((entry) => [entry.uuid, entry])).values()];
   const live = last.flatMap((entry) => (entry.isDeleted ? [] : [entry]));
@@ -37,7 +42,7 @@ export const hasEntryTable = async (connection: Connection, names: PlaceNames, i
 
 const PAGE = { rowsMax: 2_000, bytesMax: 4 << 20 };
 
-/** Creates a database's entry table from its stored rows. Run within a transaction. */
+/** Creates a database's entry table from its stored rows. Call this inside a transaction. */
 export const createEntryTable = async (
   connection: Connection,
   names: PlaceNames,
@@ -59,7 +64,7 @@ export const createEntryTable = async (
   }
 };
 
-/** Makes the view `entries` show database `id`. */
+/** Points the `entries` view at the database with the given ID. */
 export const showEntries = (connection: Connection, names: PlaceNames, id: number): Promise<void> =>
   connection.run(`CREATE OR REPLACE VIEW ${names.entriesView} AS
     SELECT e.*, coalesce(d.attributes -> coalesce(e.attributes ->> 'kind', ''), '{}') || e.attributes AS shown

@@ -7,14 +7,14 @@ import { type HostedPostgres, PGBOUNCER, startHostedPostgres } from "./testing/h
 
 const hasPool = existsSync(PGBOUNCER);
 if (!hasPool) {
-  const message = "a pool in front of PostgreSQL was not tested: apt-get install pgbouncer";
+  const message = "PgBouncer is not installed, so its tests were skipped. Run: apt-get install pgbouncer";
   if (env.CI === "true") throw new Error(message);
   stderr.write(`${message}\n`);
 }
 
 const KEY = Buffer.from("key");
 
-/** What a node does from its start to its end. */
+/** Simulates one run of a node: opens the storage, writes a value and closes it. Returns the previous value. */
 const writeOnce = async (url: string, value: string): Promise<string | undefined> => {
   const storage = postgresStorage(url, { lockWaitMs: 2_000, reconnectMs: 2_000 });
   await storage.open();
@@ -25,7 +25,7 @@ const writeOnce = async (url: string, value: string): Promise<string | undefined
   return before && Buffer.from(before).toString();
 };
 
-describe.runIf(inject("postgresUrl") !== undefined)("a hosted server, set up by the README", () => {
+describe.runIf(inject("postgresUrl") !== undefined)("a hosted server that is set up as the README describes", () => {
   let server: HostedPostgres;
   const urlOf = (address: string): string => `postgres://${server.user}:${server.password}@${address}`;
 
@@ -36,34 +36,37 @@ describe.runIf(inject("postgresUrl") !== undefined)("a hosted server, set up by 
   });
   afterAll(() => server.stop());
 
-  it("takes a node by the url that its page shows, with a generated password, over TLS", async () => {
+  it("connects over TLS with a hosting provider's URL and a generated password", async () => {
     expect(await writeOnce(urlOf(server.address), "1")).toBeUndefined();
     expect(await writeOnce(urlOf(server.address), "2")).toBe("1");
     expect(await probePostgres(urlOf(server.address))).toEqual({ kind: "ready" });
   });
 
-  it("says what is missing in a url", async () => {
+  it("explains how to fix an incomplete or wrong connection URL", async () => {
     const url = urlOf(server.address);
     for (const [wrong, kind, message] of [
       [`${url}?sslmode=disable`, "refused", /sslmode=require/],
       [`${url}?sslmode=verify-full`, "refused", /sslrootcert=FILE/],
-      [`${url}x`, "refused", /create the database/],
+      [`${url}x`, "refused", /Create the database/],
       [`postgres://${server.user}:wrong@${server.address}`, "refused", /correct the password/],
-      [`postgres://${server.user}@${server.address}`, "unclear", /asks for a password/],
+      [`postgres://${server.user}@${server.address}`, "unclear", /requires a password/],
       ["postgres://shop@127.0.0.1:1/shop", "unclear", /ECONNREFUSED/],
     ] as const)
       expect(await probePostgres(wrong)).toEqual({ kind, message: expect.stringMatching(message) });
   });
 
-  it.runIf(hasPool)("works through a pool in session mode, also after restarts", async () => {
+  it.runIf(hasPool)("works through a connection pooler in session mode, even after restarts", async () => {
     const url = `${urlOf(await server.startPool("session"))}?schema=pooled`;
     const seen = [await writeOnce(url, "1"), await writeOnce(url, "2"), await writeOnce(url, "3")];
     expect(seen).toEqual([undefined, "1", "2"]);
   });
 
-  it.runIf(hasPool).each(["transaction", "statement"] as const)("refuses a pool in %s mode", async (mode) => {
-    const url = urlOf(await server.startPool(mode));
-    expect(await probePostgres(url)).toEqual({ kind: "refused", message: expect.stringMatching(/session mode/) });
-    for (const value of ["1", "2"]) await expect(writeOnce(url, value)).rejects.toThrow(/a pool in transaction mode/);
-  });
+  it.runIf(hasPool).each(["transaction", "statement"] as const)(
+    "rejects a connection pooler in %s mode",
+    async (mode) => {
+      const url = urlOf(await server.startPool(mode));
+      expect(await probePostgres(url)).toEqual({ kind: "refused", message: expect.stringMatching(/session mode/) });
+      for (const value of ["1", "2"]) await expect(writeOnce(url, value)).rejects.toThrow(/pool in transaction mode/);
+    },
+  );
 });

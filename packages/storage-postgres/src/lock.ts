@@ -5,8 +5,8 @@ import { sqlState } from "./medium-error.js";
 const LOCK_NOT_AVAILABLE = "55P03";
 
 /**
- * Locks the schema until the session ends, or throws `storage_locked`. Waits a little, because the server may take time
- * to notice that an earlier holder was killed.
+ * Locks the schema until the session ends, or throws `storage_locked`. It waits up to `waitMs`, because the server may
+ * take a while to notice that the previous holder was killed.
  */
 export const lockPlace = async (connection: Connection, schema: string, waitMs: number): Promise<void> => {
   try {
@@ -17,12 +17,12 @@ export const lockPlace = async (connection: Connection, schema: string, waitMs: 
     if (sqlState(error) !== LOCK_NOT_AVAILABLE) throw error;
     throw new StorageError(
       "storage_locked",
-      `schema ${schema} is open already, by ${await holderOf(connection, schema)}: close it there, or use another schema`,
+      `Schema ${schema} is already in use by ${await holderOf(connection, schema)}. Close it there, or use a different schema.`,
     );
   }
 };
 
-/** Advisory locks apply within one database of a server. */
+/** The advisory lock key for a schema. Advisory locks are scoped to one database, so its name is not needed. */
 const LOCK_KEY = "hashtextextended('concordat/' || $1, 0)";
 
 const holderOf = async (connection: Connection, schema: string): Promise<string> => {

@@ -1,6 +1,6 @@
 import { StorageError, type StorageErrorCode } from "@concordat/storage";
 
-/** Maps an error of the driver or server to a `StorageError`. `doing` begins the message. */
+/** Converts an error from the driver or server to a `StorageError` whose message starts with `doing`. */
 export const toStorageError = (error: unknown, doing: string): StorageError => {
   if (error instanceof StorageError) return error;
   const state = sqlState(error);
@@ -11,19 +11,22 @@ export const toStorageError = (error: unknown, doing: string): StorageError => {
   return new StorageError(code, `${doing}: ${text}${remedy}`, { cause: error });
 };
 
-/** The SQLSTATE; `undefined` for errors that are not the server's. */
+/** Returns an error's SQLSTATE, or `undefined` if the error did not come from the server. */
 export const sqlState = (error: unknown): string | undefined => {
   const { code } = Object(error) as { readonly code?: unknown };
   return typeof code === "string" && /^[0-9A-Z]{5}$/.test(code) ? code : undefined;
 };
 
-/** Whether there is no session: after a shutdown, a crash or a failover, without a network or a free connection. */
+/**
+ * Returns whether an error means that there is no session, as after a shutdown, a network failure or at the connection
+ * limit.
+ */
 export const endsSession = (error: unknown): boolean => {
   const state = sqlState(error);
   return state === undefined || /^(08|57P0)/.test(state) || state === NO_CONNECTION_FREE;
 };
 
-/** `max_connections` of the server, or the limit of the role or the database. */
+/** The SQLSTATE for reaching `max_connections`, or the connection limit of the role or database. */
 export const NO_CONNECTION_FREE = "53300";
 
 const DISK_FULL = "53100";
@@ -34,26 +37,29 @@ const storageCode = (state: string | undefined): StorageErrorCode => {
   return state !== undefined && DATA_CORRUPTED.test(state) ? "store_corrupt" : "store_io";
 };
 
-/** What several causes share an SQLSTATE for, or none. */
+/** Remedies that are selected by message, because these errors have no SQLSTATE or share it with other causes. */
 const CONNECTION_REMEDIES: readonly (readonly [pattern: RegExp, remedy: string])[] = [
-  [/no encryption/, "; the server wants TLS: write sslmode=require into [storage] url"],
-  [/password must be a string/, "; the server asks for a password: write it into [storage] url, or into ~/.pgpass"],
-  [/certificate|altnames/, "; name its authority in [storage] url: sslmode=verify-full&sslrootcert=FILE"],
+  [/no encryption/, ". The server requires TLS, so add sslmode=require to [storage] url."],
+  [/password must be a string/, ". The server requires a password. Add it to [storage] url or to ~/.pgpass."],
+  [
+    /certificate|altnames/,
+    ". Specify the server's certificate authority in [storage] url with sslmode=verify-full&sslrootcert=FILE.",
+  ],
 ];
 
 const REMEDIES: Readonly<Record<string, string>> = {
-  "28P01": "; correct the password in [storage] url",
-  "28000": "; correct the user in [storage] url, or pg_hba.conf",
-  "3D000": "; create the database, or correct [storage] url",
-  "42501": "; grant the user CREATE and USAGE on the schema",
-  [NO_CONNECTION_FREE]: "; raise max_connections of the server, or end other sessions",
-  "25006": "; [storage] url names a standby: name the primary",
+  "28P01": ". Correct the password in [storage] url.",
+  "28000": ". Correct the user in [storage] url, or allow the user in pg_hba.conf.",
+  "3D000": ". Create the database, or correct [storage] url.",
+  "42501": ". Grant the user CREATE and USAGE on the schema.",
+  [NO_CONNECTION_FREE]: ". Raise max_connections on the server, or close other sessions.",
+  "25006": ". The server is a read-only standby. Point [storage] url at the primary.",
 };
 
 const CODE_REMEDIES: Partial<Record<StorageErrorCode, string>> = {
-  store_full: "; free space on the server's disk and try again",
-  store_io: "; look at the server and its log, then open the storage again",
-  store_corrupt: "; restore a backup of the server, or drop the schema and refresh from a partner",
+  store_full: ". Free up space on the server's disk and try again.",
+  store_io: ". Check the server and its log, then reopen the storage.",
+  store_corrupt: ". Restore a backup of the server, or drop the schema and refresh from a partner.",
 };
 
 const reason = (error: unknown): string => {

@@ -3,15 +3,15 @@ import { escapeIdentifier } from "pg";
 import type { Connection } from "./connection.js";
 import { sqlState } from "./medium-error.js";
 
-/** Quoted. */
+/** The schema's name, and the quoted names of the tables in it. */
 export interface PlaceNames {
   readonly schema: string;
-  /** One row: format, epoch, number of commits, and current database. */
+  /** The bookkeeping table, whose single row holds the format, the epoch, the commit count and the current database. */
   readonly place: string;
-  /** Name and id of each database. */
+  /** The table that holds the name and ID of each database. */
   readonly databases: string;
   readonly rows: (id: number) => string;
-  /** The entries of database `id` as JSON, if they are kept, and the view of the current database's entries. */
+  /** Returns the name of the optional table that holds the entries of database `id` as JSON. */
   readonly entries: (id: number) => string;
   readonly entriesView: string;
 }
@@ -29,22 +29,22 @@ export const placeNames = (schema: string): PlaceNames => {
 };
 
 export interface PlaceState {
-  /** Incremented by every opener: commits with an older epoch are refused. */
+  /** A fencing token that is incremented each time the storage is opened. Commits with an older epoch are rejected. */
   readonly epoch: string;
-  /** Incremented by every commit, to find out whether one without an answer took effect. */
+  /** The commit count, which reveals whether a commit took effect when its response was lost. */
   readonly commits: number;
   readonly current: string | undefined;
 }
 
-/** The two numbers that only grow, unless the server loses commits. */
+/** The epoch and commit count, which only decrease if the server loses commits. */
 export type PlaceProgress = Pick<PlaceState, "epoch" | "commits">;
 
 const FORMAT = 1;
 
-/** Creates missing tables and the schema. Run it under the lock. */
+/** Creates the schema and its tables if they are missing. Call this while holding the lock. */
 export const createPlace = async (connection: Connection, { schema, place, databases }: PlaceNames): Promise<void> => {
   const [found] = await connection.rows<{ oid: string }>("SELECT oid FROM pg_namespace WHERE nspname = $1", [schema]);
-  // Check first: CREATE SCHEMA needs a privilege on the database even if the schema exists.
+  // Check first, because CREATE SCHEMA requires a privilege on the database even if the schema exists.
   if (found === undefined) await connection.run(`CREATE SCHEMA IF NOT EXISTS ${escapeIdentifier(schema)}`);
   await connection.run(`CREATE TABLE IF NOT EXISTS ${place} (
     one boolean PRIMARY KEY DEFAULT true CHECK (one),
@@ -61,7 +61,7 @@ interface PlaceRow {
   readonly current: string | null;
 }
 
-/** Reads the epoch and the commit number. Returns `undefined` if the schema has no such row, or no such table. */
+/** Reads the epoch and the commit count. Returns `undefined` if the bookkeeping table or its row is missing. */
 export const readPlace = async (connection: Connection, { place }: PlaceNames): Promise<PlaceProgress | undefined> => {
   try {
     const [row] = await connection.rows<PlaceRow>(`SELECT epoch, commits FROM ${place}`, []);
@@ -75,8 +75,8 @@ export const readPlace = async (connection: Connection, { place }: PlaceNames): 
 const UNDEFINED_TABLE = "42P01";
 
 /**
- * Increments the epoch, so that commits of the previous holder are refused. With `epoch`, only if that is still
- * current; returns `undefined` if another opener has changed it.
+ * Increments the epoch, so that commits from the previous lock holder are rejected. If `epoch` is given and another
+ * node has changed it since, nothing is changed and the result is `undefined`.
  */
 export const claimPlace = async (
   connection: Connection,
@@ -91,7 +91,7 @@ export const claimPlace = async (
   if (Number(row.format) !== FORMAT) {
     throw new StorageError(
       "store_corrupt",
-      `schema ${schema} has format ${row.format}, and this version reads ${FORMAT}: use the version that wrote it`,
+      `Schema ${schema} has format ${row.format}, but this version supports only format ${FORMAT}. Run the version that wrote it.`,
       { isNewer: Number(row.format) > FORMAT },
     );
   }

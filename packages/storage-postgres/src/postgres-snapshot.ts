@@ -3,7 +3,7 @@ import { toStorageError } from "./medium-error.js";
 import type { RowReader } from "./row-reader.js";
 import type { SharedView } from "./shared-view.js";
 
-/** A view of one moment in a read transaction, which snapshots of the same moment share. */
+/** A snapshot backed by a read transaction, which is shared with other snapshots of the same state. */
 export class PostgresSnapshot implements Snapshot {
   #closed: Promise<void> | undefined;
   readonly #running = new Set<Promise<unknown>>();
@@ -20,7 +20,7 @@ export class PostgresSnapshot implements Snapshot {
     const count = keys.length;
     return this.#run(
       this.view.read((connection) => this.reader.getMany(connection, parameter, count)),
-      "cannot read",
+      "Cannot read from the database",
     );
   }
 
@@ -33,7 +33,7 @@ export class PostgresSnapshot implements Snapshot {
     };
     return this.#run(
       this.view.read((connection) => this.reader.page(connection, range, limits)),
-      "cannot scan",
+      "Cannot scan the database",
     );
   }
 
@@ -62,6 +62,6 @@ export class PostgresSnapshot implements Snapshot {
 
   #assertOpen(): void {
     if (this.#closed !== undefined)
-      throw new StorageError("store_closed", "the snapshot is closed, or its store is: take another");
+      throw new StorageError("store_closed", "The snapshot or its store is closed. Take a new snapshot.");
   }
 }

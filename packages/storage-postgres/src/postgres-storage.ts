@@ -14,41 +14,54 @@ import { Writer } from "./writer.js";
 
 export interface PostgresStorageOptions {
   /**
-   * Sessions for snapshots of different moments, default 16. When all are in use, `snapshot` waits until one is closed,
-   * or was not read for a second: that one ends, and fails when it is read again. Up to 4 more sessions read, and one
-   * writes.
+   * The maximum number of sessions for snapshots of different states. Defaults to 16. Up to 4 more sessions are used
+   * for reads, and one for writes.
+   *
+   * When all are in use, `snapshot` waits until a snapshot is closed or has not been read for a second. Such an idle
+   * snapshot is ended, and fails when it is read again.
    */
   readonly snapshotsMax?: number;
-  /** How long `open` waits for the lock of a killed process, until the server notices; default 5,000 ms. */
+  /** How long `open` waits for the server to release the lock of a killed process. Defaults to 5,000 ms. */
   readonly lockWaitMs?: number;
-  /** How long a commit waits for an unavailable server before it rejects with `store_io`; default 30,000 ms. */
+  /** How long a commit waits for an unavailable server before it rejects with `store_io`. Defaults to 30,000 ms. */
   readonly reconnectMs?: number;
   /**
-   * After this time without an answer, ask the server over another connection whether it is still working on it, and
-   * reconnect if not; default 10,000 ms.
+   * After this long without a response, the storage checks on another connection whether the server is still working on
+   * the query, and reconnects if not. Defaults to 10,000 ms.
    */
   readonly answerWaitMs?: number;
   /**
-   * Also keeps the entries as JSON, in the same transaction, for SQL queries on the schema's view `entries`. Opening a
-   * database adds its existing entries. Without this option, opening it drops the table.
+   * Also stores the entries as JSON in the same transaction, for SQL queries on the schema's `entries` view. Opening a
+   * database adds its existing entries. Opening it without this option drops the entry table.
    */
   readonly entries?: EntryProjection;
 }
 
 /**
- * A storage in a PostgreSQL database: `postgres://user@host/database?schema=name`, or what else `psql` takes. Uses only
- * that schema (default: `concordat`), so several nodes can share a server. Throws a `StorageError` if it cannot read
- * the url.
+ * Returns a storage in a PostgreSQL database. `url` is `postgres://user@host/database?schema=name`, or any other
+ * connection string that `psql` accepts. Throws a `StorageError` if the URL is invalid.
  *
- * A resolved commit is on the server's disk. Only one opener at a time: an advisory lock excludes others, and every
- * commit checks that no other opener has taken over. If the server restarts, the storage reconnects, and no commit is
- * lost or applied twice.
+ * The storage uses only the given schema, which defaults to `concordat`, so several nodes can share a server. An
+ * advisory lock ensures that it is open only once at a time, and every commit also checks that no other node has opened
+ * it since.
+ *
+ * A resolved commit is on the server's disk. If the server restarts, the storage reconnects, and no commit is lost or
+ * applied twice.
+ *
+ * @example
+ * ```ts
+ * import { postgresStorage } from "@concordat/storage-postgres";
+ *
+ * const storage = postgresStorage("postgres://shop@db.example.com/shop?schema=node_a");
+ * await storage.open();
+ * const store = await storage.openStore("main");
+ * ```
  */
 export const postgresStorage = (url: string, options: PostgresStorageOptions = {}): Storage => {
   const { snapshotsMax = SNAPSHOTS_MAX_DEFAULT, lockWaitMs = 5_000, reconnectMs = 30_000 } = options;
   const { answerWaitMs = 10_000 } = options;
   if (!Number.isInteger(snapshotsMax) || snapshotsMax < 1)
-    throw new RangeError(`snapshotsMax is ${snapshotsMax}: use a whole number from 1`);
+    throw new RangeError(`snapshotsMax must be a positive integer, but got ${snapshotsMax}.`);
   const address = parseAddress(url);
   return new PostgresStorage(address, { snapshotsMax, lockWaitMs, reconnectMs, answerWaitMs }, options.entries);
 };
@@ -75,7 +88,7 @@ class PostgresStorage implements Storage {
     if (this.#sessions !== undefined) {
       throw new StorageError(
         "storage_locked",
-        `schema ${this.#names.schema} is open already, by this very object: close it first`,
+        `This storage object has already opened schema ${this.#names.schema}. Close it before opening it again.`,
       );
     }
     this.#sessions = "opening";
@@ -99,13 +112,13 @@ class PostgresStorage implements Storage {
     } catch (error) {
       this.#sessions = undefined;
       await opened?.close();
-      throw toStorageError(error, `cannot open schema ${this.#names.schema} of ${serverName(this.address)}`);
+      throw toStorageError(error, `Cannot open schema ${this.#names.schema} on ${serverName(this.address)}`);
     }
   }
 
   async names(): Promise<readonly string[]> {
     const { reads } = this.#opened();
-    const rows = await this.#run("cannot list the databases", () =>
+    const rows = await this.#run("Cannot list the databases", () =>
       reads.run((connection) => connection.rows<{ name: string }>(`SELECT name FROM ${this.#names.databases}`, [])),
     );
     return rows.map(({ name }) => name);
@@ -115,7 +128,7 @@ class PostgresStorage implements Storage {
     const sessions = this.#opened();
     assertDatabaseName(name);
     if (this.#stores.has(name))
-      throw new StorageError("database_in_use", `database ${name} is open already: close that store first`);
+      throw new StorageError("database_in_use", `Database ${name} is already open. Close its store first.`);
     this.#stores.set(name, undefined);
     try {
       const id = (await this.#find(sessions, name)) ?? (await this.#create(sessions, name));
@@ -126,17 +139,20 @@ class PostgresStorage implements Storage {
     } catch (error) {
       await this.#stores.get(name)?.close();
       this.#stores.delete(name);
-      throw toStorageError(error, `cannot open database ${name}`);
+      throw toStorageError(error, `Cannot open database ${name}`);
     }
   }
 
   async makeCurrent(name: string): Promise<void> {
     const sessions = this.#opened();
     assertDatabaseName(name);
-    await this.#run(`cannot make ${name} current`, async () => {
+    await this.#run(`Cannot make database ${name} current`, async () => {
       const id = await this.#find(sessions, name);
       if (id === undefined)
-        throw new StorageError("database_name", `there is no database ${name} to make current: open it first`);
+        throw new StorageError(
+          "database_name",
+          `Cannot make database ${name} current, because it does not exist. Create it with openStore() first.`,
+        );
       await sessions.writer.transact((connection) =>
         connection.run(`UPDATE ${this.#names.place} SET current = $1`, [name]),
       );
@@ -149,10 +165,16 @@ class PostgresStorage implements Storage {
     const sessions = this.#opened();
     assertDatabaseName(name);
     if (name === this.#current)
-      throw new StorageError("database_in_use", `database ${name} is current: make another current first`);
+      throw new StorageError(
+        "database_in_use",
+        `Cannot drop database ${name}, because it is current. Make another database current first.`,
+      );
     if (this.#stores.has(name))
-      throw new StorageError("database_in_use", `database ${name} is open: close its store first`);
-    await this.#run(`cannot drop ${name}`, async () => {
+      throw new StorageError(
+        "database_in_use",
+        `Cannot drop database ${name}, because it is open. Close its store first.`,
+      );
+    await this.#run(`Cannot drop database ${name}`, async () => {
       await sessions.writer.transact((connection) =>
         connection.run(`DELETE FROM ${this.#names.databases} WHERE name = $1`, [name]),
       );
@@ -169,7 +191,7 @@ class PostgresStorage implements Storage {
     await Promise.all([sessions.reads.close(), sessions.snapshots.close(), sessions.writer.close()]);
   }
 
-  /** Creates the entry table if the option `entries` is set, and drops it if not. */
+  /** Creates the entry table if the `entries` option is set, and drops it otherwise. */
   async #projectEntries(
     { writer, reads }: PlaceSessions,
     name: string,
@@ -210,7 +232,10 @@ class PostgresStorage implements Storage {
     return (await this.#find(sessions, name)) as number;
   }
 
-  /** Entries are text in their table, and have any character. `SQL_ASCII` keeps bytes as they are. */
+  /**
+   * Checks that the database can store any character in the entry table. `SQL_ASCII` works, because it stores bytes
+   * unchanged.
+   */
   async #assertUnicode(reads: ConnectionPool): Promise<void> {
     const [row] = await reads.run((connection) =>
       connection.rows<{ server_encoding: string }>("SHOW server_encoding", []),
@@ -219,11 +244,11 @@ class PostgresStorage implements Storage {
     if (encoding === "UTF8" || encoding === "SQL_ASCII") return;
     throw new StorageError(
       "store_io",
-      `the database is in the encoding ${encoding}, which lacks characters that entries may have: create one with ENCODING 'UTF8' TEMPLATE template0, or turn sql_entries off`,
+      `The database uses the encoding ${encoding}, which cannot store all characters. Create a database with ENCODING 'UTF8' TEMPLATE template0, or turn off sql_entries.`,
     );
   }
 
-  /** The server's administrator decides whether it is durable. */
+  /** Returns the store's capabilities. Commits are durable only if the server has `fsync` enabled. */
   async #support(reads: ConnectionPool): Promise<StoreSupport> {
     const [row] = await reads.run((connection: Connection) => connection.rows<{ fsync: string }>("SHOW fsync", []));
     return { durable: row?.fsync === "on", keyBytesMax: KEY_BYTES_MAX, snapshotsMax: this.options.snapshotsMax };
@@ -239,7 +264,10 @@ class PostgresStorage implements Storage {
 
   #opened(): PlaceSessions {
     if (this.#sessions === undefined || this.#sessions === "opening")
-      throw new StorageError("store_closed", `schema ${this.#names.schema} is not open: call open()`);
+      throw new StorageError(
+        "store_closed",
+        `The storage in schema ${this.#names.schema} is not open. Call open() first.`,
+      );
     return this.#sessions;
   }
 }

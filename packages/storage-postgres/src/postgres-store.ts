@@ -26,7 +26,9 @@ export interface PlaceSessions {
   readonly support: StoreSupport;
 }
 
-/** One table of keys and values. Commits use the writer's session, reads any other. */
+/**
+ * A `Store` backed by one table of keys and values. Commits use the writer's session, and reads use pooled sessions.
+ */
 export class PostgresStore implements Store {
   readonly supports: StoreSupport;
   readonly #reader: RowReader;
@@ -46,7 +48,7 @@ export class PostgresStore implements Store {
     this.#commits = new CommitQueue(sessions.writer, sessions.names, id, name);
   }
 
-  /** Later commits also write the entry table. */
+  /** Makes all later commits update the entry table too. */
   keepEntries(project: ProjectEntries): void {
     this.#commits.keepEntries(project);
   }
@@ -57,7 +59,7 @@ export class PostgresStore implements Store {
     try {
       return await this.sessions.reads.run((connection) => this.#reader.getMany(connection, parameter, keys.length));
     } catch (error) {
-      throw toStorageError(error, `cannot read database ${this.name}`);
+      throw toStorageError(error, `Cannot read from database ${this.name}`);
     }
   }
 
@@ -73,7 +75,7 @@ export class PostgresStore implements Store {
       if (this.#closing !== undefined) await snapshot.close();
       return snapshot;
     } catch (error) {
-      throw toStorageError(error, `cannot take a snapshot of database ${this.name}`);
+      throw toStorageError(error, `Cannot take a snapshot of database ${this.name}`);
     }
   }
 
@@ -95,7 +97,7 @@ export class PostgresStore implements Store {
     this.onClose();
   }
 
-  /** Reuses an open view if nothing was committed since; otherwise opens one. */
+  /** Reuses the open read transaction if nothing has been committed since it started, and otherwise opens a new one. */
   async #currentView(): Promise<SharedView> {
     const shared = await this.#view?.catch(() => undefined);
     if (shared?.isUsable && shared.settled === this.#commits.settled) return shared.share();
@@ -106,7 +108,7 @@ export class PostgresStore implements Store {
 
   #assertUsable(): void {
     if (this.#closing !== undefined)
-      throw new StorageError("store_closed", `the store of database ${this.name} is closed: open it again`);
+      throw new StorageError("store_closed", `The store for database ${this.name} is closed. Open it again.`);
     if (this.sessions.writer.broken !== undefined) throw this.sessions.writer.broken;
   }
 }

@@ -6,19 +6,21 @@ import { parseAddress, schemaOf, serverName } from "./server-address.js";
 
 export type PostgresProbe =
   | { readonly kind: "ready" }
-  /** It does not answer from here now, or wants a password, which the node's user may have in a file or a variable. */
+  /** The server is unreachable from here, or needs a password that the node's user may have in a file or variable. */
   | { readonly kind: "unclear"; readonly message: string }
-  /** A node cannot start before this is mended. */
+  /** A node cannot start until this problem is fixed. */
   | { readonly kind: "refused"; readonly message: string };
 
 const CONNECT_TIMEOUT_MS = 3_000;
 
-/** Whether a node could start on the server that `url` names. Changes nothing there, and does not look at its lock. */
+/**
+ * Checks whether a node could start on the server at `url`. It changes nothing, and does not check the schema's lock.
+ */
 export const probePostgres = async (url: string): Promise<PostgresProbe> => {
-  let doing = "cannot use the PostgreSQL server";
+  let doing = "Cannot use the PostgreSQL server";
   try {
     const address = parseAddress(url);
-    doing = `cannot use ${serverName(address)}`;
+    doing = `Cannot use ${serverName(address)}`;
     const client = await connectedClient(address, "probe", CONNECT_TIMEOUT_MS);
     try {
       await refuseSharedSessions(client, address);
@@ -30,7 +32,10 @@ export const probePostgres = async (url: string): Promise<PostgresProbe> => {
       });
       if (rows[0]?.[0] !== "t") return { kind: "ready" };
       const remedy = `CREATE SCHEMA "${schema}" AUTHORIZATION "${client.user}"`;
-      return { kind: "refused", message: `${doing}: the user may not create the schema: as its owner, run ${remedy}` };
+      return {
+        kind: "refused",
+        message: `${doing}: the user is not allowed to create the schema. As the database owner, run: ${remedy}`,
+      };
     } finally {
       await client.end().catch(() => undefined);
     }

@@ -20,7 +20,7 @@ describe.skipIf(inject("postgresUrl") === undefined)("a shared server", () => {
 
   afterAll(() => server.stop());
 
-  test("does not end an idle session, which keeps its lock", async () => {
+  test("keeps an idle session and its lock despite the server's idle_session_timeout", async () => {
     await server.query("ALTER ROLE concordat SET idle_session_timeout = '200ms'");
     const url = `${server.url}?schema=idle`;
     const storage = postgresStorage(url);
@@ -29,7 +29,7 @@ describe.skipIf(inject("postgresUrl") === undefined)("a shared server", () => {
     await write(store, "before");
     const sessions = async () =>
       (await server.query("SELECT 1 FROM pg_stat_activity WHERE application_name = 'concordat writer'")).length;
-    // Long enough to end sessions without a limit of their own.
+    // This wait is long enough for the server to end sessions that have not disabled the timeout.
     const other = await server.query("SELECT pg_sleep(0.6)");
     expect([other.length, await sessions()]).toEqual([1, 1]);
     await expect(postgresStorage(url, { lockWaitMs: 50 }).open()).rejects.toMatchObject({ code: "storage_locked" });
@@ -38,7 +38,7 @@ describe.skipIf(inject("postgresUrl") === undefined)("a shared server", () => {
     await server.query("ALTER ROLE concordat RESET idle_session_timeout");
   });
 
-  test("keeps a dropped database's table until no query reads it, and writes go on", async () => {
+  test("keeps a dropped database's table while a query reads it, without blocking writes", async () => {
     const storage = postgresStorage(`${server.url}?schema=dropped`);
     await storage.open();
     const old = await storage.openStore("old");
@@ -72,7 +72,7 @@ describe.skipIf(inject("postgresUrl") === undefined)("a shared server", () => {
     await storage.close();
   });
 
-  test("that stops answering is replaced by a new connection, and no call hangs", async () => {
+  test("replaces a connection that stops responding, so that no call hangs", async () => {
     const between = await silentProxy(Number(new URL(server.url).port));
     const url = new URL(`${server.url}?schema=silent`);
     url.port = String(between.port);
@@ -88,7 +88,9 @@ describe.skipIf(inject("postgresUrl") === undefined)("a shared server", () => {
   });
 });
 
-/** A proxy that forwards data until `silence` is called: open connections then stay open, but carry nothing. */
+/**
+ * Starts a proxy that forwards data until `silence` is called. Existing connections then stay open but carry no data.
+ */
 const silentProxy = async (port: number) => {
   const pairs: [Socket, Socket][] = [];
   const server = createServer((near) => {

@@ -5,29 +5,30 @@ import { sqlState } from "./medium-error.js";
 import type { ServerAddress } from "./server-address.js";
 
 /**
- * Throws if a pool in transaction mode is between: it gives each transaction any session of the server, and the lock of
- * a node belongs to one. Changes nothing in that session, since others will use it.
+ * Throws if the connection goes through a pooler in transaction mode. Such a pooler runs each transaction on an
+ * arbitrary session, but a node's lock belongs to a single session. The check changes no session state, because other
+ * clients may share it.
  *
- * Opens a second connection, and has a transaction there. A pool hands it the session that `client` had just used, or
- * `client` gets another one then.
+ * It starts a transaction on a second connection. With such a pooler, either that transaction gets the session that
+ * `client` just used, or `client` moves to a different session.
  */
 export const refuseSharedSessions = async (client: pg.Client, address: ServerAddress): Promise<void> => {
   const first = await processOf(client);
   const other = await connectedClient(address, "watch").catch(() => undefined);
-  // The server has no connection left for this, and the node will say so where it matters.
+  // Skip the check if no second connection is available. The node reports that problem when it needs one.
   if (other === undefined) return;
   try {
     await other.query("BEGIN");
     if ((await processOf(other)) !== first && (await processOf(client)) === first) return;
   } catch (error) {
-    // A pool in statement mode refuses transactions.
+    // A pooler in statement mode rejects transactions.
     if (sqlState(error) === undefined || !/pool/i.test((error as Error).message)) throw error;
   } finally {
     await other.end().catch(() => undefined);
   }
   throw new StorageError(
     "store_io",
-    "the url leads to a pool in transaction mode, and a node needs sessions of its own: take the url of the server itself (hosts call it the direct connection), or that of a pool in session mode",
+    "The URL points to a connection pool in transaction mode, but a node needs its own sessions. Use the server's direct connection URL, or a pool in session mode.",
   );
 };
 

@@ -5,8 +5,8 @@ import { monotonicMs, pause } from "./system-time.js";
 const RETRY_INTERVAL_MS = 250;
 
 /**
- * Retries `attempt` for `reconnectMs` while the server is unavailable. The attempt must be repeatable, or detect
- * whether it took effect.
+ * Retries `attempt` for up to `reconnectMs` while the server is unavailable. The attempt must be idempotent, or must
+ * detect whether it has already taken effect.
  */
 export const retryWhileUnavailable = async <T>(
   reconnectMs: number,

@@ -9,10 +9,13 @@ import {
 import { byteaArrayParameter, byteaParameter } from "./bytea.js";
 import type { Connection, Parameter, Statement } from "./connection.js";
 
-/** The limit of LMDB, so that databases can move between storages. The server's index accepts up to 2,700 bytes. */
+/**
+ * This equals LMDB's key size limit, so that databases can move between storages. PostgreSQL's index allows 2,700
+ * bytes.
+ */
 export const KEY_BYTES_MAX = 1978;
 
-/** Rows that the server reads per round trip, even if the page ends earlier. */
+/** The maximum number of rows that the server reads per round trip. */
 const CHUNK_ROWS = 2_048;
 
 export class RowReader {
@@ -28,7 +31,7 @@ export class RowReader {
     };
   }
 
-  /** Copies and checks the keys for `getMany`. Throws `key_length`. */
+  /** Validates and copies the keys for `getMany`. Throws `key_length` for an invalid key. */
   keysParameter(keys: readonly Uint8Array[]): Buffer {
     for (const key of keys) assertKeyLength(key, KEY_BYTES_MAX);
     return byteaArrayParameter(keys);
@@ -50,7 +53,7 @@ export class RowReader {
     let rowsLeft = limits.rowsMax;
     let rest: KeyRange = range;
     for (;;) {
-      // Request one row more, to find out whether there is one.
+      // Request one extra row, to find out whether more rows follow.
       const rowsMax = Math.min(Math.max(rowsLeft, 0) + 1, CHUNK_ROWS);
       const rows = await this.#chunk(connection, rest, rowsMax, Math.max(bytesLeft, 0));
       for (const [key, value] of rows) {
@@ -60,14 +63,16 @@ export class RowReader {
         rowsLeft -= 1;
       }
       const last = rows.at(-1)?.[0];
-      // The server ends a chunk with the row that exceeds `bytesLeft`, which the page then refuses.
+      // The server ends a chunk with the row that exceeds `bytesLeft`, so a short chunk here means the end of the
+      // range.
       if (last === undefined || rows.length < rowsMax) return page.page();
       rest = range.reverse ? { ...rest, to: last } : { ...rest, from: keySuccessor(last) };
     }
   }
 
   /**
-   * Reads rows of `range` up to the one that exceeds `bytesMax`, but at least two: a page always takes its first row.
+   * Reads the rows of a range up to and including the one that exceeds `bytesMax`. It reads at least two, because a
+   * page always accepts its first row.
    */
   #chunk(
     connection: Connection,

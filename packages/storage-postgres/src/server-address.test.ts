@@ -7,7 +7,7 @@ const readingOf = (text: string) => {
   return { hosts: hosts.map(({ host, port }) => `${host}:${port ?? ""}`).join(), user, password, database };
 };
 
-describe("an address as psql takes it", () => {
+describe("connection strings that psql accepts", () => {
   it.each([
     ["postgres://shop:secret@db.example:6432/shop", "db.example:6432", "shop", "secret", "shop"],
     ["postgresql://db.example", "db.example:", undefined, undefined, undefined],
@@ -23,11 +23,11 @@ describe("an address as psql takes it", () => {
       "it's a \\",
       "shop",
     ],
-  ])("%s", (text, hosts, user, password, database) => {
+  ])("parses the connection string %s", (text, hosts, user, password, database) => {
     expect(readingOf(text)).toEqual({ hosts, user, password, database });
   });
 
-  it("with any sign in a generated password, encoded or not", () => {
+  it("accepts any character in a password, whether or not it is percent-encoded", () => {
     for (const password of ["p#ss", "p?ss", "p@ss", "p/ss", "a:b", "100%", "%zz", "ж", "[x]", "+ &=", "a@b#c/d?e=f"])
       for (const written of [password, encodeURIComponent(password)]) {
         const reading = readingOf(`postgres://shop:${written}@db.example:5433/shop?sslmode=require`);
@@ -36,7 +36,7 @@ describe("an address as psql takes it", () => {
   });
 });
 
-it("says what to write instead, and never repeats a secret", () => {
+it("explains how to fix an invalid connection string, without revealing the password", () => {
   for (const [text, advice] of [
     ["postgres://shop:hunter2@db.example:port/shop", /%2F/],
     ["postgres://shop:hunter2@db.example:70000/shop", /%2F/],

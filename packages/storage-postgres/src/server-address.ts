@@ -1,22 +1,25 @@
 import { StorageError } from "@concordat/storage";
 
-/** Where a database is, and how to connect, as libpq's connection strings say it. */
+/** A parsed libpq connection string, which specifies where a database is and how to connect to it. */
 export interface ServerAddress {
-  /** To try in order. A host that begins with `/` is the folder of a unix socket. None: this machine. */
+  /**
+   * The hosts to try, in order. A host that starts with `/` is a socket directory. An empty list means this machine.
+   */
   readonly hosts: readonly { readonly host: string; readonly port: number | undefined }[];
-  /** Of the parameters `user`, `password`, `dbname`, `sslmode` and so on, those that were given. */
+  /** The connection parameters that were given, such as `user`, `password`, `dbname` and `sslmode`. */
   readonly parameters: ReadonlyMap<string, string>;
 }
 
 /**
- * Parses what `psql` takes: `postgres://user:password@host/database?sslmode=require`, or `host=… user=…`. In a URL, a
- * password may have any character, encoded or not. Throws a `StorageError` that never contains the text.
+ * Parses a connection string as `psql` does: `postgres://user:password@host/database?sslmode=require`, or `host=…
+ * user=…`. In a URL, the password may contain any character, encoded or not. Throws a `StorageError` that never
+ * includes the input.
  */
 export const parseAddress = (text: string): ServerAddress => {
   const url = /^postgres(?:ql)?:\/\/(.*)$/s.exec(text)?.[1];
   const parameters = url === undefined ? parseSettings(text) : parseUrl(url);
   for (const [name, remedy] of Object.entries(UNSUPPORTED)) {
-    if (parameters.get(name)) throw unusableAddress(`it has ${name}, which this program does not know: ${remedy}`);
+    if (parameters.get(name)) throw unusableAddress(`the parameter ${name} is not supported. ${remedy}`);
   }
   const hosts = (parameters.get("host") ?? parameters.get("hostaddr"))?.split(",") ?? [];
   const ports = parameters.get("port")?.split(",") ?? [];
@@ -28,38 +31,38 @@ export const parseAddress = (text: string): ServerAddress => {
 
 const SCHEMA_DEFAULT = "concordat";
 
-/** The schema of the node, which is no parameter of libpq. */
+/** Returns the node's schema. The `schema` parameter is specific to Concordat, and is not part of libpq. */
 export const schemaOf = ({ parameters }: ServerAddress): string => parameters.get("schema") || SCHEMA_DEFAULT;
 
-/** For messages. */
+/** Returns the hosts and database name for error messages. */
 export const serverName = ({ hosts, parameters }: ServerAddress): string => {
   const named = hosts.map(({ host, port }) => (port === undefined ? host : `${host}:${port}`)).join(",");
   return `${named || "the local server"}/${parameters.get("dbname") ?? ""}`;
 };
 
 export const unusableAddress = (reason: string): StorageError =>
-  new StorageError("store_io", `the url of the PostgreSQL server cannot be used: ${reason}`);
+  new StorageError("store_io", `Invalid PostgreSQL URL: ${reason}.`);
 
-/** Parameters of libpq that change with whom, or how, it connects. All other unknown ones are left out. */
+/** The unsupported libpq parameters that affect where or how it connects. Any other unknown parameter is ignored. */
 const UNSUPPORTED: Readonly<Record<string, string>> = {
-  service: "write out host, user and dbname",
-  passfile: "name the file in the variable PGPASSFILE",
-  requirepeer: "leave it out, or connect with sslmode=verify-full",
-  sslcrl: "leave it out",
-  sslcrldir: "leave it out",
+  service: "Specify host, user and dbname instead",
+  passfile: "Set the PGPASSFILE environment variable instead",
+  requirepeer: "Remove it, or connect with sslmode=verify-full",
+  sslcrl: "Remove it",
+  sslcrldir: "Remove it",
 };
 
 const portOf = (text: string | undefined): number | undefined => {
   if (text === undefined || text === "") return undefined;
   const port = Number(text);
   if (Number.isInteger(port) && port > 0 && port < 65_536) return port;
-  throw unusableAddress("what stands for the port is no number; in a password, write / as %2F, and @ as %40");
+  throw unusableAddress("the port is not a valid number. In a password, write / as %2F and @ as %40");
 };
 
-/** @param body without `postgres://` */
+/** Parses the part of a URL after `postgres://`. */
 const parseUrl = (body: string): Map<string, string> => {
-  // libpq takes what is before the first @ for the user, unless a / comes earlier. A password that was not encoded may
-  // have both: go on to the next @ as long as the rest names no server.
+  // libpq treats the text before the first @ as the user, unless a / comes first. An unencoded password may contain
+  // both characters, so try each @ in turn until the remainder is a valid server.
   const ends = [...body.matchAll(/@/g)].map(({ index }) => index);
   const hasUser = /^[^/]*@/.test(body);
   for (const end of hasUser ? ends : [-1, ...ends]) {
@@ -67,12 +70,12 @@ const parseUrl = (body: string): Map<string, string> => {
     if (server !== null) return parametersOf(body.slice(0, Math.max(end, 0)), server);
   }
   throw unusableAddress(
-    "write postgres://user:password@host:port/database, and in the password / as %2F, and @ as %40",
+    "expected postgres://user:password@host:port/database. In a password, write / as %2F and @ as %40",
   );
 };
 
 const HOST = String.raw`(?:\[[^\]]+\]|[^[\]:/?#@,\s]*)(?::\d*)?`;
-/** Hosts with their ports, the database, and parameters. */
+/** Matches the hosts with their ports, the database name and the query parameters. */
 const SERVER = new RegExp(String.raw`^(${HOST}(?:,${HOST})*)(?:/([^?]*))?(?:\?((?:[^=&]+=[^&]*(?:&|$))*))?$`, "s");
 
 const parametersOf = (
@@ -93,24 +96,26 @@ const parametersOf = (
   const asked = pairs.map((pair): [string, string] => {
     const at = pair.indexOf("=");
     const [name, value] = [decoded(pair.slice(0, at)), pair.slice(at + 1)];
-    // Earlier versions read every + as a space. libpq does not, and nobody needs a plus in options.
+    // Earlier versions read every + as a space, but libpq does not. Keep that only for `options`, which never needs a
+    // plus.
     return [name, decoded(name === "options" ? value.replaceAll("+", " ") : value)];
   });
   return new Map([...given, ...asked]);
 };
 
-/** A % that begins no encoded byte stands for itself. */
+/** Decodes percent-encoding. A % that does not start an encoded byte is kept as it is. */
 const decoded = (text: string): string =>
   text.replace(/(?:%[0-9a-f]{2})+/gi, (bytes) => Buffer.from(bytes.replaceAll("%", ""), "hex").toString());
 
-/** `host=db.example password='it''s'`, with spaces around = as well. */
+/** Parses a keyword/value string such as `host=db.example password='it\'s'`. Spaces around = are allowed. */
 const parseSettings = (text: string): Map<string, string> => {
   const setting = /\s*(\w+)\s*=\s*(?:'((?:[^'\\]|\\.)*)'|((?:[^\s'\\]|\\.)*))(?=\s|$)/sy;
   const parameters = new Map<string, string>();
   const end = text.trimEnd().length;
   while (setting.lastIndex < end) {
     const [, name = "", quoted, plain = ""] = setting.exec(text) ?? [];
-    if (name === "") throw unusableAddress("write postgres://user:password@host/database, or host=… user=… dbname=…");
+    if (name === "")
+      throw unusableAddress("expected postgres://user:password@host/database, or host=… user=… dbname=…");
     parameters.set(name, (quoted ?? plain).replace(/\\(.)/gs, "$1"));
   }
   return parameters;

@@ -2,7 +2,7 @@ import { StorageError } from "@concordat/storage";
 import type { Connection } from "./connection.js";
 import { monotonicMs } from "./system-time.js";
 
-/** A read transaction shared by all snapshots of one moment. The last one ends it. */
+/** A read transaction that is shared by all snapshots of the same state. It ends when the last snapshot is closed. */
 export class SharedView {
   #users = 1;
   #reads = 0;
@@ -21,7 +21,7 @@ export class SharedView {
     return this.#users > 0 && !this.#isEnded && !this.connection.isLost;
   }
 
-  /** How long nobody has read it. */
+  /** The time since the view was last read, or 0 while a read is running. */
   get stillMs(): number {
     return this.#reads > 0 ? 0 : monotonicMs() - this.#readAtMs;
   }
@@ -31,11 +31,14 @@ export class SharedView {
     return this;
   }
 
-  /** Throws `store_io` after `end`. */
+  /** Runs a read in this transaction. Throws `store_io` if the view has ended. */
   async read<T>(reading: (connection: Connection) => Promise<T>): Promise<T> {
     if (this.#isEnded) {
-      const why = "it was not read for a while, and others waited for its session";
-      throw new StorageError("store_io", `the snapshot has ended, since ${why}: take another, and read faster`);
+      const why = "it was idle while other readers were waiting for its session";
+      throw new StorageError(
+        "store_io",
+        `The snapshot was closed because ${why}. Take a new snapshot, and read it without long pauses.`,
+      );
     }
     this.#reads += 1;
     try {
@@ -51,7 +54,7 @@ export class SharedView {
     if (this.#users === 0) await this.end();
   }
 
-  /** Ends it for all who share it. */
+  /** Ends the transaction for all snapshots that share it. */
   async end(): Promise<void> {
     if (this.#isEnded) return;
     this.#isEnded = true;

@@ -3,26 +3,30 @@ import type { ConnectionPool } from "./connection-pool.js";
 import { SharedView } from "./shared-view.js";
 import { later } from "./system-time.js";
 
-/** How often to look for a reader that stands still while another one waits. */
+/** How often to look for a stalled reader while another reader is waiting for a session. */
 const LOOK_EVERY_MS = 250;
-/** A reader that takes the next page later than this stands still. */
+/** A reader counts as stalled if it has not requested a page for this long. */
 const STILL_MS = 1_000;
 
 /**
- * The read transactions of all snapshots. When each session holds one and somebody waits, the one that was not read for
- * the longest time ends: writers and short reads never wait for a client that has stopped reading.
+ * Manages the read transactions of all snapshots. If all sessions are in use and a caller is waiting, the
+ * longest-stalled transaction is ended. A client that has stopped reading therefore cannot block writers and short
+ * reads.
  */
 export class SnapshotSessions {
   readonly #views = new Set<SharedView>();
 
   constructor(private readonly pool: ConnectionPool) {}
 
-  /** @param settledNow the number of settled commits of the store, to tell later whether the view is out of date */
+  /**
+   * Opens a read transaction. `settledNow` returns the store's commit count, which later shows whether the view is
+   * stale.
+   */
   async open(settledNow: () => number): Promise<SharedView> {
     let settled = 0;
     const connection = await this.#take(async (session) => {
       settled = settledNow();
-      // The first statement determines the moment, not BEGIN.
+      // The snapshot is taken by the first statement, not by BEGIN.
       await session.run("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SELECT 1");
     });
     const view: SharedView = new SharedView(connection, settled, () => {

@@ -2,14 +2,14 @@ import type { ClientConfig } from "pg";
 import { unusableAddress } from "./server-address.js";
 import { readText, variable } from "./this-machine.js";
 
-/** `false`: none. */
+/** The driver's TLS options, or `false` for no encryption. */
 export type Encryption = Exclude<ClientConfig["ssl"], true | undefined>;
 
 /**
- * The ways to encrypt a connection, to try in order, so that `sslmode` means what it does for libpq. Without it,
- * `prefer`: TLS where the server has it; or `allow` on this machine, where only a server that wants TLS needs it.
+ * Returns the TLS options to try, in order, so that `sslmode` behaves as it does in libpq. The default is `prefer`, or
+ * `allow` for a server on this machine.
  *
- * Throws a `StorageError` for a combination that libpq refuses, and for a file that cannot be read.
+ * Throws a `StorageError` for a combination that libpq rejects, and for a file that cannot be read.
  */
 export const encryptionsToTry = (
   parameters: ReadonlyMap<string, string>,
@@ -27,7 +27,7 @@ export const encryptionsToTry = (
     (isSystem || given("sslrootcert") ? "verify-full" : modeOfDriver(parameters)) ??
     (isThisMachine ? "allow" : "prefer");
   if (isSystem && mode !== "verify-full")
-    throw unusableAddress(`sslrootcert=system needs sslmode=verify-full, and not ${mode}`);
+    throw unusableAddress(`sslrootcert=system requires sslmode=verify-full, but got ${mode}`);
   if (mode === "disable") return [false];
 
   const [ca, cert, key] = [isSystem ? undefined : file("sslrootcert"), file("sslcert"), file("sslkey")];
@@ -46,16 +46,16 @@ export const encryptionsToTry = (
     case "require":
       return [ca ? ofAuthority : unverified];
     case "verify-ca":
-      // Without a certificate to trust, only the name tells servers apart.
+      // Without a specific CA to trust, only the host name can distinguish one server from another.
       return [ca ? ofAuthority : verified];
     case "verify-full":
       return [verified];
     default:
-      throw unusableAddress(`there is no sslmode=${mode}: write require, or verify-full with sslrootcert=FILE`);
+      throw unusableAddress(`sslmode=${mode} is not a valid mode. Use require, or verify-full with sslrootcert=FILE`);
   }
 };
 
-/** Earlier versions took `ssl=true`, as drivers other than libpq do. */
+/** Maps the `ssl` parameter to an `sslmode`. Earlier versions accepted `ssl=true`, as drivers other than libpq do. */
 const modeOfDriver = (parameters: ReadonlyMap<string, string>): string | undefined => {
   const ssl = parameters.get("ssl");
   if (ssl === undefined) return undefined;
@@ -66,6 +66,6 @@ const readNamed = (path: string, name: string): string => {
   try {
     return readText(path);
   } catch (error) {
-    throw unusableAddress(`${name} names a file that cannot be read: ${(error as Error).message}`);
+    throw unusableAddress(`cannot read the file given as ${name} (${(error as Error).message})`);
   }
 };

@@ -1,4 +1,4 @@
-/** Used only to limit how long to wait for the server. */
+/** Returns a monotonic time in milliseconds. It is used only to limit waiting times. */
 export const monotonicMs = (): number => performance.now();
 
 export const pause = (ms: number): Promise<void> =>
@@ -6,7 +6,7 @@ export const pause = (ms: number): Promise<void> =>
     setTimeout(resolve, ms);
   });
 
-/** Calls `work` after `ms`; returns a function that cancels it. */
+/** Calls `work` after `ms`, and returns a function that cancels the call. */
 export const later = (ms: number, work: () => void): (() => void) => {
   const timer = setTimeout(work, ms);
   return () => clearTimeout(timer);

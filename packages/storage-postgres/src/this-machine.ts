@@ -2,10 +2,10 @@ import { existsSync, readFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { env } from "node:process";
 
-/** A variable of libpq, such as `PGHOST`; `undefined` if it is not set, or empty. */
+/** Returns a libpq environment variable such as `PGHOST`, or `undefined` if it is unset or empty. */
 export const variable = (name: `PG${string}`): string | undefined => env[name] || undefined;
 
-/** Who connects if neither the url nor a variable says it. */
+/** Returns the operating system user, which is the default if neither the URL nor a variable names one. */
 export const userName = (): string | undefined => {
   try {
     return userInfo().username;
@@ -17,6 +17,6 @@ export const userName = (): string | undefined => {
 
 export const readText = (path: string): string => readFileSync(path, "utf8");
 
-/** The folders in which a server of this machine has its unix socket, as packages build it. */
+/** Returns the standard directories that contain a local server's Unix socket for `port`. */
 export const socketFolders = (port: number): readonly string[] =>
   ["/var/run/postgresql", "/tmp"].filter((folder) => existsSync(`${folder}/.s.PGSQL.${port}`));

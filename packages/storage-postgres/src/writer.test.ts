@@ -6,7 +6,7 @@ import { postgresStorage } from "./postgres-storage.js";
 import { parseAddress } from "./server-address.js";
 import { type PostgresServer, startPostgres } from "./testing/postgres-server.js";
 
-// Uses its own server, because it crashes it.
+// These tests start their own server, because they crash it.
 describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
   let server: PostgresServer;
   let url = "";
@@ -34,7 +34,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     return rows.map(({ key }) => Buffer.from(key).toString());
   };
 
-  /** Ends the storage's sessions on the server, as a failover or an administrator does. */
+  /** Terminates the storage's sessions on the server, as a failover or an administrator would. */
   const endSessions = async (): Promise<void> => {
     const administrator = await Connection.open(
       { address: parseAddress(server.url), answerWaitMs: 10_000 },
@@ -71,13 +71,13 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     await storage.close();
   });
 
-  it("refuses commits after another opener took over, even if it reconnects", async () => {
+  it("rejects commits after another node has opened the schema, even after reconnecting", async () => {
     await put("mine");
     await endSessions();
     const other = postgresStorage(url, { lockWaitMs: 5_000 });
     await other.open();
     await other.close();
-    await expect(put("stale")).rejects.toMatchObject({ code: "store_io", message: expect.stringContaining("since") });
+    await expect(put("stale")).rejects.toMatchObject({ code: "store_io", message: expect.stringContaining("Another node has opened") });
     await expect(put("stale, too")).rejects.toMatchObject({ code: "store_io", isFinal: true });
     await expect(store.getMany([Buffer.from("mine")])).rejects.toMatchObject({ code: "store_io" });
     await storage.close();
@@ -87,7 +87,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     await other.close();
   });
 
-  it("refuses commits after the epoch changed, even if the lock failed", async () => {
+  it("rejects commits after the epoch has changed, even if the lock did not prevent it", async () => {
     await put("mine");
     const otherWriter = await Connection.open({ address: parseAddress(server.url), answerWaitMs: 10_000 }, "test");
     const { searchParams } = new URL(url);
@@ -100,7 +100,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     await storage.close();
   });
 
-  it("stops if the server lost acknowledged commits, like a standby that lagged", async () => {
+  it("stops if the server has lost acknowledged commits, as after a failover to a lagging standby", async () => {
     await put("kept");
     await put("lost in the failover");
     await endSessions();
@@ -115,7 +115,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     await storage.close();
   });
 
-  /** Changes the bookkeeping row and then ends all sessions, as a failover to another server does. */
+  /** Changes the bookkeeping row and then terminates all sessions, to simulate a failover to another server. */
   const failOver = async (change: string): Promise<void> => {
     await server.query(`UPDATE ${new URL(url).searchParams.get("schema")}.place SET ${change}`);
     await endSessions();
@@ -125,7 +125,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     ["getMany", () => store.getMany([Buffer.from("kept")])],
     ["snapshot", () => store.snapshot()],
     ["names", () => storage.names()],
-  ])("%s on a new session, before the next commit,", (_, read) => {
+  ])("%s on a new session before the next commit", (_, read) => {
     it.each([
       ["lacks an acknowledged commit", "commits = commits - 1", "has lost"],
       ["lacks the epoch of this node", "epoch = epoch - 1", "has lost"],
@@ -140,7 +140,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     });
   });
 
-  it("reports lost commits, not another node, if the server lacks the epoch of this node", async () => {
+  it("reports lost commits instead of another node if the server has an older epoch", async () => {
     await failOver("epoch = epoch - 1");
     await expect(put("later")).rejects.toMatchObject({ isFinal: true, message: expect.stringContaining("has lost") });
     await storage.close();
@@ -156,14 +156,14 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     await storage.close();
   });
 
-  it("gives up after a while with nothing written, and works again once the server is back", async () => {
+  it("gives up without writing if the server stays down, and works again once it is back", async () => {
     await storage.close();
     storage = postgresStorage(url, { lockWaitMs: 200, reconnectMs: 300 });
     await storage.open();
     store = await storage.openStore("main");
     const witness = await Connection.open({ address: parseAddress(server.url), answerWaitMs: 10_000 }, "witness");
     await server.crash();
-    // A commit sent before the lost connection is noticed may take effect, and is another case.
+    // Wait until the lost connection is noticed, because a commit sent before that might still take effect.
     await witness.ended;
     await new Promise((resolve) => setImmediate(resolve));
     await expect(put("nowhere")).rejects.toMatchObject({ code: "store_io", isFinal: false });
@@ -173,10 +173,10 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     await storage.close();
   });
 
-  it("names the holder of the schema, and missing privileges", async () => {
+  it("names the client that holds the schema, and reports missing privileges or a missing database", async () => {
     await expect(postgresStorage(url, { lockWaitMs: 50 }).open()).rejects.toMatchObject({
       code: "storage_locked",
-      message: expect.stringMatching(/is open already, by a client at 127\.0\.0\.1 \(server process \d+\)/),
+      message: expect.stringMatching(/is already in use by a client at 127\.0\.0\.1 \(server process \d+\)/),
     });
     await storage.close();
     const administrator = await Connection.open(
@@ -186,8 +186,8 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     await administrator.run("CREATE ROLE nobody LOGIN");
     await administrator.close();
     const denied = postgresStorage(url.replace("concordat@", "nobody@"));
-    await expect(denied.open()).rejects.toThrow(/grant the user CREATE and USAGE/);
+    await expect(denied.open()).rejects.toThrow(/Grant the user CREATE and USAGE/);
     const absent = postgresStorage(server.url.replace("/postgres", "/absent"));
-    await expect(absent.open()).rejects.toThrow(/absent.*create the database/s);
+    await expect(absent.open()).rejects.toThrow(/absent.*Create the database/s);
   });
 });

@@ -7,7 +7,7 @@ import { retryWhileUnavailable } from "./retry-while-unavailable.js";
 
 export interface WriterOptions extends ConnectionOptions {
   readonly names: PlaceNames;
-  /** How long to wait for the lock of a holder that has ended. */
+  /** How long to wait for the server to release the lock of a previous holder. */
   readonly lockWaitMs: number;
   /** How long a commit waits for an unavailable server. */
   readonly reconnectMs: number;
@@ -19,27 +19,28 @@ interface Session {
   commits: number;
 }
 
-/** If a change ends the session every time, the change itself is the cause. */
+/** Limits the retries, because a change that ends the session every time is probably the cause itself. */
 const TRIES_MAX = 3;
 
 /**
- * Makes all changes to the place, one after another, on one session that holds the lock.
+ * Makes all changes to the schema sequentially, on the one session that holds the lock.
  *
- * Every change checks the epoch and the commit number in its own statement or transaction, so none succeeds after
- * another opener took over, even if the lock fails. If the session is lost, a new one takes the lock, continues only if
- * the epoch is unchanged, and finds out from the commit number whether the pending change took effect. So a server
- * restart neither loses nor repeats a commit.
+ * Every change checks the epoch and the commit count in the same statement or transaction. No change can therefore
+ * succeed after another node has opened the schema, even if the lock fails.
+ *
+ * If the session is lost, a new one takes the lock and continues only if the epoch is unchanged. The commit count then
+ * reveals whether the pending change took effect, so a server restart neither loses nor repeats a commit.
  */
 export class Writer {
   #session: Session | undefined;
   #broken: StorageError | undefined;
   #last: Promise<unknown> = Promise.resolve();
-  /** Settles when the latest attempt to reconnect, which increments the epoch, has ended. */
+  /** Resolves when the latest attempt to reconnect, which increments the epoch, has finished. */
   #reconnecting: Promise<unknown> = Promise.resolve();
 
   private constructor(private readonly options: WriterOptions) {}
 
-  /** Throws `storage_locked`, `store_io`, `store_corrupt`. */
+  /** Opens the writer's session and locks the schema. Throws `storage_locked`, `store_io` or `store_corrupt`. */
   static async open(
     options: WriterOptions,
   ): Promise<{ readonly writer: Writer; readonly current: string | undefined }> {
@@ -58,14 +59,14 @@ export class Writer {
     }
   }
 
-  /** Why all calls fail until the storage is opened again; `undefined` if they do not. */
+  /** The error with which all calls fail until the storage is reopened, or `undefined` if the writer is healthy. */
   get broken(): StorageError | undefined {
     return this.#broken;
   }
 
   /**
-   * Runs one statement that changes rows. Its first parameters are the epoch and the last commit number; its only
-   * column returns whether they matched: see `FENCE`.
+   * Runs one statement that changes rows. Its first two parameters must be the epoch and the commit count, and it must
+   * return 1 if they matched. See `FENCE`.
    */
   commit(statement: Statement, values: readonly Parameter[]): Promise<void> {
     return this.#change(async ({ connection, epoch, commits }) => {
@@ -74,7 +75,7 @@ export class Writer {
     });
   }
 
-  /** Runs `work` in a transaction, for changes to tables or with several statements. */
+  /** Runs `work` in a transaction. Use this for schema changes and for changes with several statements. */
   transact(work: (connection: Connection) => Promise<void>): Promise<void> {
     return this.#change(async ({ connection, epoch, commits }) => {
       await connection.run("BEGIN");
@@ -91,9 +92,9 @@ export class Writer {
   }
 
   /**
-   * Checks that the server behind a new read session has every commit that this writer has acknowledged, and that no
-   * other node has opened the schema. After a failover to a standby that lagged, the node would otherwise serve old rows
-   * while it tells its partners that it has everything. Throws a final `store_io`.
+   * Checks that the server behind a new read session has every acknowledged commit, and that no other node has opened
+   * the schema. Otherwise, after a failover to a lagging standby, the node would serve stale rows while telling its
+   * partners that it is up to date. Throws a final `store_io` error.
    */
   async verifySession(connection: Connection): Promise<void> {
     if (this.#broken !== undefined) throw this.#broken;
@@ -108,7 +109,7 @@ export class Writer {
   /** Waits for the running change, then releases the lock. */
   async close(): Promise<void> {
     await this.#last;
-    this.#broken ??= new StorageError("store_closed", "the storage is closed");
+    this.#broken ??= new StorageError("store_closed", "The storage is closed.");
     await this.#session?.connection.close();
   }
 
@@ -135,7 +136,7 @@ export class Writer {
     }
   }
 
-  /** Returns whether a change took effect whose session was lost meanwhile. */
+  /** Returns whether a change took effect before its session was lost. */
   async #hasCommitted({ connection, commits }: Session, cause: unknown): Promise<boolean> {
     await connection.close();
     try {
@@ -143,19 +144,22 @@ export class Writer {
     } catch (error) {
       this.#broken ??= new StorageError(
         "store_io",
-        `the server went away in the middle of a commit, and did not come back: ${toStorageError(error, "cannot reconnect").message}`,
+        `The server became unavailable during a commit, which may or may not have been applied. ${toStorageError(error, "Cannot reconnect").message}`,
         { cause, isFinal: true },
       );
       throw this.#broken;
     }
   }
 
-  /** Returns the session, or a new one if it was lost. Throws, with nothing changed, if it cannot reconnect in time. */
+  /**
+   * Returns the current session, or reconnects if it was lost. Throws without changing anything if reconnecting times
+   * out.
+   */
   async #liveSession(): Promise<Session> {
     const session = this.#session;
-    if (session === undefined) throw new StorageError("store_closed", "the storage is closed");
+    if (session === undefined) throw new StorageError("store_closed", "The storage is closed.");
     if (!session.connection.isLost) return session;
-    // The server may still hold the lost session's lock: retry all errors unless they are final.
+    // Retry every error that is not final, because the server may still hold the lost session's lock.
     const isFinal = (): boolean => this.#broken !== undefined;
     const reconnect = (): Promise<Session> => {
       const attempt = this.#reconnect(session);
@@ -181,11 +185,13 @@ export class Writer {
     }
   }
 
-  /** A standby without the latest commits took over, or a backup was restored. */
+  /**
+   * Marks the writer as broken after a failover to a lagging standby, or after the server was restored from a backup.
+   */
   #lostCommits(): StorageError {
     this.#broken = new StorageError(
       "store_io",
-      `the server has lost commits of schema ${this.options.names.schema} that it acknowledged: restart the node, which is told by its partners what it had`,
+      `The server has lost acknowledged commits in schema ${this.options.names.schema}. Restart the node, so that it can recover them from its partners.`,
       { isFinal: true },
     );
     return this.#broken;
@@ -194,7 +200,7 @@ export class Writer {
   #fenced(): StorageError {
     this.#broken = new StorageError(
       "store_io",
-      `another node has opened schema ${this.options.names.schema} since, and nothing was written: stop one of the two, and open the storage again`,
+      `Another node has opened schema ${this.options.names.schema}, so nothing was written. Stop one of the two nodes, then reopen the storage.`,
       { isFinal: true },
     );
     return this.#broken;
@@ -204,6 +210,8 @@ export class Writer {
 const isBehind = (found: PlaceProgress | undefined, acknowledged: PlaceProgress): boolean =>
   found === undefined || Number(found.epoch) < Number(acknowledged.epoch) || found.commits < acknowledged.commits;
 
-/** Matches only the epoch `$1` and the last commit number `$2`, and increments the latter. */
+/**
+ * Returns an UPDATE that matches only if the epoch is `$1` and the commit count is `$2`, and that increments the count.
+ */
 export const FENCE = ({ place }: PlaceNames): string =>
   `UPDATE ${place} SET commits = commits + 1 WHERE epoch = $1 AND commits = $2`;

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { type NamedKind, randomUuid, type ServerUuid, type Uuid } from "../index.js";
 import { ToyReplica, type ToyWrite } from "./toy-replica.js";
 
-/** A write on one replica, or a pull from another. */
+/** One step in a history: a write, a pull or a purge on one replica. */
 export type ToyStep =
   | {
       readonly kind: "write";
@@ -22,7 +22,7 @@ const uuidOf = <U extends Uuid | ServerUuid>(seed: number): U => randomUuid<U>(n
 /** The entries that histories write to. */
 export const ENTRY_UUIDS: readonly Uuid[] = Array.from({ length: ENTRIES }, (_, index) => uuidOf<Uuid>(100 + index));
 
-/** Replicas of one empty domain, created by the first. */
+/** Creates replicas of one empty domain, which the first replica founds. */
 export const toyReplicas = (): ToyReplica[] => {
   const founder = new ToyReplica(uuidOf<ServerUuid>(1));
   founder.found();
@@ -34,7 +34,7 @@ export const toyReplicas = (): ToyReplica[] => {
 const small = fc.option(fc.nat(3), { nil: undefined });
 const name = fc.constantFrom("a", "b");
 
-/** Their names sort before and between the built-in kinds. */
+/** These custom merge types sort before and between the built-in ones. */
 const mergeKind = fc.constantFrom<NamedKind>("a.example/max", "m.example/text");
 
 const write: fc.Arbitrary<ToyWrite> = fc.oneof(
@@ -63,7 +63,7 @@ const write: fc.Arbitrary<ToyWrite> = fc.oneof(
 
 const replica = fc.nat(REPLICAS - 1);
 
-/** Every write reads a random wall clock: clocks stand still, jump and disagree. */
+/** Generates a step. Each write gets a random wall clock time, so clocks stall, jump and disagree. */
 const step: fc.Arbitrary<ToyStep> = fc.oneof(
   fc.record({
     kind: fc.constant("write" as const),
@@ -88,12 +88,12 @@ const SHARED_START: readonly ToyStep[] = [
   ...Array.from({ length: REPLICAS - 1 }, (_, index) => ({ kind: "pull" as const, at: index + 1, from: 0 })),
 ];
 
-/** Histories that start with entries on all replicas, so that most writes are concurrent. */
+/** Generates histories that start with the entries on all replicas, so that most writes are concurrent. */
 export const sharedHistory: fc.Arbitrary<ToyStep[]> = fc
   .array(step, { minLength: 5, maxLength: 40, size: "max" })
   .map((steps) => [...SHARED_START, ...steps]);
 
-/** Histories in which all replicas write to the same places and relay each other's changes. */
+/** Generates histories in which all replicas write to the same locations and relay each other's changes. */
 export const contendedHistory: fc.Arbitrary<ToyStep[]> = fc
   .array(
     fc.oneof(
@@ -119,7 +119,7 @@ export const contendedHistory: fc.Arbitrary<ToyStep[]> = fc
   )
   .map((steps) => [...SHARED_START, ...steps]);
 
-/** Histories in which each replica purges at any time, so that others rejoin. */
+/** Generates histories in which replicas purge at random times, so that other replicas have to rejoin. */
 export const purgedHistory: fc.Arbitrary<ToyStep[]> = fc
   .array(
     fc.oneof(
@@ -141,7 +141,7 @@ export const play = (steps: readonly ToyStep[]): ToyReplica[] => {
   return replicas;
 };
 
-/** Every replica pulls from all others, for enough rounds to relay every change. */
+/** Makes every replica pull from all others, for enough rounds to relay every change. */
 export const heal = (replicas: readonly ToyReplica[]): void => {
   for (let round = 0; round < REPLICAS; round += 1) {
     for (const consumer of replicas)
@@ -149,14 +149,14 @@ export const heal = (replicas: readonly ToyReplica[]): void => {
   }
 };
 
-/** A replica's content as text, to compare replicas. */
+/** Returns a replica's content as JSON, for comparing replicas. */
 export const contentText = (toy: ToyReplica): string =>
   JSON.stringify(
     [...toy.entries].sort(([left], [right]) => (left < right ? -1 : 1)),
     plain,
   );
 
-/** A replacer for `JSON.stringify`: sorts maps and objects by key, and writes bytes as numbers. */
+/** A replacer for `JSON.stringify` that sorts maps and objects by key, and writes bytes as numbers. */
 export const plain = (_key: string, value: unknown): unknown => {
   if (value instanceof Map) return [...value].sort(byKey);
   if (value instanceof Uint8Array) return [...value];

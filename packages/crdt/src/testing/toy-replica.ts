@@ -53,14 +53,14 @@ export type ToyWrite =
     };
 
 /**
- * A minimal replica by the rules of the model: entries, a version vector and a clock. `packages/replica` tests
- * interrupted streams.
+ * A minimal replica that follows the data model, with entries, a version vector and a clock. Interrupted streams are
+ * tested in `packages/replica` instead.
  */
 export class ToyReplica {
   readonly entries = new Map<Uuid, EntryState>();
   ruv: Ruv = new Map();
   #clock = 0;
-  /** How many changes it has written anew because they came too late. */
+  /** The number of changes that this replica has rewritten because they arrived too late. */
   lateChanges = 0;
   readonly #forgotten = new Map<ServerUuid, number>();
 
@@ -74,20 +74,20 @@ export class ToyReplica {
     this.#stamp(changeId.ts);
   }
 
-  /** Creates the domain: a change without an entry, which all replicas then share. */
+  /** Founds the domain with a change that has no entry, and that all replicas then have in common. */
   found(): void {
     this.#stamp(this.#next());
   }
 
-  /** Purges what is covered, whatever its age. */
+  /** Purges all removals that the version vector covers, regardless of their age. */
   purge(): void {
     const seen = seenIn(this.ruv);
     this.#purge((changeId) => !isUnseen(changeId, seen));
   }
 
   /**
-   * A whole pull: applies all unseen changes, then raises the version vector. Rejoins if the supplier has purged what
-   * this replica has never seen.
+   * Applies all unseen changes from `supplier`, and then advances the version vector. Rejoins instead if the supplier
+   * has purged changes that this replica has never seen.
    */
   pull(supplier: ToyReplica): void {
     const { kind } = diffRuv(this.ruv, supplier.ruv);
@@ -112,14 +112,16 @@ export class ToyReplica {
     }
   }
 
-  /** No two replicas write at the same time: a purge would take two such deletions for one that was withdrawn. */
+  /** Returns a timestamp that no other replica uses, because a purge treats deletions with equal timestamps as one. */
   #next(wallMicros = 0): number {
     const [at = 0] = uuidToBytes(this.server);
     const ts = nextTimestamp(wallMicros, this.#clock);
     return ts + ((at - ts) & 7);
   }
 
-  /** A change after all of `entry` by a new server: a deletion has seen what its server wrote. */
+  /**
+   * Returns a change after all of `entry`, under a new server UUID, because a deletion covers its own server's writes.
+   */
   #changeOfAnother(entry: EntryState): ChangeId {
     this.server = randomUuid(uuidToBytes(this.server).map((byte) => byte + 8));
     const changeId = { ts: this.#next(newestChangeOfEntry(entry).ts + 1), server: this.server };
@@ -184,7 +186,7 @@ export class ToyReplica {
     return [...this.entries.values()].filter((held) => nameOf(held) === nameOf(entry));
   }
 
-  /** What the supplier has purged, and this replica has seen. */
+  /** Purges the removals that the supplier has purged and this replica has seen. */
   #purgeAs({ ruv }: ToyReplica): void {
     const seen = seenIn(this.ruv);
     const through = (server: ServerUuid): number => Math.min(ruv.get(server)?.purged ?? 0, seen(server));
@@ -219,7 +221,7 @@ export class ToyReplica {
     this.#place(others);
   }
 
-  /** The earliest creation of a uuid has it. */
+  /** Stores the creations of one UUID, giving the UUID itself to the earliest. */
   #place(creations: readonly EntryState[]): void {
     for (const { uuid } of creations) this.entries.delete(uuid);
     const sorted = [...creations].sort((left, right) => compareChangeIds(left.createdAt, right.createdAt));
@@ -240,7 +242,7 @@ export class ToyReplica {
   }
 }
 
-/** The state after a local write; `undefined` if the write does not apply. */
+/** Returns the state after a local write, or `undefined` if the write does not apply. */
 const written = (
   entry: EntryState | undefined,
   uuid: Uuid,

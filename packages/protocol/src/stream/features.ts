@@ -1,21 +1,21 @@
 import { FOLLOW_FEATURE, VECTOR_PARTS_FEATURE } from "../limits.js";
 import type { Hello } from "../messages/message.js";
 
-/** What this version announces in `Hello`. Protocol, 13. */
+/** The features that this version announces in `Hello`. See section 13 of the protocol. */
 export const FEATURES = [
-  /** Answers `Digest`. */
+  /** The node replies to `Digest` requests. */
   "digest",
-  /** Digests what a purge would leave, if the other node does so, too. */
+  /** The node's digests ignore data that a purge would remove, if its partner also supports this. */
   "lasting-digest",
-  /** Needs no notification of changes that it has supplied itself. */
+  /** The node needs no notification of changes that it supplied itself. */
   "shown",
-  /** Accepts streams with a CRC-32 instead of SHA-256. */
+  /** The node accepts streams with a CRC-32 checksum instead of SHA-256. */
   "crc32",
-  /** Joins entries in parts, also in a refresh. */
+  /** The node can reassemble entries that are sent in parts, including during a refresh. */
   "parts",
-  /** Reads the rules of the domain in `Changed`. */
+  /** The node reads the domain's schema from `Changed` messages. */
   "rules",
-  /** Can be a site: it goes by the rights in the hello of a whole node. */
+  /** The node can be a site (a partial replica), and applies the rights in a full node's `Hello`. */
   "site",
   /** Knows writer UUIDs, and sends its version vector if it differs for any writer of the consumer. */
   "writers",

@@ -4,12 +4,12 @@ import { startPostgres } from "./postgres-server.js";
 
 declare module "vitest" {
   interface ProvidedContext {
-    /** The URL of a running server; `undefined` if PostgreSQL is not installed. */
+    /** The URL of a running server, or `undefined` if PostgreSQL is not installed. */
     readonly postgresUrl: string | undefined;
   }
 }
 
-const MISSING = "PostgreSQL is not installed, and what needs it was not tested: apt-get install postgresql";
+const MISSING = "PostgreSQL is not installed, so its tests were skipped. Run: apt-get install postgresql";
 
 export const setup = async (project: TestProject): Promise<() => Promise<void>> => {
   const server = await startPostgres();

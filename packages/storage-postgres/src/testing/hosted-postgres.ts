@@ -6,23 +6,26 @@ import pg from "pg";
 import { pause } from "../system-time.js";
 import { freePort, type PostgresServer, startPostgres } from "./postgres-server.js";
 
-/** A server as hosts give it: TLS alone, and an administrator who is no superuser. */
+/** A server as hosting providers configure it, with mandatory TLS and an administrator who is not a superuser. */
 export interface HostedPostgres {
-  /** The address of a database that was made by the README's lines, without a user. */
+  /** The address, without a user, of a database that was created with the SQL in the README. */
   readonly address: string;
   readonly user: string;
-  /** With signs that mean something in a URL. */
+  /** A password with characters that have a special meaning in URLs. */
   readonly password: string;
-  /** Starts a pool in front of the server; returns its address. */
+  /** Starts a connection pooler in front of the server, and returns its address. */
   startPool(mode: "session" | "transaction" | "statement"): Promise<string>;
   stop(): Promise<void>;
 }
 
-/** From Debian's package. */
+/** The path of PgBouncer in Debian's package. */
 export const PGBOUNCER = "/usr/sbin/pgbouncer";
 const [USER, PASSWORD] = ["shop", "p#s?s%w&r:d=1"];
 
-/** Runs `setUp`, the SQL of the README, as the administrator. Returns `undefined` without PostgreSQL. */
+/**
+ * Starts a server and runs `setUp`, the README's SQL, as the administrator. Returns `undefined` if PostgreSQL is not
+ * installed.
+ */
 export const startHostedPostgres = async (setUp: string): Promise<HostedPostgres | undefined> => {
   const server = await startPostgres({ fsync: false });
   if (server === undefined) return undefined;
@@ -32,7 +35,7 @@ export const startHostedPostgres = async (setUp: string): Promise<HostedPostgres
   await server.query("CREATE ROLE administrator LOGIN CREATEROLE CREATEDB");
   const administrator = new pg.Client({ connectionString: server.url.replace("concordat@", "administrator@") });
   await administrator.connect();
-  // The server for tests has a role of the name concordat already.
+  // Use a different role name, because the test server already has a role named concordat.
   const statements = setUp
     .replaceAll("concordat", USER)
     .replace("'…'", `'${PASSWORD}'`)
@@ -106,7 +109,7 @@ const startPool = async (folder: string, serverPort: string, mode: string) => {
   const ended = once(pool, "exit");
   const log = (): string => (existsSync(`${file}.log`) ? readFileSync(`${file}.log`, "utf8") : "");
   while (!/process up|listening/.test(log())) {
-    if (pool.exitCode !== null) throw new Error(`pgbouncer did not start: ${log()}`);
+    if (pool.exitCode !== null) throw new Error(`PgBouncer did not start: ${log()}`);
     await pause(20);
   }
   const stop = async (): Promise<void> => {

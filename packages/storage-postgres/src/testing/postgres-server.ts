@@ -9,17 +9,17 @@ import { promisify } from "node:util";
 import pg from "pg";
 import { pause } from "../system-time.js";
 
-/** A PostgreSQL server for tests on a loopback port, with its data in a temporary folder. */
+/** A PostgreSQL server for tests, on a loopback port and with its data in a temporary directory. */
 export interface PostgresServer {
-  /** `postgres://…` without a schema. */
+  /** The server's `postgres://…` URL, without a schema. */
   readonly url: string;
-  /** Returns columns as text. */
+  /** Runs SQL on a new connection, and returns the rows. */
   query(sql: string): Promise<readonly Readonly<Record<string, unknown>>[]>;
-  /** Ends the server like a crash: cuts all sessions and writes nothing more. */
+  /** Simulates a crash, which drops all sessions and writes nothing more to disk. */
   crash(): Promise<void>;
-  /** Restarts it at the same address with the data that the crash left. */
+  /** Restarts the server at the same address, with the data that the crash left. */
   restart(): Promise<void>;
-  /** Stops the server and removes its folder. */
+  /** Stops the server and removes its directory. */
   stop(): Promise<void>;
 }
 
@@ -27,13 +27,13 @@ const run = promisify(execFile);
 
 export interface PostgresServerOptions {
   /**
-   * Whether commits wait for the disk; default true. Without fsync, the server still keeps its commits if its processes
-   * are killed, and restarts without syncing every file first.
+   * Whether commits wait for the disk. Defaults to `true`. Without fsync, commits still survive if the server is
+   * killed, and restarts are faster.
    */
   readonly fsync?: boolean;
 }
 
-/** Starts a server from the installed PostgreSQL; returns `undefined` if there is none. */
+/** Starts a server from the installed PostgreSQL. Returns `undefined` if PostgreSQL is not installed. */
 export const startPostgres = async ({
   fsync = true,
 }: PostgresServerOptions = {}): Promise<PostgresServer | undefined> => {
@@ -43,7 +43,7 @@ export const startPostgres = async ({
   const directory = await mkdtemp(join(tmpdir(), "concordat-postgres-"));
   if (user !== undefined) await chown(directory, user.uid, user.gid);
   const data = join(directory, "data");
-  // No sync needed: nothing outlives the test.
+  // Skip syncing, because the data does not outlive the test.
   const initdb = ["-D", data, "-U", "concordat", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync"];
   await run(join(programs, "initdb"), initdb, { ...user, cwd: directory });
   const port = await freePort();
@@ -86,7 +86,7 @@ export const startPostgres = async ({
   };
 };
 
-/** Searches Debian's folders, the path, and Homebrew's folder. */
+/** Looks for the PostgreSQL binaries in Debian's directories, on the `PATH` and in Homebrew's directory. */
 const findPrograms = async (): Promise<string | undefined> => {
   const versions = await readdir("/usr/lib/postgresql").catch(() => [] as string[]);
   const folders = [
@@ -108,14 +108,14 @@ const exists = (...files: string[]): Promise<boolean> =>
     () => false,
   );
 
-/** PostgreSQL refuses to run as root, so run it as the user of its package. */
+/** Returns the `postgres` user if the tests run as root, because PostgreSQL refuses to run as root. */
 const unprivilegedUser = async (): Promise<{ readonly uid: number; readonly gid: number } | undefined> => {
   if (getuid?.() !== 0) return undefined;
   const idOf = async (option: string): Promise<number> => Number((await run("id", [option, "postgres"])).stdout);
   return { uid: await idOf("-u"), gid: await idOf("-g") };
 };
 
-/** Recovery can take long on a busy disk. */
+/** This limit is generous, because crash recovery can be slow on a busy disk. */
 const READY_TRIES_MAX = 1_000;
 
 const untilReady = async (url: string, server: ChildProcess): Promise<void> => {
@@ -130,7 +130,7 @@ const untilReady = async (url: string, server: ChildProcess): Promise<void> => {
       await pause(50);
     }
   }
-  throw new Error("the PostgreSQL server for the tests did not start");
+  throw new Error("The PostgreSQL test server did not start.");
 };
 
 export const freePort = async (): Promise<number> => {
