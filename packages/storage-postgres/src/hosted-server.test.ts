@@ -48,7 +48,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("a hosted server that is set
       [`${url}?sslmode=disable`, "refused", /sslmode=require/],
       [`${url}?sslmode=verify-full`, "refused", /sslrootcert=FILE/],
       [`${url}x`, "refused", /Create the database/],
-      [`postgres://${server.user}:wrong@${server.address}`, "refused", /correct the password/],
+      [`postgres://${server.user}:wrong@${server.address}`, "refused", /Correct the password/],
       [`postgres://${server.user}@${server.address}`, "unclear", /requires a password/],
       ["postgres://shop@127.0.0.1:1/shop", "unclear", /ECONNREFUSED/],
     ] as const)
