@@ -3,10 +3,12 @@ import type { Origin } from "./origin.js";
 
 /** The log levels, in increasing order of severity. The default is `info`. */
 export const logLevels = ["trace", "debug", "info", "warn", "error", "fatal"] as const;
+/** A value of the `log_level` setting. */
 export type LogLevel = (typeof logLevels)[number];
 
 /** The built-in merge types, which determine how concurrent writes to an attribute are combined. */
 export const mergeKinds = ["register", "set", "map", "counter"] as const;
+/** The name of a built-in merge type. */
 export type MergeKind = (typeof mergeKinds)[number];
 
 /** A valid `server.toml` with all defaults applied. Paths are absolute, and durations are in milliseconds. */
@@ -42,6 +44,7 @@ export interface BackupConfig {
   readonly withIdentity?: true;
 }
 
+/** The `[api]` table, which configures TLS or a reverse proxy for the data API. */
 export interface ApiConfig {
   /**
    * The absolute paths of the PEM files `tls_cert` and `tls_key`. They are required if `bindAddress` is not a loopback
@@ -68,6 +71,7 @@ export const uniqueConflicts = ["earliest", "all"] as const;
  */
 export type UniqueConflict = (typeof uniqueConflicts)[number];
 
+/** The `[replication]` table, including its partners. */
 export interface ReplicationConfig {
   /**
    * The address that partners connect to, or the `name` of an outbound-only node. The host appears in the node's
@@ -92,6 +96,7 @@ export interface ReplicationConfig {
   readonly partners: readonly PartnerConfig[];
 }
 
+/** A `[replication."repl://host:port"]` table. Its `type` determines which node pulls from which. */
 export type PartnerConfig = MutualPullPartner | PullPartner | AllowPullPartner;
 
 /** A partner that this node pulls from, and that also pulls from this node. */

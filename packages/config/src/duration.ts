@@ -10,6 +10,7 @@ const unitMs: Readonly<Record<string, number>> = {
 /** Durations are limited to 100 years, so that adding one to a timestamp loses no precision. */
 const durationMsMax = 36_500 * 86_400_000;
 
+/** The result of `parseDuration`: the duration in milliseconds, or the reason why it is invalid. */
 export type DurationResult =
   | { readonly ok: true; readonly ms: number }
   | { readonly ok: false; readonly reason: string };

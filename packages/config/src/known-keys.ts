@@ -1,5 +1,6 @@
 import { acknowledgementKey } from "./acknowledgement.js";
 
+/** The keys of each table in `server.toml`. Some newer keys are omitted, to keep this type stable. */
 export const knownKeys = {
   top: [
     "db_path",

@@ -6,6 +6,7 @@ export interface Origin extends HostPort {
   readonly text: string;
 }
 
+/** The result of parsing an origin: the origin, or the reason why it is invalid and a possible correction. */
 export type OriginResult =
   | { readonly ok: true; readonly origin: Origin }
   | { readonly ok: false; readonly reason: string; readonly suggestion?: string };

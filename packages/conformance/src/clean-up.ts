@@ -2,6 +2,7 @@ import { changesOf, type DescribedRecord, recordOf, serverOf, timeOf } from "./d
 import { rowAt } from "./message.js";
 import type { Trial } from "./trial.js";
 
+/** The outcome of deleting the runner's test entries from the peer. */
 export interface CleanUp {
   /** The number of test entries that are deleted, either by the cleanup or earlier by a requirement. */
   readonly deleted: number;

@@ -1,5 +1,6 @@
 import type { Trial } from "./trial.js";
 
+/** One testable rule of the replication protocol. */
 export interface Requirement {
   /** A stable identifier that scripts can rely on. */
   readonly id: string;
@@ -28,9 +29,11 @@ export const requirementsOf =
     run: (trial) => run(trial as Trial),
   });
 
+/** The outcome of testing a requirement, with the reason unless it passed. */
 export type Verdict =
   | { readonly outcome: "ok" }
   | { readonly outcome: "failed"; readonly reason: string }
   | { readonly outcome: "not tested"; readonly reason: string };
 
+/** A requirement together with the outcome of testing it. */
 export type RequirementResult = Pick<Requirement, "id" | "role" | "sentence" | "section"> & Verdict;

@@ -6,6 +6,7 @@ import { siteRequirements } from "./site/site-requirements.js";
 import { Trial } from "./trial.js";
 import { NotTested } from "./violation.js";
 
+/** The options of `runConformance`. */
 export interface ConformanceOptions extends RunnerOptions {
   /**
    * The requirements to test, as IDs or ID prefixes such as `merge`. By default, all are tested except those under
@@ -17,6 +18,7 @@ export interface ConformanceOptions extends RunnerOptions {
   readonly onResult?: (result: RequirementResult) => void;
 }
 
+/** The results of a conformance run. */
 export interface ConformanceReport {
   readonly results: readonly RequirementResult[];
   readonly cleanUp: CleanUp;

@@ -1,6 +1,7 @@
 import { bytesToHex } from "@noble/hashes/utils.js";
 import type { Wire } from "./wire.js";
 
+/** The transport, clock, random source and timeout that a conformance run uses. */
 export interface RunnerOptions {
   readonly wire: Wire;
   /** Returns the current time in microseconds since the Unix epoch. */

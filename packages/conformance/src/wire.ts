@@ -15,6 +15,7 @@ export interface Wire {
   accept(timeoutMs: number): Promise<Connection | undefined>;
 }
 
+/** Options that make a connection deviate from the protocol's defaults. */
 export interface ConnectOptions {
   /**
    * Connects without a certificate or with an unpinned one. By default, the runner uses the identity that the peer
@@ -49,6 +50,7 @@ export interface Connection {
   end(): Promise<void>;
 }
 
+/** The properties of the peer's certificate that the requirements check. */
 export interface PeerCertificate {
   readonly isPinned: boolean;
   readonly isAuthority: boolean;

@@ -10,6 +10,7 @@ import type { ValueBytes } from "./value.js";
 /** The built-in merge types, which every replica supports. */
 export type MergeKind = "register" | "set" | "map" | "counter";
 
+/** The built-in merge types, sorted by name. */
 export const MERGE_KINDS: readonly MergeKind[] = ["counter", "map", "register", "set"];
 
 /**
@@ -92,6 +93,7 @@ export const shownNamed = (state: AttributeState): ShownNamed | undefined => {
   return newest && { kind: kind as NamedKind, values: [newest, ...others] };
 };
 
+/** Returns the latest change in an attribute, or `undefined` if its state is empty. */
 export const newestChangeOf = (state: AttributeState): ChangeId | undefined => {
   if (isRegisterAlone(state)) return state.register?.changeId;
   const kind = visibleKind(state);

@@ -10,8 +10,10 @@ import type { ServerUuid } from "./uuid.js";
  */
 export type CausalContext = ReadonlyMap<ServerUuid, number>;
 
+/** The causal context of a writer that had seen no changes by other servers. */
 export const NO_CONTEXT: CausalContext = new Map();
 
+/** A change together with the changes that its writer had seen. */
 export interface CausalChange {
   readonly changeId: ChangeId;
   readonly context: CausalContext;

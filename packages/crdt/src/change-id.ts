@@ -16,6 +16,7 @@ export const compareChangeIds = (left: ChangeId, right: ChangeId): number => {
   return left.server < right.server ? -1 : 1;
 };
 
+/** Returns the later of two change IDs. */
 export const laterChangeId = (left: ChangeId, right: ChangeId): ChangeId =>
   compareChangeIds(left, right) >= 0 ? left : right;
 

@@ -8,6 +8,7 @@ export interface CounterState {
   readonly totals: ReadonlyMap<ServerUuid, CounterTotal>;
 }
 
+/** The increments and decrements that one server has made to a counter. */
 export interface CounterTotal {
   /** The time at which the server last changed its total, in microseconds. */
   readonly ts: number;
@@ -30,6 +31,7 @@ export const newestOfCounter = (state: CounterState): ChangeId | undefined => {
   return newest;
 };
 
+/** Returns a counter's value, which is the sum of all increments minus all decrements. */
 export const counterValue = (state: CounterState): number => {
   let sum = 0;
   for (const { increments, decrements } of state.totals.values()) sum += increments - decrements;

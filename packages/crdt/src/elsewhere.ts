@@ -15,6 +15,7 @@ export const ELSEWHERE = "00000000-0000-0000-0000-000000000000" as ServerUuid;
  */
 export const HANDING_OVER_MICROS = 1;
 
+/** Returns whether a site has hidden `entry` because the entry has left the site's areas. */
 export const isElsewhere = (entry: EntryState): boolean =>
   entry.kind === "tombstone" && (entry.deletion.siblings.at(-1) ?? entry.deletion).changeId.server === ELSEWHERE;
 

@@ -10,6 +10,7 @@ import type { ServerUuid, Uuid } from "./uuid.js";
  */
 export type EntryState = LiveEntry | Tombstone;
 
+/** The state of an entry that has not been deleted. */
 export interface LiveEntry extends EntryIdentity {
   readonly kind: "live";
   readonly attributes: ReadonlyMap<string, AttributeState>;
@@ -29,6 +30,7 @@ export interface Tombstone extends EntryIdentity {
 /** Returns the change that deleted the entry, which is the earliest of its concurrent deletions. */
 export const deletedAtOf = ({ deletion }: Tombstone): ChangeId => (deletion.siblings.at(-1) ?? deletion).changeId;
 
+/** Identifies one creation of an entry. Nodes can independently create entries with the same UUID. */
 export interface EntryIdentity {
   readonly uuid: Uuid;
   readonly createdAt: ChangeId;
@@ -36,6 +38,7 @@ export interface EntryIdentity {
   readonly conflictOf: Uuid | undefined;
 }
 
+/** Returns the latest change in `entry`, which may be its creation or deletion. */
 export const newestChangeOfEntry = (entry: EntryState): ChangeId => {
   let newest = entry.kind === "tombstone" ? laterChangeId(entry.createdAt, entry.deletion.changeId) : entry.createdAt;
   for (const state of entry.attributes.values()) {
@@ -75,6 +78,7 @@ export const oldestChangesByServer = (attributes: EntryState["attributes"]): Map
   return oldest;
 };
 
+/** Yields every change in `entry` with its causal context, including the creation and any deletions. */
 export function* causalChangesOf(entry: EntryState): Generator<CausalChange> {
   yield { changeId: entry.createdAt, context: NO_CONTEXT };
   if (entry.kind === "tombstone") yield* versionsOf(entry.deletion);

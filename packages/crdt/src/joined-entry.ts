@@ -12,6 +12,7 @@ import { filteredRegister, versionsOf } from "./register-state.js";
 import { deletedAnew, renewedRemovals } from "./renewed-removals.js";
 import { isUnseen, type Seen } from "./ruv.js";
 
+/** The changes that each of two replicas has seen. */
 export interface BothSeen {
   readonly ours: Seen;
   readonly theirs: Seen;

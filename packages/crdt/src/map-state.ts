@@ -2,6 +2,7 @@ import { type ChangeId, laterChangeId } from "./change-id.js";
 import { mergedMap } from "./keyed-state.js";
 import { mergeRegisters, type RegisterState } from "./register-state.js";
 
+/** The state of a map, in which each key is a register. */
 export interface MapState {
   readonly keys: ReadonlyMap<string, RegisterState>;
 }

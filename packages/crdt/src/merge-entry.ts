@@ -5,6 +5,7 @@ import type { EntryState } from "./entry-state.js";
 import { mergedMap } from "./keyed-state.js";
 import { mergeRegisters, type RegisterState } from "./register-state.js";
 
+/** Returns whether two states were created by the same change. */
 export const sameCreation = (left: Pick<EntryState, "createdAt">, right: Pick<EntryState, "createdAt">): boolean =>
   compareChangeIds(left.createdAt, right.createdAt) === 0;
 

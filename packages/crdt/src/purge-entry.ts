@@ -9,6 +9,7 @@ import { isPlainAttribute, isPlainEntry } from "./plain-entry.js";
 import { versionsOf } from "./register-state.js";
 import type { ServerUuid } from "./uuid.js";
 
+/** The result of purging an entry. */
 export interface PurgedEntry {
   /** The remaining state, or `undefined` if the whole entry was purged. */
   readonly entry: EntryState | undefined;

@@ -12,6 +12,7 @@ import { renewedRemovals } from "./renewed-removals.js";
 import { isUnseen, type Seen } from "./ruv.js";
 import type { ServerUuid, Uuid } from "./uuid.js";
 
+/** The information about the replica that `recoveredStates` needs. */
 export interface RecoveryContext {
   /** The changes that this replica has seen. For a withdrawn server, this ends at the fork point. */
   readonly seen: Seen;

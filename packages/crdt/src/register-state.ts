@@ -141,5 +141,6 @@ const expectSame = (left: Version, right: Version): void => {
   throw new DuplicateChangeError(left.changeId);
 };
 
+/** Returns whether two encoded values are equal or are both absent. */
 export const sameValue = (left: ValueBytes | undefined, right: ValueBytes | undefined): boolean =>
   left === undefined || right === undefined ? left === right : sameBytes(left, right);

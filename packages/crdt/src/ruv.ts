@@ -21,11 +21,13 @@ export type Ruv = ReadonlyMap<ServerUuid, RuvRow>;
 /** Returns the timestamp up to which a server's changes have been seen. */
 export type Seen = (server: ServerUuid) => number;
 
+/** Returns a function that looks up each server's `seen` timestamp in a version vector. */
 export const seenIn =
   (ruv: Ruv): Seen =>
   (server) =>
     ruv.get(server)?.seen ?? 0;
 
+/** Returns whether a change is later than the timestamp that `seen` gives for its server. */
 export const isUnseen = (changeId: ChangeId, seen: Seen): boolean => changeId.ts > seen(changeId.server);
 
 /** Returns whether a version vector covers no changes, as is the case for a new replica. */

@@ -5,6 +5,7 @@ import type { ValueBytes } from "./value.js";
 /** A set element's canonical encoding as a Latin-1 string, so that equal elements have equal keys. */
 export type ElementKey = string;
 
+/** Converts an encoded set element to the key under which a set stores it. */
 export const elementKey = (bytes: ValueBytes): ElementKey => {
   let key = "";
   if (bytes.length <= SHORT_ELEMENT_BYTES) {
@@ -20,6 +21,7 @@ export const elementKey = (bytes: ValueBytes): ElementKey => {
 const SHORT_ELEMENT_BYTES = 64;
 const ARGUMENTS_MAX = 8_192;
 
+/** Converts a set element's key back to its encoded bytes. */
 export const elementBytes = (key: ElementKey): ValueBytes => {
   const bytes = new Uint8Array(key.length);
   for (let index = 0; index < key.length; index += 1) bytes[index] = key.charCodeAt(index);
@@ -33,6 +35,7 @@ export interface SetState {
   readonly elements: ReadonlyMap<ElementKey, SetElement>;
 }
 
+/** The latest change to a set element, which either added or removed it. */
 export interface SetElement {
   readonly changeId: ChangeId;
   readonly present: boolean;

@@ -10,6 +10,7 @@ export interface UniqueClaim {
 /** With `earliest`, the earliest claim keeps a contested unique value. With `all`, every claim loses it. */
 export type UniquePolicy = "earliest" | "all";
 
+/** The outcome of resolving the claims to a unique value. */
 export interface SettledClaims {
   /** The claim that keeps the value, or `undefined` if no entry keeps it. */
   readonly holder: UniqueClaim | undefined;

@@ -7,6 +7,7 @@ export type ServerUuid = string & { readonly uuid: "server" };
 /** Identifies a domain, which is one database together with all of its replicas. */
 export type DomainUuid = string & { readonly uuid: "domain" };
 
+/** The size of a UUID in bytes. */
 export const UUID_BYTES = 16;
 
 const DIGITS = "0123456789abcdef";
@@ -58,6 +59,7 @@ export const uuidFromBytes = <U extends Uuid | ServerUuid | DomainUuid = Uuid>(b
 const DIGIT = new Uint8Array(128);
 for (let digit = 0; digit < 16; digit += 1) DIGIT[DIGITS.charCodeAt(digit)] = digit;
 
+/** Writes the 16 bytes of a UUID into `target` at `offset`. */
 export const writeUuid = (uuid: Uuid | ServerUuid | DomainUuid, target: Uint8Array, offset = 0): void => {
   let position = 0;
   for (let index = 0; index < UUID_BYTES; index += 1) {
@@ -69,6 +71,7 @@ export const writeUuid = (uuid: Uuid | ServerUuid | DomainUuid, target: Uint8Arr
   }
 };
 
+/** Returns the 16 bytes of a UUID. */
 export const uuidToBytes = (uuid: Uuid | ServerUuid | DomainUuid): Uint8Array => {
   const bytes = new Uint8Array(UUID_BYTES);
   writeUuid(uuid, bytes);

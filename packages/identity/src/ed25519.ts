@@ -15,6 +15,7 @@ export const ED25519_OBJECT_IDENTIFIER = "1.3.101.112";
 /** The bytes that precede the seed in a PKCS#8 private key (RFC 8410, section 7). */
 export const PKCS8_PREFIX = Buffer.from("302e020100300506032b657004220420", "hex");
 
+/** Derives the 32-byte Ed25519 public key from a seed (private key). */
 export const ed25519PublicKey = (seed: Uint8Array): Uint8Array => {
   const key = createPrivateKey({ key: Buffer.concat([PKCS8_PREFIX, seed]), format: "der", type: "pkcs8" });
   return Uint8Array.from(Buffer.from(createPublicKey(key).export({ format: "jwk" }).x ?? "", "base64url"));

@@ -7,12 +7,14 @@ import { issueCertificate, SERIAL_BYTES } from "./issue-certificate.js";
 import { decodePem, encodePem } from "./pem.js";
 import { decodePkcs8, decodePrivateKey, encodePrivateKey, PRIVATE_KEY_LABEL } from "./private-key.js";
 
+/** A node's self-signed certificate together with its private key. */
 export interface Identity {
   readonly certificate: Certificate;
   /** The private key as unencrypted PKCS#8 PEM. It is secret, so never log it. */
   readonly privateKeyPem: string;
 }
 
+/** The options of `renewIdentity`. */
 export interface RenewIdentityOptions {
   /**
    * The current time, in milliseconds since the Unix epoch. The certificate is valid from five minutes before this time
@@ -27,6 +29,7 @@ export interface RenewIdentityOptions {
   readonly origin?: string;
 }
 
+/** The options of `createIdentity`, which requires an origin. */
 export interface CreateIdentityOptions extends RenewIdentityOptions {
   readonly origin: string;
 }

@@ -6,6 +6,7 @@ import { IdentityError } from "./identity-error.js";
 import { ed25519Sign, verifyNewSignature } from "./noble-ed25519.js";
 import { decodePrivateKey } from "./private-key.js";
 
+/** A renewed certificate, signed with the previous key so that partners can trust it. */
 export interface SuccessorAnnouncement {
   /** The new certificate in DER. */
   readonly certificate: Uint8Array;

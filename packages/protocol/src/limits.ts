@@ -40,6 +40,7 @@ export const serversMaxFor = (
   features: readonly string[],
 ): number => (features.includes(VECTOR_PARTS_FEATURE) ? Math.max(serversMax, partedServersMax) : serversMax);
 
+/** The protocol limits that a node uses unless it is configured otherwise. */
 export const DEFAULT_LIMITS: ProtocolLimits = {
   requestFrameBytesMax: 64 * 1024,
   replyFrameBytesMax: 8 * 1024 * 1024,

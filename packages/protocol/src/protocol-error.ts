@@ -1,3 +1,4 @@
+/** Identifies the cause of a `ProtocolError`. */
 export type ProtocolErrorCode =
   /** A frame is empty, corrupt or has trailing bytes. */
   | "frame"
@@ -45,6 +46,7 @@ export type ProtocolErrorCode =
   /** The partner has exceeded its connection limit. */
   | "too_many_connections";
 
+/** The party responsible for an error: the peer, the calling code, this node or the network. */
 export type Blame = "peer" | "caller" | "us" | "network";
 
 /** An error for a failed connection or invalid data. Branch on `code`, because messages may change. */

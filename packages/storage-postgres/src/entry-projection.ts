@@ -9,6 +9,7 @@ export const DEFAULTS_UUID = "00000000-0000-0000-0000-000000000000";
 /** An entry as a row for SQL queries. */
 export type ProjectedEntry = LiveProjectedEntry | { readonly uuid: string; readonly isDeleted: true };
 
+/** The row of an entry that has not been deleted. */
 export interface LiveProjectedEntry {
   readonly uuid: string;
   readonly isDeleted?: false;
@@ -24,6 +25,7 @@ export interface LiveProjectedEntry {
  * database, and the returned function is called with the operations of each commit, in order.
  */
 export type EntryProjection = (store: Pick<Store, "snapshot">) => Promise<ProjectEntries>;
+/** Returns the entry rows to write or delete for the operations of one commit. */
 export type ProjectEntries = (operations: readonly Operation[]) => readonly ProjectedEntry[];
 
 /** Replaces U+0000 and lone surrogates in JSON with U+FFFD, because `jsonb` cannot store them. */

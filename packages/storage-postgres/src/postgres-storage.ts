@@ -12,6 +12,7 @@ import { parseAddress, type ServerAddress, schemaOf, serverName } from "./server
 import { SnapshotSessions } from "./snapshot-sessions.js";
 import { Writer } from "./writer.js";
 
+/** The options of `postgresStorage`. */
 export interface PostgresStorageOptions {
   /**
    * The maximum number of sessions for snapshots of different states. Defaults to 16. Up to 4 more sessions are used

@@ -4,6 +4,7 @@ import { endsSession, toStorageError } from "./medium-error.js";
 import { refuseSharedSessions } from "./refuse-shared-sessions.js";
 import { parseAddress, schemaOf, serverName } from "./server-address.js";
 
+/** The result of `probePostgres`. */
 export type PostgresProbe =
   | { readonly kind: "ready" }
   /** The server is unreachable from here, or needs a password that the node's user may have in a file or variable. */

@@ -1,5 +1,6 @@
 import type { Batch, Operation } from "./store.js";
 
+/** The number of offsets that `BatchBuffer.bounds` holds for each operation. */
 export const BOUNDS_PER_OPERATION = 3;
 /** Replaces the end offset of a value to indicate that the key is deleted. */
 export const DELETION = -1;

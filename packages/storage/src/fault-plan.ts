@@ -9,6 +9,7 @@ export interface StorageCall {
 /** The operations that a fault plan can fail. `get_many` covers reads from both stores and snapshots. */
 export type StorageOperation = "open_store" | "make_current" | "drop" | "get_many" | "snapshot" | "scan" | "commit";
 
+/** A failure to inject into a storage call. */
 export type Fault =
   /** The call rejects with `code` and has no effect. Later calls work normally. */
   | { readonly kind: "error"; readonly code: "store_full" | "store_io" }

@@ -1,5 +1,6 @@
 import type { StorageError } from "./storage-error.js";
 
+/** A commit that is waiting in a `GroupQueue`, with the functions that complete its promise. */
 export interface PendingCommit<B> {
   readonly batch: B;
   readonly bytes: number;

@@ -1,3 +1,4 @@
+/** Identifies the cause of a `StorageError`. */
 export type StorageErrorCode =
   /** The store, snapshot or storage is closed or not open yet. This is a programming error. */
   | "store_closed"
@@ -28,6 +29,7 @@ export type StorageErrorCode =
   /** A library that the storage needs is missing or does not run on this machine. The data was not accessed. */
   | "storage_unavailable";
 
+/** The optional properties of a `StorageError`. */
 export interface StorageErrorOptions extends ErrorOptions {
   readonly isFinal?: boolean;
   readonly isNewer?: boolean;

@@ -42,6 +42,7 @@ export interface Store {
   close(): Promise<void>;
 }
 
+/** The space that is available to a store, in bytes. */
 export interface StoreRoom {
   /** The free disk space, which other stores in the same storage can also use. */
   readonly diskBytes: number;
@@ -55,6 +56,7 @@ export interface StoreRoom {
  */
 export type UseValue<T> = (buffer: Uint8Array | undefined, length: number) => T;
 
+/** The capabilities and limits of a store. */
 export interface StoreSupport {
   /** Whether a resolved commit survives a power failure. */
   readonly durable: boolean;
@@ -96,12 +98,14 @@ export interface PageLimits {
   readonly bytesMax: number;
 }
 
+/** One page of the results of a scan. */
 export interface Page {
   readonly rows: readonly Row[];
   /** Whether the range may have rows after this page. */
   readonly more: boolean;
 }
 
+/** A key together with its value. */
 export interface Row {
   readonly key: Uint8Array;
   readonly value: Uint8Array;

@@ -12,6 +12,7 @@ interface ReadTree extends Pick<OrderedTree, "get"> {
   scan(range: KeyRange, visit: (key: Uint8Array, value: Uint8Array) => boolean): void;
 }
 
+/** A snapshot of an in-memory store, backed by an immutable tree. */
 export class TreeSnapshot implements Snapshot {
   #tree: ReadTree | undefined;
 

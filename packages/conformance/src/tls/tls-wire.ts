@@ -13,6 +13,7 @@ export interface RunnerIdentity {
   readonly privateKeyPem: string;
 }
 
+/** The options of `openTlsWire`. */
 export interface TlsWireOptions {
   readonly host: string;
   readonly port: number;
@@ -38,6 +39,7 @@ export interface TlsWireOptions {
   readonly replyTimeoutMs: number;
 }
 
+/** A `Wire` over TLS. Close it to release its connections and its listener. */
 export interface TlsWire extends Wire {
   close(): Promise<void>;
 }

@@ -50,6 +50,7 @@ export class Calls {
   }
 }
 
+/** The options of `keepCalling`. */
 export interface CallingOptions {
   readonly connect: (signal: AbortSignal) => Promise<Channel>;
   /** Serves a connection on which the partner has started to pull. */

@@ -4,6 +4,7 @@ import { FrameBufferPool } from "./frame-buffer-pool.js";
 /** The size of the frame header, which holds the payload length as an unsigned big-endian integer. */
 export const FRAME_HEADER_BYTES = 4;
 
+/** Returns the frame header for a payload of `payloadBytes` bytes. */
 export const frameHeader = (payloadBytes: number): Uint8Array => {
   const header = new Uint8Array(FRAME_HEADER_BYTES);
   new DataView(header.buffer).setUint32(0, payloadBytes);

@@ -1,3 +1,4 @@
+/** Concatenates byte arrays. */
 export const joinedBytes = (pieces: readonly Uint8Array[]): Uint8Array => {
   let length = 0;
   for (const piece of pieces) length += piece.length;

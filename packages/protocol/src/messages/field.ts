@@ -3,6 +3,7 @@ import type { ProtocolLimits } from "../limits.js";
 import type { ByteWriter } from "../messagepack/byte-writer.js";
 import { Malformed, malformed } from "../messagepack/malformed.js";
 
+/** The protocol limits that apply when a message is decoded. */
 export type MessageLimits = Pick<ProtocolLimits, "attributeNameBytesMax" | "depthMax" | "entryBytesMax" | "serversMax">;
 
 type Bound = number | ((limits: MessageLimits) => number);

@@ -16,9 +16,11 @@ export const COMMIT_BYTES = 8;
 /** The size of the truncated SHA-256 digest of an entry or a range of entries. */
 export const RANGE_DIGEST_BYTES = 16;
 export const ATTRIBUTE_DIGEST_BYTES = 8;
-/** The maximum number of ranges in one `Digests` reply. The next two constants limit its entries and attributes. */
+/** The maximum number of ranges in one `Digests` reply. */
 export const DIGEST_RANGES_MAX = 1_024;
+/** The maximum number of entries in one `Digests` reply. */
 export const DIGEST_ENTRIES_MAX = 64;
+/** The maximum number of attributes per entry in a `Digests` reply. */
 export const DIGEST_ATTRIBUTES_MAX = 256;
 /** The size of the part digests of a version vector, which has 256 parts with an 8-byte digest each. */
 export const VECTOR_PARTS_BYTES = 256 * 8;

@@ -3,6 +3,7 @@ import { compareUtf8 } from "../messagepack/utf8.js";
 import { WireReader } from "../messagepack/wire-reader.js";
 import { PlainRecord } from "./plain-record.js";
 
+/** A record received from a partner, with the mapping for its server table. */
 export interface IncomingWrites {
   readonly record: Uint8Array;
   /** Maps an index in the partner's server table to the index in this node's table. */

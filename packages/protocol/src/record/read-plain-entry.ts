@@ -17,6 +17,7 @@ export interface PlainEntry {
   readonly attributes: readonly PlainAttribute[];
 }
 
+/** An attribute of a plain entry, with its decoded value and the change that wrote it. */
 export interface PlainAttribute {
   readonly name: string;
   readonly changeId: ChangeId;

@@ -2,6 +2,7 @@ import { conflictUuid, type DomainUuid, type EntryState, type ServerUuid } from 
 import type { Begin, WireRuvRow } from "../messages/message.js";
 import { ProtocolError } from "../protocol-error.js";
 
+/** The properties that the consumer expects a stream to have, given its request. */
 export interface ExpectedStream {
   readonly kind: Begin["kind"];
   readonly domainUuid: DomainUuid;

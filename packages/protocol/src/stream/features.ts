@@ -23,5 +23,6 @@ export const FEATURES = [
   FOLLOW_FEATURE,
 ] as const;
 
+/** Returns whether a partner's `Hello` announces `feature`. */
 export const hasFeature = ({ features }: Pick<Hello, "features">, feature: (typeof FEATURES)[number]): boolean =>
   features.includes(feature);

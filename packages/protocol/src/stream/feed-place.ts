@@ -16,8 +16,10 @@ export const NOTHING_SCANNED = "" as Uuid;
 /** Returns the starting position for a consumer without a cursor, which must scan the whole database. */
 export const beforeScan = (head: number): FeedPlace => ({ sequence: head, scanned: NOTHING_SCANNED });
 
+/** Returns the position at which every entry up to feed sequence number `sequence` has been sent. */
 export const placeAfter = (sequence: number): FeedPlace => ({ sequence, scanned: undefined });
 
+/** Returns the feed position that a cursor refers to. */
 export const placeOfCursor = ({ sequence, scan }: Cursor): FeedPlace =>
   scan ? { sequence: scan.sequence, scanned: scan.uuid } : placeAfter(sequence);
 

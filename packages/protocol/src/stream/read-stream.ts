@@ -7,6 +7,7 @@ import type { PackedRecords } from "../record/packed-records.js";
 import { comparePlaces, type FeedPlace, placeOfCursor } from "./feed-place.js";
 import { RecordsDigest, type StreamHashes } from "./records-digest.js";
 
+/** The conversation to read a stream from, with the supplier's `Hello` and the stream's `Begin`. */
 export interface StreamSource {
   readonly conversation: Conversation<"consumer">;
   readonly supplier: Hello;

@@ -7,6 +7,7 @@ interface Hash {
   digest(): Uint8Array;
 }
 
+/** The hash functions for stream checksums, which the caller provides. */
 export interface StreamHashes {
   /** Creates a SHA-256 hash. */
   readonly createHash: () => Hash;

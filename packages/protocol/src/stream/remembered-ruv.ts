@@ -20,6 +20,7 @@ import {
 } from "../messages/ruv-digest.js";
 import { ProtocolError } from "../protocol-error.js";
 
+/** Builds a version vector from the rows in a message. */
 export const ruvOfRows = (rows: readonly WireRuvRow[]): PartedRuv =>
   PartedRuv.EMPTY.with(rows.map(({ server, ...row }) => [server, row] as const));
 

@@ -18,6 +18,7 @@ import {
   type TlsIdentity,
 } from "./tls-identity.js";
 
+/** The options of `connectTls`. */
 export interface ConnectTlsOptions {
   /** A host name, or an IP address without brackets. */
   readonly host: string;

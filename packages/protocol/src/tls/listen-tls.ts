@@ -26,6 +26,7 @@ import {
   type TlsIdentity,
 } from "./tls-identity.js";
 
+/** The options of `listenTls`. */
 export interface ListenTlsOptions {
   readonly host: string;
   /** The port to listen on, or 0 to select a free port. */
@@ -52,6 +53,7 @@ export interface ListenTlsOptions {
   readonly nowMs?: () => number;
 }
 
+/** Describes an incoming connection that was rejected or failed during the handshake. */
 export interface TlsRefusal {
   /** The peer's IP address. It is empty if the peer had already disconnected. */
   readonly remoteAddress: string;
@@ -62,6 +64,7 @@ export interface TlsRefusal {
   readonly fingerprintSha256?: string;
 }
 
+/** A running TLS listener for replication connections. */
 export interface TlsListener {
   readonly address: { readonly host: string; readonly port: number };
   /**
