@@ -62,14 +62,17 @@ test.each([
 ])(
   "every promise holds at seed %i",
   async (seed) => {
-    expect(await simulate({ seed, sites: false })).toMatchObject({ kind: "converged" });
+    expect(await simulate({ seed, sites: false, memorySnapshots: true })).toMatchObject({ kind: "converged" });
   },
   60_000,
 );
 
 // A whole node or a site went back in time, and the two then showed different things, or lost a write.
 test.each([979, 9_529, 11_369, 14_019])("sites keep every promise at seed %i", async (seed) => {
-  expect(await simulate({ seed })).toMatchObject({ kind: "converged", plan: { sites: expect.any(Array) } });
+  expect(await simulate({ seed, memorySnapshots: true })).toMatchObject({
+    kind: "converged",
+    plan: { sites: expect.any(Array) },
+  });
 });
 
 // These topologies have few kinds of faults, which repeat often. Few seeds of the test above reach such states.
@@ -100,8 +103,21 @@ holds(
     nodes: 2 + (seed % 2),
     steps: 300,
     faults: { "disk-rolled-back": 0.1, partition: 0.2 },
+    memorySnapshots: true,
   }),
 );
+
+holds("disks that are rolled back and copied many times cause no fork and no wrong counter", (seed) => ({
+  nodes: threeToFive(seed),
+  faults: { "disk-rolled-back": 0.1, "disk-cloned": 0.02, partition: 0.2 },
+  memorySnapshots: false,
+}));
+
+holds("sites and their full nodes keep every surviving increment through many rollbacks and copies", () => ({
+  sites: true,
+  alsoFaults: ["disk-rolled-back", "disk-cloned", "partition"],
+  memorySnapshots: false,
+}));
 
 holds("a relay whose disk went back in time unnoticed supplies all changes again", (seed) => ({
   nodes: 3,

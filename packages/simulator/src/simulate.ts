@@ -41,6 +41,11 @@ export interface SimulationOptions {
    * other options say what to run.
    */
   readonly sites?: boolean | undefined;
+  /**
+   * Whether snapshots of disks include the machine's memory. Such a snapshot forks a node's history, so the checks then
+   * allow for what healing cannot repair. By default, a fifth of the seeds have such snapshots.
+   */
+  readonly memorySnapshots?: boolean | undefined;
   /** Called at the end, when all replicas are equal. An error that it throws is a violation. */
   readonly check?: (replicas: readonly Replica[]) => void | Promise<void>;
   /** The exact actions to perform, instead of those of the seed. */

@@ -19,7 +19,7 @@ export const claims = (ruv: Ruv, { server, ts }: Pick<RecordedChange, "server" |
 export const contentProblems = ({ entries, ruv }: ShownContent, history: History): string[] => {
   const problems: string[] = [];
   const claimed: Claimed = {
-    isCertain: (change) => !change.mayBeMissing && claims(ruv, change),
+    isCertain: (change) => (!change.mayBeMissing || change.isWholeIfCovered === true) && claims(ruv, change),
     isPurged: ({ server, ts }) => (ruv.get(server)?.purged ?? 0) >= ts,
   };
   const live = new Map<string, Entry>();
@@ -80,7 +80,7 @@ const whyNotOf = (
     if (entry.hidden.includes(name)) continue;
     const operations = left.flatMap(({ attributes }) => attributes.get(name) ?? []);
     // Increments of a forked server may count twice (docs/internals/data-model.md, section 6).
-    if (history.hasForks && operations.some(({ effect }) => effect.kind === "counter")) continue;
+    if (history.forkedWriter && operations.some(({ effect }) => effect.kind === "counter")) continue;
     const why = whyNotShown(entry.attributes[name], operations, { ...claimed, hasSeveral: left.length > 1 });
     if (why) return `attribute ${name} ${why}`;
   }

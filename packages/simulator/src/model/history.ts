@@ -13,6 +13,8 @@ export interface RecordedChange {
    * back in time, or an operator discarded it.
    */
   mayBeMissing: boolean;
+  /** Whether the change was acknowledged before its disk was lost. A replica that covers it must then still have it. */
+  isWholeIfCovered?: boolean;
   /** What the writer had seen; absent if not recorded. */
   readonly before?: Knowledge;
 }
@@ -26,6 +28,9 @@ export interface Knowledge {
    */
   readonly early: ReadonlySet<string>;
 }
+
+/** Returns the last 8 bytes of a UUID, which a server UUID shares with all of its writer UUIDs. */
+export const nodeKeyOf = (server: ServerUuid): string => server.slice(-17);
 
 export const nameOfChange = ({ ts, server }: Pick<RecordedChange, "ts" | "server">): string => `${ts} by ${server}`;
 
@@ -92,7 +97,10 @@ export class History {
   readonly creations = new Map<string, CreationHistory>();
   /** Changes whose writer has no answer yet. */
   readonly pending = new Set<RecordedChange>();
-  readonly #forked = new Map<ServerUuid, number>();
+  /** By node key, the time after which the changes of all of that node's writers have forked or got new IDs. */
+  readonly #forked = new Map<string, number>();
+  /** The writer that a snapshot of memory has forked. The checks allow lost or doubled changes only in such a run. */
+  forkedWriter: ServerUuid | undefined;
   /**
    * Whether the forked node took a new server uuid before it found the fork: it was refreshed, or its clock had been
    * ahead. No node then treats the lost history as its own.
@@ -176,21 +184,39 @@ export class History {
    * Forks the history of `server`. Its changes after `afterMicros` exist in two versions, or return under another uuid.
    */
   fork(server: ServerUuid, afterMicros: number): void {
-    this.#forked.set(server, Math.min(afterMicros, this.#forked.get(server) ?? afterMicros));
+    const key = nodeKeyOf(server);
+    this.#forked.set(key, Math.min(afterMicros, this.#forked.get(key) ?? afterMicros));
     for (const change of this.changes) {
       if (!this.isForked(change)) continue;
       change.mayBeMissing = true;
+      change.isWholeIfCovered = false;
       this.#forkedUntil = Math.max(this.#forkedUntil, change.ts);
     }
   }
 
+  /** Records that a machine continues `writer` from a snapshot of its memory. */
+  forkFromMemory(writer: ServerUuid, afterMicros: number): void {
+    this.forkedWriter = writer;
+    this.fork(writer, afterMicros);
+  }
+
+  /** Returns the time of the newest change in `ruv` by `writer`, or else by an earlier writer of the same node. */
+  lastChangeOf(writer: ServerUuid, ruv: Ruv): number {
+    const own = [...ruv].filter(([server]) => nodeKeyOf(server) === nodeKeyOf(writer));
+    return ruv.get(writer)?.seen ?? Math.max(0, ...own.map(([, { seen }]) => seen));
+  }
+
   /** Whether `row` describes the history that the forked node lost. */
   isLostHistory({ lineage }: RuvRow, server: ServerUuid): boolean {
-    return this.isForked({ server, ts: lineage.at }) && !this.forkedLineages.has(lineage.hash);
+    return (
+      server === this.forkedWriter &&
+      this.isForked({ server, ts: lineage.at }) &&
+      !this.forkedLineages.has(lineage.hash)
+    );
   }
 
   isForked({ server, ts }: { readonly server: ServerUuid; readonly ts: number }): boolean {
-    return ts > (this.#forked.get(server) ?? Number.POSITIVE_INFINITY);
+    return ts > (this.#forked.get(nodeKeyOf(server)) ?? Number.POSITIVE_INFINITY);
   }
 
   #of(creation: Creation): CreationHistory {

@@ -87,6 +87,18 @@ export class SiteWrites {
     return undefined;
   }
 
+  /** Describes a counter that is higher than the number of increments. Not even a lost disk excuses that. */
+  countedTwiceIn(entries: readonly Entry[]): string | undefined {
+    const begun = (uuid: Uuid): number => this.#written.get(uuid)?.counts.begun ?? Number.POSITIVE_INFINITY;
+    const entry = entries.find(({ uuid, attributes }) => Number(attributes.hits ?? 0) > begun(uuid));
+    return entry && `Entry ${entry.uuid} counts ${entry.attributes.hits} after ${begun(entry.uuid)} increments.`;
+  }
+
+  /** Whether anybody has tried to delete the entry. */
+  mayBeDeleted(uuid: string): boolean {
+    return this.#written.get(uuid as Uuid)?.deletions.begun !== 0;
+  }
+
   /** Whether the entry may ever have been in an area that the site reads. */
   mayKnow(site: number, uuid: Uuid): boolean {
     return areasOf(site).reads.some((area) => this.#written.get(uuid)?.areas.has(area));

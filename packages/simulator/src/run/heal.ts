@@ -1,5 +1,6 @@
 import type { PartnerStatus } from "@concordat/replica";
 import { EPOCH_MICROS } from "../clock/node-clock.js";
+import { nodeKeyOf } from "../model/history.js";
 import type { SimulatedNode } from "../node/simulated-node.js";
 import { Violation } from "../violation.js";
 import { NEXT_SCHEMA } from "../workload.js";
@@ -31,6 +32,7 @@ export const heal = async (world: World): Promise<Healed> => {
   await startAll(world);
   await world.pass(60_000, () => world.nodes.every(isAtRest));
   const held = await heldByAnybody(world);
+  for (const states of world.survivingStates()) world.counters.note(states);
   await passFutureStamps(world);
   const roundsMax = Math.ceil(DEADLINES_MS / ROUND_MS) + 2 * world.nodes.length + 6;
   const startMs = world.time.nowMs;
@@ -38,7 +40,7 @@ export const heal = async (world: World): Promise<Healed> => {
     if (round > 0) await actAsOperator(world);
     if (round > 1) await refreshPullOnly(world);
     if (round === Math.ceil(roundsMax / 2)) allowStampsAhead(world);
-    if (round === Math.ceil(roundsMax / 2) && world.history.hasForks) await refreshTogether(world);
+    if (round === Math.ceil(roundsMax / 2) && world.history.forkedWriter) await refreshTogether(world);
     for (const replica of world.running) replica.pullNow();
     await world.pass(ROUND_MS, () => isEqual(world));
     const equalAfterMs = world.time.nowMs - startMs;
@@ -57,6 +59,7 @@ const endFaults = (world: World): void => {
     [...ruv].some(([server, row]) => world.history.isLostHistory(row, server)),
   );
   world.network.heal();
+  for (const [original, copy] of world.siteCopies) world.scrapSiteCopy(original, copy);
   const hasNext = world.nodes.some(({ schema }) => schema === NEXT_SCHEMA);
   for (const edge of world.edges) if (!world.node(edge.from).partners.has(edge.to)) world.link(edge);
   for (const node of world.nodes) {
@@ -127,7 +130,8 @@ const areVectorsEqual = (world: World): boolean => {
   const { supplyOnly } = world.plan;
   if (supplyOnly === undefined) return true;
   const { ruv, server } = world.node(supplyOnly);
-  return server === undefined || (first.ruv.get(server)?.seen ?? 0) >= (ruv.get(server)?.seen ?? 0);
+  const own = [...ruv].filter(([writer]) => server !== undefined && nodeKeyOf(writer) === nodeKeyOf(server));
+  return own.every(([writer, { seen }]) => (first.ruv.get(writer)?.seen ?? 0) >= seen);
 };
 
 const isSeenEqual = (left: SimulatedNode, right: SimulatedNode): boolean => {

@@ -11,12 +11,12 @@ import type { World } from "./world.js";
  */
 export const isForkHidden = (world: World): boolean => {
   const { nodes, history, counts, forkedAtMs = 0, rightSinceMs, time } = world;
-  if (!history.hasTwoHistories) return false;
+  if (history.forkedWriter === undefined || !history.hasTwoHistories) return false;
   if (history.isForkLeft || history.isForkInterleaved || history.isForkIgnored) return true;
   // Of a disk and its copy, one may keep the server uuid.
-  if (nodes.filter((node) => isOfFork(node, history)).length <= (counts.has("disk-cloned") ? 1 : 0)) return false;
+  if (nodes.filter((node) => isOfFork(node, history)).length <= (counts.has("memory-cloned") ? 1 : 0)) return false;
   const isRight = rightSinceMs > forkedAtMs;
-  if (isRight && !world.hasForkWitness && !counts.has("disk-cloned")) return true;
+  if (isRight && !world.hasForkWitness && !counts.has("memory-cloned")) return true;
   const untilMs = isRight ? rightSinceMs : time.nowMs;
   return counts.has("refresh-discarding") || counts.has("restore") || isOlderThanKept(world, untilMs);
 };

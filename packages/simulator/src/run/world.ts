@@ -1,16 +1,19 @@
-import type { DomainUuid, ServerUuid } from "@concordat/crdt";
+import type { DomainUuid, EntryState, ServerUuid } from "@concordat/crdt";
 import { type Channel, DEFAULT_LIMITS } from "@concordat/protocol";
 import type { Kinds, PartnerOptions, Replica, Schema } from "@concordat/replica";
 import { StorageError } from "@concordat/storage";
 import type { DiskImage } from "../disk/disk.js";
+import { storedStates } from "../disk/stored-states.js";
 import { historyOf } from "../model/content-check.js";
+import { CounterLedger } from "../model/counter-ledger.js";
 import { forgottenRemovals } from "../model/forgotten-removals.js";
 import { History } from "../model/history.js";
 import { Network } from "../network/network.js";
-import { messageOf, type NodeProcess, SimulatedNode } from "../node/simulated-node.js";
+import { messageOf, type NodeContext, type NodeProcess, SimulatedNode } from "../node/simulated-node.js";
 import type { Plan } from "../schedule/plan.js";
 import { areasOf } from "../schedule/site-plan.js";
 import type { Edge } from "../schedule/topology.js";
+import { SeededRandom } from "../seeded-random.js";
 import { quiescence } from "../system/event-loop.js";
 import { type Checker, Violation } from "../violation.js";
 import { NEXT_SCHEMA, type Workload } from "../workload.js";
@@ -51,13 +54,16 @@ export class World {
   readonly time = new VirtualTime();
   readonly trace = new Trace();
   readonly history = new History();
+  readonly counters = new CounterLedger();
+  /** The running copies of sites, by original. They are not among `nodes`, because they do not last. */
+  readonly siteCopies = new Map<SimulatedNode, SimulatedNode>();
   readonly network: Network;
   readonly nodes: SimulatedNode[] = [];
   readonly edges: Edge[];
   /** How often each fault took effect. */
   readonly counts = new Map<string, number>();
   readonly observer: Observer;
-  /** When a disk went back in time or was copied, which happens at most once in a run. */
+  /** When a snapshot with memory was restored or copied, which happens at most once in a run. */
   forkedAtMs: number | undefined;
   /** Up to when that disk said that a partner had its changes. */
   agreedAtForkMicros = Number.POSITIVE_INFINITY;
@@ -78,6 +84,7 @@ export class World {
   bytes = 0;
   turns = 0;
   #violation: Violation | undefined;
+  #hasLoss = false;
 
   constructor({ plan, schema, kinds, workload }: WorldOptions) {
     this.plan = plan;
@@ -105,48 +112,80 @@ export class World {
   }
 
   addNode(image?: DiskImage): SimulatedNode {
-    const node = new SimulatedNode(
-      this.nodes.length,
-      this.schema,
-      {
-        seed: this.plan.seed,
-        time: this.time,
-        trace: this.trace,
-        network: () => this.network,
-        isCaller: (at) => this.isCaller(at),
-        onCalled: () => this.count("called"),
-        syncMsMax: this.plan.syncMsMax,
-        slowReads: this.plan.slowReads,
-        kinds: this.kinds,
-        replicaOptions: () => ({
-          pollIntervalMs: SETTINGS.pollIntervalMs,
-          switchAfterMs: SETTINGS.switchAfterMs,
-          area: this.plan.sites && "area",
-          clockSkewMaxMs: this.clockSkewMaxMs,
-          changelogMaxAgeMs: this.plan.changelogMaxAgeMs,
-          limits: { ...DEFAULT_LIMITS, entryBytesMax: this.plan.entryBytesMax ?? DEFAULT_LIMITS.entryBytesMax },
-          chunk: { entriesMax: this.plan.chunkEntriesMax, bytesMax: SETTINGS.chunkBytesMax },
-        }),
-        onStarted: (started) => {
-          this.observer.started(started);
-          this.onStarted.get(started)?.();
-        },
-        onEnded: (ended) => {
-          this.history.processEnded(ended.index);
-          this.trace.say(this.time.nowMs, `node ${ended.index} is down`);
-        },
-        onHealed: (...healed) => this.#healed(...healed),
-        onRestamped: (server, afterMicros) => this.restamped(server, afterMicros),
-        onRejoin: () => this.count("rejoined"),
-        onDiskFault: (at, fault) => {
-          this.count(fault);
-          if (fault === "write-error") this.#restartSoon(at);
-        },
-      },
-      image,
-    );
+    const node = new SimulatedNode(this.nodes.length, this.schema, this.#nodeContext(), image);
     this.nodes.push(node);
     return node;
+  }
+
+  /** Adds a machine that has the disk, the index and the origin of a site. */
+  addSiteCopy(original: SimulatedNode): SimulatedNode {
+    // Another seed keeps the two machines from generating the same UUIDs.
+    const seed = SeededRandom.of(this.plan.seed, 21, this.counts.get("site-cloned") ?? 0).word();
+    const copy = new SimulatedNode(
+      original.index,
+      original.schema,
+      { ...this.#nodeContext(), seed },
+      original.disk.image(),
+    );
+    this.siteCopies.set(original, copy);
+    return copy;
+  }
+
+  /** Switches the copy of a site off permanently. Writes that it has not sent are lost. */
+  scrapSiteCopy(original: SimulatedNode, copy: SimulatedNode): void {
+    if (this.siteCopies.get(original) !== copy) return;
+    this.siteCopies.delete(original);
+    copy.end({ unsynced: "lost", isSilent: false, downMs: undefined });
+  }
+
+  /** Makes the counter ledger start again from the surviving disks at the end of this step. */
+  noteLoss(): void {
+    this.#hasLoss = true;
+  }
+
+  /** Returns the content of each disk from which changes can still reach the other nodes. */
+  survivingStates(): EntryState[][] {
+    const sources = this.nodes.filter((node) => node.index !== this.plan.pullOnly && this.isInDomain(node));
+    return sources.map(({ disk }) => storedStates(disk));
+  }
+
+  #nodeContext(): NodeContext {
+    return {
+      seed: this.plan.seed,
+      time: this.time,
+      trace: this.trace,
+      network: () => this.network,
+      isCaller: (at) => this.isCaller(at),
+      onCalled: () => this.count("called"),
+      syncMsMax: this.plan.syncMsMax,
+      slowReads: this.plan.slowReads,
+      kinds: this.kinds,
+      replicaOptions: () => ({
+        pollIntervalMs: SETTINGS.pollIntervalMs,
+        switchAfterMs: SETTINGS.switchAfterMs,
+        area: this.plan.sites && "area",
+        clockSkewMaxMs: this.clockSkewMaxMs,
+        changelogMaxAgeMs: this.plan.changelogMaxAgeMs,
+        limits: { ...DEFAULT_LIMITS, entryBytesMax: this.plan.entryBytesMax ?? DEFAULT_LIMITS.entryBytesMax },
+        chunk: { entriesMax: this.plan.chunkEntriesMax, bytesMax: SETTINGS.chunkBytesMax },
+      }),
+      onStarted: (started) => {
+        this.observer.started(started);
+        this.onStarted.get(started)?.();
+      },
+      onEnded: (ended) => {
+        this.history.processEnded(ended.index);
+        this.trace.say(this.time.nowMs, `node ${ended.index} is down`);
+      },
+      onHealed: (...healed) => this.#healed(...healed),
+      onRestamped: (server, afterMicros) => this.restamped(server, afterMicros),
+      onRejoin: () => this.count("rejoined"),
+      onRollbackDetected: (at) => this.#rollbackDetected(at),
+      onDiskFault: (at, fault) => {
+        this.count(fault);
+        if (fault === "write-error") this.#restartSoon(at);
+      },
+    };
   }
 
   node(index: number): SimulatedNode {
@@ -192,6 +231,8 @@ export class World {
     await quiescence();
     this.steps += 1;
     for (const node of this.nodes) this.observer.observe(node);
+    if (this.#hasLoss) this.counters.recount(this.survivingStates());
+    this.#hasLoss = false;
     if (this.#violation) throw this.#violation;
   }
 
@@ -314,6 +355,12 @@ export class World {
       change.mayBeMissing = true;
       this.count("removal-forgotten");
     }
+  }
+
+  #rollbackDetected({ index }: SimulatedNode): void {
+    this.count("rollback-detected");
+    if (["disk-rolled-back", "disk-cloned", "restore"].some((fault) => this.counts.has(fault))) return;
+    this.violate("unexpected-error", `Node ${index} reported a rollback, but no disk was rolled back or copied.`);
   }
 
   #restartSoon(node: SimulatedNode): void {

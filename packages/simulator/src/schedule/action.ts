@@ -69,7 +69,17 @@ export type ActionKind =
       readonly afterEffects: number;
     }
   /** The disk goes back to the `age`-th last image, and the node does not know. */
-  | { readonly kind: "roll-back"; readonly node: number; readonly age: number; readonly downMs: number }
+  | {
+      readonly kind: "roll-back";
+      readonly node: number;
+      readonly age: number;
+      readonly downMs: number;
+      /**
+       * What happens to the machine's memory. It is `erased` by a reboot (the default), `kept` if only the files are
+       * replaced, or `restored` from the same snapshot. Only the last case forks the node's history.
+       */
+      readonly memory?: "erased" | "kept" | "restored";
+    }
   /** An operator refreshes the node from a partner and discards changes that only the node has. */
   | { readonly kind: "refresh"; readonly node: number; readonly from: number }
   /** An operator refreshes the node from a partner, unless changes would be lost. */
@@ -114,7 +124,7 @@ export type ActionKind =
   /** An operator takes back one of the node's imports. */
   | { readonly kind: "undo-import"; readonly node: number; readonly seed: number }
   /** A copy of the disk starts as another node. */
-  | { readonly kind: "clone"; readonly node: number }
+  | { readonly kind: "clone"; readonly node: number; readonly memory?: "restored" }
   | { readonly kind: "partner-removed"; readonly edge: number; readonly ms: number }
   | { readonly kind: "partner-added"; readonly from: number; readonly to: number }
   /** The node has a new certificate and reconnects to all partners. */

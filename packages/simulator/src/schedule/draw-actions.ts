@@ -192,9 +192,9 @@ const drawFault = (kind: TroubleKind, plan: Plan, random: SeededRandom): ActionK
     case "refresh-discarding":
       return { kind: "refresh", node: from, from: to };
     case "disk-rolled-back":
-      return { kind: "roll-back", node, age: random.below(3), downMs };
+      return { kind: "roll-back", node, age: random.below(3), downMs, memory: memoryAfter(plan, downMs) };
     case "disk-cloned":
-      return { kind: "clone", node };
+      return { kind: "clone", node, ...(plan.memorySnapshots && { memory: "restored" }) };
     case "partner-removed":
       return { kind: "partner-removed", edge, ms: random.between(100, 30_000) };
     case "partner-added":
@@ -207,6 +207,10 @@ const drawFault = (kind: TroubleKind, plan: Plan, random: SeededRandom): ActionK
       return { kind: "hostile", from, to, way, frame: drawHostile(random) };
   }
 };
+
+/** A short downtime means that only the files were replaced, without a reboot. */
+const memoryAfter = ({ memorySnapshots }: Plan, downMs: number): "erased" | "kept" | "restored" =>
+  memorySnapshots ? "restored" : downMs < 1_000 ? "kept" : "erased";
 
 /** Longer than `changelog_max_age`, if the run purges at all. */
 const outageMs = (plan: Plan, random: SeededRandom): number => {

@@ -24,6 +24,8 @@ export interface Plan {
   readonly chunkEntriesMax: number;
   /** The size limit of an entry; the replica's default if absent. */
   readonly entryBytesMax?: number;
+  /** Whether snapshots of disks include the machine's memory, so that restoring or copying one forks a history. */
+  readonly memorySnapshots?: boolean;
 }
 
 export interface PlanOptions {
@@ -31,6 +33,7 @@ export interface PlanOptions {
   readonly nodes?: number | undefined;
   readonly faults?: Partial<FaultProbabilities> | "none" | undefined;
   readonly alsoFaults?: readonly FaultKind[] | undefined;
+  readonly memorySnapshots?: boolean | undefined;
 }
 
 /** Fits all that a workload writes to one entry, with little to spare. */
@@ -39,13 +42,18 @@ export const SMALL_ENTRY_BYTES = 16 * 1024;
 /** The probability of a requested class: about three faults in a run. */
 const ASKED_PROBABILITY = 0.03;
 
+/** The share of seeds that test the healing of forks. The other seeds test that forks are prevented. */
+const MEMORY_SNAPSHOTS_SHARE = 0.2;
+
 /** `changelog_max_age`: short enough to purge within a run, or too long. */
 const SHORT_AGES_MS = [10_000, 30_000, 120_000] as const;
 const LONG_AGE_MS = 7 * 24 * 3_600_000;
 
 export const isPurging = ({ changelogMaxAgeMs }: Plan): boolean => changelogMaxAgeMs < LONG_AGE_MS;
 
-export const drawPlan = ({ seed, nodes: asked, faults, alsoFaults = [] }: PlanOptions, random: SeededRandom): Plan => {
+export const drawPlan = (options: PlanOptions, random: SeededRandom): Plan => {
+  const { seed, nodes: asked, faults, alsoFaults = [] } = options;
+  const { memorySnapshots = SeededRandom.of(seed, 20).chance(MEMORY_SNAPSHOTS_SHARE) } = options;
   const nodes = asked ?? drawNodes(random);
   const topology = drawTopology(nodes, random);
   const drawn = drawProbabilities(SeededRandom.of(seed, 6), SeededRandom.of(seed, 15));
@@ -55,6 +63,7 @@ export const drawPlan = ({ seed, nodes: asked, faults, alsoFaults = [] }: PlanOp
     seed,
     nodes,
     ...topology,
+    memorySnapshots,
     callers: faults === "none" ? [] : drawCallers(nodes, topology.edges, SeededRandom.of(seed, 8)),
     // A generator of its own, so that a new fault class leaves the rest of a plan unchanged.
     faults: drawnFaults,

@@ -4,10 +4,10 @@ import type { Plan } from "./plan.js";
 import type { Edge } from "./topology.js";
 
 /** A site has no partners but its whole nodes, and acts of people name entries that it may not hold. */
-const LEFT_OUT: ReadonlySet<FaultKind> = new Set([...ALL_ACTS, "partner-added", "disk-cloned", "schema-change"]);
+const LEFT_OUT: ReadonlySet<FaultKind> = new Set([...ALL_ACTS, "partner-added", "schema-change"]);
 
 /** Classes that may lose changes. Half of the runs have none, and are held to every write. */
-export const LOSING = ["restore", "refresh-discarding", "disk-rolled-back"] as const;
+export const LOSING = ["restore", "refresh-discarding", "disk-rolled-back", "disk-cloned"] as const;
 
 /** `plan` with one to three whole nodes in a mesh, and two or three sites that call up to two of them each. */
 export const withSites = (plan: Plan, random: SeededRandom): Plan => {

@@ -1,5 +1,6 @@
 import { ReplicaError } from "@concordat/replica";
 import { isForRoom } from "../../disk/disk-faults.js";
+import { storedStates } from "../../disk/stored-states.js";
 import { contentProblems } from "../../model/content-check.js";
 import { recordingWriter } from "../../model/recording-replica.js";
 import type { SimulatedNode } from "../../node/simulated-node.js";
@@ -11,7 +12,9 @@ import { isForkHidden } from "../known-gap.js";
 import { refreshNode } from "../replace-content.js";
 import type { World } from "../world.js";
 
-export const write = (world: World, node: SimulatedNode, { seed }: ActionOf<"write">): boolean => {
+export const write = (world: World, original: SimulatedNode, { seed }: ActionOf<"write">): boolean => {
+  // While a copy of a site runs, it takes half of that site's writes.
+  const node = (seed % 2 === 1 && world.siteCopies.get(original)) || original;
   const { replica, index, process } = node;
   if (replica === undefined || process === undefined || index === world.plan.pullOnly) return false;
   world.turns += 1;
@@ -21,6 +24,8 @@ export const write = (world: World, node: SimulatedNode, { seed }: ActionOf<"wri
   process.writes += 1;
   const writing = world.workload(context).finally(() => {
     process.writes -= 1;
+    // The history does not record the writes of a run with sites.
+    if (world.plan.sites) world.counters.note(storedStates(original.disk));
   });
   world.watch(`a write at node ${index}`, writing, isNothingToDo);
   return true;
