@@ -17,7 +17,7 @@ const startedTogether = async (): Promise<[TestNode, TestNode]> => {
 };
 
 describe("a data directory that was rolled back", () => {
-  it("recovers from a rollback under a new server UUID, and keeps the changes from before and after it", async () => {
+  it("keeps the changes from before and after the rollback, reports it, and still names their author", async () => {
     const [a, b] = await startedTogether();
     const before = (await a.status()).serverUuid;
     const data = join(a.directory, "data");
@@ -37,12 +37,16 @@ describe("a data directory that was rolled back", () => {
     const again = await a.put({ title: "written before it met anybody" });
     expect((await a.status()).serverUuid).toBe(before);
     await b.start();
-    const healed = await a.daemon.logged("fork_healed");
-    expect(healed.msg).toContain(`as ${b.origin} has shown`);
+    expect((await a.daemon.logged("rollback_detected")).msg).toContain(`which ${b.origin} has`);
     await a.linkIs(b, "in-sync");
     await b.linkIs(a, "in-sync");
     await converge(a, b);
-    expect((await a.status()).serverUuid).not.toBe(before);
+    const status = await a.status();
+    expect(status).toMatchObject({ serverUuid: before, rollback: { origin: b.origin, recoveredEntries: 1 } });
+    expect(status.writerUuid).not.toBe(before);
+    expect((await a.run("status")).stdout).toContain("Partners have returned lost writes to 1 entry.");
+    expect((await a.run("entry", "get", again)).stdout).toContain("this node");
+    expect((await b.run("entry", "get", again)).stdout).toContain(a.origin);
     for (const node of [a, b]) {
       for (const uuid of [forgotten, again]) expect((await node.run("entry", "get", uuid)).exitCode).toBe(0);
       expect((await node.run("conflicts", "list")).stderr).toContain("There are no conflicts");

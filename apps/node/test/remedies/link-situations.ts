@@ -9,6 +9,7 @@ import { openReplica } from "@concordat/replica";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { expect, onTestFinished } from "vitest";
 import { smallDisk } from "../chaos/small-disk.js";
+import { exchangeBootMarker } from "../testing/boot-marker.js";
 import { MovableClock } from "../testing/clock-shift.js";
 import { eventually } from "../testing/eventually.js";
 import type { TestNode } from "../testing/node.js";
@@ -151,7 +152,7 @@ export const certificateMade = async (
   return { node: a, others: [b], precious: [await a.put({ title: "precious" })] };
 };
 
-/** Sets up a node whose disk was rolled back, while only a read-only partner has the lost changes. */
+/** Sets up a node whose disk and memory were rolled back, while only a read-only partner has the lost changes. */
 const forkedBeforeReaders = async (): Promise<Situation> => {
   const [a, b] = await createPair();
   for (const node of [a, b]) await node.addReplicationLines(QUICK);
@@ -165,12 +166,14 @@ const forkedBeforeReaders = async (): Promise<Situation> => {
   const data = join(a.directory, "data");
   const copy = join(a.directory, "data-copy");
   await cp(data, copy, { recursive: true });
+  const memory = await exchangeBootMarker(data);
   await a.start();
   precious.push(await a.put({ title: "forgotten" }));
   await eventually(() => b.has(precious[1] as string), Boolean);
   await a.stop();
   await rm(data, { recursive: true });
   await rename(copy, data);
+  await exchangeBootMarker(data, memory);
   await a.start();
   precious.push(await a.put({ title: "written after it went back" }));
   const bothWays = async ({ on }: Step) => {
@@ -203,12 +206,15 @@ const withWithdrawnChanges = async (): Promise<Situation> => {
   const data = join(a.directory, "data");
   const copy = join(a.directory, "data-copy");
   await cp(data, copy, { recursive: true });
+  const memory = await exchangeBootMarker(data);
   await Promise.all([a.start(), b.start()]);
   precious.push(await a.put({ title: "forgotten" }));
   await eventually(() => b.has(precious[1] as string), Boolean);
   await Promise.all([a.stop(), b.stop()]);
   await rm(data, { recursive: true });
   await rename(copy, data);
+  // Only a snapshot that includes the machine's memory causes a fork.
+  await exchangeBootMarker(data, memory);
   await Promise.all([a.start(), c.start()]);
   precious.push(await a.put({ title: "written after it went back" }));
   await eventually(() => c.has(precious[2] as string), Boolean);

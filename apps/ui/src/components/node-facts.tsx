@@ -12,7 +12,7 @@ export interface NodeFactsProps {
 }
 
 export const NodeFacts = ({ daemon, status, nowMs, suffix, onDone }: NodeFactsProps) => {
-  const { totals, version, startedAt } = status;
+  const { rollback, serverLimit, totals, version, startedAt } = status;
   return (
     <div class="facts">
       <dl>
@@ -22,6 +22,18 @@ export const NodeFacts = ({ daemon, status, nowMs, suffix, onDone }: NodeFactsPr
         <Fact name="Local writes" value={status.readOnly ? "rejected (read-only)" : "accepted"} />
         <Fact name="Started" value={formatAge(startedAt, nowMs)} />
         <Fact name="Version" value={version} />
+        {rollback && (
+          <Fact
+            name="Disk rollback"
+            value={`detected ${formatAge(rollback.noticedAt, nowMs)}, entries recovered: ${formatCount(rollback.recoveredEntries)}`}
+          />
+        )}
+        {serverLimit && (
+          <Fact
+            name="Rollback protection"
+            value={`${serverLimit.isReached ? "off" : "on"}, ${formatCount(status.servers)} of ${formatCount(serverLimit.serversMax)} version vector rows used`}
+          />
+        )}
       </dl>
       <ReloadButton daemon={daemon} suffix={suffix} onDone={onDone} />
     </div>

@@ -28,7 +28,7 @@ export interface RuvCell {
 
 /** Builds the version vector table. This node's row comes first, followed by the servers with the newest changes. */
 export const ruvMatrix = (status: NodeStatus): RuvMatrix => {
-  const { ruv, serverUuid, partners } = status;
+  const { ruv, serverUuid, writerUuid = serverUuid, partners } = status;
   const names = serverNames(status);
   const told = partners.flatMap(({ origin, acknowledged }) => (acknowledged ? [{ name: origin, acknowledged }] : []));
   const own = Object.fromEntries(Object.entries(ruv).map(([server, { seen }]) => [server, seen]));
@@ -56,7 +56,7 @@ export const ruvMatrix = (status: NodeStatus): RuvMatrix => {
     columns: [SELF, ...told.map(({ name }) => name)],
     rows: rows.sort(
       (a, b) =>
-        Number(b.server === serverUuid) - Number(a.server === serverUuid) ||
+        Number(b.server === writerUuid) - Number(a.server === writerUuid) ||
         b.newestAt.localeCompare(a.newestAt) ||
         a.server.localeCompare(b.server),
     ),

@@ -21,6 +21,7 @@ import type { Style } from "../terminal/terminal.js";
 export const statusLines = (status: NodeStatus, style: Style, nowMs: number, file?: string): string[] => [
   (status.health === "ok" ? style.good : style.bad)(printable(status.verdict)),
   ...nodeLines(status, nowMs).map(style.dim),
+  ...rollbackLines(status),
   ...serverLines(status).map(style.bad),
   ...conditionsOf(status, undefined).flatMap((condition) =>
     adviceLines(withoutRepetition(condition, status.partners), file),
@@ -59,6 +60,12 @@ export const serverLines = ({ partners, servers }: Pick<NodeStatus, "partners" |
       `The domain has had ${count} servers, and ${origin} supports at most ${most}. Upgrade Concordat on that node.`,
     ];
   });
+
+/** Reports a rollback of this node's disk, and warns if the protection against rollbacks is about to end. */
+const rollbackLines = ({ rollback, serverLimit }: NodeStatus): string[] => [
+  ...(rollback ? [printable(withLocalTimes(rollback.message))] : []),
+  ...(serverLimit ? [printable(`${serverLimit.message} ${serverLimit.remedy}`)] : []),
+];
 
 const renewalLines = ({ renewal, learnedCertificatesFile }: NodeStatus, nowMs: number): string[] => [
   ...(renewal === undefined

@@ -1,4 +1,5 @@
-import { connect } from "@concordat/replica";
+import type { Uuid } from "@concordat/crdt";
+import { connect, openReplica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { expect, it } from "vitest";
 import { type ApiUnderTest, openApi, problemOf } from "../testing/api-under-test.js";
@@ -48,6 +49,22 @@ it("a late deletion spares an entry that this node creates afterwards, and delet
   await b.send("DELETE", `/v1/entries/${crypto.randomUUID()}?late=true`);
   await b.create({});
   expect((await b.send("DELETE", `${path}?late=true`)).status).toBe(204);
+});
+
+it("a late deletion spares an entry that this node created before a reboot", async () => {
+  const storage = memoryStorage();
+  const { b, path } = await apart(storage);
+  const uuid = path.slice(path.lastIndexOf("/") + 1) as Uuid;
+  await b.send("DELETE", `${path}?late=true`);
+  await b.replica.close();
+  // Without the API, nothing applies the pending deletion before the reboot.
+  const replica = await openReplica({ storage });
+  await replica.create({ title: "created here" }, { uuid });
+  await replica.close();
+  storage.marker?.write("");
+  const rebooted = await openApi({ storage });
+  await rebooted.create({});
+  expect(await statusOf(rebooted, path)).toBe(200);
 });
 
 it("rejects an invalid late parameter, and late combined with a precondition", async () => {

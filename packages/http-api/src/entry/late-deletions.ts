@@ -1,5 +1,5 @@
 import type { Uuid } from "@concordat/crdt";
-import { notesIn, type Replica, type Transaction } from "@concordat/replica";
+import { isWriterOf, notesIn, type Replica, type Transaction } from "@concordat/replica";
 
 /**
  * The name prefix of the note for a pending deletion, followed by the UUID. The note holds its arrival time in
@@ -66,7 +66,7 @@ const carryOut = async (transaction: Transaction): Promise<ReadonlySet<Uuid>> =>
     if (found.kind === "absent" && ts - Number(sinceMicros) < WAIT_MICROS_MAX) waiting.add(uuid);
     else notes.write(name, undefined);
     // An entry that this node has since created under that UUID is not the one that the client meant.
-    if (found.kind === "live" && found.entry.createdAt.server !== server) await transaction.delete(uuid);
+    if (found.kind === "live" && !isWriterOf(server, found.entry.createdAt.server)) await transaction.delete(uuid);
   }
   return waiting;
 };

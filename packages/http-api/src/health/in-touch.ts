@@ -1,4 +1,4 @@
-import type { LinkState, PartnerStatus, ReplicaStatus } from "@concordat/replica";
+import { isWriterOf, type LinkState, type PartnerStatus, type ReplicaStatus } from "@concordat/replica";
 
 /** The link states that give no evidence that this node is up to date. */
 const APART: ReadonlySet<LinkState> = new Set([
@@ -25,4 +25,4 @@ const isRecent = ({ state, reason, lag, lastPullAtMicros, forcedRefreshAtMicros 
 export const isNew = ({ serverUuid, ruv, partners, totals }: ReplicaStatus): boolean =>
   totals.liveEntries === 0 &&
   partners.every(({ lastPullAtMicros }) => lastPullAtMicros === undefined) &&
-  [...ruv].every(([server, { seen }]) => server === serverUuid || seen === 0);
+  [...ruv].every(([server, { seen }]) => isWriterOf(serverUuid, server) || seen === 0);

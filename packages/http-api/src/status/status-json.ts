@@ -7,6 +7,8 @@ import type {
   PartnerType,
   Peer,
   ReplicaStatus,
+  Rollback,
+  ServerLimit,
   SiteOptions,
   SiteStatus,
 } from "@concordat/replica";
@@ -65,6 +67,7 @@ export const statusJson = (status: ReplicaStatus, version: string, node?: NodeFa
     version,
     domainUuid: status.domainUuid,
     serverUuid: status.serverUuid,
+    ...(status.writerUuid && { writerUuid: status.writerUuid }),
     readOnly: status.readOnly,
     totals: { ...status.totals },
     partners: status.partners.map((partner) => {
@@ -77,6 +80,8 @@ export const statusJson = (status: ReplicaStatus, version: string, node?: NodeFa
     }),
     ...(status.site && { site: siteJson(status.site) }),
     ...(status.refresh && { refresh: { ...status.refresh } }),
+    ...(status.rollback && { rollback: rollbackJson(status.rollback) }),
+    ...(status.serverLimit && { serverLimit: serverLimitJson(status.serverLimit) }),
     servers: status.ruv.size,
     ruv: Object.fromEntries(
       lastToWrite(status.ruv).map(([server, { seen, purged }]) => [
@@ -106,6 +111,18 @@ const conditionOfProgram = (
     : partners.find(({ origin }) => origin === condition.partner)?.remedy;
   return { ...condition, ...(advice !== undefined && { remedy: advice }) };
 };
+
+const rollbackJson = ({
+  noticedAtMicros,
+  lostUntilMicros,
+  ...rest
+}: Rollback): NonNullable<StatusJson["rollback"]> => ({
+  noticedAt: isoMicros(noticedAtMicros),
+  lostUntil: isoMicros(lostUntilMicros),
+  ...rest,
+});
+
+const serverLimitJson = ({ servers: _, ...rest }: ServerLimit): NonNullable<StatusJson["serverLimit"]> => rest;
 
 const SERVERS_SHOWN_MAX = 1_000;
 

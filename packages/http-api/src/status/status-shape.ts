@@ -159,6 +159,21 @@ export const refreshShape = shape({
 
 const ruvRowShape = shape({ seen: timeShape, purged: optional(timeShape) });
 
+const rollbackShape = shape({
+  noticedAt: timeShape,
+  origin: v.pipe(v.string(), v.description("The partner that revealed the rollback.")),
+  lostUntil: v.pipe(timeShape, v.description("The time of the newest local write that the disk no longer had.")),
+  recoveredEntries: v.pipe(count, v.description("The number of entries for which partners have returned lost writes.")),
+  message: v.string(),
+});
+
+const serverLimitShape = shape({
+  serversMax: v.pipe(count, v.description("The number of servers that this node and all of its partners support.")),
+  isReached: v.pipe(v.boolean(), v.description("Whether this node is no longer protected against rollbacks.")),
+  message: v.string(),
+  remedy: v.string(),
+});
+
 const statusEntries = {
   verdict: v.pipe(v.string(), v.description("A one-sentence summary of the node's state.")),
   health: v.picklist(["ok", "degraded"]),
@@ -166,6 +181,7 @@ const statusEntries = {
   version: v.string(),
   domainUuid: uuidShape,
   serverUuid: uuidShape,
+  writerUuid: optional(v.pipe(uuidShape, v.description("The UUID in the change IDs of new local writes."))),
   readOnly: v.pipe(v.boolean(), v.description("Whether local writes are rejected with `read_only`.")),
   totals: shape({ liveEntries: count, tombstones: count, recordBytes: count }),
   site: optional(
@@ -175,6 +191,12 @@ const statusEntries = {
     ),
   ),
   refresh: optional(refreshShape),
+  rollback: optional(
+    v.pipe(rollbackShape, v.description("Present if the node has detected a rollback of its disk since it started.")),
+  ),
+  serverLimit: optional(
+    v.pipe(serverLimitShape, v.description("Present once `servers` has reached a quarter of the supported number.")),
+  ),
   servers: v.pipe(
     count,
     v.description(

@@ -224,7 +224,8 @@ export class ImportNotes {
     const [micros, server] = change.split(" ") as [string, ServerUuid];
     if (server === this.transaction.changeId.server) return false;
     this.#ruv ??= this.replica.status().ruv;
-    return Number(micros) > (this.#ruv.get(server)?.seen ?? Number.POSITIVE_INFINITY);
+    // A backup has no row for a writer UUID that the node took afterwards.
+    return Number(micros) > (this.#ruv.get(server)?.seen ?? 0);
   }
 
   /** Returns the column hashes of the file that matched an entry, even if the entry has been purged. */

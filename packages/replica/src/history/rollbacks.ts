@@ -8,7 +8,7 @@ import { entriesText } from "../runtime/entries-text.js";
 import { localTimeText } from "../runtime/local-time.js";
 
 export interface RollbacksContext extends Pick<ReplicaContext, "clock" | "log"> {
-  /** Whether this node never pulls from the partner. Such a partner cannot return anything, and is not believed. */
+  /** Whether this node never pulls from the partner. Such a partner cannot return the lost writes. */
   readonly isReader: (origin: string) => boolean;
 }
 
@@ -17,6 +17,9 @@ export interface LostChanges {
   readonly afterMicros: number;
   readonly throughMicros: number;
 }
+
+/** A partner can invent any number of writers. A real rollback loses one for each reboot since the snapshot. */
+const LOST_WRITERS_MAX = 1_000;
 
 /**
  * Reports rollbacks of this node's disk in the status and the log, and counts the entries that partners return.
@@ -44,17 +47,19 @@ export class Rollbacks {
     const isFirst = this.#noticed === undefined;
     for (const [writer, { seen }] of rowsBeside(theirs, state.ruv)) {
       const isFormerWriter = writer !== writerUuid && isWriterOf(serverUuid, writer) && !withdrawn.has(writer);
-      if (isFormerWriter && seen > ours(writer) && !this.context.isReader(origin))
+      if (isFormerWriter && seen > ours(writer))
         this.noteLost(origin, writer, { afterMicros: ours(writer), throughMicros: seen });
     }
     if (!isFirst || this.#noticed === undefined) return;
-    const message = `${this.#description(origin)} The writes that partners still have are recovered automatically.`;
+    const outlook = this.context.isReader(origin) ? "" : " The writes are recovered automatically.";
+    const message = `${this.#description(origin)}${outlook}`;
     this.context.log.warn("rollback_detected", message, { origin, lostUntilMicros: this.#lostUntilMicros });
   }
 
   /** Records that the partner at `origin` has changes by `writer` that this node has lost. */
   noteLost(origin: string, writer: ServerUuid, lost: LostChanges): void {
     this.#noticed ??= { noticedAtMicros: this.context.clock.wallMicros(), origin };
+    if (this.#lost.size >= LOST_WRITERS_MAX && !this.#lost.has(writer)) return;
     const { afterMicros, throughMicros } = this.#lost.get(writer) ?? lost;
     this.#lost.set(writer, { afterMicros, throughMicros: Math.max(throughMicros, lost.throughMicros) });
   }
@@ -91,6 +96,9 @@ export class Rollbacks {
   }
 
   #description(origin: string): string {
-    return `This node's disk was rolled back or copied: it lacked its own writes up to ${localTimeText(this.#lostUntilMicros)}, which ${origin} has.`;
+    const until = localTimeText(this.#lostUntilMicros);
+    const fact = `This node's disk was rolled back or copied: it lacked its own writes up to ${until}, which ${origin} has.`;
+    const remedy = `This node does not pull from ${origin}. To recover the writes, make the link mutual-pull on both sides.`;
+    return this.context.isReader(origin) ? `${fact} ${remedy}` : fact;
   }
 }

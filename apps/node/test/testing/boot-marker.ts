@@ -1,0 +1,14 @@
+import { lmdbStorage } from "@concordat/storage-lmdb";
+
+/**
+ * Replaces the boot marker of a stopped node's data directory, and returns the previous text. An empty `text` has the
+ * effect of a reboot, and `undefined` leaves the marker unchanged.
+ */
+export const exchangeBootMarker = async (directory: string, text?: string): Promise<string> => {
+  const storage = lmdbStorage(directory);
+  await storage.open();
+  const previous = storage.marker?.read() ?? "";
+  if (text !== undefined) storage.marker?.write(text);
+  await storage.close();
+  return previous;
+};

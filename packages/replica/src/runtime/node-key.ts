@@ -1,0 +1,7 @@
+const NODE_KEY_FROM = "00000000-0000-0000-".length;
+
+/**
+ * Returns the last 8 bytes of a UUID. A node's server UUID shares them with all of that node's writer UUIDs, so they
+ * identify the node that made a change.
+ */
+export const nodeKeyOf = (server: string): string => server.slice(NODE_KEY_FROM);
