@@ -146,7 +146,8 @@ const FOREIGN_LINES_MAX = 50;
 
 /** Returns the first lines that are not valid UTF-8, up to `FOREIGN_LINES_MAX`. */
 const foreignLines = (bytes: Uint8Array): readonly ForeignLine[] => {
-  const [decoder, lines] = [new TextDecoder("utf-8", { fatal: true }), [] as ForeignLine[]];
+  const decoder = new TextDecoder("utf-8", { fatal: true });
+  const lines: ForeignLine[] = [];
   for (let [from, number] = [0, 1]; from < bytes.length && lines.length < FOREIGN_LINES_MAX; number += 1) {
     const newline = bytes.indexOf(NEWLINE, from);
     const line = bytes.subarray(from, newline < 0 ? undefined : newline);

@@ -91,6 +91,6 @@ it.runIf(hasPrlimit).each([
     const outcome = JSON.parse(await text(child.stdout));
     const { written } = outcome;
     expect(written).toBeGreaterThan(20);
-    expect(outcome).toEqual({ code: "store_full", written, atFull: 2 * written, withRoom: 2 * written + 2 });
+    expect(outcome).toEqual({ code: "store_full", written, atFull: 2 * written, afterFreeing: 2 * written + 2 });
   },
 );

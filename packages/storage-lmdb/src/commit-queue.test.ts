@@ -147,7 +147,7 @@ describe("the write-ahead log", () => {
   });
 
   it("writes commits directly to LMDB when the log cannot be written", async () => {
-    queue = await openQueue(environment, withoutRoom);
+    queue = await openQueue(environment, withFailingAppends);
     await commit("a", 10);
     expect(inFile("a")).toBe(10);
     await commit("b", 10);
@@ -156,7 +156,7 @@ describe("the write-ahead log", () => {
 
   it("rejects all further commits if the log may contain a commit that LMDB rejected", async () => {
     const full = Object.assign(new Error("No space left on device"), { code: constants.errno.ENOSPC });
-    queue = await openQueue(failingTimes(1, full), withoutRoom);
+    queue = await openQueue(failingTimes(1, full), withFailingAppends);
     await expect(commit("a", 10)).rejects.toMatchObject({ code: "store_io", isFinal: true });
     await expect(commit("b", 10)).rejects.toMatchObject({ code: "store_io", isFinal: true });
   });
@@ -297,7 +297,7 @@ describe("during a checkpoint", () => {
 });
 
 /** Returns a log whose appends fail, but may have reached the disk. */
-const withoutRoom = (log: WriteAheadLog): WriteAheadLog =>
+const withFailingAppends = (log: WriteAheadLog): WriteAheadLog =>
   Object.create(log, {
     append: { value: async () => undefined },
     isInDoubt: { value: true },

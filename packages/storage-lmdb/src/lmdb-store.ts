@@ -8,8 +8,8 @@ import {
   type UseValue,
 } from "@concordat/storage";
 import { CommitQueue } from "./commit-queue.js";
+import { freeBytes } from "./disk-space.js";
 import { type Environment, freePageBytes, KEY_BYTES_MAX, lastTransactionOf, openEnvironment } from "./environment.js";
-import { freeBytes } from "./has-room.js";
 import { LmdbSnapshot } from "./lmdb-snapshot.js";
 import { toStorageError } from "./medium-error.js";
 import { packBatch } from "./packed-batch.js";

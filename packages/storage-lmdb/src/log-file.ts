@@ -5,7 +5,7 @@ import { dirname } from "node:path";
 import { syncDirectory, syncFile } from "@concordat/storage/durable-files";
 
 /** The log grows in steps of this size, which holds about 500 small commits. */
-const ROOM_BYTES = 512 << 10;
+const ALLOCATION_BYTES = 512 << 10;
 
 /** O_DSYNC is used only on Linux, because on other systems such a write may stay in the disk's cache. */
 const SYNC_EVERY_WRITE = platform() === "linux" ? constants.O_DSYNC : 0;
@@ -18,7 +18,7 @@ const SYNC_EVERY_WRITE = platform() === "linux" ? constants.O_DSYNC : 0;
  */
 export class LogFile {
   #handle: FileHandle | undefined;
-  #roomBytes = 0;
+  #allocatedBytes = 0;
   #isInDoubt = false;
 
   /** @param end The offset of the next record. */
@@ -39,8 +39,8 @@ export class LogFile {
   /** Appends a record. Resolves to `true` once it is durable, or to `false` if it could not be written. */
   async append(record: Uint8Array): Promise<boolean> {
     const end = this.end + record.length;
-    if (this.#handle === undefined || end > this.#roomBytes) await this.#takeRoom(end);
-    if (this.#handle === undefined || end > this.#roomBytes) return false;
+    if (this.#handle === undefined || end > this.#allocatedBytes) await this.#allocate(end);
+    if (this.#handle === undefined || end > this.#allocatedBytes) return false;
     this.#isInDoubt = true;
     if (!(await isWritten(this.#handle, record, this.end))) return false;
     this.#isInDoubt = false;
@@ -63,13 +63,13 @@ export class LogFile {
   }
 
   /** Extends the file to at least `bytes`. On failure, the known allocated size stays unchanged. */
-  async #takeRoom(bytes: number): Promise<void> {
+  async #allocate(bytes: number): Promise<void> {
     try {
       this.#handle ??= await openLogFile(this.path);
       const { size } = await this.#handle.stat();
-      const missing = Math.ceil(bytes / ROOM_BYTES) * ROOM_BYTES - size;
+      const missing = Math.ceil(bytes / ALLOCATION_BYTES) * ALLOCATION_BYTES - size;
       if (missing > 0 && !(await isWritten(this.#handle, new Uint8Array(missing), size))) return;
-      this.#roomBytes = size + Math.max(missing, 0);
+      this.#allocatedBytes = size + Math.max(missing, 0);
     } catch {
       // The next append tries again.
     }

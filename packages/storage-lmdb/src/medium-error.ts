@@ -4,7 +4,7 @@ import { StorageError, type StorageErrorCode } from "@concordat/storage";
 const BAD_TRANSACTION = -30782;
 
 /** These error numbers mean that the disk is full or a quota or size limit is reached, not that the disk has failed. */
-const NO_ROOM = new Set<unknown>([constants.errno.ENOSPC, constants.errno.EDQUOT, constants.errno.EFBIG]);
+const DISK_FULL = new Set<unknown>([constants.errno.ENOSPC, constants.errno.EDQUOT, constants.errno.EFBIG]);
 
 /** MDB_CORRUPTED, MDB_VERSION_MISMATCH and MDB_INVALID mean that the file is corrupt or has an unsupported version. */
 const CORRUPT_CODES = new Set<unknown>([-30796, -30794, -30793]);
@@ -29,9 +29,9 @@ const REMEDIES: Partial<Record<StorageErrorCode, string>> = {
 };
 
 /** Detects a full disk. LMDB reports the error number as a positive `code`, and Node.js as a negative `errno`. */
-export const isNoRoom = (error: unknown): boolean => {
+export const isDiskFull = (error: unknown): boolean => {
   const { code, errno } = Object(error) as { readonly code?: unknown; readonly errno?: unknown };
-  return NO_ROOM.has(code) || (typeof errno === "number" && NO_ROOM.has(-errno));
+  return DISK_FULL.has(code) || (typeof errno === "number" && DISK_FULL.has(-errno));
 };
 
 /** Detects EIO, which LMDB reports both for a partial write on a full disk and for a device failure. */
@@ -45,7 +45,7 @@ export const isPartialWrite = (error: unknown): boolean => Object(error).code ==
 export const isBadTransaction = (error: unknown): boolean => Object(error).code === BAD_TRANSACTION;
 
 const storageCode = (error: unknown): StorageErrorCode => {
-  if (isNoRoom(error)) return "store_full";
+  if (isDiskFull(error)) return "store_full";
   return CORRUPT_CODES.has(Object(error).code) ? "store_corrupt" : "store_io";
 };
 

@@ -1,6 +1,6 @@
 import { BOUNDS_PER_OPERATION, DELETION, StorageError } from "@concordat/storage";
+import { hasDiskSpace, lacksDiskSpace } from "./disk-space.js";
 import { type Environment, freePageBytes } from "./environment.js";
-import { hasRoom, lacksRoom } from "./has-room.js";
 import { isBadTransaction, isPartialWrite } from "./medium-error.js";
 import type { PackedBatch } from "./packed-batch.js";
 import type { ByteSpan } from "./row-bytes.js";
@@ -27,19 +27,20 @@ export class TransactionWriter {
     const bytes = batches.reduce((sum, { growthBytesMax }) => sum + growthBytesMax, GROWTH_BYTES_MIN);
     // Check for disk space first, because LMDB would write an obscure message to stderr. Deletions skip this check.
     const isGrowing = batches.some(({ growthBytesMax }) => growthBytesMax > 0);
-    if (isGrowing && (await lacksRoom(this.file, bytes, freePageBytes(this.environment)))) throw this.#noRoomFor(bytes);
+    if (isGrowing && (await lacksDiskSpace(this.file, bytes, freePageBytes(this.environment))))
+      throw this.#diskFullError(bytes);
     for (let isLast = false; ; isLast = true) {
       try {
         return await this.#write(batches);
       } catch (error) {
-        const mayLackRoom = isPartialWrite(error);
-        if (mayLackRoom && !(await hasRoom(this.file, bytes))) throw this.#noRoomFor(bytes, error);
-        if (isLast || !(mayLackRoom || isBadTransaction(error))) throw error;
+        const mayBeDiskFull = isPartialWrite(error);
+        if (mayBeDiskFull && !(await hasDiskSpace(this.file, bytes))) throw this.#diskFullError(bytes, error);
+        if (isLast || !(mayBeDiskFull || isBadTransaction(error))) throw error;
       }
     }
   }
 
-  #noRoomFor(bytes: number, cause?: unknown): StorageError {
+  #diskFullError(bytes: number, cause?: unknown): StorageError {
     return new StorageError(
       "store_full",
       `Cannot commit to ${this.file}: no space left for ${bytes} bytes. Free up disk space and try again.`,

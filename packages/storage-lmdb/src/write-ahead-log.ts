@@ -41,7 +41,8 @@ export class WriteAheadLog {
     const [first, second] = found.sort(byRecordOrder) as [FoundFile, FoundFile];
     requireAllRecords(first, second, end, after);
     const memtable = first.earlier.batches.reduce((rows, batch) => rows.with(batch), Memtable.none);
-    const [older, newer] = [new LogFile(first.file, first.earlier.end), new LogFile(second.file, second.later.end)];
+    const older = new LogFile(first.file, first.earlier.end);
+    const newer = new LogFile(second.file, second.later.end);
     if (second.later.end === 0) {
       const log = new WriteAheadLog(older, newer, acknowledged, after, first.earlier.lastSequence);
       return { log, memtable };
@@ -144,7 +145,8 @@ const byRecordOrder = (a: FoundFile, b: FoundFile): number =>
 
 const readFound = async (file: string, after: number): Promise<FoundFile> => {
   const bytes = await readIfExists(file);
-  const [earlier, later] = [decodeRecords(bytes, after), decodeRecords(bytes, after + 1)];
+  const earlier = decodeRecords(bytes, after);
+  const later = decodeRecords(bytes, after + 1);
   if (earlier.isDamaged || later.isDamaged) throw missingAt(file, Math.max(earlier.end, later.end));
   const follows = transactionOf(bytes);
   if (follows !== undefined && follows > after + 1) throw databaseTooOld(file, follows, after);

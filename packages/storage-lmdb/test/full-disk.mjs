@@ -28,6 +28,6 @@ while (code === undefined) {
 const atFull = await count();
 spawnSync("prlimit", ["--pid", String(process.pid), "--fsize=unlimited"]);
 await store.commit({ operations: [put(2 * written), put(2 * written + 1)] });
-const withRoom = await count();
+const afterFreeing = await count();
 await storage.close();
-process.stdout.write(JSON.stringify({ code, written, atFull, withRoom }));
+process.stdout.write(JSON.stringify({ code, written, atFull, afterFreeing }));

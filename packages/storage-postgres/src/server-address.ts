@@ -95,7 +95,8 @@ const parametersOf = (
   const pairs = query.split("&").filter((pair) => pair !== "");
   const asked = pairs.map((pair): [string, string] => {
     const at = pair.indexOf("=");
-    const [name, value] = [decoded(pair.slice(0, at)), pair.slice(at + 1)];
+    const name = decoded(pair.slice(0, at));
+    const value = pair.slice(at + 1);
     // Earlier versions read every + as a space, but libpq does not. Keep that only for `options`, which never needs a
     // plus.
     return [name, decoded(name === "options" ? value.replaceAll("+", " ") : value)];

@@ -30,7 +30,9 @@ export const encryptionsToTry = (
     throw unusableAddress(`sslrootcert=system requires sslmode=verify-full, but got ${mode}`);
   if (mode === "disable") return [false];
 
-  const [ca, cert, key] = [isSystem ? undefined : file("sslrootcert"), file("sslcert"), file("sslkey")];
+  const ca = isSystem ? undefined : file("sslrootcert");
+  const cert = file("sslcert");
+  const key = file("sslkey");
   const passphrase = given("sslpassword");
   const own = { ...(cert && { cert }), ...(key && { key }), ...(passphrase && { passphrase }) };
   const unverified = { ...own, rejectUnauthorized: false };

@@ -30,7 +30,9 @@ export const mergeRequirements: readonly Requirement[] = [
     "merges changes that arrive under a derived UUID into the same entry stored under its original UUID",
     async (trial) => {
       const { runner, consumer } = trial;
-      const [server, uuid, ts] = [runner.uuid(), runner.madeUuid(), runner.nextMicros()];
+      const server = runner.uuid();
+      const uuid = runner.madeUuid();
+      const ts = runner.nextMicros();
       const derived = derivedUuid(uuid, `${server}@${ts}`);
       runner.made.add(derived);
       // The supplier knows that this entry lost its UUID to an earlier entry, which the peer has never seen.

@@ -22,8 +22,10 @@ export const relayRequirements: readonly Requirement[] = [
     "supplies the changes that it has pulled, regardless of which server wrote them",
     async (trial) => {
       const { runner, consumer } = trial;
-      const [first, second] = [runner.uuid(), runner.uuid()];
-      const [uuid, ts] = [runner.madeUuid(), runner.nextMicros()];
+      const first = runner.uuid();
+      const second = runner.uuid();
+      const uuid = runner.madeUuid();
+      const ts = runner.nextMicros();
       const large = Array.from({ length: LARGE_COUNT }, () =>
         registerRecord(runner.madeUuid(), ts, "large", new Uint8Array(LARGE_BYTES)),
       );

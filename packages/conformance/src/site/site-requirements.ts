@@ -61,7 +61,8 @@ export const siteRequirements: readonly Requirement[] = [
   }),
   site("rows", "trusts only the site's own row in the site's version vector", async (played, { runner }) => {
     const { server } = await played.ask(async ({ hello }) => hello);
-    const [other, ts] = [runner.uuid(), runner.nextMicros() + 60_000_000];
+    const other = runner.uuid();
+    const ts = runner.nextMicros() + 60_000_000;
     const row = rowAt(ts, runner.randomBytes);
     await played.give([], new Map([other, server].map((one) => [one, { ...row, purged: ts }])));
     await played.ask((asking) =>

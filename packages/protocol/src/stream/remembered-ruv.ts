@@ -155,7 +155,8 @@ export class RememberedRuv {
 
   /** Reuses equal parts of `ours`, so that comparisons skip them. */
   #shared(ruv: PartedRuv, ours: PartedRuv): PartedRuv {
-    const [theirs, own] = [ruvPartDigests(ruv, this.sha256), ruvPartDigests(ours, this.sha256)];
+    const theirs = ruvPartDigests(ruv, this.sha256);
+    const own = ruvPartDigests(ours, this.sha256);
     return PartedRuv.ofParts(
       ruv.parts.map((part, index) => (samePartDigest(theirs, own, index) ? (ours.parts[index] as RuvPart) : part)),
     );

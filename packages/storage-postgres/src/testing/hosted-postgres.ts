@@ -20,7 +20,8 @@ export interface HostedPostgres {
 
 /** The path of PgBouncer in Debian's package. */
 export const PGBOUNCER = "/usr/sbin/pgbouncer";
-const [USER, PASSWORD] = ["shop", "p#s?s%w&r:d=1"];
+const USER = "shop";
+const PASSWORD = "p#s?s%w&r:d=1";
 
 /**
  * Starts a server and runs `setUp`, the README's SQL, as the administrator. Returns `undefined` if PostgreSQL is not

@@ -1,6 +1,6 @@
 import { open, rm, stat, statfs } from "node:fs/promises";
 import { syncFile } from "@concordat/storage/durable-files";
-import { isNoRoom } from "./medium-error.js";
+import { isDiskFull } from "./medium-error.js";
 
 const ZEROS = new Uint8Array(1 << 20);
 
@@ -8,14 +8,14 @@ const ZEROS = new Uint8Array(1 << 20);
  * Returns whether `file` can grow by `bytes`. It writes a probe file in the same directory, because free space, quotas
  * and the file size limit all matter. Returns `true` if the probe fails for any other reason.
  */
-export const hasRoom = async (file: string, bytes: number): Promise<boolean> => {
+export const hasDiskSpace = async (file: string, bytes: number): Promise<boolean> => {
   const probe = `${file}.probe`;
   try {
     const { size } = await stat(file);
     await writeProbe(probe, bytes, size + bytes);
     return true;
   } catch (error) {
-    return !isNoRoom(error);
+    return !isDiskFull(error);
   } finally {
     await rm(probe, { force: true }).catch(() => undefined);
   }
@@ -27,10 +27,10 @@ export const hasRoom = async (file: string, bytes: number): Promise<boolean> => 
  *
  * @param reusable The bytes that can be written before the file has to grow.
  */
-export const lacksRoom = async (file: string, bytes: number, reusable: number): Promise<boolean> => {
+export const lacksDiskSpace = async (file: string, bytes: number, reusable: number): Promise<boolean> => {
   if (reusable >= bytes) return false;
   const free = await freeBytes(file);
-  return free < bytes - reusable && !(await hasRoom(file, bytes - reusable));
+  return free < bytes - reusable && !(await hasDiskSpace(file, bytes - reusable));
 };
 
 /** Returns the free disk space, or infinity if the system does not report it. */
