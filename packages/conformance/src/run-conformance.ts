@@ -33,6 +33,19 @@ export interface ConformanceReport {
  * The run does not damage the peer's data. The peer receives entries with new UUIDs, which the runner deletes at the
  * end, and keeps about four new rows in its version vector. The runner never sends rows that would make the peer
  * suspect a rollback of its own history.
+ *
+ * @example
+ * ```ts
+ * import { randomBytes } from "node:crypto";
+ * import { runConformance, type Wire } from "@concordat/conformance";
+ *
+ * // `openTlsWire` from "@concordat/conformance/tls" creates a wire to a real peer.
+ * export const failedRequirements = async (wire: Wire) => {
+ *   const clockMicros = () => Date.now() * 1_000;
+ *   const { results } = await runConformance({ wire, clockMicros, randomBytes, waitMs: 30_000 });
+ *   return results.filter(({ outcome }) => outcome === "failed");
+ * };
+ * ```
  */
 export const runConformance = async (options: ConformanceOptions): Promise<ConformanceReport> => {
   const { only, signal, onResult } = options;

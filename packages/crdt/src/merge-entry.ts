@@ -19,6 +19,16 @@ export const sameCreation = (left: Pick<EntryState, "createdAt">, right: Pick<En
  * of `incoming`. See section 3 of the data model.
  *
  * @throws DuplicateChangeError if one change ID has two values.
+ *
+ * @example
+ * ```ts
+ * import { type EntryState, mergeEntry, sameCreation } from "@concordat/crdt";
+ *
+ * const apply = (local: EntryState, incoming: EntryState): EntryState => {
+ *   if (!sameCreation(local, incoming)) throw new Error("These states belong to different creations.");
+ *   return mergeEntry(local, incoming);
+ * };
+ * ```
  */
 export const mergeEntry = (local: EntryState, incoming: EntryState): EntryState => {
   const attributes = mergedMap<string, AttributeState>(local.attributes, incoming.attributes, mergeAttributes);
