@@ -31,7 +31,7 @@ export const serverLimitOf = (database: Database, limits: ProtocolLimits): Serve
     ? `Upgrade Concordat on ${partner.origin}.`
     : isReached
       ? "Do not roll back or copy this node's disk. Restore a Concordat backup instead."
-      : "Each node adds a row when it writes after a reboot, or after a restart in a new container or on PostgreSQL. Restart the nodes less often.";
+      : "Each node adds a row when it writes after a reboot, and in some deployments after every restart. Restart the nodes less often.";
   return { servers, serversMax, isReached, message: `${size} ${consequence}`, remedy };
 };
 
