@@ -8,8 +8,8 @@ export {
   writeWholeFile,
 } from "@concordat/system/files";
 export { badConfiguration, loadConfig, readConfigFile } from "./files/config-file.js";
+export { freeBytesAt } from "./files/free-space.js";
 export { giveToOwner } from "./files/give-to-owner.js";
 export { namedFile } from "./files/named-file.js";
-export { freeBytesAt } from "./files/room.js";
 export { readRunningConfig } from "./files/running-config.js";
 export { TokenDirectory } from "./token/token-directory.js";

@@ -4,6 +4,7 @@ import { type ChangeFeed, type Replica, ReplicaError } from "@concordat/replica"
 import { replicaSource } from "./replica-source.js";
 import { serveUi } from "./serve-ui.js";
 
+/** The options for `inspect`. */
 export interface InspectOptions {
   /** The port on 127.0.0.1. Defaults to any free port. */
   readonly port?: number | undefined;
@@ -11,6 +12,7 @@ export interface InspectOptions {
   readonly readOnly?: boolean | undefined;
 }
 
+/** A running web UI for a replica. */
 export interface InspectedReplica {
   /** The link to the web UI. It works once and expires after ten minutes. */
   readonly url: string;

@@ -15,6 +15,7 @@ export interface ServeUiOptions extends Pick<UiAppOptions, "source" | "onEntry">
   readonly directory: string;
 }
 
+/** A running web UI. */
 export interface ServedUi {
   /** The single-use link to the web UI. */
   readonly url: string;

@@ -11,6 +11,7 @@ export interface UiPlace {
   readonly key: string;
 }
 
+/** Returns the path of the file that stores the address of a node's web UI. */
 export const placeFileOf = (dbPath: string): string => join(dbPath, "ui.json");
 
 /**

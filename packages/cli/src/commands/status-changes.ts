@@ -15,7 +15,8 @@ export type Seen = NodeStatus | { readonly stopped: string };
 
 /** Returns the state changes between `before` and `after`. Without `before`, every state counts as changed. */
 export const stateChanges = (before: Seen | undefined, after: Seen): StateChange[] => {
-  const [old, now] = [statesOf(before), statesOf(after)];
+  const old = statesOf(before);
+  const now = statesOf(after);
   const changed = [...now].filter(([of, { to }]) => old.get(of)?.to !== to);
   const gone = "stopped" in after ? [] : [...old].filter(([of]) => !now.has(of));
   return [

@@ -12,6 +12,7 @@ import {
 import { errorSection } from "../terminal/error-page.js";
 import { FINDINGS, type FindingCode } from "./finding-codes.js";
 
+/** A problem or note that `concordat doctor` reports, with its meaning and its remedies. */
 export interface Finding {
   /** A stable code that scripts can branch on. For a link, the code is the link's state. */
   readonly code: FindingCode;

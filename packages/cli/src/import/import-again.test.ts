@@ -118,7 +118,7 @@ describe("a reused key value", () => {
   const list = (row: string): Buffer => Buffer.from(`number,name,town\n${row}\n`);
   it.each<[string, (replica: Replica, uuid: Uuid) => Promise<unknown>]>([
     ["after a deletion", (replica, uuid) => replica.delete(uuid)],
-    ["after its entry got another", (replica, uuid) => replica.modify(uuid, { number: 2 })],
+    ["after its entry's key changed", (replica, uuid) => replica.modify(uuid, { number: 2 })],
   ])("a key value reused %s creates exactly one new entry", async (_, free) => {
     const node = await nodeUnderTest();
     await node.import(list("1,Anna,Lund"), { key: "number" });

@@ -6,7 +6,8 @@ import { formatTable } from "../terminal/table.js";
 
 /** Describes an import plan in at most one screen of text. */
 export const planLines = (file: string, { plan, encoding }: PlannedBytes): readonly string[] => {
-  const [name, code] = [file === "-" ? "stdin" : file, encoding.toUpperCase()];
+  const name = file === "-" ? "stdin" : file;
+  const code = encoding.toUpperCase();
   if (plan.kind === "table") return tableLines(`${name}: CSV in ${code}`, plan);
   const format = plan.kind === "ldif" ? "LDIF" : plan.layout === "lines" ? "JSON with one entry per line" : "JSON";
   const [list, member] = plan.kind === "json" ? plan.rows : [];

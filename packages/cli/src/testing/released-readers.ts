@@ -3,7 +3,7 @@ import type { Uuid } from "@concordat/crdt";
 import type { DecimalSign } from "@concordat/import";
 import { jsonRow, planBytes, presentMembers, rowsOf, unpacked } from "@concordat/import";
 
-/** @deprecated */
+/** @deprecated Kept for code that was written against older releases. */
 export interface ImportText {
   readonly line: number;
   readonly columnsBefore: number;
@@ -15,14 +15,14 @@ export interface ImportText {
   readonly bytesRead: number;
 }
 
-/** @deprecated */
+/** @deprecated Kept for code that was written against older releases. */
 export interface CsvOptions {
   readonly text: ReadonlySet<string>;
   readonly decimal?: DecimalSign | undefined;
   readonly onEnd: (notes: readonly string[]) => void;
 }
 
-/** @deprecated */
+/** @deprecated Kept for code that was written against older releases. */
 export type ImportLine =
   | {
       readonly kind: "operation";

@@ -8,12 +8,14 @@ export interface ShownFinding extends Finding {
   readonly ways: readonly ShownWay[];
 }
 
+/** One way to solve a problem, formatted for the web UI. */
 export interface ShownWay {
   /** When to choose this option, if there are several. */
   readonly when?: string;
   readonly steps: readonly ShownStep[];
 }
 
+/** One step of a remedy, formatted for the web UI. */
 export interface ShownStep {
   /** The origin of the node on which to run the command, if it is not this node. */
   readonly on?: string;
@@ -22,6 +24,7 @@ export interface ShownStep {
   readonly words?: string;
 }
 
+/** Everything that the web UI shows about a node, apart from its entries. */
 export interface Overview {
   /**
    * The current time on the node's machine, in ISO 8601. The web UI calculates ages from it rather than from the

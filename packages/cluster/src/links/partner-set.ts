@@ -3,6 +3,7 @@ import type { Channel } from "@concordat/protocol";
 import { Bandwidth } from "@concordat/protocol/tls";
 import type { PartnerOptions } from "@concordat/replica";
 
+/** Opens a connection on which this node can pull from a partner. */
 export type Dial = (partner: PartnerConfig, signal: AbortSignal) => Promise<Channel>;
 
 /**

@@ -1,5 +1,6 @@
 import type { TlsRefusal } from "@concordat/protocol/tls";
 
+/** A group of refused connections that share a reason and a remote address. */
 export interface RefusedConnection {
   /** The code of the `ProtocolError`. */
   readonly code: string;

@@ -18,9 +18,11 @@ export const inviteNode = async (
   throw new MembershipError("areas_invalid", `${whyUnfit(rule.attribute)} ${remedy}`);
 };
 
+/** Returns whether an attribute's settings prevent it from holding the area of an entry. */
 export const isUnfitForAreas = ({ rules }: { readonly rules?: Partial<StatedRule["rules"]> | undefined }): boolean =>
   rules?.default !== undefined || (rules?.merge ?? "register") !== "register";
 
+/** Returns the message for an attribute that cannot hold the area of an entry. */
 export const whyUnfit = (attribute: string): string =>
   `Sites select entries by the string stored in ${attribute}, so that attribute cannot have a default or a different merge type.`;
 

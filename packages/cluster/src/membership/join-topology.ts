@@ -21,6 +21,7 @@ export type JoinProgress =
   | { readonly step: "reached" | "reached-back" | "waiting" | "admitted" | "exchanging" }
   | ({ readonly step: "refreshing" } & RefreshProgress);
 
+/** The result of joining a cluster. */
 export type JoinOutcome =
   | {
       readonly kind: "joined";

@@ -355,7 +355,8 @@ export class NodeMembership {
   }
 
   #tellOfMembers(): void {
-    const [before, after] = [this.#told, originsOf(this.service)];
+    const before = this.#told;
+    const after = originsOf(this.service);
     this.#told = after;
     const renamed = new Set([...before].map((origin) => this.service.currentOrigin(origin)));
     for (const origin of after) {

@@ -82,7 +82,7 @@ export class PartnerCertificates {
    * Replaces the pinned certificates and rereads the learned ones. Throws if `hold` throws or the file cannot be read.
    */
   setPartners(partners: readonly PartnerConfig[], members = this.#members): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#serially(async () => {
       const stored = await readLearnedCertificates(this.#context.directory);
       const learned = withoutStale(stored, partners, members);
       if (learned !== stored) await writeLearnedCertificates(this.#context.directory, learned);
@@ -127,7 +127,7 @@ export class PartnerCertificates {
 
   /** Processes the certificate fields of a partner's `Hello` in the background. Never throws. */
   hear(heard: HelloHeard): void {
-    void this.#inTurn(() => this.#consider(heard)).catch((error: unknown) => {
+    void this.#serially(() => this.#consider(heard)).catch((error: unknown) => {
       const { logger } = this.#context;
       logger.error(
         { event: "partner_certificate_not_kept", err: error, origin: heard.partner },
@@ -262,7 +262,7 @@ export class PartnerCertificates {
     return takenBy(this.#partners, this.#learned)(origin);
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+  #serially<T>(work: () => Promise<T>): Promise<T> {
     const next = this.#last.then(work);
     this.#last = next.catch(() => undefined);
     return next;

@@ -109,7 +109,7 @@ export class Renewal {
    * the new one as its successor
    */
   renew({ now, isAnother = false }: { readonly now: boolean; readonly isAnother?: boolean }): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#serially(async () => {
       await this.#dropInvalid(this.#context.nowMs());
       if (isAnother) await this.#beginAnother();
       if (this.#successor === undefined) await this.#begin();
@@ -139,7 +139,7 @@ export class Renewal {
   }
 
   #look(): void {
-    void this.#inTurn(async () => {
+    void this.#serially(async () => {
       const nowMs = this.#context.nowMs();
       await this.#dropInvalid(nowMs);
       if (this.#successor === undefined && isRenewalDue(this.#identity.certificate, this.renewBeforeMs, nowMs))
@@ -217,7 +217,7 @@ export class Renewal {
     for (const origin of partners()) this.#effects.sayHelloAgain(origin, { both: without.includes(origin) });
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+  #serially<T>(work: () => Promise<T>): Promise<T> {
     const next = this.#last.then(work);
     this.#last = next.catch(() => undefined);
     return next;

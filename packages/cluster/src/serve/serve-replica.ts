@@ -24,6 +24,7 @@ export type { JoinOutcome, JoinProgress } from "../membership/join-topology.js";
 export type { JoinMembersOptions, ReplicaMembers } from "./replica-members.js";
 export type { ServedPartner } from "./served-partner.js";
 
+/** The options for `serve`. */
 export interface ServeOptions {
   /** The directory for the node's key and certificate, which are created on the first start. */
   readonly directory: string;

@@ -41,8 +41,10 @@ export interface AdminContext {
   readonly stopping: AbortSignal;
 }
 
+/** A request to pause or resume one partner or all partners. */
 export type PauseRequest = { readonly origin: string } | { readonly all: true };
 
+/** The response to a pause or resume request, with the new state of each affected partner. */
 export interface PauseAnswer {
   readonly partners: readonly { readonly origin: string; readonly paused: boolean }[];
 }

@@ -14,12 +14,16 @@ import type { JobLine } from "./job-response.js";
 
 // Each type describes one NDJSON line in the response of a long-running admin job.
 
+/** A line of the response to a compaction request. */
 export type CompactLine = JobLine<BackupProgress, NodeCompactOutcome>;
+/** A line of the response to a comparison request. */
 export type CompareLine = JobLine<CompareProgress, ComparisonOutcome>;
+/** A line of the response to a restore request. */
 export type RestoreLine = JobLine<BackupProgress, RestoreOutcome>;
 
 /** A line of a join's response. After `failed`, the next attempt resumes where this one stopped. */
 export type JoinLine = JobLine<JoinProgress, JoinOutcome>;
+/** A line of the response to a refresh request. */
 export type RefreshLine = JobLine<RefreshProgress, RefreshOutcome & { readonly discardedFile?: string }>;
 
 /** The refresh changed nothing, because the operator has to decide what happens to local changes. */

@@ -53,6 +53,7 @@ export interface MembersAnswer {
   };
 }
 
+/** A member of the cluster as the admin API returns it. */
 export interface MemberJson {
   readonly id: string;
   /** The member's origin. It is absent if other nodes cannot connect to the member. */
@@ -92,6 +93,7 @@ export interface SiteAnswer {
 /** The response of `GET /v1/admin/areas`, and the output of `concordat areas --json`. */
 export type AreasAnswer = AreaList;
 
+/** An invitation as the admin API returns it, without its token. */
 export interface InvitationJson {
   readonly id: string;
   readonly expiresAt: string;

@@ -26,6 +26,7 @@ export interface RuleRequest extends Pick<RuleJson, "name"> {
   readonly rules?: readonly string[] | undefined;
 }
 
+/** The response to a schema change. */
 export interface RuleAnswer {
   /** The number of entries that violate the settings. */
   readonly breaks: number;

@@ -10,6 +10,7 @@ const NOTIFY_TIMEOUT_MS = 5_000;
  */
 export const tellReady = (logger: Logger): Promise<void> => notify("READY=1", logger);
 
+/** Tells systemd that the node is shutting down, if the unit sets `Type=notify`. */
 export const tellStopping = (logger: Logger): Promise<void> => notify("STOPPING=1", logger);
 
 const notify = async (state: string, logger: Logger): Promise<void> => {

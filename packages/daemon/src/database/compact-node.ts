@@ -4,6 +4,7 @@ import { isReadOnly } from "./database-copy.js";
 import type { DiscardedFile } from "./discarded-files.js";
 import { formerContentOf, type LeftContent, type PlaceContext } from "./former-content.js";
 
+/** The result of compacting a node's database and the files next to it. */
 export type NodeCompactOutcome =
   | (Extract<CompactOutcome, { kind: "compacted" }> & {
       /** The files that still contain discarded entries which were never deleted. */

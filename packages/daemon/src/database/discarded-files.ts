@@ -64,6 +64,7 @@ export class DiscardedFiles {
   }
 }
 
+/** Lists the files of discarded entries in a database directory, oldest first. */
 export const discardedPaths = (directory: string): Promise<string[]> => pathsIn(directory, /^discarded-.*\.ndjson$/);
 
 /** Returns the name to which an operator can rename a file of discarded entries so that it is no longer reported. */

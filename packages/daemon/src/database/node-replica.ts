@@ -15,9 +15,9 @@ import { replicaLog, type TellOfLink } from "../log/replica-log.js";
 import { SOFTWARE } from "../version.js";
 import { copyOfDatabase, isReadOnly } from "./database-copy.js";
 import type { DiscardedFiles } from "./discarded-files.js";
+import type { DiskSpace } from "./disk-space.js";
 import { liveSettings } from "./live-settings.js";
 import { nodeStorage } from "./node-storage.js";
-import type { StorageRoom } from "./storage-room.js";
 import { type ObserveCommit, timedStorage } from "./timed-storage.js";
 
 export interface NodeReplicaOptions {
@@ -27,7 +27,7 @@ export interface NodeReplicaOptions {
   readonly logger: Logger;
   readonly metrics: { readonly observeCommit: ObserveCommit };
   readonly discardedFiles: DiscardedFiles;
-  readonly room: StorageRoom;
+  readonly room: DiskSpace;
   readonly tellOfLink: TellOfLink;
   /** Called when the storage can no longer accept writes. */
   readonly onStorageLost: (error: StorageError) => void;

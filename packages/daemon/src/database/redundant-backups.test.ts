@@ -63,10 +63,10 @@ test("retention always keeps a non-empty backup, and never loses a change", () =
 });
 
 test.each([
-  ["none was made", undefined, true],
+  ["no backup has been made", undefined, true],
   ["the last one is a day old", { atMs: 9 * DAY_MS, entries: 5 }, true],
-  ["it is from next year", { atMs: 400 * DAY_MS, entries: 5 }, true],
-  ["it had no entry, and now there are some", { atMs: 9.5 * DAY_MS, entries: 0 }, true],
+  ["the last one is dated next year", { atMs: 400 * DAY_MS, entries: 5 }, true],
+  ["the last one was empty and entries now exist", { atMs: 9.5 * DAY_MS, entries: 0 }, true],
 ])("a backup is due if %s", (_, last, isDue) => expect(isBackupDue(last, DAY_MS, 10 * DAY_MS, 7)).toBe(isDue));
 
 test("no backup is due after the clock is set back by one second", () => {

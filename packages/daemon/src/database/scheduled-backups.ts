@@ -5,7 +5,7 @@ import type { BackupFacts } from "@concordat/http-api/json";
 import { type BackupHeader, type BackupOptions, checkBackup, type Replica, readBackupHeader } from "@concordat/replica";
 import { codeOf, systemFailure } from "@concordat/system";
 import { writeWholeFile } from "@concordat/system/files";
-import { expectRoom } from "../files/room.js";
+import { expectFreeSpace } from "../files/free-space.js";
 import type { Logger } from "../log/logger.js";
 import { backupPath, backupsIn, removeUnfinishedBackups } from "./backup-folder.js";
 import type { BackupRecord, OwnBackup } from "./backup-record.js";
@@ -112,7 +112,7 @@ export class ScheduledBackups {
     const { identityBackup, origin, record, replica } = this.#node;
     await mkdir(directory, { recursive: true, mode: 0o700 });
     await removeUnfinishedBackups(directory, replica.domainUuid);
-    await expectRoom(directory, replica.status().totals.recordBytes, "a backup");
+    await expectFreeSpace(directory, replica.status().totals.recordBytes, "a backup");
     const atMs = Date.now();
     const path = backupPath(directory, atMs);
     const check = (written: string) => checkBackup(createReadStream(written, { highWaterMark: READ_BYTES }));

@@ -35,6 +35,7 @@ export const loadConfig = async (file: string): Promise<Config> => {
   throw badConfiguration(file, result.errors.map(formatIssue));
 };
 
+/** Creates the error for an invalid configuration file. `details` lists the individual errors. */
 export const badConfiguration = (file: string, details: readonly string[]): CommandError =>
   new CommandError(`${file} has ${details.length === 1 ? "an error" : `${details.length} errors`}.`, {
     exitCode: EXIT_CODE.badConfiguration,

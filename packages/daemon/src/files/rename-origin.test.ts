@@ -27,10 +27,10 @@ it("leaves a bindaddress with a different port unchanged, and ignores another no
 });
 
 it.each([
-  ["a comment in an old encoding", (text: string) => Buffer.from(text, "latin1")],
+  ["a comment in a legacy encoding", (text: string) => Buffer.from(text, "latin1")],
   ["UTF-8", (text: string) => Buffer.from(text)],
   ["UTF-16", (text: string) => Buffer.from(`\ufeff${text}`, "utf16le")],
-  ["UTF-16, the high byte first", (text: string) => Buffer.from(`\ufeff${text}`, "utf16le").swap16()],
+  ["big-endian UTF-16", (text: string) => Buffer.from(`\ufeff${text}`, "utf16le").swap16()],
 ])("preserves all other bytes of a configuration file with %s", async (_, encode) => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
   onTestFinished(() => rm(directory, { recursive: true }));

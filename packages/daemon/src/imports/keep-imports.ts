@@ -27,7 +27,7 @@ export const keepImports = async (replica: Replica, dbPath: string, signal: Abor
   }
   // Migrate the newest import first, because the values that it replaced are the ones that an earlier import wrote.
   records.sort((one, other) => (one.summary.startedAt < other.summary.startedAt ? 1 : -1));
-  for (const record of records) await takeOver(replica, record).catch(() => undefined);
+  for (const record of records) await migrateRecord(replica, record).catch(() => undefined);
 };
 
 /** A line of a 0.2.0 record file, which describes either one transaction or the import's final state. */
@@ -56,12 +56,13 @@ const readRecord = async (path: string): Promise<ReleasedRecord> => {
   return { path, summary: Object.assign({}, readableContent(head, "importRecord", path), ...later) };
 };
 
-const takeOver = async (replica: Replica, { path, summary }: ReleasedRecord): Promise<void> => {
+const migrateRecord = async (replica: Replica, { path, summary }: ReleasedRecord): Promise<void> => {
   for (const { atMicros, entries = [] } of (await linesOf(path)).slice(1).reverse())
     await withNotes(replica, async (notes) => {
       const there: Uuid[] = [];
       for (const { uuid, before } of entries) {
-        const [life, note] = [await notes.lifeOf(uuid), await notes.of(uuid)];
+        const life = await notes.lifeOf(uuid);
+        const note = await notes.of(uuid);
         if (life === undefined && before === undefined && summary.undoneAt) note.isTakenBack = true;
         if (life === undefined) continue;
         there.push(uuid);

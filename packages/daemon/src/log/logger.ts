@@ -6,6 +6,7 @@ import { patientOutput } from "./patient-output.js";
 
 export type { Logger } from "pino";
 
+/** The log levels, from most to least verbose. */
 export type LogLevel = "trace" | "debug" | "info" | "warn" | "error" | "fatal";
 
 /**

@@ -132,7 +132,8 @@ const namedChanges = <T>(
   readings: Readings<T>,
 ): NamedChange[] =>
   [...new Set([...before.keys(), ...after.keys()])].flatMap((name): NamedChange[] => {
-    const [old, next] = [before.get(name), after.get(name)];
+    const old = before.get(name);
+    const next = after.get(name);
     if (old === undefined) return [{ name, change: "added", settings: [] }];
     if (next === undefined) return [{ name, change: "removed", settings: [] }];
     const settings = settingChanges(readings, old, next);
@@ -141,13 +142,15 @@ const namedChanges = <T>(
 
 const settingChanges = <T>(readings: Readings<T>, before: T, after: T): SettingChange[] =>
   Object.entries(readings).flatMap(([key, read]) => {
-    const [from, to] = [read(before) ?? null, read(after) ?? null];
+    const from = read(before) ?? null;
+    const to = read(after) ?? null;
     return isDeepStrictEqual(from, to) ? [] : [{ key, from, to }];
   });
 
 /** Compares storage URLs including their passwords, but reports them without. */
 const storageUrlChanges = ({ storage: before }: Config, { storage: after }: Config): SettingChange[] => {
-  const [from, to] = [urlOf(before), urlOf(after)];
+  const from = urlOf(before);
+  const to = urlOf(after);
   return from === to ? [] : [{ key: "storage.url", from: withoutSecrets(from), to: withoutSecrets(to) }];
 };
 

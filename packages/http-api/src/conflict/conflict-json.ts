@@ -3,10 +3,13 @@ import type { Conflict, ConflictPage, ConflictSide } from "@concordat/replica";
 import type * as v from "valibot";
 import type { conflictPageShape, conflictShape, conflictSideShape } from "./conflict-shape.js";
 
+/** A conflict as the data API returns it. */
 export type ConflictJson = v.InferOutput<typeof conflictShape>;
 
+/** The winning side or a losing side of a conflict. */
 export type ConflictSideJson = v.InferOutput<typeof conflictSideShape>;
 
+/** One page of conflicts, with the cursor for the next page. */
 export type ConflictPageJson = v.InferOutput<typeof conflictPageShape>;
 
 /**

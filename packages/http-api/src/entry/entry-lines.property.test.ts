@@ -48,7 +48,7 @@ const date = fc.date({ noInvalidDate: true, min: new Date(0), max: new Date(2 **
 const dated = fc.record({ at: date, name: text }, { requiredKeys: [] });
 
 it.each([
-  ["any values and merge kinds", MERGED, merged],
+  ["any values and merge types", MERGED, merged],
   ["dates", DATED, dated],
 ] as const)("exports entries with %s exactly as entryToJson would", async (_, attributes, contents) => {
   await fc.assert(

@@ -11,7 +11,8 @@ const CHUNK_BYTES = 64 * 1024;
 
 /** Streams entries as NDJSON in UUID order. Each chunk contains only complete lines. */
 export async function* entryLines(replica: Replica, filter: Filter | undefined): AsyncGenerator<Uint8Array> {
-  const [shown, accepts] = [attributesByKind(replica), filter && filterPredicate(filter)];
+  const shown = attributesByKind(replica);
+  const accepts = filter && filterPredicate(filter);
   const lines = new EntryLines(accepts && ((entry) => accepts(shown(entry))));
   for await (const _ of visitEntries(replica, lines)) if (lines.length >= CHUNK_BYTES) yield lines.take();
   if (lines.length > 0) yield lines.take();

@@ -5,6 +5,7 @@ import type { Filter } from "../filter/filter.js";
 import { decodeListCursor, encodeListCursor } from "./list-cursor.js";
 import type { kindPageShape } from "./schema-shape.js";
 
+/** The response of `GET /v1/kinds`, which counts the entries of each kind. */
 export type KindPageJson = v.InferOutput<typeof kindPageShape>;
 
 /** The name of the attribute that holds an entry's kind. */
@@ -60,7 +61,8 @@ const indexedKinds = async (replica: Replica): Promise<KindPageJson | undefined>
 
 const countedKinds = async (replica: Replica, after: Uuid | undefined): Promise<KindPageJson> => {
   const counts = new Map<string, number>();
-  let [unnamed, searched] = [0, 0];
+  let unnamed = 0;
+  let searched = 0;
   /** Counts each entry. It matches an entry, which ends the page, only when there are too many kinds. */
   const filter = ({ attributes: { [KIND]: kind } }: Entry): boolean => {
     searched += 1;

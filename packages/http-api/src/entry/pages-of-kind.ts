@@ -23,11 +23,9 @@ export const pagesOfKind =
       return { entries: (await replica.getMany(uuids)).flatMap((entry) => entry ?? []), next };
     };
     const entries: Entry[] = [];
-    let [next, refused, where]: [string | undefined, number, Where] = [
-      after,
-      0,
-      test ? filterWhere(test.filter, kind.schema) : {},
-    ];
+    let next: string | undefined = after;
+    let refused: number = 0;
+    let where: Where = test ? filterWhere(test.filter, kind.schema) : {};
     do {
       try {
         const page = await read(where, next);

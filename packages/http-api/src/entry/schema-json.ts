@@ -3,8 +3,10 @@ import { type AttributeSchema, declaredKinds, type Replica } from "@concordat/re
 import type * as v from "valibot";
 import type { schemaShape } from "./schema-shape.js";
 
+/** The response of `GET /v1/schema`. */
 export type SchemaJson = v.InferOutput<typeof schemaShape>;
 
+/** The merge type and the constraints of one attribute. */
 export type AttributeRulesJson = SchemaJson["attributes"][string];
 
 /** Converts the schema to JSON. Validators are omitted, because they are functions and have no name. */

@@ -21,11 +21,9 @@ export interface TotalsOptions {
  * groups.
  */
 export const totalsToJson = async (replica: Replica, { filter, of, by }: TotalsOptions): Promise<TotalsJson> => {
-  const [shown, accepts, totals] = [
-    attributesByKind(replica),
-    filter && filterPredicate(filter),
-    new GroupTotals(of, by),
-  ];
+  const shown = attributesByKind(replica);
+  const accepts = filter && filterPredicate(filter);
+  const totals = new GroupTotals(of, by);
   for await (const entry of replica.entries()) {
     const attributes = shown(entry);
     if (accepts?.(attributes) ?? true) totals.add(attributes);

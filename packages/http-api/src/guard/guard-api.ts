@@ -9,6 +9,7 @@ import { endWhenRevoked } from "./revocable-stream.js";
  */
 export type KnownHost = (host: string) => boolean;
 
+/** The settings with which `guardApi` authenticates requests. */
 export interface ApiGuard {
   readonly tokens: Pick<TokenCheck, "check">;
   readonly isKnownHost: KnownHost;
@@ -71,6 +72,7 @@ export const refuseWebPages = (request: Request, isKnownHost: KnownHost, proxyHo
 const isPageOf = (origin: string, proxyHost: string | undefined): boolean =>
   proxyHost !== undefined && URL.canParse(origin) && new URL(origin).hostname === proxyHost;
 
+/** Accepts only loopback host names, such as `localhost`. */
 export const isLoopbackName: KnownHost = isLoopbackHost;
 
 const OPEN_PATHS: ReadonlySet<string> = new Set(["/livez", "/readyz", "/openapi.json"]);

@@ -6,6 +6,7 @@ import { pinnedHere, pinnedThere, renewedThere } from "./link-conditions.js";
 import { forItsPartner } from "./member-remedies.js";
 import { doing, oneWay, type Remedy, run, runOn } from "./remedy.js";
 
+/** This node's certificate and its partners' pinned certificates. `me` is this node's origin. */
 export interface KnownCertificates {
   readonly me: string;
   readonly own: CertificateFacts | undefined;
@@ -17,6 +18,7 @@ export interface KnownCertificates {
 const DAY_MS = 86_400_000;
 const EXPIRY_NOTICE_MS = 30 * DAY_MS;
 
+/** Returns the problems with this node's certificate and with its partners' pinned certificates. */
 export const certificateConditions = (known: KnownCertificates, nowMs: number): readonly Condition[] => {
   const ofPins = [...known.pins].flatMap(([origin, pins]) => pinConditions(origin, pins, known, nowMs));
   const early = ofPins.filter(({ code }) => code === "pin-not-yet-valid");

@@ -7,6 +7,7 @@ import type { Remedy } from "./remedy.js";
  */
 export type Severity = "unready" | "degraded" | "note";
 
+/** A problem or notable state of a node, with its remedy. */
 export interface Condition {
   /** A stable code that scripts and alerts can branch on. For a link, the code is the link's state. */
   readonly code: ConditionCode;

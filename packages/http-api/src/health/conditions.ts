@@ -5,7 +5,7 @@ import type { ConditionCode } from "./condition-kinds.js";
 import { exchangeConditions } from "./exchange-conditions.js";
 import type { HealthFacts } from "./health-facts.js";
 import { isInTouch, isNew } from "./in-touch.js";
-import { linkConditions, ROOM } from "./link-conditions.js";
+import { FREE_DISK_SPACE, linkConditions } from "./link-conditions.js";
 import { forItsPartner } from "./member-remedies.js";
 import { membershipConditions } from "./membership-conditions.js";
 import { refusalConditions } from "./refusal-conditions.js";
@@ -106,10 +106,12 @@ const nodeConditions = ({ status, node }: HealthFacts, links: readonly Condition
   }
   if (node?.isDiskFull) {
     const message = "The disk is full. All writes are rejected, and changes from partners are not applied.";
-    found.push(conditionOf("node", "disk-full", message, ROOM));
+    found.push(conditionOf("node", "disk-full", message, FREE_DISK_SPACE));
   }
   if (status.indexProblem !== undefined)
-    found.push(conditionOf("node", "indexes-missing", `The indexes are missing: ${status.indexProblem}`, ROOM));
+    found.push(
+      conditionOf("node", "indexes-missing", `The indexes are missing: ${status.indexProblem}`, FREE_DISK_SPACE),
+    );
   const writable = doing("edit-configuration", "to allow writes again, set read_only = false");
   if (readOnly) found.push(conditionOf("node", "read-only", "read_only is set.", oneWay(writable, run("reload"))));
   return found;

@@ -59,6 +59,7 @@ export interface RemovalFacts {
   readonly by?: string | undefined;
 }
 
+/** The state of a node's scheduled backups. */
 export interface BackupFacts {
   readonly directory: string;
   readonly everyMs: number;
@@ -90,12 +91,14 @@ export interface SuccessionFacts {
   readonly successor?: string | undefined;
 }
 
+/** The fingerprint and the validity period of a certificate. */
 export interface CertificateFacts {
   readonly fingerprintSha256: string;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
 }
 
+/** The lifetime and the recent use of an access token. */
 export interface TokenFacts {
   readonly name: string;
   readonly scope: string;
@@ -108,6 +111,7 @@ export interface TokenFacts {
   readonly refusedAtMs?: number;
 }
 
+/** The certificates that this node accepts from one partner. */
 export interface PinFacts {
   /** The certificates that the partner may present. */
   readonly accepted: readonly CertificateFacts[];
@@ -141,6 +145,7 @@ export interface Thresholds {
   readonly clockSkewSeconds: number;
 }
 
+/** The thresholds that apply when no replication settings are known. */
 export const DEFAULT_THRESHOLDS: Thresholds = {
   behindSeconds: 60,
   silentSeconds: 120,

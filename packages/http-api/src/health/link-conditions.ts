@@ -145,7 +145,7 @@ const REMEDIES: Readonly<Record<Trouble, (link: Link) => Remedy>> = {
       `check which service is listening at ${origin}, because a Concordat node always presents a certificate`,
       origin,
     ),
-  "storage-full": () => ROOM,
+  "storage-full": () => FREE_DISK_SPACE,
   "protocol-error": ({ partner: { origin } }) =>
     replaced(
       `run the same version on this node and ${origin}, and report a bug with both logs if the problem persists`,
@@ -153,7 +153,7 @@ const REMEDIES: Readonly<Record<Trouble, (link: Link) => Remedy>> = {
     ),
 };
 
-export const ROOM = oneWay(
+export const FREE_DISK_SPACE = oneWay(
   doing("make-room", "free up disk space or enlarge the disk (the node recovers automatically, and no data is lost)"),
 );
 

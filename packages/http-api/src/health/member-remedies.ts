@@ -46,6 +46,7 @@ const OF_MEMBERS = {
     oneWay(doing("make-reachable", `check that ${origin} is running and can reach this node at ${me}`, origin)),
 } as const satisfies Partial<Record<ConditionCode, (origin: string, me: string) => Remedy>>;
 
+/** The codes of the conditions that have a different remedy for members than for configured partners. */
 export type MemberCode = keyof typeof OF_MEMBERS;
 
 /** The conditions that occur when a link still uses a partner's old origin. */

@@ -10,6 +10,7 @@ export interface Step {
   readonly words?: string;
 }
 
+/** The type of action in a remedy step. */
 export type Act =
   | "run"
   /** Copy the printed certificate into a server.toml file. */
@@ -44,19 +45,23 @@ export interface Way {
 /** The ways to solve a problem. There are several only if the operator has to choose. */
 export type Remedy = readonly Way[];
 
+/** Creates a step that runs a `concordat` command on this node. */
 export const run = (...args: readonly string[]): Step => ({ act: "run", argv: ["concordat", ...args] });
 
 /** Creates a step that runs a program other than `concordat`. */
 export const runProgram = (...argv: readonly string[]): Step => ({ act: "run", argv });
 
+/** Creates a step that runs a `concordat` command on the node with the origin `on`. */
 export const runOn = (on: string, ...args: readonly string[]): Step => ({ ...run(...args), on });
 
+/** Creates a manual step, optionally on the node with the origin `on`. */
 export const doing = (act: Exclude<Act, "run">, words: string, on?: string): Step => ({
   act,
   words,
   ...(on !== undefined && { on }),
 });
 
+/** Creates a remedy that consists of a single sequence of steps. */
 export const oneWay = (...steps: readonly Step[]): Remedy => [{ steps }];
 
 /**
@@ -69,6 +74,7 @@ export const commandText = ({ argv = [], on }: Step, file?: string): string =>
 
 const isOwn = ([program = "concordat"]: readonly string[]): boolean => program === "concordat";
 
+/** Formats a remedy as one line of text. `file` is the configuration file, if commands need `-c`. */
 export const remedyText = (remedy: Remedy, file?: string): string =>
   remedy
     .map(({ when, steps }) => {

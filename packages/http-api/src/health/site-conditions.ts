@@ -38,11 +38,11 @@ export const siteConditions = ({ status: { partners, site }, node }: HealthFacts
  * Returns the remedy for writes that are left out. A full node accepts a site's writes to an entry once it learns that
  * the entry has moved to the site's area.
  */
-export const heardBy = (wholeNode: string): Remedy =>
+export const heardBy = (fullNode: string): Remedy =>
   oneWay(
     doing(
       "make-reachable",
-      `check that ${wholeNode} is in sync with the other full nodes (replication then continues automatically)`,
+      `check that ${fullNode} is in sync with the other full nodes (replication then continues automatically)`,
     ),
   );
 

@@ -1,6 +1,7 @@
 import type { MiddlewareHandler } from "hono";
 import { routePath } from "hono/route";
 
+/** The labels and the duration of one request. */
 export interface TimedRequest {
   readonly method: string;
   /**
@@ -11,6 +12,7 @@ export interface TimedRequest {
   readonly seconds: number;
 }
 
+/** Receives the timing of each request, for metrics. */
 export type ObserveRequest = (request: TimedRequest) => void;
 
 /** Measures the time until each response starts. Mount this middleware first. */

@@ -2,6 +2,7 @@ import type { Log, Replica } from "@concordat/replica";
 import type { ObserveRequest } from "../request/request-timing.js";
 import type { StatusJson } from "../status/status-json.js";
 
+/** The options for `createApi`. */
 export interface ApiOptions {
   readonly replica: Replica;
   /** Returns the node's current status for `/v1/status`. Defaults to the replica's status. */
@@ -20,6 +21,7 @@ export interface ApiOptions {
   readonly heartbeatIntervalMs?: number;
 }
 
+/** Connects the data API to a metrics registry. */
 export interface ApiMetrics {
   /** Returns the metrics in the Prometheus text format. */
   text(): Promise<string>;

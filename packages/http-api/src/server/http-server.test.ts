@@ -40,7 +40,7 @@ describe("malformed requests", () => {
     ["a token with a carriage return", request("/", "Authorization: Bearer secret\r"), 400, "The Authorization header"],
     ["a control character", request("/", "X-Name: a\u0001b"), 400, "The X-Name header"],
     ["a space in a header's name", request("/", "X Name: a"), 400, "not valid HTTP/1.1"],
-    ["no HTTP at all", "hello\r\n\r\n", 400, "not valid HTTP/1.1"],
+    ["input that is not HTTP", "hello\r\n\r\n", 400, "not valid HTTP/1.1"],
     ["no host", "GET / HTTP/1.1\r\nConnection: close\r\n\r\n", 400, "host"],
     ["an invalid host", "GET / HTTP/1.1\r\nHost: a b\r\nConnection: close\r\n\r\n", 400, "invalid URL or Host header"],
     ["too many headers", request("/", `X-Long: ${"x".repeat(200_000)}`), 431, "98304 bytes"],

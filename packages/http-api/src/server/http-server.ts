@@ -17,6 +17,7 @@ export interface ServerTls {
   readonly key: string;
 }
 
+/** A listening HTTP server that supports graceful shutdown. */
 export interface HttpServer {
   /** The listen address, as `host:port` or the path of a Unix socket. */
   readonly address: string;

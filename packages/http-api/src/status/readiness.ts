@@ -1,6 +1,7 @@
 import type { ReplicaStatus } from "@concordat/replica";
 import { type PartnerJson, type StatusJson, statusJson } from "./status-json.js";
 
+/** Whether a node should receive client traffic, and if not, why. */
 export type Readiness = { readonly ready: true } | { readonly ready: false; readonly reasons: readonly string[] };
 
 /**

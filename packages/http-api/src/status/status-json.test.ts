@@ -56,19 +56,23 @@ describe("readinessOf", () => {
 
   it.each<[string, ReplicaStatus, boolean]>([
     ["no partners", status([]), true],
-    ["a partner that only pulls from here", status([partner("supply-only", { type: "allow-pull" })]), true],
-    ["no content, and a link not tried yet", status([partner("never-connected")], EMPTY), false],
-    ["no content, and a partner that is away", status([partner("unreachable")], EMPTY), false],
-    ["no content, of another domain", status([partner("domain-mismatch")], EMPTY), false],
-    ["no content, and a partner that calls when it is on", status([partner("away")], EMPTY), true],
-    ["content of its own, and a new partner that is away", status([partner("unreachable")]), true],
+    ["a partner that only pulls from this node", status([partner("supply-only", { type: "allow-pull" })]), true],
+    ["an empty node that has not contacted its partner yet", status([partner("never-connected")], EMPTY), false],
+    ["an empty node with an unreachable partner", status([partner("unreachable")], EMPTY), false],
+    ["an empty node whose partner has a different domain", status([partner("domain-mismatch")], EMPTY), false],
+    ["an empty node with an offline outbound-only partner", status([partner("away")], EMPTY), true],
+    ["a node with data and an unreachable new partner", status([partner("unreachable")]), true],
     ["a partner in sync", status([partner("in-sync", PULLED)]), true],
-    ["a partner that is away", status([partner("unreachable", PULLED)]), true],
-    ["a restart while the partner is away", status([partner("unreachable")], RELAYED), true],
+    ["an offline partner", status([partner("unreachable", PULLED)]), true],
+    ["a restart while the partner is offline", status([partner("unreachable")], RELAYED), true],
     ["a partner with another database", status([partner("domain-mismatch", PULLED)]), true],
     ["a refresh required", status([partner("refresh-required", PULLED)], RELAYED), false],
-    ["a refresh that runs", status([partner("refreshing", PULLED)], RELAYED), false],
-    ["a stranger beside a partner in sync", status([partner("domain-mismatch"), partner("in-sync", PULLED)]), true],
+    ["a running refresh", status([partner("refreshing", PULLED)], RELAYED), false],
+    [
+      "an unrelated partner alongside one that is in sync",
+      status([partner("domain-mismatch"), partner("in-sync", PULLED)]),
+      true,
+    ],
   ])("decides readiness correctly: %s", (_, given, ready) => {
     expect(readinessOf(given).ready).toBe(ready);
   });

@@ -3,6 +3,7 @@ import type { Condition } from "../health/condition.js";
 import { CONDITION_KINDS, type ConditionKind } from "../health/condition-kinds.js";
 import { remedyText } from "../health/remedy.js";
 
+/** Returns whether a condition requires the operator to act. */
 export const isTrouble = ({ code, severity }: Pick<Condition, "code" | "severity">): boolean =>
   severity !== "note" && CONDITION_KINDS[code].degrades;
 

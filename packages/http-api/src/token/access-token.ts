@@ -2,6 +2,7 @@ import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
 
 /** The scopes that a token can have. Each scope includes the previous ones. */
 export const TOKEN_SCOPES = ["monitor", "read", "write"] as const;
+/** The permissions of an access token. */
 export type TokenScope = (typeof TOKEN_SCOPES)[number];
 
 /** The stored record of a token, which is enough to recognise the token but not to recreate it. */
@@ -19,8 +20,10 @@ const TOKEN = /^concordat_([a-z0-9][a-z0-9-]{0,62})\.[A-Za-z0-9_-]{43}$/;
 const NAME = /^[a-z0-9][a-z0-9-]{0,62}$/;
 const SECRET_BYTES = 32;
 
+/** Returns whether a string is a valid token name: up to 63 characters from a-z, 0-9 and -, not starting with -. */
 export const isTokenName = (name: string): boolean => NAME.test(name);
 
+/** Returns whether a string is one of `TOKEN_SCOPES`. */
 export const isTokenScope = (text: string): text is TokenScope => (TOKEN_SCOPES as readonly string[]).includes(text);
 
 /**
@@ -40,6 +43,7 @@ export const tokenSha256 = (token: string): string => createHash("sha256").updat
 export const isTokenOf = (token: string, { sha256 }: TokenRecord): boolean =>
   timingSafeEqual(Buffer.from(tokenSha256(token), "hex"), Buffer.from(sha256, "hex"));
 
+/** Returns whether a token has expired at the given time. */
 export const isExpired = ({ expiresAt }: Pick<TokenRecord, "expiresAt">, nowMs: number): boolean =>
   expiresAt !== undefined && Date.parse(expiresAt) <= nowMs;
 

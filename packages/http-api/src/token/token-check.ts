@@ -1,11 +1,13 @@
 import { isExpired, isTokenOf, type TokenRecord, tokenName } from "./access-token.js";
 
+/** The storage in which `TokenCheck` looks up tokens. */
 export interface TokenStore {
   find(name: string): Promise<TokenRecord | undefined>;
   /** Records that the token was used. This is called at most once a minute per token. */
   noteUse(name: string, at: Date): Promise<void>;
 }
 
+/** The result of checking an access token. */
 export type TokenVerdict =
   | { readonly kind: "valid"; readonly record: TokenRecord }
   | { readonly kind: "expired"; readonly name: string; readonly expiresAt: string }

@@ -108,8 +108,10 @@ export const canonicalCell = (cell: string, { type, json }: Cell): string => {
   return /[^ -~]/.test(json) ? json.normalize() : json;
 };
 
+/** Shortens a string to at most 40 characters, for use in a message. */
 export const shortened = (text: string): string => (text.length > 40 ? `${text.slice(0, 39)}…` : text);
 
+/** Shortens a cell and puts it in quotes, for use in a message. */
 export const quoted = (cell: string): string => JSON.stringify(shortened(cell));
 
 /**

@@ -51,7 +51,8 @@ export const decimalOf = (cells: readonly string[]): DecimalSign | undefined => 
   const numbers = cells.filter((cell) => /\d[.,]\d/.test(cell) && !/^[0-3]?\d\.(?:0[1-9]|1[0-2])$/.test(cell));
   const isShown = (sign: DecimalSign, other: DecimalSign): boolean =>
     numbers.some((cell) => localNumber(cell, sign) !== undefined && localNumber(cell, other) === undefined);
-  const [comma, point] = [isShown("comma", "point"), isShown("point", "comma")];
+  const comma = isShown("comma", "point");
+  const point = isShown("point", "comma");
   if (comma === point) return undefined;
   return comma ? "comma" : "point";
 };

@@ -1,6 +1,7 @@
 import type { ImportSummary } from "../write/import-notes.js";
 import type { Doubt, SentRows } from "./sent-rows.js";
 
+/** The action that an import takes after it has compared the file with the database. */
 export type Decision =
   /** The node already has all the data in the file. */
   | { readonly kind: "nothing" }

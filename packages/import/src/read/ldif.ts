@@ -42,7 +42,8 @@ interface LdifRecord {
  * line, or at the next `dn` if files were concatenated.
  */
 const recordReader = (): ((text: string) => readonly LdifRecord[]) => {
-  let [number, line] = [0, 0];
+  let number = 0;
+  let line = 0;
   let fields: string[] = [];
   // LDAP attribute names are case-insensitive, so the first spelling is used throughout.
   const spellings = new Map<string, string>();

@@ -9,6 +9,7 @@ import { type ImportPlan, planImport, rowsOf } from "./plan.js";
 import type { Row } from "./row.js";
 import { columnCalled } from "./table-plan.js";
 
+/** The plan for reading a file, together with the file's decoded text. */
 export interface PlannedBytes {
   readonly plan: ImportPlan;
   readonly encoding: string;
@@ -28,6 +29,7 @@ export interface OpenedImport extends PlannedBytes {
   rowsBefore(): AsyncIterable<Row>;
 }
 
+/** The options for opening a file to import. */
 export interface OpenOptions extends ImportOptions {
   readonly encoding?: string | undefined;
   readonly key?: string | false | undefined;

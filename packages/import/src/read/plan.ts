@@ -41,7 +41,7 @@ export const planImport = (head: string, isWhole: boolean, options: ImportOption
   );
 };
 
-/** Reads the rows of a text according to `plan`. Throws a `TextError` at the first row that cannot be read. */
+/** Reads the rows of a file according to `plan`. Throws a `TextError` at the first row that cannot be read. */
 export const rowsOf = (text: AsyncIterable<string>, plan: ImportPlan): AsyncIterable<Row> => {
   if (plan.kind === "table") return tableRows(text, plan);
   return plan.kind === "ldif" ? ldifRows(text, plan) : jsonRows(text, plan);

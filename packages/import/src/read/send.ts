@@ -5,6 +5,7 @@ import type { Row } from "./row.js";
 import { RowIdentity } from "./row-identity.js";
 import { type ImportBatch, type RowText, SentRows } from "./sent-rows.js";
 
+/** The options for `sendRows`. */
 export interface SendOptions {
   readonly request: Omit<ImportRequest, "line" | "rows">;
   /** Sends a POST request to a route under `/imports`. */
@@ -67,7 +68,8 @@ async function* batchesOf(
   sent: SentRows,
 ): AsyncGenerator<ImportBatch> {
   const identity = new RowIdentity(request.file);
-  const [ready, held] = [new Batches(), new Batches()];
+  const ready = new Batches();
+  const held = new Batches();
   try {
     for await (const row of rows) {
       if (only && !only.has(row.uuid ?? "")) continue;

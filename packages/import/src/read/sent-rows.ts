@@ -19,6 +19,7 @@ export type ImportBatch = readonly RowText[];
 /** The first new row that could instead be an update to an existing entry. `operation` holds its line number. */
 export type Doubt = Pick<SimilarRow, "operation" | "key" | "differs">;
 
+/** The maximum number of examples of each kind in an import report. */
 export const EXAMPLES_MAX = 10;
 /** The number of similar rows to keep, which is enough to distinguish a key column from coincidental matches. */
 const SIMILAR_MAX = 10_000;
@@ -92,7 +93,8 @@ export class SentRows {
     const similar = this.#similar.filter(({ uuid, isNext }) => !this.#seen.has(uuid) && (known > 0 || !isNext));
     const columns = [...new Set(similar.map(({ key }) => key))].flatMap((key) => {
       const rows = similar.filter((one) => one.key === key);
-      const [first, more] = [rows[0] as SimilarRow, rows[0]?.isFirst ? known : 0];
+      const first = rows[0] as SimilarRow;
+      const more = rows[0]?.isFirst ? known : 0;
       const alike = rows.filter(({ isAlike, isFirst }) => isAlike || (isFirst && isSameFile)).length + more;
       return alike > 0 && 2 * alike >= rows.length + more ? { first, alike } : [];
     });

@@ -74,7 +74,8 @@ const indexOfNames = (rows: readonly CsvRow[]): number => {
  * an empty line or a comment, or sit above a column of values.
  */
 const standsApart = (above: readonly CsvRow[], [names, ...below]: readonly CsvRow[]): boolean => {
-  const [last, width] = [above.at(-1), Math.max(...above.map(({ record }) => filled(record).length))];
+  const last = above.at(-1);
+  const width = Math.max(...above.map(({ record }) => filled(record).length));
   const isWider = ({ record }: CsvRow): boolean => filled(record).length > width;
   if (!last || !names || !isWider(names) || !isNames(names.record)) return false;
   if (2 * below.filter(isWider).length < Math.max(below.length, 1)) return false;
@@ -122,7 +123,8 @@ export const strangeName = (record: readonly string[]): string | undefined => {
 const isTitle = ({ record, line }: CsvRow, next: CsvRow, width: number): boolean => {
   const cells = filled(record);
   if (cells.length === 1) return record.length !== 2 || next.line > line + 1;
-  const [labels, values] = [cells.filter((cell) => /:(?:\s|$)/.test(cell)).length, record.filter(isValue).length];
+  const labels = cells.filter((cell) => /:(?:\s|$)/.test(cell)).length;
+  const values = record.filter(isValue).length;
   return labels > 0 && (cells.length < width || (values > 0 && values <= labels));
 };
 

@@ -5,6 +5,7 @@ import type { DecimalSign } from "./local-number.js";
 import { isSameRow, layoutsOf, strangeName, type TableLayout } from "./table-layout.js";
 import { hadValue, isMarkCell, MARK_COLUMN } from "./write-table.js";
 
+/** Describes how a CSV file is read. */
 export interface TablePlan extends Pick<TableLayout, "separator" | "linesAbove" | "titles"> {
   readonly kind: "table";
   readonly columns: readonly ColumnPlan[];
@@ -17,6 +18,7 @@ export interface TablePlan extends Pick<TableLayout, "separator" | "linesAbove" 
   readonly notes: readonly string[];
 }
 
+/** Describes how one CSV column is read. */
 export interface ColumnPlan extends Omit<Column, "decimal"> {
   readonly use: "uuid" | "attribute" | "nothing" | "mark";
   /** The attribute name, followed by the path within its value. */
@@ -51,7 +53,8 @@ const columnsOf = (layout: TableLayout, options: ImportOptions, schema: Schema):
   const hasUuids = names.some(isUuidName);
   const isExport = hasUuids && names.every((name) => isUuidName(name) || OWN_MEMBER.test(name));
   const hasMarks = hasUuids && names.includes(MARK_COLUMN);
-  const [uuidIndex, markIndex] = [names.findIndex(isUuidName), names.indexOf(MARK_COLUMN)];
+  const uuidIndex = names.findIndex(isUuidName);
+  const markIndex = names.indexOf(MARK_COLUMN);
   const wasExported = (path: readonly string[]): boolean =>
     !hasMarks || sample.some((record) => hadValue(record[markIndex] ?? "", record[uuidIndex] ?? "", path));
   const columns: ColumnPlan[] = [];

@@ -14,7 +14,8 @@ export type Verdict = "taken" | "kept" | "contested";
  * @param keepsEmpty whether an empty cell is ignored when there is no base
  */
 export const verdictOf = (cell: Cell, base: Base | undefined, keepsEmpty: boolean): Verdict => {
-  const [{ file, here }, name] = [cell, nameOfCell(cell)];
+  const { file, here } = cell;
+  const name = nameOfCell(cell);
   if (base === undefined) return file === undefined && keepsEmpty ? "kept" : "taken";
   if (file !== undefined && base(name, file)) return "kept";
   if (here !== undefined && base(name, here)) return "taken";

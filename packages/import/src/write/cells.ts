@@ -77,7 +77,7 @@ export const valueAt = (attributes: JsonObject, column: string): Json | undefine
 
 export const nameOfCell = ({ place, path }: Cell): string => (path.length > 0 ? [place, ...path].join(WITHIN) : place);
 
-export const printOfCell = (uuid: string, cell: string, json?: Json): string =>
+export const cellHashOf = (uuid: string, cell: string, json?: Json): string =>
   printOf(uuid, "\n", cell, "\n", textOf(json));
 
 /**
@@ -89,24 +89,24 @@ export type Base = (cell: string, json?: Json) => boolean;
 /** Returns the base that is recorded in the hashes of an exported CSV row's `exported` column. */
 export const exportedBase = ({ uuid, base }: ImportRow): Base | undefined => {
   const prints = base === undefined ? undefined : new Set(base.split(/(?:=-?\d+)?(?: |$)/));
-  return prints && ((cell, json) => prints.has(printOfCell(uuid, cell, json)));
+  return prints && ((cell, json) => prints.has(cellHashOf(uuid, cell, json)));
 };
 
 /**
  * Summarises a row without a UUID for the next comparison. It records each attribute name, a hash of each cell, and the
  * number of each counter.
  */
-export const printsOf = (schema: Schema, uuid: string, row: ImportRow): Record<string, string> => {
+export const rowHashesOf = (schema: Schema, uuid: string, row: ImportRow): Record<string, string> => {
   const prints: Record<string, string> = {};
   for (const name of Object.keys(row.attributes)) {
     const [json = null, merge] = [row.attributes[name], mergeKindOf(schema, name)];
     prints[name] = merge === "counter" && json !== null ? String(json) : "";
     if (merge === "counter" || json === null) continue;
     // Most values are plain and do not need to be split into cells.
-    if (merge === "register" && typeof json !== "object") prints[name] = printOfCell(uuid, name, json);
+    if (merge === "register" && typeof json !== "object") prints[name] = cellHashOf(uuid, name, json);
     else
       for (const cell of cellsOf(schema, { ...row, attributes: { [name]: json } }, {}))
-        if (cell.file !== undefined) prints[nameOfCell(cell)] = printOfCell(uuid, nameOfCell(cell), cell.file);
+        if (cell.file !== undefined) prints[nameOfCell(cell)] = cellHashOf(uuid, nameOfCell(cell), cell.file);
   }
   return prints;
 };
@@ -120,9 +120,9 @@ export const printsOfColumn = (uuid: string, path: readonly string[], json: Json
   const name = path.join(WITHIN);
   const parts = path.length === 1 ? placesOf(Array.isArray(json) ? "set" : "map", name, json) : [];
   const cells = new Map([[name, json], ...parts]);
-  const filled = (Array.isArray(json) ? [name] : [...cells.keys()]).map((cell) => printOfCell(uuid, cell));
+  const filled = (Array.isArray(json) ? [name] : [...cells.keys()]).map((cell) => cellHashOf(uuid, cell));
   if (path.length === 1 && Number.isSafeInteger(json)) filled[0] += `=${json}`;
-  return [...filled, ...[...cells].map(([cell, value]) => printOfCell(uuid, cell, value))];
+  return [...filled, ...[...cells].map(([cell, value]) => cellHashOf(uuid, cell, value))];
 };
 
 /** Returns a copy of `tree` with `json` at `path`. If `json` is undefined, the property is removed. */

@@ -4,12 +4,12 @@ import { isSpoilt, type Verdict, verdictOf } from "./cell-verdict.js";
 import {
   type Base,
   type Cell,
+  cellHashOf,
   cellsOf,
   exportedBase,
   isWhole,
   nameOfCell,
-  printOfCell,
-  printsOf,
+  rowHashesOf,
   withMember,
 } from "./cells.js";
 import { type CounterEdit, countedFrom, counterEdits } from "./counter-edit.js";
@@ -83,16 +83,18 @@ class RowComparison {
     private readonly row: ImportRow,
     private readonly entry: NotedEntry,
   ) {
-    const [{ key, replaces, restarts }, { uuid, life, note }] = [request, entry];
+    const { key, replaces, restarts } = request;
+    const { uuid, life, note } = entry;
     this.#exported = replaces ? undefined : exportedBase(row);
     this.#edits = counterEdits(life.schema, row);
-    this.#own = row.isDerived ? printsOf(life.schema, uuid, row) : undefined;
+    this.#own = row.isDerived ? rowHashesOf(life.schema, uuid, row) : undefined;
     this.#last = notes.lastPrints(note);
     this.#isOwnBase = this.#last ? restarts !== undefined && key === undefined : isUuidOf(row, uuid);
   }
 
   result(): ComparedRow {
-    const [{ row, request, notes }, { uuid, life, note }] = [this, this.entry];
+    const { row, request, notes } = this;
+    const { uuid, life, note } = this.entry;
     const { schema } = life;
     const cells = cellsOf(schema, row, life.attributes);
     const prints = this.#isOwnBase && this.#last ? undefined : this.#own;
@@ -108,8 +110,9 @@ class RowComparison {
         writes.set(place, added ?? withMember((writes.has(place) ? writes : life.here).get(place), path, file));
       if (verdict !== "contested" || prints === undefined) continue;
       // Keep the old base for this cell, so that the conflict is reported again next time.
-      const [name, listed] = [nameOfCell(cell), this.#listed(cell)];
-      prints[name] = listed ? (listed[name] ?? "") : printOfCell(uuid, name, here);
+      const name = nameOfCell(cell);
+      const listed = this.#listed(cell);
+      prints[name] = listed ? (listed[name] ?? "") : cellHashOf(uuid, name, here);
     }
     // An empty cell leaves a counter's recorded number unchanged.
     for (const name of Object.keys(prints ?? {}))
@@ -142,7 +145,9 @@ class RowComparison {
   }
 
   #addedBy(cell: Cell): number {
-    const [file, here, edit] = [Number(cell.file ?? 0), Number(cell.here ?? 0), this.#editOf(cell)];
+    const file = Number(cell.file ?? 0);
+    const here = Number(cell.here ?? 0);
+    const edit = this.#editOf(cell);
     if (edit) return file - countedFrom(edit, here, this.notes.lastEdit(this.entry.note, edit));
     // If the attribute became a counter after the last import, the base has a hash instead of a number.
     if (this.#baseOf(cell)?.(cell.name, file) && this.row.isDerived) return 0;
@@ -161,19 +166,22 @@ class RowComparison {
   }
 
   #baseOf(cell: Cell): Base | undefined {
-    const [listed, { uuid }] = [this.#listed(cell), this.entry];
+    const listed = this.#listed(cell);
+    const { uuid } = this.entry;
     if (listed === undefined) return this.#exported;
-    return (name, json) =>
-      json === undefined ? Boolean(listed[name]) : listed[name] === printOfCell(uuid, name, json);
+    return (name, json) => (json === undefined ? Boolean(listed[name]) : listed[name] === cellHashOf(uuid, name, json));
   }
 
   /** Returns the last write to a cell, ignoring imports that were undone. */
   #lastWrite({ place }: Cell): LastWrite {
-    const [{ notes }, { file }, { life, note }] = [this, this.request, this.entry];
+    const { notes } = this;
+    const { file } = this.request;
+    const { life, note } = this.entry;
     const { change } = standingAt(life, note, place, (run) => notes.isUndone(run));
     const before = note.places[place]?.[change];
     const run = before?.run ?? note.makers[change] ?? note.counted.find((one) => one.change === change)?.run ?? "";
-    const [micros, isOfFile] = [Number.parseInt(change, 10), file !== "-" && notes.runs.get(run)?.file === file];
+    const micros = Number.parseInt(change, 10);
+    const isOfFile = file !== "-" && notes.runs.get(run)?.file === file;
     return { micros, isCreation: change === life.created, isOfFile, line: note.lines?.[run], replaced: before?.value };
   }
 }

@@ -1,5 +1,5 @@
 import type { Schema } from "@concordat/replica";
-import { printOfCell } from "./cells.js";
+import { cellHashOf } from "./cells.js";
 import type { ImportRow } from "./import-request.js";
 import { isCounter } from "./places.js";
 
@@ -16,13 +16,13 @@ export interface CounterEdit {
 export const counterEdits = (schema: Schema, { uuid, base, attributes }: ImportRow): readonly CounterEdit[] =>
   Object.entries(base === undefined ? {} : attributes).flatMap(([name, to]) => {
     if (typeof to !== "number" || !isCounter(schema, name)) return [];
-    const print = printOfCell(uuid, name);
+    const print = cellHashOf(uuid, name);
     const [, number] = base
       ?.split(" ")
       .find((one) => one.split("=")[0] === print)
       ?.split("=") ?? [print, 0];
     const from = Number(number);
-    return Number.isNaN(from) ? [] : { name, cell: printOfCell(uuid, name, base), from, to };
+    return Number.isNaN(from) ? [] : { name, cell: cellHashOf(uuid, name, base), from, to };
   });
 
 /**

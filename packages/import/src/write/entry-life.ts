@@ -99,7 +99,8 @@ export const noteDifference = (
   if (before === undefined) note.makers[life] = run;
   let isChanged = before === undefined;
   for (const place of new Set([...(before?.here.keys() ?? []), ...after.here.keys()])) {
-    const [was, is] = [before?.here.get(place), after.here.get(place)];
+    const was = before?.here.get(place);
+    const is = after.here.get(place);
     if (isEqual(was, is)) continue;
     isChanged = true;
     const change = after.changeAt(place);

@@ -24,7 +24,8 @@ export class EntryTable {
     textsOf: (entry: E) => readonly (string | undefined)[],
   ): Promise<EntryTable> {
     const records: number[] = [];
-    let [uuids, count] = [Buffer.alloc(UUID_BYTES), 0];
+    let uuids = Buffer.alloc(UUID_BYTES);
+    let count = 0;
     for await (const entry of entries) {
       const before = records.length;
       for (const text of textsOf(entry)) if (text !== undefined) records.push(firstRecordOf(text) + count);
@@ -40,8 +41,10 @@ export class EntryTable {
    * occasionally add an entry with a different string.
    */
   get(text: string, skipped = 0): readonly Uuid[] {
-    const [records, first] = [this.records, firstRecordOf(text)];
-    let [from, to] = [0, records.length];
+    const records = this.records;
+    const first = firstRecordOf(text);
+    let from = 0;
+    let to = records.length;
     while (from < to) {
       const middle = (from + to) >>> 1;
       if ((records[middle] as number) < first) from = middle + 1;

@@ -31,6 +31,7 @@ export interface ImportRow {
   readonly state?: string;
 }
 
+/** One batch of rows from a file, with the options of its import. */
 export interface ImportRequest {
   readonly id: Uuid;
   readonly file: string;
@@ -62,6 +63,7 @@ export interface ImportRequest {
  */
 export type RowOutcome = "created" | "changed" | "same" | "kept" | "deleted";
 
+/** The result of importing one batch of rows. */
 export interface ImportedRows {
   readonly outcomes: RowOutcome[];
   /** The UUID of each row's entry. */
@@ -101,6 +103,7 @@ export interface SimilarRow {
   readonly differs: string;
 }
 
+/** A value that differs between the file and the database. */
 export interface DifferentValue {
   /** The index of the row. */
   readonly operation: number;

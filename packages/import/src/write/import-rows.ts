@@ -1,7 +1,7 @@
 import { attributesFromJson, problemOfError } from "@concordat/json";
 import { type Entry, type Replica, recoverDiscarded, type Uuid } from "@concordat/replica";
 import { isSpoilt } from "./cell-verdict.js";
-import { type Cell, filledColumns, isAsRow, nameOfCell, printsOf } from "./cells.js";
+import { type Cell, filledColumns, isAsRow, nameOfCell, rowHashesOf } from "./cells.js";
 import { compareRow, isEditedRow } from "./compare-row.js";
 import { counterEdits } from "./counter-edit.js";
 import { type EntryLife, nameOfChange, noteDifference } from "./entry-life.js";
@@ -85,7 +85,7 @@ class ImportStep {
       const hasKey = key.valueIn(row) !== undefined;
       answer.keyed += Number(hasKey);
       const same =
-        entries?.length === 1 && this.#isSettled(rules, row, hasKey, entries[0] as Entry) ? entries[0] : undefined;
+        entries?.length === 1 && this.#isUpToDate(rules, row, hasKey, entries[0] as Entry) ? entries[0] : undefined;
       const named = same ? undefined : new RowUuid(key, row, entries);
       answer.uuids.push(same?.uuid ?? (named as RowUuid).first);
       answer.outcomes.push(same ? "same" : "created");
@@ -105,7 +105,7 @@ class ImportStep {
    * Returns whether a row already matches its entry, so that it needs neither notes nor the write lock. This is the
    * common case.
    */
-  #isSettled(rules: EntryRules, row: ImportRow, hasKey: boolean, entry: Entry): boolean {
+  #isUpToDate(rules: EntryRules, row: ImportRow, hasKey: boolean, entry: Entry): boolean {
     const { isPlan, restarts } = this.request;
     // When writing, an earlier row may change the same entry, and rows that match by key have to be recorded.
     const needsNotes = row.isDerived && !hasKey ? row.uuid !== entry.uuid || restarts : !isPlan;
@@ -115,20 +115,23 @@ class ImportStep {
 
   async #write(notes: ImportNotes, rows: ReadonlyMap<number, RowUuid>): Promise<void> {
     const { answer, request } = this;
-    const [all, file] = [[...rows.values()], printOf(request.file)];
+    const all = [...rows.values()];
+    const file = printOf(request.file);
     await RowUuid.load(notes, all);
     for (const [at, named] of rows) {
       this.at = at;
       const { row, name } = named;
       let uuid = await named.uuid(notes);
-      if (request.restarts === "all" && row.isDerived) uuid = await named.besideOthers(notes, uuid, request.file);
+      if (request.restarts === "all" && row.isDerived)
+        uuid = await named.apartFromOtherFiles(notes, uuid, request.file);
       answer.uuids[at] = uuid;
       answer.outcomes[at] = await this.#writeRow(notes, uuid, row);
       const outcome = answer.outcomes[at];
       if (outcome === "created" && named.isGivenAgain) answer.givenAgain.push(at);
       if (request.isPlan) continue;
       if (row.since !== undefined && (outcome === "created" || outcome === "changed")) {
-        const [note, isEdit] = [await notes.of(uuid), outcome === "changed" && !request.replaces];
+        const note = await notes.of(uuid);
+        const isEdit = outcome === "changed" && !request.replaces;
         note.lines = { ...note.lines, [request.id]: { since: row.since, isEdit } };
       }
       if (!row.isDerived) continue;
@@ -158,7 +161,8 @@ class ImportStep {
     const { answer, request } = this;
     const { id, replaces, isPlan } = request;
     if (!(await notes.wasThere(uuid))) return isPlan ? "created" : this.#put(notes, uuid, row, undefined);
-    const [life, note] = [await notes.lifeOf(uuid, row.attributes), await notes.of(uuid, row.state && id)];
+    const life = await notes.lifeOf(uuid, row.attributes);
+    const note = await notes.of(uuid, row.state && id);
     const hasBase = row.isDerived || row.base !== undefined || row.since !== undefined;
     if (life === undefined) {
       const isDeleted = !note.isTakenBack;
@@ -205,12 +209,14 @@ class ImportStep {
     });
     if (before) return this.#noteChange(notes, uuid, before);
     // This is equivalent to `noteDifference`, but avoids reading the new entry.
-    const [note, run, life] = [await notes.of(uuid), this.request.id, nameOfChange(transaction.changeId)];
+    const note = await notes.of(uuid);
+    const run = this.request.id;
+    const life = nameOfChange(transaction.changeId);
     const schema = notes.rules.of(attributes);
     note.makers[life] = run;
     for (const name of Object.keys(attributes))
       if (isCounter(schema, name)) note.counted.push({ run, name, by: Number(attributes[name]), life });
-    if (row.isDerived) notes.notePrints(note, { run }, printsOf(schema, uuid, row));
+    if (row.isDerived) notes.notePrints(note, { run }, rowHashesOf(schema, uuid, row));
     if (row.base !== undefined) notes.noteEdits(note, { run }, counterEdits(schema, row));
     note.isTakenBack = undefined;
     this.#written.push(uuid);
@@ -218,7 +224,8 @@ class ImportStep {
   }
 
   async #noteChange(notes: ImportNotes, uuid: Uuid, before: EntryLife | undefined): Promise<RowOutcome> {
-    const [after, note] = [await notes.lifeOf(uuid), await notes.of(uuid)];
+    const after = await notes.lifeOf(uuid);
+    const note = await notes.of(uuid);
     if (after === undefined || !noteDifference(this.request.id, note, before, after)) return "same";
     note.isTakenBack = undefined;
     this.#written.push(uuid);

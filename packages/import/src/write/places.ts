@@ -20,6 +20,7 @@ export const placesOf = (merge: Merge, name: string, json: Json | undefined): (r
   return Object.entries(keys).map(([key, one]) => [name + WITHIN + key, one]);
 };
 
+/** Splits an entry's attributes into places, according to their merge types. */
 export const allPlaces = (schema: Schema, attributes: JsonObject): Places =>
   new Map(Object.entries(attributes).flatMap(([name, json]) => placesOf(mergeKindOf(schema, name), name, json)));
 

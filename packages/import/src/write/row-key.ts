@@ -55,7 +55,8 @@ export class RowKey {
    * 1.
    */
   isNear(row: ImportRow, { attributes }: Entry): boolean {
-    const [{ kind = null }, { site }] = [row.attributes, this.#status];
+    const { kind = null } = row.attributes;
+    const { site } = this.#status;
     if (kind !== null && kind !== attributes.kind && this.#rules.kindOf(row.attributes)) return false;
     const area = this.#areaOf(row);
     const name = site?.attribute ?? this.#area;
@@ -78,7 +79,8 @@ export class RowKey {
    * @param times how many other entries have had this key value before
    */
   uuidOf(row: ImportRow, times = 0): Uuid {
-    const [value, { attributes }] = [this.valueIn(row), row];
+    const value = this.valueIn(row);
+    const { attributes } = row;
     if (value === undefined) return row.uuid;
     const list = [this.#status.domainUuid, this.#areaOf(row), attributes.kind, Object.keys(attributes).sort()];
     return uuidOfText(JSON.stringify([list, this.column, looseText(value), times]));

@@ -60,7 +60,8 @@ export class RowSearch {
   /** Finds the candidate entries for each row. Returns `undefined` if all rows are known to be new. */
   async entriesOf(rows: readonly ImportRow[]): Promise<FoundEntries | undefined> {
     if (this.isBlank || this.#newSteps.has(nameOfStep(rows))) return undefined;
-    const [key, found]: [RowKey, FoundEntries] = [this.#key, new Map()];
+    const key: RowKey = this.#key;
+    const found: FoundEntries = new Map();
     const hasValue = (row: ImportRow): boolean => key.valueIn(row) !== undefined;
     // Try the derived UUID first, because most entries got their UUID from their unique key value.
     const guessed = rows.filter((row) => key.isUnique || !hasValue(row));
@@ -97,7 +98,8 @@ export class RowSearch {
     const isKey = ({ attributes }: ImportRow, name: string): boolean =>
       typeof attributes[name] !== "object" && rules.of(attributes)[name]?.unique === true;
     const keys = new Set(rows.flatMap((row) => Object.keys(row.attributes).filter((name) => isKey(row, name))));
-    let [best, most] = [[...keys][0], 0];
+    let best = [...keys][0];
+    let most = 0;
     for (const key of keys.size > 1 ? keys : []) {
       const keyed = rows.filter((row) => isKey(row, key));
       const { length } = (await this.#indexedEntries(key, keyed)) ?? [];

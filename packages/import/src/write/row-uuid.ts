@@ -1,6 +1,6 @@
 import { mapMembers, Problem } from "@concordat/json";
 import type { Entry, Uuid } from "@concordat/replica";
-import { printsOf } from "./cells.js";
+import { rowHashesOf } from "./cells.js";
 import { derivedUuid } from "./derived-uuid.js";
 import { type ImportNotes, isOfList } from "./import-notes.js";
 import type { ImportRow } from "./import-request.js";
@@ -31,7 +31,8 @@ export class RowUuid {
 
   /** Prefetches the data that `uuid()` will probably read for each row. */
   static load(notes: ImportNotes, all: readonly RowUuid[]): Promise<void> {
-    const [uuids, names]: [Uuid[], Uuid[]] = [[], []];
+    const uuids: Uuid[] = [];
+    const names: Uuid[] = [];
     for (const one of all) {
       const { first, found, name, row } = one;
       uuids.push(first);
@@ -88,19 +89,21 @@ export class RowUuid {
    */
   async #isSame(notes: ImportNotes, uuid: Uuid): Promise<boolean> {
     const { row, key } = this;
-    const [found, names] = [await notes.transaction.lookup(uuid), Object.keys(row.attributes)];
+    const found = await notes.transaction.lookup(uuid);
+    const names = Object.keys(row.attributes);
     if (found.kind === "live" && key.finds(row, found.entry)) return true;
     const listedAs = await notes.listedAs(uuid);
     if (found.kind === "absent") return isOfList(listedAs, names);
-    const [note, schema] = [await notes.of(uuid), notes.rules.of(row.attributes)];
+    const note = await notes.of(uuid);
+    const schema = notes.rules.of(row.attributes);
     const known = names.filter((name) => name !== key.column && notes.lastPrints(note, name) !== undefined);
     if (known.length === 0 && found.kind === "live") return false;
     if (known.length === 0) return listedAs === undefined || names.length === 1 || isOfList(listedAs, names);
     // LDIF turns a single value into an array once another entry has several.
     const single = mapMembers(row.attributes, (json) => (Array.isArray(json) && json.length === 1 ? json[0] : json));
-    const own = [row.attributes, single].map((attributes) => printsOf(schema, uuid, { ...row, attributes }));
+    const own = [row.attributes, single].map((attributes) => rowHashesOf(schema, uuid, { ...row, attributes }));
     const differs = (name: string): boolean =>
-      own.every((prints) => printsAt(prints, name) !== printsAt(notes.lastPrints(note, name), name));
+      own.every((prints) => hashesAt(prints, name) !== hashesAt(notes.lastPrints(note, name), name));
     if (found.kind === "live") return !names.some(differs);
     const unlike = known.filter(differs);
     return !unlike.includes("kind") && unlike.length * 2 < known.length;
@@ -110,14 +113,14 @@ export class RowUuid {
    * Implements `--restart`. A row that other files have already imported becomes an additional entry, with a UUID
    * derived from this file's path.
    */
-  async besideOthers(notes: ImportNotes, uuid: Uuid, file: string): Promise<Uuid> {
+  async apartFromOtherFiles(notes: ImportNotes, uuid: Uuid, file: string): Promise<Uuid> {
     const { files } = await notes.of(uuid);
     return this.#hasKey || !files || files.includes(printOf(file)) ? uuid : (this.row.former?.[0] ?? uuid);
   }
 }
 
 /** Joins the hashes of an attribute, including those of its elements and nested properties. */
-const printsAt = (prints: Readonly<Record<string, string>> | undefined, name: string): string =>
+const hashesAt = (prints: Readonly<Record<string, string>> | undefined, name: string): string =>
   Object.entries(prints ?? {})
     .flatMap(([cell, print]) => (cell.split(WITHIN, 1)[0] === name ? print || [] : []))
     .sort()

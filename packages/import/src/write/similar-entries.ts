@@ -9,10 +9,10 @@ import type { RowKey } from "./row-key.js";
 
 /** The number of attribute names is limited, because JSON rows may each have different properties. */
 const NAMES_MAX = 100;
-/**
- * The sample size for testing whether a column repeats its values, and the tolerated share of accidental duplicates.
- */
-const [SAMPLE_MAX, REPEATED_MAX] = [1_000, 0.25];
+/** The number of entries to sample when testing whether a column repeats its values. */
+const SAMPLE_MAX = 1_000;
+/** The share of duplicate values that a key column may have by mistake. */
+const REPEATED_MAX = 0.25;
 
 /**
  * For the rows of a keyless file, finds the entries that are identical and the entries that the rows may be updates to.
@@ -108,14 +108,16 @@ const textAt = (values: JsonObject, names: readonly string[]): string | undefine
 };
 
 const differences = (row: ImportRow, entry: Entry): readonly string[] => {
-  const [values, here] = [valuesOf(row), attributesToJson(entry.attributes)];
+  const values = valuesOf(row);
+  const here = attributesToJson(entry.attributes);
   const names = Object.keys(row.isPart ? row.attributes : { ...row.attributes, ...here });
   return names.filter((name) => looseText(memberOf(values, name)) !== looseText(memberOf(here, name)));
 };
 
 /** Describes how similar a row is to an entry. Returns `undefined` if they are equal or share only one attribute. */
 const likenessOf = (row: ImportRow, entry: Entry): Pick<SimilarRow, "differs" | "isAlike" | "isNext"> | undefined => {
-  const [values, all] = [valuesOf(row), differences(row, entry)];
+  const values = valuesOf(row);
+  const all = differences(row, entry);
   const shared = Object.keys(values).filter((name) => Object.hasOwn(entry.attributes, name));
   const differing = all.filter((name) => shared.includes(name));
   const differs = differing[0] ?? all[0];

@@ -7,6 +7,7 @@ import { forEachNote, STEP_ENTRIES } from "./import-runs.js";
 import { changesOf, isCounter, placeOf } from "./places.js";
 import { isEqual } from "./print.js";
 
+/** The result of undoing an import. */
 export interface UndoAnswer {
   /** The number of entries that the import had created and that were removed. */
   readonly removed: number;
@@ -45,7 +46,7 @@ export const undoImport = async (replica: Replica, id: Uuid): Promise<UndoAnswer
     for (const done of [removed, restored]) done.delete(uuid);
     left.add(uuid);
   };
-  await forEachNote(replica, written, (...entry) => undo.takeBack(...entry), leave);
+  await forEachNote(replica, written, (...entry) => undo.revert(...entry), leave);
   await withNotes(replica, async (notes) => {
     await notes.forgetKeyOf(id);
     notes.noteRun({ id, undoneAt: notes.now });
@@ -60,7 +61,8 @@ export const undoImport = async (replica: Replica, id: Uuid): Promise<UndoAnswer
 
 /** Finds the entries that refer to any of `uuids` through a reference attribute of any kind. */
 const referrersOf = async (replica: Replica, uuids: readonly Uuid[]): Promise<ReadonlySet<Uuid>> => {
-  const [rules, referrers] = [new EntryRules(replica), new Set<Uuid>()];
+  const rules = new EntryRules(replica);
+  const referrers = new Set<Uuid>();
   for (const [schema, kind] of rules.all())
     for (const name of Object.keys(schema).filter((one) => schema[one]?.reference))
       for (let at = 0; at < uuids.length; at += STEP_ENTRIES)
@@ -92,7 +94,7 @@ class Undo {
     }
   }
 
-  async takeBack(notes: ImportNotes, uuid: Uuid, note: EntryNote): Promise<void> {
+  async revert(notes: ImportNotes, uuid: Uuid, note: EntryNote): Promise<void> {
     const { transaction } = notes;
     const life = await notes.lifeOf(uuid);
     if (life === undefined && !note.isTakenBack) this.left.add(uuid);

@@ -14,6 +14,7 @@ import { pointerTo } from "../value/json-pointer.js";
 import { mapMembers, valueFromJson, valueToJson } from "../value/value-json.js";
 import type { entryShape, unreadShape } from "./entry-shape.js";
 
+/** An entry as the data API and exports represent it. */
 export type EntryJson = v.InferOutput<typeof entryShape>;
 
 const MEMBERS: Readonly<Record<keyof EntryJson, true>> = {
@@ -34,6 +35,7 @@ export const ENTRY_MEMBERS: readonly string[] = Object.keys(MEMBERS);
 /** The attributes whose merge types this node does not know, by name. */
 export type UnreadJson = v.InferOutput<typeof unreadShape>;
 
+/** Converts an entry to its JSON representation. */
 export const entryToJson = (entry: Entry): EntryJson => ({
   uuid: entry.uuid,
   attributes: attributesToJson(entry.attributes),
@@ -57,6 +59,7 @@ const unreadToJson = ({ merge, versions }: UnreadAttribute): UnreadJson[string] 
   versions: versions.map(valueToJson),
 });
 
+/** Converts attributes to JSON, using tagged objects for values that JSON cannot represent. */
 export const attributesToJson = (attributes: Attributes): JsonObject =>
   mapMembers<Value, Json>(attributes, valueToJson);
 

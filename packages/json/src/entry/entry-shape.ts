@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import { attributesShape, listOf, shape, timeShape, uuidShape, valueShape } from "../value/shape.js";
 
+/** The schema of the attributes whose merge types a node does not know. */
 export const unreadShape = v.pipe(
   v.record(
     v.string(),
@@ -26,6 +27,7 @@ const writtenShape = v.pipe(
   ),
 );
 
+/** The schema of an entry's JSON representation. */
 export const entryShape = shape({
   uuid: uuidShape,
   attributes: attributesShape,
@@ -52,6 +54,7 @@ export const entryShape = shape({
   written: v.exactOptional(writtenShape),
 });
 
+/** The schema of one page of entries. */
 export const entryPageShape = shape({
   entries: listOf(entryShape),
   next: v.exactOptional(v.string()),

@@ -17,7 +17,7 @@ export const problemOfError = (error: unknown): Problem => {
 
 /** Maps an error to a problem code. Most replica and storage errors have a problem with the same name. */
 const codeOf = (error: unknown): ProblemCode => {
-  if (NO_ROOM.has(Object(error).code)) return "storage_full";
+  if (DISK_FULL_CODES.has(Object(error).code)) return "storage_full";
   if (!(error instanceof ReplicaError || error instanceof StorageError)) return "internal_error";
   const { code } = error;
   if (Object.hasOwn(PROBLEMS, code)) return code as ProblemCode;
@@ -25,7 +25,7 @@ const codeOf = (error: unknown): ProblemCode => {
 };
 
 /** The system error codes for a full disk, an exhausted quota, and a file size limit. */
-const NO_ROOM: ReadonlySet<unknown> = new Set(["ENOSPC", "EDQUOT", "EFBIG"]);
+const DISK_FULL_CODES: ReadonlySet<unknown> = new Set(["ENOSPC", "EDQUOT", "EFBIG"]);
 
 const RENAMED: Readonly<Partial<Record<ReplicaErrorCode | StorageErrorCode, ProblemCode>>> = {
   version_mismatch: "precondition_failed",

@@ -46,8 +46,10 @@ export const PROBLEMS = {
   storage_full: { status: 507, title: "The storage is full" },
 } as const;
 
+/** The stable code of a problem. */
 export type ProblemCode = keyof typeof PROBLEMS;
 
+/** The optional parts of a `Problem`. */
 export interface ProblemOptions extends ErrorOptions {
   /** Extension members beyond those of RFC 9457, such as the position of the error. */
   readonly members?: Readonly<Record<string, Json>>;
@@ -83,6 +85,7 @@ export class Problem extends Error {
   }
 }
 
+/** Returns the URN that goes into a problem's `type` field. */
 export const problemType = (code: ProblemCode): string => `urn:concordat:error:${code}`;
 
 /** Builds an `application/problem+json` response (RFC 9457). */

@@ -2,10 +2,12 @@ const SECOND = 1_000_000;
 const DAY = 86_400 * SECOND;
 
 /** Caches the last day and its date string, because most timestamps in a response fall on the same day. */
-let [lastDay, lastDate] = [0, "1970-01-01"];
+let lastDay = 0;
+let lastDate = "1970-01-01";
 
 /** Caches the last result, because most entries have the same creation and modification time. */
-let [lastMicros, lastText] = [0, "1970-01-01T00:00:00.000000Z"];
+let lastMicros = 0;
+let lastText = "1970-01-01T00:00:00.000000Z";
 
 /** Converts microseconds since the Unix epoch to ISO 8601 in UTC: `2026-01-31T12:00:00.000001Z`. */
 export const isoMicros = (micros: number): string => {

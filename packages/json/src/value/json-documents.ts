@@ -1,6 +1,7 @@
 import { TextError } from "@concordat/config";
 import { BACKSLASH, CLOSE_ARRAY, CLOSE_OBJECT, COMMA, NEWLINE, OPEN_ARRAY, OPEN_OBJECT, QUOTE } from "./characters.js";
 
+/** The bytes of one JSON value in a stream, with its position. */
 export interface JsonDocument {
   /** The document's position in the input, starting at 1. */
   readonly ordinal: number;
@@ -26,9 +27,15 @@ export async function* jsonDocuments(
   chunks: AsyncIterable<Uint8Array>,
   bytesMax = Number.POSITIVE_INFINITY,
 ): AsyncGenerator<JsonDocument> {
-  let [line, lineStart, bytesBefore, ordinal] = [1, 0, 0, 0];
-  let [arrays, depth] = [0, 0];
-  let [isInside, isString, isEscaped] = [false, false, false];
+  let line = 1;
+  let lineStart = 0;
+  let bytesBefore = 0;
+  let ordinal = 0;
+  let arrays = 0;
+  let depth = 0;
+  let isInside = false;
+  let isString = false;
+  let isEscaped = false;
   let place = { line, columnsBefore: 0 };
   let pending: Uint8Array[] = [];
   let pendingBytes = 0;

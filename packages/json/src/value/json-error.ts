@@ -9,6 +9,7 @@ export type JsonErrorCode =
    */
   | "ambiguous_json";
 
+/** The error for invalid or ambiguous JSON, with its position in the input. */
 export class JsonError extends Error {
   override readonly name = "JsonError";
 

@@ -8,8 +8,10 @@ import { isJsonObject, type Json, type JsonObject } from "./json.js";
 export const shape = <const Entries extends v.ObjectEntries>(entries: Entries) =>
   v.pipe(v.strictObject(entries), v.readonly());
 
+/** Declares a read-only array. */
 export const listOf = <const Item extends v.GenericSchema>(item: Item) => v.pipe(v.array(item), v.readonly());
 
+/** Returns an OpenAPI reference to a named schema. */
 export const schemaReference = (name: string) => ({ $ref: `#/components/schemas/${name}` });
 
 /** Declares a string whose known values have a TypeScript type. Later versions may add other values. */
@@ -19,7 +21,9 @@ export const textOf = <Text extends string>() =>
     v.metadata({ type: "string" }),
   );
 
+/** The schema of a UUID. */
 export const uuidShape = v.pipe(v.string(), v.metadata({ format: "uuid" }));
+/** The schema of an ISO 8601 timestamp. */
 export const timeShape = v.pipe(
   v.string(),
   v.metadata({ format: "date-time", description: "A UTC timestamp with microseconds." }),
@@ -27,6 +31,7 @@ export const timeShape = v.pipe(
 
 const isJson = (json: unknown): json is Json => json !== undefined;
 
+/** The schema of an attribute value. */
 export const valueShape = v.pipe(v.custom<Json>(isJson), v.metadata(schemaReference("Value")));
 
 /**
@@ -44,4 +49,5 @@ export const attributesOf = (schema: "Value" | "Patch" | "Change") =>
     }),
   );
 
+/** The schema of an entry's attributes. */
 export const attributesShape = attributesOf("Value");

@@ -21,6 +21,7 @@ const BASE64 = /^[A-Za-z0-9+/_-]*={0,2}$/;
 
 const NOT_A_VALUE = 'null is not a valid value. Omit it, or write a null inside a JSON document as {"$object": null}.';
 
+/** The error for JSON that does not represent a valid attribute value. */
 export class InvalidValue extends Error {
   override readonly name = "InvalidValue";
 
@@ -33,6 +34,7 @@ export class InvalidValue extends Error {
   }
 }
 
+/** Converts a value to JSON, using a tagged object if JSON cannot represent the value. */
 export const valueToJson = (value: Value): Json => {
   // A typed schema returns `Date` objects.
   if ((value as unknown) instanceof Date) return (value as unknown as Date).toISOString();

@@ -12,6 +12,7 @@ export const EXIT_CODE = {
   badConfiguration: 78,
 } as const;
 
+/** One of the values of `EXIT_CODE`. */
 export type ExitCode = (typeof EXIT_CODE)[keyof typeof EXIT_CODE];
 
 /** The table of exit codes that `--help` shows. */

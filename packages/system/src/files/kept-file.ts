@@ -46,10 +46,12 @@ export const writeKeptFile = (path: string, about: string, content: object): Pro
     append(new TextEncoder().encode(`${JSON.stringify({ about, ...content }, undefined, 2)}\n`)),
   );
 
+/** A Valibot schema that decodes a base64 string to bytes. */
 export const base64Bytes = v.pipe(
   v.string(),
   v.base64(),
   v.transform((text) => new Uint8Array(Buffer.from(text, "base64"))),
 );
 
+/** Encodes bytes as base64. */
 export const toBase64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString("base64");

@@ -37,6 +37,7 @@ export const beginUnfinished = (path: string): string => {
   return unfinished;
 };
 
+/** Records that this process has finished with a temporary path from `beginUnfinished`. */
 export const endUnfinished = (unfinished: string): void => void begun.delete(unfinished);
 
 /**

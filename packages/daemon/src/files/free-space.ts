@@ -20,13 +20,13 @@ export const freeBytesAt = async (path: string): Promise<number | undefined> => 
  * @param job a noun phrase for the error message, such as "a backup"
  * @throws StorageError with the code `store_full` and the missing amount
  */
-export const expectRoom = async (path: string, neededBytes: number, job: string): Promise<void> => {
+export const expectFreeSpace = async (path: string, neededBytes: number, job: string): Promise<void> => {
   const freeBytes = await freeBytesAt(path);
   if (freeBytes !== undefined && freeBytes < neededBytes)
-    throw new StorageError("store_full", roomText({ path, freeBytes, neededBytes }, job));
+    throw new StorageError("store_full", diskFullMessage({ path, freeBytes, neededBytes }, job));
 };
 
-export const roomText = (
+export const diskFullMessage = (
   { path, freeBytes, neededBytes }: { readonly path: string; readonly freeBytes: number; readonly neededBytes: number },
   job: string,
 ): string =>

@@ -8,7 +8,7 @@ const FREED_BYTES_MIN = 1024 * 1024;
 const REFUSAL_COUNTS_MS = 300_000;
 
 /** Tracks whether the disk is full, based on the result of the last write and on the space freed since. */
-export class StorageRoom {
+export class DiskSpace {
   readonly #directory: string | undefined;
   readonly #monotonicMs: () => number;
   #refused: { readonly atMs: number; readonly freeBytes: number | undefined } | undefined;

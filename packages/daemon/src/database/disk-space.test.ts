@@ -1,11 +1,11 @@
 import { StorageError } from "@concordat/storage";
 import { expect, it } from "vitest";
-import { StorageRoom } from "./storage-room.js";
+import { DiskSpace } from "./disk-space.js";
 
 const FULL = new StorageError("store_full", "no room");
 
 it("reports a full disk from a failed commit until the next successful one", () => {
-  const room = new StorageRoom(undefined, () => 0);
+  const room = new DiskSpace(undefined, () => 0);
   expect(room.isFull).toBe(false);
   room.note(new StorageError("store_io", "broken"));
   expect(room.isFull).toBe(false);
@@ -17,7 +17,7 @@ it("reports a full disk from a failed commit until the next successful one", () 
 
 it("stops reporting a full disk after five minutes if free space cannot be measured", () => {
   let nowMs = 0;
-  const room = new StorageRoom(undefined, () => nowMs);
+  const room = new DiskSpace(undefined, () => nowMs);
   room.note(FULL);
   nowMs = 300_000;
   expect(room.isFull).toBe(true);
