@@ -8,7 +8,7 @@ import { freePort } from "../testing/free-port.js";
 import { fetchOnce } from "../testing/http.js";
 import type { TestNode } from "../testing/node.js";
 import { createCaller, createNode, createPair, createSyncedPair } from "../testing/nodes.js";
-import { startHeadquarters, startShop } from "../testing/sites.js";
+import { holdsItsPart, startHeadquarters, startShop } from "../testing/sites.js";
 import { throttleTo } from "../testing/throttle.js";
 import { CERTIFICATE_SITUATIONS } from "./certificate-situations.js";
 import type { Situation } from "./follow-remedy.js";
@@ -81,7 +81,8 @@ const usedToken = async (days: number): Promise<Situation> => {
 /** Returns the conditions from the status, because `doctor` does not report transient conditions. */
 const conditionsOf = async (node: TestNode) => (await node.status()).conditions ?? [];
 
-export const NODE_SITUATIONS: Readonly<Record<OtherCode, Plants>> = {
+/** `writes-left-out` has no situation, because it takes a tampered site or a full node of version 0.4 to cause it. */
+export const NODE_SITUATIONS: Readonly<Record<Exclude<OtherCode, "writes-left-out">, Plants>> = {
   ...CERTIFICATE_SITUATIONS,
   "changes-missing": [
     async () => {
@@ -214,19 +215,9 @@ export const NODE_SITUATIONS: Readonly<Record<OtherCode, Plants>> = {
       return { node: copy, others: [a, till], precious };
     },
   ],
-  "writes-left-out": [
+  "writes-waiting": [
     async () => {
-      const [a, b] = await startHeadquarters();
-      const shop = await startShop(a, "shop-1");
-      const parcel = await a.put({ area: "shop-2" });
-      await eventually(() => b.has(parcel), Boolean);
-      await b.pause(a);
-      await a.patch(parcel, { area: "shop-1" });
-      await eventually(() => shop.has(parcel), Boolean);
-      await a.stop();
-      await shop.patch(parcel, { title: "signed for" });
-      const shown = async () => (await conditionsOf(b)).find(({ code }) => code === "writes-left-out");
-      expect(await eventually(shown, Boolean)).toMatchObject({ partner: "shop-1", severity: "degraded" });
+      const { a, b, parcel, shop } = await withWaitingWrite();
       const reach = async (): Promise<void> => {
         await a.start();
         await b.resume(a);
@@ -235,8 +226,14 @@ export const NODE_SITUATIONS: Readonly<Record<OtherCode, Plants>> = {
           ({ attributes }) => attributes.title === "signed for",
         );
       };
-      return { node: shop, precious: [parcel], acts: { "make-reachable": reach } };
+      const release = () => holdsItsPart(shop, b);
+      return { node: b, precious: [parcel], acts: { "make-reachable": reach }, release };
     },
+    ...(["signed for", undefined] as const).map((title) => async () => {
+      const { b, parcel } = await withWaitingWrite();
+      const release = async () => expect((await b.entry(parcel)).attributes.title).toBe(title);
+      return { node: b, precious: [parcel], release };
+    }),
   ],
   "administrator-missing": [
     async () => {
@@ -345,4 +342,22 @@ export const NODE_SITUATIONS: Readonly<Record<OtherCode, Plants>> = {
       return { node, acts: { "edit-configuration": edit } };
     },
   ],
+};
+
+/** A shop has changed an entry that moved to it on node `a`, and follows node `b`, which has not heard of the move. */
+const withWaitingWrite = async () => {
+  const [a, b] = await startHeadquarters();
+  const shop = await startShop(a, "shop-1");
+  const parcel = await a.put({ area: "shop-2" });
+  await eventually(() => b.has(parcel), Boolean);
+  await eventually(
+    () => shop.status(),
+    ({ site }) => site?.follows === a.origin,
+  );
+  await b.pause(a);
+  await a.patch(parcel, { area: "shop-1" });
+  await eventually(() => shop.has(parcel), Boolean);
+  await a.stop();
+  await shop.patch(parcel, { title: "signed for" });
+  return { a, b, parcel, shop };
 };

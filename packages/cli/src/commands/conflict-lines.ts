@@ -64,8 +64,11 @@ export const conflictLines = (
   const { id, kind, message, winner, losers, target } = conflict;
   const several = losers.length > 1;
   const sides = [
-    ...(winner ? [["won", ...sideCells(winner, names)]] : []),
-    ...losers.map((loser, index) => [several ? `lost ${index}` : "lost", ...sideCells(loser, names)]),
+    ...(winner ? [[kind === "waiting" ? "current" : "won", ...sideCells(winner, names)]] : []),
+    ...losers.map((loser, index) => [
+      several ? `lost ${index}` : kind === "waiting" ? "waiting" : "lost",
+      ...sideCells(loser, names),
+    ]),
     ...(target ? [["deleted", ...sideCells(target, names)]] : []),
   ];
   return [
@@ -73,7 +76,7 @@ export const conflictLines = (
     printable(message),
     "",
     ...formatTable([["", "WRITTEN AT", "ON", "ENTRY", "VALUE"], ...sides], style.width),
-    ...resolutionLines("To resolve it:", id, actionsOf(conflict), several, file, style),
+    ...resolutionLines("To resolve it:", { id, kind }, actionsOf(conflict), several, file, style),
   ];
 };
 
@@ -93,9 +96,9 @@ export const causeLines = (
     `${conflicts.length} conflicts have the same cause. The first: ${printable(message)}`,
     ...(target ? [`The deleted entry contained ${whatOf(target)}`] : []),
     "",
-    ...formatTable([["ID", "LOST"], ...shown], style.width),
+    ...formatTable([["ID", kind === "waiting" ? "WAITING" : "LOST"], ...shown], style.width),
     ...(left === 0 ? [] : [`and ${left} more`]),
-    ...resolutionLines("To resolve them all:", cause, resolutions, false, file, style),
+    ...resolutionLines("To resolve them all:", { id: cause, kind }, resolutions, false, file, style),
   ];
 };
 
@@ -106,7 +109,7 @@ const actionsOf = ({ resolutions, target }: ConflictJson): readonly string[] =>
 
 const resolutionLines = (
   title: string,
-  id: string,
+  { id, kind }: Pick<ConflictJson, "id" | "kind">,
   resolutions: readonly string[],
   several: boolean,
   file: string | undefined,
@@ -114,7 +117,7 @@ const resolutionLines = (
 ): string[] => {
   const commands = resolutions.map((action) => [
     `  ${commandText(run("conflicts", "resolve", id, ...(FLAGS[action] ?? []), ...(several && action !== "keep-winner" ? ["--loser", "0"] : [])), file)}`,
-    MEANINGS[action] ?? "",
+    (kind === "waiting" ? WAITING_MEANINGS : MEANINGS)[action] ?? "",
   ]);
   if (commands.length === 0) return [];
   // A command with a conflict ID fills most of a terminal's line, so its explanation goes above it as a shell comment.
@@ -134,6 +137,11 @@ const MEANINGS: Readonly<Record<string, string>> = {
   "keep-loser": "Replace the winner with the loser (restores a deleted entry).",
   restore: "Keep the winner, and save the loser as a new entry.",
   "bring-back": "Restore the deleted entry with its last values.",
+};
+
+const WAITING_MEANINGS: Readonly<Record<string, string>> = {
+  "keep-winner": "Reject the site's changes, on every node.",
+  "keep-loser": "Accept the site's changes.",
 };
 
 const sideCells = (side: ConflictSideJson, names: ServerNames): string[] => [

@@ -115,8 +115,15 @@ const addResolve = (conflicts: Command): void => {
       throw usageError("Specify either conflict IDs, or --all or --kind.");
     const resolved = await withDaemon(async (daemon) => {
       const found: Resolved[] = [];
-      for await (const id of ids.length > 0 ? ids : conflictsFor(daemon, kind, body.action))
-        found.push(await daemon.json({ method: "POST", path: `${pathOf(id)}/resolve`, body }));
+      for await (const id of ids.length > 0 ? ids : conflictsFor(daemon, kind, body.action)) {
+        try {
+          found.push(await daemon.json({ method: "POST", path: `${pathOf(id)}/resolve`, body }));
+        } catch (error) {
+          // Resolving one conflict can end a later one in the same page, such as the same change from two sites.
+          const hasEnded = ids.length === 0 && error instanceof DaemonProblem && error.code === "conflict_not_found";
+          if (!hasEnded) throw error;
+        }
+      }
       return found;
     });
     return { json: resolved, says: [resolvedSentence(resolved, ids.length === 1)] };

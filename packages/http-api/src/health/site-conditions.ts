@@ -1,8 +1,7 @@
 import type { ReplicaStatus, SiteOptions } from "@concordat/replica";
-import { localTimeText } from "@concordat/replica/text";
 import { type Condition, conditionOf } from "./condition.js";
 import type { HealthFacts } from "./health-facts.js";
-import { doing, oneWay, type Remedy, type Way } from "./remedy.js";
+import { doing, oneWay, type Remedy, run, type Step, type Way } from "./remedy.js";
 
 /** Formats a site's areas, as in `reads all, shop-7; writes shop-7`. */
 export const areasText = ({ gives, reads, writes }: Pick<SiteOptions, "gives" | "reads" | "writes">): string => {
@@ -10,28 +9,40 @@ export const areasText = ({ gives, reads, writes }: Pick<SiteOptions, "gives" | 
   return gives === undefined ? text : `${text}; gives to ${gives.join(", ") || "no other area"}`;
 };
 
-/** Returns the conditions of a site that has no full node, or whose full node does not accept some of its writes. */
-export const siteConditions = ({ status: { partners, site }, node }: HealthFacts): readonly Condition[] => {
+/** Returns the conditions of a site that has no full node, and of a full node at which writes from sites are waiting. */
+export const siteConditions = ({
+  status: { partners, site, waitingWrites },
+  node,
+}: HealthFacts): readonly Condition[] => {
   if (site && node && node.removal === undefined && partners.length === 0) {
     const remedy = oneWay(
       doing("make-reachable", "check that a full node is running, and that `concordat members` on it lists this site"),
     );
     return [conditionOf(site.follows, "unreachable", "No full node accepts this site as a member.", remedy)];
   }
-  if (site?.leftOut === undefined) return [];
-  const { message, discardedAtMicros } = site.leftOut;
-  const end =
-    discardedAtMicros === undefined
-      ? ""
-      : ` The writes will be saved to a file of discarded entries at ${localTimeText(discardedAtMicros)}.`;
-  return [
-    conditionOf(
-      "node",
-      "writes-left-out",
-      `${site.follows} reports: ${message.replace(/\.?$/, ".")}${end}`,
-      heardBy(site.follows),
-    ),
-  ];
+  return waitingWrites ? [waitingCondition(waitingWrites)] : [];
+};
+
+const SITES_NAMED_MAX = 3;
+
+const waitingCondition = ({ entries, sites }: NonNullable<ReplicaStatus["waitingWrites"]>): Condition => {
+  const from = sites.length > SITES_NAMED_MAX ? `${sites.length} sites` : sites.join(", ");
+  const what = entries === 1 ? "1 entry" : `${entries.toLocaleString("en")} entries`;
+  const review = run("conflicts", "list");
+  const resolve = (side: string): Step => run("conflicts", "resolve", "--kind", "waiting", "--keep", side);
+  return conditionOf(
+    "node",
+    "writes-waiting",
+    `Changes to ${what} from ${from} are waiting for a decision, because they are outside the site's rights.`,
+    [
+      {
+        when: "if this node is out of sync with another full node",
+        steps: [doing("make-reachable", "reconnect the two nodes (the changes may then be applied automatically)")],
+      },
+      { when: "to accept the changes", steps: [review, resolve("loser")] },
+      { when: "to reject the changes", steps: [review, resolve("winner")] },
+    ],
+  );
 };
 
 /**

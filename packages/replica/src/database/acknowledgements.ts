@@ -39,7 +39,8 @@ const NOTHING_SENT: SentPosition = { sequence: 0, serverCount: 0, sentMicros: {}
 export interface OwnChanges {
   readonly ruv: Ruv;
   readonly sequence: number;
-  readonly writer: ServerUuid;
+  /** The writers under which this node may write again, now or after a restart. */
+  readonly writers: readonly ServerUuid[];
   readonly isOwn: (server: ServerUuid) => boolean;
   /** Returns the position of a server in the server table, or `undefined` if it is not there. */
   readonly indexOf: (server: ServerUuid) => number | undefined;
@@ -55,7 +56,8 @@ export const sentThrough = (position: SentPosition, own: OwnChanges, server: Ser
 
 /** Returns the position after a full node has acknowledged the version vector `theirs`. It never moves back. */
 export const advanceSent = (position: SentPosition, own: OwnChanges, theirs: Ruv): SentPosition => {
-  const sentMicros: Record<ServerUuid, number> = { [own.writer]: own.ruv.get(own.writer)?.seen ?? 0 };
+  const sentMicros: Record<ServerUuid, number> = {};
+  for (const writer of own.writers) sentMicros[writer] = own.ruv.get(writer)?.seen ?? 0;
   // A refresh keeps local changes under their former writers, which the new database cannot tell from other nodes.
   const isFirst = position.serverCount === 0;
   let hasUnsent = false;

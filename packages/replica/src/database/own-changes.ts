@@ -4,10 +4,10 @@ import { isServerOf } from "./site-state.js";
 import { isWriterOf } from "./writer-uuid.js";
 
 /** Describes the changes that were made on this node. At a site, that includes those made before its latest copy. */
-export const ownChangesOf = ({ serverUuid, site, state, table, writerUuid }: Database): OwnChanges => ({
+export const ownChangesOf = ({ latestWriter, serverUuid, site, state, table, writerUuid }: Database): OwnChanges => ({
   ruv: state.ruv,
   sequence: state.head.sequence,
-  writer: writerUuid,
+  writers: [writerUuid, latestWriter],
   isOwn: (server) => isWriterOf(serverUuid, server) || (site !== undefined && isServerOf(site.rights, server)),
   indexOf: (server) => (table.has(server) ? table.indexOf(server) : undefined),
 });

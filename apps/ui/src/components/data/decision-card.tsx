@@ -3,7 +3,14 @@ import { useState } from "preact/hooks";
 import { targetKindOf, useTargets } from "../../daemon/use-related.js";
 import { goTo } from "../../daemon/use-route.js";
 import { KIND, labelOf } from "../../model/data/columns.js";
-import { type Choice, choicesOf, type Decision, decisionText, sideTexts } from "../../model/data/decision.js";
+import {
+  type Choice,
+  choicesOf,
+  type Decision,
+  decisionText,
+  sideTexts,
+  sideTitle,
+} from "../../model/data/decision.js";
 import { addressOf } from "../../model/data/route.js";
 import { ownValue } from "../../model/data/value.js";
 import { formatCount, formatTime, zoneAt } from "../../model/quantity.js";
@@ -81,7 +88,7 @@ export const DecisionCard = ({ decision, onResolved }: DecisionCardProps) => {
           {sides.map((side, index) => (
             <Side
               key={`${side.server} ${side.writtenAt} ${side.uuid}`}
-              title={side === winner ? "Winner" : losers.length > 1 ? `Loser (${losers.indexOf(side) + 1})` : "Loser"}
+              title={sideTitle(conflicts[0], side === winner ? undefined : losers.indexOf(side))}
               side={side}
               text={texts[index] ?? ""}
               other={texts[index === 0 ? 1 : 0]}

@@ -37,6 +37,8 @@ export const decisionText = ({ conflicts }: Decision, entries: Entries): string 
   switch (kind) {
     case "deletion":
       return `${count} entries were deleted on one node while they were being changed on another.`;
+    case "waiting":
+      return `A site has sent changes to ${count} entries that are outside its rights.`;
     case "overwrite":
       return `One write overwrote ${count} values that were written concurrently on other nodes.`;
     case "invalid":
@@ -77,7 +79,7 @@ export const choicesOf = ({ id, conflicts }: Decision): readonly Choice[] => {
   const [{ kind, winner, losers, target, resolutions }] = conflicts;
   const several = conflicts.length === 1 && losers.length > 1;
   return [...resolutions, ...(target ? ["bring-back"] : [])].flatMap((action) => {
-    const words = kind === "reference" ? REFERENCE[action] : ACTIONS[action];
+    const words = (ACTIONS_BY_KIND[kind] ?? ACTIONS)[action];
     if (words === undefined) return [];
     const { label, flags } = words;
     const meaning = action === "keep-loser" && winner?.deleted ? COMES_BACK : words.meaning;
@@ -115,6 +117,20 @@ const REFERENCE: Readonly<Record<string, ActionWords>> = {
     meaning: "restores its values, and existing references point to it again",
     flags: ["--bring-back"],
   },
+};
+
+const WAITING: Readonly<Record<string, ActionWords>> = {
+  "keep-winner": { label: "Reject", meaning: "undoes the site's changes on every node", flags: ["--keep", "winner"] },
+  "keep-loser": { label: "Accept", meaning: "applies the site's changes", flags: ["--keep", "loser"] },
+};
+
+const ACTIONS_BY_KIND: Readonly<Record<string, typeof ACTIONS>> = { reference: REFERENCE, waiting: WAITING };
+
+/** Returns the heading of one version in a conflict. `loser` is its position among the losers, if it is one. */
+export const sideTitle = ({ kind, losers }: ConflictJson, loser: number | undefined): string => {
+  if (kind === "waiting") return loser === undefined ? "Current" : "With the site's changes";
+  if (loser === undefined) return "Winner";
+  return losers.length > 1 ? `Loser (${loser + 1})` : "Loser";
 };
 
 const COMES_BACK = "restores the deleted entry";
