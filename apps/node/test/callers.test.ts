@@ -6,7 +6,7 @@ import { serve } from "@concordat/daemon/serve";
 import { openReplica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { beforeAll, expect, it } from "vitest";
-import { RELEASES } from "./released/releases.js";
+import { EARLY_RELEASES } from "./released/releases.js";
 import { runCommand } from "./testing/command.js";
 import { eventually } from "./testing/eventually.js";
 import { fetchOnce } from "./testing/http.js";
@@ -172,7 +172,7 @@ it("an application joins without an origin, keeps its name, and can be addressed
   await rm(directory, { recursive: true });
 });
 
-it.each(RELEASES.filter((release) => release !== "06b3216"))(
+it.each(EARLY_RELEASES.filter((release) => release !== "06b3216"))(
   "a node of release %s stays in the cluster, while an outbound-only node connects to a newer one",
   async (release) => {
     const directory = await unpackProgram(release);

@@ -1,7 +1,7 @@
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { RELEASES } from "./released/releases.js";
+import { EARLY_RELEASES } from "./released/releases.js";
 import { CLI } from "./testing/command.js";
 import { eventually } from "./testing/eventually.js";
 import { converge, type TestNode } from "./testing/node.js";
@@ -30,7 +30,7 @@ test("schema rules in one node's configuration reach the other node, including a
   expect(await b.run("take-rules", a.origin)).toMatchObject({ exitCode: 0 });
 });
 
-test.each(RELEASES)(
+test.each(EARLY_RELEASES)(
   "schema rules replicate through a node of release %s once it is upgraded, and both versions can open its data",
   async (release) => {
     const directory = await unpackProgram(release);

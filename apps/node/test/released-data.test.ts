@@ -95,7 +95,7 @@ describe.each(RELEASES)("data stored by release %s", (release) => {
     expect(status).toBe(200);
 
     const file = join(node.directory, "entries.ndjson");
-    if (release === "bba23fc") {
+    if (RELEASES.indexOf(release) >= RELEASES.indexOf("bba23fc")) {
       // This version writes nothing from a file that has an invalid line. The earlier partial import can be undone.
       expect(await node.run("import", "--undo")).toMatchObject({
         exitCode: 0,
@@ -137,6 +137,8 @@ describe.each(RELEASES)("data stored by release %s", (release) => {
     await target.stop();
     const [, schema = ""] = (await node.config()).split(/^(?=\[attributes\.tags\]|\[replication\.)/m);
     await target.editConfig((text) => `${text}\n${schema}`);
+    // A purge would remove old tombstones, which the digest includes.
+    await target.addReplicationLines('changelog_max_age = "3650d"\n');
     const restored = await target.run("restore", join(node.directory, "node.concordat"), "--discard-local-changes");
     expect(restored).toMatchObject({ exitCode: 0 });
     await target.start();

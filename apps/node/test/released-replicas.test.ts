@@ -6,7 +6,7 @@ import * as storage from "@concordat/storage";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type ShownReplica, withOneEntryPerUuid } from "./released/one-entry.js";
 import { schemaWith } from "./released/released-schema.js";
-import { RELEASES } from "./released/releases.js";
+import { EARLY_RELEASES, RELEASES } from "./released/releases.js";
 import { shownContent } from "./released/shown-content.js";
 import { dialBetween } from "./testing/dial-between.js";
 import { libraryOf, type ReleasedLibrary, unpackProgram } from "./testing/released-program.js";
@@ -190,7 +190,8 @@ describe.each(RELEASES)("a replica of release %s with a replica of this version"
     for (const { replica: here } of [a, c]) await here.modify(shared, { hits: { by: "page", step: 3, total: 4 } });
     for (const other of [b, c, a, c]) for (const one of [a, b, c]) if (one !== other) await pull(one, other);
     const hits = [a, b, c].map(async (node) => (await node.replica.get(shared))?.attributes.hits);
-    expect(await Promise.all(hits)).toEqual([19, 20, 19]);
+    // Early releases count a step twice if two nodes applied it.
+    expect(await Promise.all(hits)).toEqual([19, EARLY_RELEASES.includes(release) ? 20 : 19, 19]);
     for (const { replica: here } of [a, b, c]) await here.close();
   });
 
@@ -229,7 +230,7 @@ describe.each(RELEASES)("a replica of release %s with a replica of this version"
     await meet(a, b, c);
     for (const { replica: here } of [a, b, c]) await here.purge();
     // The first two releases keep the entry under its conflict UUID.
-    await meet(...(release === "bba23fc" ? [a, b, c] : [a, c]));
+    await meet(...(RELEASES.indexOf(release) >= 2 ? [a, b, c] : [a, c]));
     expect((await a.replica.get(deleted))?.attributes).toMatchObject({ title: "back", hits: 5 });
     for (const { replica: here } of [a, b, c]) await here.close();
   });

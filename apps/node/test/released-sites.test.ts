@@ -1,17 +1,17 @@
 import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { RELEASES } from "./released/releases.js";
+import { CLUSTER_RELEASES, EARLY_RELEASES } from "./released/releases.js";
 import { CLI } from "./testing/command.js";
 import { eventually } from "./testing/eventually.js";
 import { converge, type TestNode } from "./testing/node.js";
-import { createNode, createPair } from "./testing/nodes.js";
+import { createCaller, createNode, createPair } from "./testing/nodes.js";
 import { commandLineOf, unpackProgram } from "./testing/released-program.js";
 import { holdsItsPart, shopToken, startShop } from "./testing/sites.js";
 
 const arrives = (uuid: string, at: TestNode): Promise<unknown> => eventually(() => at.has(uuid), Boolean);
 
-describe.each(RELEASES)("a node of release %s in a cluster with sites", (release) => {
+describe.each(EARLY_RELEASES)("a node of release %s in a cluster with sites", (release) => {
   const hasMembers = release !== "06b3216";
   let directory: string;
   let program: string;
@@ -82,6 +82,40 @@ describe.each(RELEASES)("a node of release %s in a cluster with sites", (release
       hq.program = CLI;
       await hq.start();
       await arrives(meanwhile, hq);
+    },
+  );
+});
+
+describe.each(CLUSTER_RELEASES)("a rolling upgrade from %s", (release) => {
+  let directory: string;
+
+  beforeAll(async () => {
+    directory = await unpackProgram(release);
+  });
+
+  afterAll(() => rm(directory, { recursive: true }));
+
+  it.each(["the full node", "the site and the outbound-only node"])(
+    "replicates entries and the schema after upgrading only %s",
+    async (upgraded) => {
+      const [hq, shop, laptop] = [await createNode(), await createCaller("shop"), await createCaller("laptop")];
+      for (const node of upgraded === "the full node" ? [shop, laptop] : [hq]) node.program = commandLineOf(directory);
+      await hq.start();
+      const { token } = await hq.json<{ token: string }>("invite", "--name", "laptop");
+      expect(await laptop.run("join", token)).toMatchObject({ exitCode: 0 });
+      expect(await shop.run("join", await shopToken(hq, "shop"))).toMatchObject({ exitCode: 0 });
+      await Promise.all([shop.start(), laptop.start()]);
+
+      expect(await hq.run("rules", "set", "price", "type=number")).toMatchObject({ exitCode: 0 });
+      const salaries = await laptop.put({ title: "salaries" });
+      await arrives(await laptop.put({ title: "tea", area: "all" }), shop);
+      await arrives(await shop.put({ title: "order" }), laptop);
+      await holdsItsPart(shop, hq);
+      expect(await shop.has(salaries)).toBe(false);
+      for (const node of [shop, laptop]) {
+        await expect.poll(async () => (await node.run("rules")).stdout).toContain("type=number");
+        await expect(node.put({ price: "cheap" })).rejects.toThrow(/price/);
+      }
     },
   );
 });

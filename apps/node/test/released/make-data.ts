@@ -9,6 +9,7 @@ import { openReplica } from "@concordat/replica";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { readPackages, writePackages } from "../surface/package-declarations.js";
 import { packFolder } from "./folder-archive.js";
+import { makeCluster } from "./make-cluster.js";
 import { concordat, runConcordat, startServer, stopServer } from "./make-commands.js";
 import type { MadeDatabase } from "./make-database.js";
 import { makeNodeFiles } from "./make-node-files.js";
@@ -63,6 +64,9 @@ const showNode = async (directory: string, deleted: readonly string[]): Promise<
     await stopServer(server);
   }
 };
+
+write("cluster.json", await makeCluster(folder("cluster")));
+archive("cluster");
 
 const [killed, stopped, partner] = [folder("killed-node"), folder("stopped-node"), folder("partner")];
 for (const directory of [killed, partner]) mkdirSync(directory);

@@ -36,7 +36,7 @@ const pin = async (from: string, origin: string, to: string, more = ""): Promise
 
 /**
  * Creates a node in `a` and its partner in `b` with a realistic history: replication, a restore, renewed certificates,
- * tokens, an interrupted import and a pause.
+ * tokens, an import and a pause.
  */
 export const makeNodeFiles = async (a: string, b: string): Promise<void> => {
   for (const [directory, origin] of [
@@ -76,19 +76,9 @@ export const makeNodeFiles = async (a: string, b: string): Promise<void> => {
     (await readdir(join(a, "data/tokens"))).includes("shop.used") ? true : undefined,
   );
 
-  const members = Array.from({ length: 5 }, (_, index) => `{"attributes":{"class":"member","title":"${index}"}}\n`);
+  const members = Array.from({ length: 5 }, (_, index) => `{"attributes":{"class":"imported","title":"${index}"}}\n`);
   await writeFile(join(a, "members.ndjson"), members.join(""));
   await concordat(a, ["import", "members.ndjson"]);
-  const lines = Array.from({ length: 42 }, (_, index) =>
-    index < 41 ? `{"attributes":{"class":"imported","title":"${index}"}}` : '{"attributes":{"title":"not yet"}}',
-  );
-  await writeFile(join(a, "entries.ndjson"), `${lines.join("\n")}\n`);
-  await concordat(a, ["import", "entries.ndjson"], [1]);
-  await until("the import is recorded", async () =>
-    [...(await readdir(a)), ...(await readdir(join(a, "data"), { recursive: true }))].find((path) =>
-      /^entries\.ndjson\.import$|^imports\/./.test(path),
-    ),
-  );
 
   await concordat(a, ["pause", B]);
   await Promise.all([stopServer(serverA), stopServer(serverB)]);

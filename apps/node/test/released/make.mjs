@@ -112,8 +112,6 @@ execFileSync(process.execPath, [join(scripts, "make-data.mjs"), program, target,
 
 // Run the surface test in the released version's own sources.
 const surface = join(tree, "apps/node/test/surface");
-mkdirSync(surface, { recursive: true });
-copyFileSync(join(HERE, "../surface/program-surface.ts"), join(surface, "program-surface.ts"));
 writeFileSync(
   join(surface, "written.test.ts"),
   `import { writeFileSync } from "node:fs";

@@ -1,2 +1,8 @@
 /** The commits that count as releases, whose data is stored here. */
-export const RELEASES = ["06b3216", "8a97856", "bba23fc"] as const;
+export const RELEASES = ["06b3216", "8a97856", "bba23fc", "700e82c"] as const;
+
+/** The releases that have sites, outbound-only nodes and a shared schema. Each has a stored cluster. */
+export const CLUSTER_RELEASES = RELEASES.slice(RELEASES.indexOf("700e82c"));
+
+/** The releases from before sites, outbound-only nodes and the shared schema. */
+export const EARLY_RELEASES = RELEASES.slice(0, RELEASES.indexOf("700e82c"));

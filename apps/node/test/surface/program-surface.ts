@@ -26,7 +26,8 @@ export const programSurface = async (): Promise<Surface> => ({
   exitCodes: EXIT_CODE,
   configurationKeys: knownKeys,
   metrics: Object.fromEntries((await metricsOf()).map(({ name, kind }) => [name, kind])),
-  logEvents: await logEvents(),
+  // Released surfaces list the alerts together with the log events.
+  logEvents: [...(await logEvents()), ...(await alerts())],
   errorCodes: {
     commandsAndLibraries: namesIn(await errorCodeTables()),
     http: Object.fromEntries(Object.entries(PROBLEMS).map(([code, { status }]) => [code, status])),
@@ -34,6 +35,11 @@ export const programSurface = async (): Promise<Surface> => ({
   },
   ...httpSurface(openapiDocument("0.0.0") as unknown as Document),
 });
+
+const alerts = async (): Promise<string[]> => {
+  const rules = await readFile(new URL("../../../../packaging/prometheus/concordat.rules.yml", import.meta.url), "utf8");
+  return [...rules.matchAll(/- alert: (\w+)/g)].map(([, name = ""]) => name);
+};
 
 const logEvents = async (): Promise<string[]> => {
   return namesIn(await readFile(new URL("../../../../docs/reference/log-events.md", import.meta.url), "utf8"));

@@ -18,7 +18,7 @@ export const freePort = async (): Promise<number> => {
   throw new Error("No free port is available.");
 };
 
-const isFree = (port: number): Promise<boolean> =>
+export const isFree = (port: number): Promise<boolean> =>
   new Promise((resolve) => {
     const server = createServer();
     server.once("error", () => resolve(false));

@@ -115,8 +115,8 @@ export class TestNode {
   }
 
   /** Wraps an existing node directory whose configuration uses this port. */
-  static inDirectory(directory: string, port: number): TestNode {
-    return new TestNode(directory, port);
+  static inDirectory(directory: string, port: number, origin?: string): TestNode {
+    return new TestNode(directory, port, origin);
   }
 
   get configFile(): string {
