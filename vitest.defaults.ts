@@ -4,13 +4,16 @@
  */
 const LATE_COMPILATION = process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : [];
 
+/** Timeouts only detect a test that hangs. A busy machine can take ten times as long as an idle one. */
+export const HANG_TIMEOUT_MS = 900_000;
+
 /** What the tests of all packages share. Paths start at the folder of a package. */
 export const TEST_DEFAULTS = {
-  setupFiles: ["../../scripts/property-seed.mjs"],
+  setupFiles: ["../../scripts/property-seed.mjs", "../../scripts/wait-timeout.mjs"],
   execArgv: LATE_COMPILATION,
-  /** Detects a test that hangs: a busy machine takes several times as long as an idle one. */
-  testTimeout: 120_000,
-  hookTimeout: 120_000,
+  testTimeout: HANG_TIMEOUT_MS,
+  hookTimeout: HANG_TIMEOUT_MS,
+  expect: { poll: { timeout: 100_000 } },
   // Node.js loads the built packages. Vitest would transform them, and evaluate them more slowly.
   server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } },
 };

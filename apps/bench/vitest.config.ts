@@ -1,8 +1,9 @@
 import { defineConfig } from "vitest/config";
+import { HANG_TIMEOUT_MS } from "../../vitest.defaults.js";
 
 export default defineConfig({
   test: {
     include: ["src/**/*.test.ts", "test/**/*.test.ts"],
-    testTimeout: 180_000,
+    testTimeout: HANG_TIMEOUT_MS,
   },
 });

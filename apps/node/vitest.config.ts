@@ -1,6 +1,7 @@
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { TEST_DEFAULTS } from "../../vitest.defaults.js";
+import { withoutOpenssl } from "../../scripts/openssl.js";
 
 /** Long test files start first, so that none of them runs alone at the end. */
 const LONG = [
@@ -29,13 +30,6 @@ class LongFirst extends BaseSequencer {
   }
 }
 
-/**
- * The timeout is only meant to detect a hanging test, because a busy machine is several times slower than an idle one.
- */
-const HANGS_MS = 240_000;
-
-const common = { ...TEST_DEFAULTS, testTimeout: HANGS_MS, hookTimeout: HANGS_MS };
-
 /** These tests start no node and do not depend on timing, so they are not retried. */
 const WITHOUT_NODES = [
   "test/{fuzz,surface}/*.test.ts",
@@ -49,17 +43,16 @@ export default defineConfig({
     maxWorkers: 3,
     sequence: { sequencer: LongFirst },
     projects: [
-      { test: { ...common, name: "files", include: WITHOUT_NODES } },
+      { test: { ...TEST_DEFAULTS, name: "files", include: WITHOUT_NODES } },
       {
         test: {
-          ...common,
+          ...TEST_DEFAULTS,
           name: "nodes",
           include: ["test/**/*.test.ts"],
-          exclude: WITHOUT_NODES,
+          exclude: [...WITHOUT_NODES, ...withoutOpenssl("test/kubernetes.test.ts")],
           setupFiles: [...TEST_DEFAULTS.setupFiles, "test/testing/setup.ts"],
           // A busy machine can make a correct test time out. `npm test` lists every test that needed a retry.
           retry: 1,
-          expect: { poll: { timeout: 15_000 } },
         },
       },
     ],

@@ -1,3 +1,5 @@
-import { defineConfig } from "vitest/config";
+import { configDefaults, defineConfig } from "vitest/config";
+import { HANG_TIMEOUT_MS } from "../../vitest.defaults.js";
+import { withoutOpenssl } from "../../scripts/openssl.js";
 
-export default defineConfig({ test: { testTimeout: 240_000, hookTimeout: 240_000 } });
+export default defineConfig({ test: { exclude: [...configDefaults.exclude, ...withoutOpenssl("test/**")], passWithNoTests: true, testTimeout: HANG_TIMEOUT_MS, hookTimeout: HANG_TIMEOUT_MS } });

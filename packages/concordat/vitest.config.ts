@@ -7,7 +7,5 @@ export default defineConfig({
     globalSetup: ["test/testing/pack.ts"],
     // Run the files sequentially, because each starts its own processes.
     fileParallelism: false,
-    testTimeout: 240_000,
-    hookTimeout: 240_000,
   },
 });

@@ -5,7 +5,7 @@ import { TEST_DEFAULTS } from "../../vitest.defaults.js";
  * Says that something hangs, not that it is slow: whoever tests on a busy machine, or draws many histories, waits
  * longer.
  */
-const testTimeout = 120_000 + 1_000 * Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 0);
+const testTimeout = TEST_DEFAULTS.testTimeout + 1_000 * Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 0);
 
 export default defineConfig({
   test: {

@@ -138,4 +138,4 @@ test("a restart never changes the schema, all nodes converge on one schema, and 
     ),
     { numRuns: 12 },
   );
-}, 120_000);
+});

@@ -15,7 +15,7 @@ beforeAll(async () => {
   });
   const [line] = await once(program.stdout.setEncoding("utf8"), "data");
   address = line.trim();
-}, 60_000);
+});
 
 afterAll(() => program.kill("SIGKILL"));
 

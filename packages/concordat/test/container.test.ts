@@ -83,7 +83,7 @@ describe.runIf(canBeContainer)("the container image", () => {
         expect(readFileSync(`/proc/${first}/comm`, "utf8")).not.toMatch(/^(?:unshare|setpriv|sh|mount)$/m);
         return Number(first);
       },
-      { timeout: 10_000, interval: 5 },
+      { interval: 5 },
     );
   /** Stops a container, like `docker stop`. */
   const stop = async (container: ChildProcess): Promise<void> => {
@@ -92,7 +92,7 @@ describe.runIf(canBeContainer)("the container image", () => {
 
   it("the container runs unprivileged, reports healthy, locks its volume against a second container, and stops cleanly", async () => {
     const container = start(...image.command);
-    await vi.waitFor(() => expect(isHealthy()).toBe(true), { timeout: 60_000, interval: 100 });
+    await vi.waitFor(() => expect(isHealthy()).toBe(true), { interval: 100 });
     const second = await run(...image.command);
     expect(second.status).not.toBe(0);
     expect(second.stderr).toMatch(/another (?:process|daemon|program|node)|already/);
@@ -132,11 +132,11 @@ describe.runIf(canBeContainer)("the container image", () => {
   it("the container exits when it is stopped at any point during startup", async () => {
     for (let delayMs = 10; delayMs < 1_500; delayMs += 120) {
       const container = start(...image.command);
-      const ended = once(container, "close").then(() => "ended");
+      const ended = once(container, "close");
       await firstProcess(container);
       await sleep(delayMs);
       await stop(container);
-      expect(await Promise.race([ended, sleep(10_000, `runs on, stopped after ${delayMs} ms`)])).toBe("ended");
+      await ended;
     }
   });
 });

@@ -52,13 +52,13 @@ export const served = (replica: Replica) => serve(replica, { directory: "x", ori
 export const connected = (left: Replica, right: Replica) => connect(left, right);
 export const found = async () => (await open()).query({ orderBy: "name" });`;
   expect(errorsIn(program)).toEqual([]);
-}, 60_000);
+});
 
 it("the type declarations compile without skipLibCheck", () => {
   const program = ["", "/http", "/parts", "/postgres"].map((name) => `import "concordat${name}";`).join("\n");
   // Ignore errors in third-party packages, whose type dependencies are not installed here.
   expect(errorsIn(program, false).filter((line) => line.includes("/dist/types/"))).toEqual([]);
-}, 60_000);
+});
 
 it("options accept an explicit undefined", () => {
   const program = `import { memoryStorage, openReplica, serve, type Replica } from "concordat";
@@ -77,4 +77,4 @@ export const use = async (replica: Replica, none: undefined) => {
   return openReplica({ storage: memoryStorage(), partners: none, log: none, onDiscard: none, uniqueConflict: none });
 };`;
   expect(errorsIn(program)).toEqual([]);
-}, 60_000);
+});

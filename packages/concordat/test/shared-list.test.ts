@@ -21,7 +21,7 @@ const titles = (page: Page): Promise<string[]> =>
 const expectTitles = (pages: readonly Page[], ...expected: string[]): Promise<unknown> =>
   Promise.all(
     pages.map((page) =>
-      vi.waitFor(async () => expect(await titles(page)).toEqual(expected), { timeout: 60_000, interval: 50 }),
+      vi.waitFor(async () => expect(await titles(page)).toEqual(expected), { interval: 50 }),
     ),
   );
 

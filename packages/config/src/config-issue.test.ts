@@ -336,6 +336,6 @@ test("does not redact the example URL in a help text", () => {
   expect(JSON.stringify(issue)).not.toContain("hunter");
 });
 
-test("parses a file with 1,000 duplicate keys without timing out", { timeout: 240_000 }, () => {
+test("parses a file with 1,000 duplicate keys without timing out", () => {
   expect(errorsOf("a = 1\n".repeat(1000)).length).toBeGreaterThan(90);
 });

@@ -94,7 +94,7 @@ const expectValidResult = (text: string, environment: Record<string, string>): v
   expect(Object.keys(Object.prototype)).toEqual([]);
 };
 
-test("returns either a configuration or errors with valid positions for any input", { timeout: 240_000 }, () => {
+test("returns either a configuration or errors with valid positions for any input", () => {
   fc.assert(
     fc.property(
       anyText,
@@ -112,7 +112,7 @@ test.each(["[", "{a=", "[[", "a=[", '"', "a.", "x={a={"])(
   },
 );
 
-test("reports errors on other lines even if one line has a syntax error", { timeout: 240_000 }, () => {
+test("reports errors on other lines even if one line has a syntax error", () => {
   fc.assert(
     fc.property(
       fc.nat(whole.split("\n").length - 2),

@@ -40,7 +40,7 @@ test("rejects a certificate with randomly modified bytes", () => {
       expect(codeOf(() => readCertificate(changed))).toMatch(/^certificate_/);
     }),
   );
-}, 240_000);
+});
 
 test("rejects random bytes and strings as certificates with an IdentityError", () => {
   fc.assert(
@@ -80,7 +80,7 @@ test("accepts a maliciously signed certificate only if OpenSSL accepts it and re
     }),
   );
   expect(accepted).toBeGreaterThan(0);
-}, 240_000);
+});
 
 const expectAgreement = (read: Certificate): void => {
   const node = new X509Certificate(read.der);

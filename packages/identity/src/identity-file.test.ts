@@ -253,7 +253,7 @@ test("concurrent processes that create an identity get the same one", async () =
     const kept = (await loadIdentity(each))?.certificate.fingerprintSha256;
     expect(fingerprints).toEqual([kept, kept, kept]);
   }
-}, 240_000);
+});
 
 test("a process killed while saving leaves a valid identity", async () => {
   for (let round = 0; round < 4; round++) {
@@ -263,7 +263,7 @@ test("a process killed while saving leaves a valid identity", async () => {
     await stop(child);
     expect(await loadIdentity(directory)).toBeDefined();
   }
-}, 240_000);
+});
 
 test("stores a successor next to the current identity, with the same file mode, until it is adopted", async () => {
   const identity = identityOf("a");

@@ -51,7 +51,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("sslmode means what libpq sa
     await server.query(`ALTER SYSTEM SET ssl_key_file = '${folder}/server.key'`);
     await server.query("ALTER SYSTEM SET ssl = on");
     await server.query("SELECT pg_reload_conf()");
-    await expect.poll(() => isEncrypted(server, "sslmode=prefer"), { timeout: 20_000 }).toBe(true);
+    await expect.poll(() => isEncrypted(server, "sslmode=prefer")).toBe(true);
 
     const right = `sslrootcert=${folder}/server.crt`;
     const wrong = `sslrootcert=${folder}/stranger.crt`;
@@ -66,7 +66,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("sslmode means what libpq sa
     // The server wants encryption.
     writeFileSync(join(data as string, "pg_hba.conf"), "hostssl all all 127.0.0.1/32 trust\n");
     await server.query("SELECT pg_reload_conf()").catch(() => undefined);
-    await expect.poll(() => isEncrypted(server, "sslmode=allow"), { timeout: 20_000 }).toBe(true);
+    await expect.poll(() => isEncrypted(server, "sslmode=allow")).toBe(true);
   });
 });
 

@@ -32,7 +32,7 @@ describe.runIf(hasChromium)("conflicts in the web UI", () => {
     const again = connect(here, there);
     await Promise.all([here.waitFor(there.token()), there.waitFor(here.token())]);
     const page = await browser.newPage();
-    page.setDefaultTimeout(15_000);
+    page.setDefaultTimeout(100_000);
     onTestFinished(async () => {
       await page.close();
       await Promise.all([here.close(), there.close()]);

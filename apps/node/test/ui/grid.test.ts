@@ -16,7 +16,7 @@ describe.runIf(hasChromium)("the editable table", () => {
 
   const open = async (replica: Replica, place: string, width = 1_440): Promise<Page> => {
     const page = await browser.newPage({ viewport: { width, height: 900 } });
-    page.setDefaultTimeout(15_000);
+    page.setDefaultTimeout(100_000);
     onTestFinished(async () => {
       await page.close();
       await replica.close();

@@ -31,7 +31,7 @@ describe.runIf(hasChromium)("entry lists in the web UI", () => {
 
   const openGroups = async (query = ""): Promise<Page> => {
     const page = await browser.newPage();
-    page.setDefaultTimeout(15_000);
+    page.setDefaultTimeout(100_000);
     onTestFinished(() => page.close());
     await page.goto((await inspect(replica)).url);
     await page.getByRole("navigation", { name: "Entry kinds" }).waitFor();

@@ -45,7 +45,7 @@ describe.runIf(hasChromium)("everyday tasks using only the keyboard", () => {
     connect(shop, branch);
     await shop.waitFor(branch.token());
     page = await browser.newPage({ timezoneId: "Europe/Berlin" });
-    page.setDefaultTimeout(15_000);
+    page.setDefaultTimeout(100_000);
     await page.goto((await inspect(shop)).url);
     await page.getByRole("grid").waitFor();
   });

@@ -36,7 +36,7 @@ describe.runIf(hasChromium)("typing faster than the web UI renders", () => {
     assam = await shop.create({ kind: "tea", name: "Assam", price: 1, maker, tags: ["black"] });
     keemun = await shop.create({ kind: "tea", name: "Keemun", price: 2, maker, tags: ["black"] });
     page = await browser.newPage();
-    page.setDefaultTimeout(15_000);
+    page.setDefaultTimeout(100_000);
     await page.goto((await inspect(shop)).url);
     await page.getByRole("grid").waitFor();
     await page.evaluate('location.hash = "/data?kind=tea&sort=name"');

@@ -39,7 +39,7 @@ describe.runIf(hasChromium)("screen reader support", () => {
     const maker = await shop.create({ kind: "maker", name: "Ada" });
     for (const name of ["Assam", "Keemun"]) await shop.create({ kind: "tea", name, price: 1, maker });
     page = await browser.newPage();
-    page.setDefaultTimeout(15_000);
+    page.setDefaultTimeout(100_000);
     await page.goto((await inspect(shop)).url);
     await page.getByRole("grid").waitFor();
     await page.evaluate('location.hash = "/data?kind=tea&sort=name"');

@@ -35,7 +35,7 @@ describe.runIf(hasChromium)("search in the web UI", () => {
 
   const open = async (query: string): Promise<Page> => {
     const page = await browser.newPage();
-    page.setDefaultTimeout(15_000);
+    page.setDefaultTimeout(100_000);
     onTestFinished(() => page.close());
     await page.goto((await inspect(replica)).url);
     await page.getByRole("navigation", { name: "Entry kinds" }).waitFor();

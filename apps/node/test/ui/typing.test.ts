@@ -14,7 +14,7 @@ describe.runIf(hasChromium)("unsaved input in the web UI", () => {
 
   const openEntry = async (replica: Replica, uuid: string, timezoneId = "Europe/Berlin"): Promise<Page> => {
     const page = await browser.newPage({ timezoneId });
-    page.setDefaultTimeout(15_000);
+    page.setDefaultTimeout(100_000);
     onTestFinished(async () => {
       await page.close();
       await replica.close();

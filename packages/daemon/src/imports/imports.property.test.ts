@@ -372,7 +372,7 @@ const runHistory = async (seed: number): Promise<void> => {
 const FIRST = Number(process.env.SEED ?? 1);
 const COUNT = Number(process.env.COUNT ?? 60);
 
-it("imports, concurrent changes and undos in any order match a reference model", { timeout: 600_000 }, async () => {
+it("imports, concurrent changes and undos in any order match a reference model", async () => {
   for (let seed = FIRST; seed < FIRST + COUNT; seed += 1) {
     await runHistory(seed);
   }

@@ -84,4 +84,4 @@ it("lists the same entries with and without an index", async () => {
       },
     ),
   );
-}, 240_000);
+});

@@ -153,5 +153,5 @@ for (const applied of [false, true]) {
       await remains.other.replica.close();
     }
     expect(crashes).toBeGreaterThan(25);
-  }, 240_000);
+  });
 }

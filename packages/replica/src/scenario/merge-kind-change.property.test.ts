@@ -142,4 +142,4 @@ test("an attribute with a new merge kind starts from the value that it showed, o
     }),
     { numRuns: ROUNDS },
   );
-}, 120_000);
+});

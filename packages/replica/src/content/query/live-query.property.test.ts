@@ -77,4 +77,4 @@ test("a live query shows what the query finds, and its changes add up to the sam
     ),
     { numRuns: 60 },
   );
-}, 120_000);
+});

@@ -175,4 +175,4 @@ test("a query finds the same entries in the same order as a full scan, with any 
     ),
     { numRuns: 60 },
   );
-}, 120_000);
+});

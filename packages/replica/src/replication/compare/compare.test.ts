@@ -95,7 +95,7 @@ test("names exactly the three of 8,000 entries that differ, with less than 64 Ki
   expect(outcome.bytesSent).toBeGreaterThan(300);
   expect(outcome.bytesReceived).toBeGreaterThan(5_000);
   expect(outcome.bytesSent + outcome.bytesReceived).toBeLessThan(64 * 1024);
-}, 240_000);
+});
 
 test("finds no difference between equal nodes whose server tables differ", async () => {
   const [a, b] = await pair(300);

@@ -53,4 +53,4 @@ test("equal states have equal versions, and equal versions show the same, on any
     }),
     { numRuns: 60 },
   );
-}, 240_000);
+});
