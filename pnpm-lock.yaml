@@ -18,6 +18,9 @@ importers:
       '@changesets/cli':
         specifier: 2.31.1
         version: 2.31.1(@types/node@20.19.43)
+      '@commander-js/extra-typings':
+        specifier: 14.0.0
+        version: 14.0.0(commander@14.0.3)
       '@hono/node-server':
         specifier: 2.1.8
         version: 2.1.8(hono@4.13.19)
@@ -318,44 +321,47 @@ importers:
 
   packages/cli:
     dependencies:
+      '@commander-js/extra-typings':
+        specifier: 14.0.0
+        version: 14.0.0(commander@14.0.3)
       '@concordat/config':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../config
       '@concordat/conformance':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../conformance
       '@concordat/crdt':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../crdt
       '@concordat/daemon':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../daemon
       '@concordat/http-api':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../http-api
       '@concordat/identity':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../identity
       '@concordat/import':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../import
       '@concordat/membership':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../membership
       '@concordat/protocol':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../protocol
       '@concordat/replica':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../replica
       '@concordat/storage':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../storage
       '@concordat/system':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../system
       '@concordat/ui-server':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../ui-server
       commander:
         specifier: 14.0.3
@@ -364,9 +370,6 @@ importers:
         specifier: 11.0.4
         version: 11.0.4
     devDependencies:
-      '@commander-js/extra-typings':
-        specifier: 14.0.0
-        version: 14.0.0(commander@14.0.3)
       csv-parse:
         specifier: 7.0.3
         version: 7.0.3
@@ -374,29 +377,29 @@ importers:
   packages/cluster:
     dependencies:
       '@concordat/config':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../config
       '@concordat/identity':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../identity
       '@concordat/membership':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../membership
       '@concordat/protocol':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../protocol
       '@concordat/replica':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../replica
       '@concordat/system':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../system
       valibot:
         specifier: 1.5.0
         version: 1.5.0(typescript@7.0.2)
     devDependencies:
       '@concordat/storage':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../storage
       pino:
         specifier: 10.4.0
@@ -463,7 +466,7 @@ importers:
   packages/config:
     dependencies:
       '@concordat/identity':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../identity
       toml:
         specifier: 5.0.1
@@ -476,7 +479,7 @@ importers:
         version: 2.4.0
     devDependencies:
       '@concordat/protocol':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../protocol
 
   packages/crdt:
@@ -488,40 +491,40 @@ importers:
   packages/daemon:
     dependencies:
       '@concordat/cluster':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../cluster
       '@concordat/config':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../config
       '@concordat/http-api':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../http-api
       '@concordat/identity':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../identity
       '@concordat/import':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../import
       '@concordat/membership':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../membership
       '@concordat/protocol':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../protocol
       '@concordat/replica':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../replica
       '@concordat/storage':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../storage
       '@concordat/storage-lmdb':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../storage-lmdb
       '@concordat/storage-postgres':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../storage-postgres
       '@concordat/system':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../system
       hono:
         specifier: 4.13.19
@@ -539,28 +542,28 @@ importers:
   packages/http-api:
     dependencies:
       '@concordat/config':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../config
       '@concordat/crdt':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../crdt
       '@concordat/import':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../import
       '@concordat/json':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../json
       '@concordat/protocol':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../protocol
       '@concordat/replica':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../replica
       '@concordat/storage':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../storage
       '@concordat/system':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../system
       '@hono/node-server':
         specifier: 2.1.8
@@ -580,6 +583,9 @@ importers:
 
   packages/identity:
     dependencies:
+      '@concordat/storage':
+        specifier: workspace:^
+        version: link:../storage
       '@noble/ed25519':
         specifier: 3.2.0
         version: 3.2.0
@@ -589,49 +595,45 @@ importers:
       pkijs:
         specifier: 4.0.0
         version: 4.0.0(asn1js@4.0.0)
-    devDependencies:
-      '@concordat/storage':
-        specifier: workspace:*
-        version: link:../storage
 
   packages/import:
     dependencies:
       '@concordat/config':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../config
       '@concordat/crdt':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../crdt
       '@concordat/json':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../json
       '@concordat/replica':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../replica
       '@concordat/system':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../system
       csv-parse:
         specifier: 7.0.3
         version: 7.0.3
     devDependencies:
       '@concordat/storage':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../storage
 
   packages/json:
     dependencies:
       '@concordat/config':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../config
       '@concordat/crdt':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../crdt
       '@concordat/replica':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../replica
       '@concordat/storage':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../storage
       valibot:
         specifier: 1.5.0
@@ -640,22 +642,22 @@ importers:
   packages/membership:
     dependencies:
       '@concordat/crdt':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../crdt
       '@concordat/identity':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../identity
       '@concordat/protocol':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../protocol
 
   packages/protocol:
     dependencies:
       '@concordat/crdt':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../crdt
       '@concordat/identity':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../identity
       msgpackr:
         specifier: 2.1.3
@@ -664,13 +666,13 @@ importers:
   packages/replica:
     dependencies:
       '@concordat/crdt':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../crdt
       '@concordat/protocol':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../protocol
       '@concordat/storage':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../storage
     devDependencies:
       arktype:
@@ -686,22 +688,22 @@ importers:
   packages/simulator:
     dependencies:
       '@concordat/crdt':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../crdt
       '@concordat/import':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../import
       '@concordat/json':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../json
       '@concordat/protocol':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../protocol
       '@concordat/replica':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../replica
       '@concordat/storage':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../storage
       commander:
         specifier: 14.0.3
@@ -719,7 +721,7 @@ importers:
   packages/storage-lmdb:
     dependencies:
       '@concordat/storage':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../storage
       lmdb:
         specifier: 3.5.9
@@ -728,7 +730,7 @@ importers:
   packages/storage-postgres:
     dependencies:
       '@concordat/storage':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../storage
       pg:
         specifier: 8.23.1
@@ -741,10 +743,10 @@ importers:
   packages/system:
     dependencies:
       '@concordat/config':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../config
       '@concordat/storage':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../storage
       valibot:
         specifier: 1.5.0
@@ -753,26 +755,26 @@ importers:
   packages/ui-server:
     dependencies:
       '@concordat/http-api':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../http-api
       '@concordat/import':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../import
       '@concordat/json':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../json
       '@concordat/replica':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../replica
       '@concordat/system':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../system
       hono:
         specifier: 4.13.19
         version: 4.13.19
     devDependencies:
       '@concordat/storage':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../storage
 
   scripts/node-versions:

@@ -1,32 +1,42 @@
-// Builds and packs the npm packages. Usage: node scripts/pack.mjs [DIRECTORY] [--built]
+// Builds and packs the npm packages, and prints the command that installs them.
 //
-// With `--built`, the script skips installing the dependencies and building.
-import { execFileSync } from "node:child_process";
-import { mkdirSync, readFileSync } from "node:fs";
+//     npm run pack                        prints the command for `concordat`
+//     npm run pack -- @concordat/crdt     prints the command for these packages and their dependencies
+//     npm run pack -- DIRECTORY --built   writes to DIRECTORY, and skips installing and building
+import { mkdirSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
-import { packageFolders } from "./package-folders.mjs";
+import { parseArgs } from "node:util";
+import { npm } from "./npm.mjs";
 import { pnpm } from "./pnpm.mjs";
+import { withDependencies, workspacePackages } from "./workspace.mjs";
 
-const root = new URL("..", import.meta.url);
-const [place = "tarballs"] = process.argv.slice(2).filter((argument) => argument !== "--built");
-const directory = resolve(place);
-const published = packageFolders("packages", "apps", "examples")
-  .map((folder) => JSON.parse(readFileSync(new URL(`${folder}/package.json`, root), "utf8")))
-  .filter((manifest) => manifest.private !== true)
-  .map(({ name }) => `--filter=${name}`);
+const { values, positionals } = parseArgs({ options: { built: { type: "boolean" } }, allowPositionals: true });
+const requested = positionals.filter((word) => word.startsWith("@"));
+const directory = resolve(positionals.find((word) => !word.startsWith("@")) ?? "tarballs");
+const packages = new Map([...workspacePackages("packages", "apps")].filter(([, { manifest }]) => !manifest.private));
+
+for (const name of requested.filter((one) => !packages.has(one))) {
+  process.stderr.write(`There is no package ${name}. Choose from: ${[...packages.keys()].join(", ")}\n`);
+  process.exit(2);
+}
+
+const names = [...(requested.length > 0 ? withDependencies(packages, requested) : packages.keys())];
+const filters = names.map((name) => `--filter=${name}`);
+
+const tarballOf = (name) => `${name.slice(1).replace("/", "-")}-${packages.get(name).manifest.version}.tgz`;
+
+const packConcordat = () => {
+  const args = ["pack", "--silent", "--ignore-scripts", "--pack-destination", directory];
+  const { status, stdout } = npm(args, ["ignore", "pipe", "inherit"]);
+  if (status !== 0) process.exit(status ?? 1);
+  return stdout.trim();
+};
 
 mkdirSync(directory, { recursive: true });
-if (!process.argv.includes("--built")) {
+if (!values.built) {
   pnpm("install", "--frozen-lockfile", "--reporter=append-only", "--loglevel=warn");
-  pnpm("exec", "turbo", "run", "build", ...published, "--filter=@concordat/concordat", "--output-logs=errors-only");
+  pnpm("exec", "turbo", "run", "build", ...filters, "--output-logs=errors-only");
 }
-pnpm(...published, "pack", "--pack-destination", directory);
-const npm = ["pack", "--silent", "--ignore-scripts", "--pack-destination", directory];
-const packed = execFileSync("npm", npm, {
-  cwd: fileURLToPath(root),
-  encoding: "utf8",
-  shell: process.platform === "win32",
-});
-const tarball = join(directory, packed.trim());
-process.stdout.write(`\nnpm install ${/\s/.test(tarball) ? `"${tarball}"` : tarball}\n`);
+pnpm(...filters, "pack", "--pack-destination", directory);
+const tarballs = (requested.length > 0 ? names.map(tarballOf) : [packConcordat()]).map((file) => join(directory, file));
+process.stdout.write(`\nnpm install ${tarballs.map((path) => (/\s/.test(path) ? `"${path}"` : path)).join(" ")}\n`);

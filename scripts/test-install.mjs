@@ -7,6 +7,7 @@ import { delimiter, join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { promisify } from "node:util";
+import { testRegistry } from "./install/registry.mjs";
 
 const run = promisify(execFile);
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -142,11 +143,16 @@ const onNode = (version, program) => {
   return ["env", `PATH=${[...folders, env.PATH].join(delimiter)}`];
 };
 
-const packed = follow(clone, "npm", "run", "pack").then((text) => {
+let packing;
+
+/** Packs the clone when the first installation method needs it, and returns the path of the tarball. */
+const packed = async () => {
+  packing ??= follow(clone, "npm", "run", "pack");
+  const text = await packing;
   const [, tarball] = /^npm install "?(.*?\.tgz)"?$/m.exec(text) ?? [];
   if (!tarball) throw new Error(`npm run pack did not print an install command: ${text}`);
   return tarball;
-});
+};
 
 const pnpm = (program, ...args) => {
   // pnpm builds a git package with the pnpm that is on the PATH.
@@ -155,6 +161,7 @@ const pnpm = (program, ...args) => {
 };
 
 const WAYS = {
+  "a registry, after npm run release": () => testRegistry({ follow, newProgram, env, repository }),
   "the git URL, with npm": async (program) => {
     await follow(program, "npm", "install", gitUrl);
     await tryOut(program);
@@ -164,16 +171,23 @@ const WAYS = {
     await tryOut(program);
   },
   "the tarball, with npm": async (program) => {
-    await follow(program, "npm", "install", await packed);
+    await follow(program, "npm", "install", await packed());
     await tryOut(program);
   },
   "the tarball, with the newest npm": async (program) => {
     const launch = onNode(RECENT_NODE, program);
-    await follow(program, ...launch, "node", join(newest, "node_modules/npm/bin/npm-cli.js"), "install", await packed);
+    await follow(
+      program,
+      ...launch,
+      "node",
+      join(newest, "node_modules/npm/bin/npm-cli.js"),
+      "install",
+      await packed(),
+    );
     await tryOut(program, launch);
   },
   "the tarball, with pnpm": async (program) => {
-    await pnpm(program, "add", await packed);
+    await pnpm(program, "add", await packed());
     await tryOut(program);
   },
   "the tarball, with the newest pnpm": async (program) => {
@@ -181,25 +195,25 @@ const WAYS = {
     const [, options = ""] =
       /`pnpm add ((?:--\S+ )*)/.exec(readFileSync(join(root, "docs/getting-started/library.md"), "utf8")) ?? [];
     const command = join(newest, "node_modules/.bin/pnpm");
-    await follow(program, command, "add", ...options.trim().split(" "), await packed);
+    await follow(program, command, "add", ...options.trim().split(" "), await packed());
     await follow(program, command, "install", "--frozen-lockfile");
     await tryOut(program);
   },
   "the tarball, with Yarn 1": async (program) => {
-    await follow(program, ...yarn1, "add", await packed);
+    await follow(program, ...yarn1, "add", await packed());
     await tryOut(program);
   },
   "the tarball, with the newest Yarn": async (program) => {
     writeFileSync(join(program, "yarn.lock"), "");
-    await follow(program, ...newestYarn, "add", `concordat@file:${await packed}`);
+    await follow(program, ...newestYarn, "add", `concordat@file:${await packed()}`);
     await tryOut(program, newestYarn);
   },
   "the tarball, on the oldest Node.js": async (program) => {
-    await follow(program, "npm", "install", await packed);
+    await follow(program, "npm", "install", await packed());
     await tryOut(program, onNode(OLDEST_NODE, program));
   },
   "the tarball, on an unsupported Node.js, which is rejected with a one-line error": async (program) => {
-    await follow(program, "npm", "install", await packed);
+    await follow(program, "npm", "install", await packed());
     for (const command of [
       ["concordat", "server"],
       ["node", "program.mjs"],
@@ -212,7 +226,7 @@ const WAYS = {
     }
   },
   "the tarball, with the oldest TypeScript": async (program) => {
-    await follow(program, "npm", "install", await packed);
+    await follow(program, "npm", "install", await packed());
     writeFileSync(join(program, "program.mts"), TYPED);
     const compiler = join(tools, "node_modules/typescript/bin/tsc");
     const options = ["--noEmit", "--strict", "--skipLibCheck", "--module", "nodenext", "--target", "es2022"];
@@ -239,7 +253,7 @@ const installNext = async () => {
     }
   }
 };
-await Promise.all([installNext(), packed.then(installNext, installNext)]);
+await Promise.all([installNext(), installNext()]);
 process.stdout.write(
   `\n${count - failed.length} installation methods passed and ${failed.length} failed, in ${seconds(startedAt)}\n`,
 );

@@ -14,7 +14,7 @@ const SECOND_ATTEMPTS_MAX = 3;
 export const reportOf = (file) => (existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : undefined);
 
 /**
- * Summarises the reports. `text` lists the retried and the failed tests with their errors, followed by the totals.
+ * Summarises the reports. `text` lists the skipped tests, and the retried and failed tests with their errors, followed by the totals.
  * `isRefused` is true if too many tests needed a retry.
  */
 export const summaryOf = (reports) => {
@@ -27,9 +27,17 @@ export const summaryOf = (reports) => {
     `${total("numPassedTests")} passed`,
     ...(repeated.length > 0 ? [`${repeated.length} of them only at the second attempt`] : []),
     `${total("numFailedTests")} failed`,
+    ...(total("numPendingTests") > 0 ? [`${total("numPendingTests")} skipped`] : []),
   ].join(", ");
   const refusal = `FAILED: more than ${SECOND_ATTEMPTS_MAX} tests needed a second attempt`;
-  const parts = [...repeated, ...files.flatMap(failuresOf), ...(isRefused ? [refusal] : []), totals];
+  const skipped = files.flatMap(skippedOf).join("\n");
+  const parts = [
+    ...(skipped ? [skipped] : []),
+    ...repeated,
+    ...files.flatMap(failuresOf),
+    ...(isRefused ? [refusal] : []),
+    totals,
+  ];
   return { text: parts.map((text) => `\n${text}\n`).join(""), isRefused };
 };
 
@@ -43,6 +51,13 @@ const repeatedOf = ({ name, assertionResults }) =>
       ({ fullName, failureMessages: [first] }) =>
         `PASSED ONLY AT THE SECOND ATTEMPT ${relative(root, name)}: ${fullName}\n${ownLines(first)}`,
     );
+
+/** Lists the skipped tests of a file, with one line for each top-level suite or test. */
+const skippedOf = ({ name, assertionResults }) => {
+  const skipped = assertionResults.filter(({ status }) => status === "skipped" || status === "pending");
+  const titles = new Set(skipped.map(({ ancestorTitles, title }) => ancestorTitles[0] ?? title));
+  return [...titles].map((title) => `SKIPPED in ${relative(root, name)}: ${title}`);
+};
 
 const failuresOf = ({ name, message, assertionResults }) => {
   const path = relative(root, name);

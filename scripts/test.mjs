@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { findOrInstallChromium } from "./chromium.mjs";
 import { newestNode } from "./newest-node.mjs";
@@ -18,6 +19,10 @@ process.on("exit", () => {
   if (!chromium.path)
     process.stdout.write(
       `\nThe browser tests of the web UI were skipped, because Chromium is not available: ${chromium.reason}\n`,
+    );
+  if (spawnSync("openssl", ["version"]).status !== 0)
+    process.stdout.write(
+      "\nThe tests of TLS sockets, PEM files, Kubernetes and the minimal peer were skipped, because openssl is not installed.\n",
     );
   const { text, isRefused } = summaryOf(reports.map(reportOf));
   process.stdout.write(text);

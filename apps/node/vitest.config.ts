@@ -1,7 +1,7 @@
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
-import { TEST_DEFAULTS } from "../../vitest.defaults.js";
 import { withoutOpenssl } from "../../scripts/openssl.js";
+import { TEST_DEFAULTS } from "../../vitest.defaults.js";
 
 /** Long test files start first, so that none of them runs alone at the end. */
 const LONG = [

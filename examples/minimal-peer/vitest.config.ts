@@ -1,5 +1,12 @@
 import { configDefaults, defineConfig } from "vitest/config";
-import { HANG_TIMEOUT_MS } from "../../vitest.defaults.js";
 import { withoutOpenssl } from "../../scripts/openssl.js";
+import { HANG_TIMEOUT_MS } from "../../vitest.defaults.js";
 
-export default defineConfig({ test: { exclude: [...configDefaults.exclude, ...withoutOpenssl("test/**")], passWithNoTests: true, testTimeout: HANG_TIMEOUT_MS, hookTimeout: HANG_TIMEOUT_MS } });
+export default defineConfig({
+  test: {
+    exclude: [...configDefaults.exclude, ...withoutOpenssl("test/**")],
+    passWithNoTests: true,
+    testTimeout: HANG_TIMEOUT_MS,
+    hookTimeout: HANG_TIMEOUT_MS,
+  },
+});

@@ -1,5 +1,10 @@
 import { configDefaults, defineConfig } from "vitest/config";
-import { TEST_DEFAULTS } from "../../vitest.defaults.js";
 import { withoutOpenssl } from "../../scripts/openssl.js";
+import { TEST_DEFAULTS } from "../../vitest.defaults.js";
 
-export default defineConfig({ test: { ...TEST_DEFAULTS, exclude: [...configDefaults.exclude, ...withoutOpenssl("src/listeners/pem-files.property.test.ts")] } });
+export default defineConfig({
+  test: {
+    ...TEST_DEFAULTS,
+    exclude: [...configDefaults.exclude, ...withoutOpenssl("src/listeners/pem-files.property.test.ts")],
+  },
+});

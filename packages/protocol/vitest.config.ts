@@ -1,5 +1,7 @@
 import { configDefaults, defineConfig } from "vitest/config";
-import { TEST_DEFAULTS } from "../../vitest.defaults.js";
 import { withoutOpenssl } from "../../scripts/openssl.js";
+import { TEST_DEFAULTS } from "../../vitest.defaults.js";
 
-export default defineConfig({ test: { ...TEST_DEFAULTS, exclude: [...configDefaults.exclude, ...withoutOpenssl("src/tls/**")] } });
+export default defineConfig({
+  test: { ...TEST_DEFAULTS, exclude: [...configDefaults.exclude, ...withoutOpenssl("src/tls/**")] },
+});

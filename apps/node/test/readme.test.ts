@@ -12,7 +12,7 @@ const run = promisify(execFile);
 
 it("runs the README's first example", async () => {
   const readme = await readFile(new URL("../README.md", import.meta.url), "utf8");
-  const example = /```sh\n(.*?)```/s.exec(readme)?.[1] ?? "";
+  const example = /## Example\n\n```sh\n(.*?)```/s.exec(readme)?.[1] ?? "";
   const lines = example
     .replace("8444", String(await freePort()))
     .trim()

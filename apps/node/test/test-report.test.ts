@@ -24,6 +24,7 @@ const TESTS = `
 import { expect, it } from "vitest";
 let runs = 0;
 it("sound", () => {});
+it.skip("needs a server", () => {});
 it("broken", () => expect(1).toBe(2));
 it.each(["a", "b", "c", "d"])("unlucky %s", (name) => {
   runs += 1;
@@ -68,7 +69,8 @@ it("the summary lists each failed test, and each test that passed on retry with 
     );
   expect(text).toMatch(/\nFAILED apps\/node\/test\/\S+: broken\nAssertionError: expected 1 to be 2/);
   expect(text).not.toContain("sound");
-  expect(text).toMatch(/\n5 passed, 4 of them only at the second attempt, 1 failed\n$/);
+  expect(text).toMatch(/\n5 passed, 4 of them only at the second attempt, 1 failed, 1 skipped\n$/);
+  expect(text).toMatch(/\nSKIPPED in apps\/node\/test\/\S+: needs a server\n/);
 });
 
 it("the summary fails a run in which more than three tests needed a retry", () => {

@@ -15,10 +15,11 @@ export type {
   ServeOptions,
 } from "@concordat/cluster";
 export type { Channel } from "@concordat/protocol";
-export * from "@concordat/replica";
 export { memoryStorage, type Storage, StorageError, type StorageErrorCode } from "@concordat/storage";
 export { lmdbStorage } from "@concordat/storage-lmdb";
 export type { InspectedReplica, InspectOptions } from "@concordat/ui-server";
+export * from "./deprecated.js";
+export * from "./replica-api.js";
 
 /**
  * Replicates `replica` with other nodes over the network, as the daemon does.

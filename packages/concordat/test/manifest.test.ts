@@ -35,10 +35,12 @@ it("the root package.json depends on exactly the packages that are not bundled",
 
 it("the root package.json lists every bundled package, so that an installation from a git URL can build", () => {
   const inRoot = { ...installed.dependencies, ...installed.devDependencies };
-  const bundled = Object.keys(bundle.dependencies ?? {}).concat("@concordat/config", "@concordat/membership");
-  const needed = bundled.flatMap((name) =>
-    Object.entries(read(`packages/${name.replace("@concordat/", "")}/package.json`).dependencies ?? {}),
-  );
+  const bundled = new Set(Object.keys(bundle.dependencies ?? {}));
+  const dependenciesOf = (name: string): [string, string][] =>
+    Object.entries(read(`packages/${name.replace("@concordat/", "")}/package.json`).dependencies ?? {});
+  for (const name of bundled)
+    for (const [dependency] of dependenciesOf(name)) if (dependency.startsWith("@concordat/")) bundled.add(dependency);
+  const needed = [...bundled].flatMap(dependenciesOf);
   const npm = needed.filter(([name]) => !name.startsWith("@concordat/"));
   expect(npm.filter(([name, version]) => inRoot[name] !== version)).toEqual([]);
 });

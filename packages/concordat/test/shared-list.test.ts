@@ -20,9 +20,7 @@ const titles = (page: Page): Promise<string[]> =>
 
 const expectTitles = (pages: readonly Page[], ...expected: string[]): Promise<unknown> =>
   Promise.all(
-    pages.map((page) =>
-      vi.waitFor(async () => expect(await titles(page)).toEqual(expected), { interval: 50 }),
-    ),
+    pages.map((page) => vi.waitFor(async () => expect(await titles(page)).toEqual(expected), { interval: 50 })),
   );
 
 const rename = async (page: Page, title: string): Promise<void> => {

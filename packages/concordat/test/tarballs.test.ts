@@ -26,8 +26,10 @@ describe.each(packages)("$name", ({ manifest, files, tarball }) => {
     const { node } = manifest.engines ?? {};
     expect(satisfies(process.version, node ?? "")).toBe(true);
     for (const [name, range] of Object.entries(manifest.dependencies ?? {})) {
-      // Users must install the versions that were tested, so version ranges and workspace references are not allowed.
-      expect([name, range]).toEqual([name, expect.stringMatching(/^\d+\.\d+\.\d+$/)]);
+      // Concordat packages use ranges, so that they can share one copy of a dependency. Other packages are pinned to the
+      // versions that were tested.
+      const format = name.startsWith("@concordat/") ? /^\^\d+\.\d+\.\d+$/ : /^\d+\.\d+\.\d+$/;
+      expect([name, range]).toEqual([name, expect.stringMatching(format)]);
       // The package must not claim support for a Node.js version that a dependency excludes.
       const needed = enginesOf(manifest.name, name);
       expect(subset(node ?? "", needed), `${name} needs Node.js ${needed}, and this says ${node}`).toBe(true);

@@ -37,7 +37,10 @@ export const programSurface = async (): Promise<Surface> => ({
 });
 
 const alerts = async (): Promise<string[]> => {
-  const rules = await readFile(new URL("../../../../packaging/prometheus/concordat.rules.yml", import.meta.url), "utf8");
+  const rules = await readFile(
+    new URL("../../../../packaging/prometheus/concordat.rules.yml", import.meta.url),
+    "utf8",
+  );
   return [...rules.matchAll(/- alert: (\w+)/g)].map(([, name = ""]) => name);
 };
 

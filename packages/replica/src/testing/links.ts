@@ -29,8 +29,7 @@ export const usePairOfCopies = (take: (pair: readonly [TestNode, TestNode]) => v
 };
 
 /** Waits for an effect of links, which run by themselves. */
-export const eventually = (check: () => void | Promise<void>): Promise<void> =>
-  vi.waitFor(check, { interval: 2 });
+export const eventually = (check: () => void | Promise<void>): Promise<void> => vi.waitFor(check, { interval: 2 });
 
 /** Fails like a connection to a port without a listener. */
 export const refused = (): Promise<Channel> =>

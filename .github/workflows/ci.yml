@@ -1,0 +1,74 @@
+# This workflow passes actionlint, but it has not run on GitHub yet.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+    inputs:
+      release:
+        description: Publish the changed packages to npm after the tests pass
+        type: boolean
+        default: false
+
+permissions:
+  contents: read
+
+jobs:
+  unit:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, windows-latest, macos-latest]
+        node: [20, 22, 24]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: ${{ matrix.node }}
+      - run: npm run test:unit
+
+  full:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    # The tests mount file systems and create namespaces, which needs root in a privileged container.
+    container:
+      image: node:20-bookworm
+      options: --privileged --init
+    steps:
+      - uses: actions/checkout@v4
+      - run: git config --system --add safe.directory '*'
+      - run: .ci/run
+
+  release:
+    if: inputs.release && github.ref == 'refs/heads/main'
+    needs: [unit, full]
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    concurrency: release
+    permissions:
+      contents: write # Pushes the version commit and the tags.
+      id-token: write # Signs the provenance statements.
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - name: Publish
+        run: |
+          git config user.name "$GITHUB_ACTOR"
+          git config user.email "$GITHUB_ACTOR_ID+$GITHUB_ACTOR@users.noreply.github.com"
+          registry=$(npm config get registry)
+          npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
+          npm run release
+        env:
+          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+          NPM_CONFIG_PROVENANCE: "true"
+      # Push after a partial failure too, so that the repository records the versions that were published.
+      - if: ${{ !cancelled() }}
+        run: git push --follow-tags

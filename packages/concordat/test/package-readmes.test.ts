@@ -1,0 +1,54 @@
+import { execFile } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { mkdir, mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { startPostgres } from "@concordat/storage-postgres/testing";
+import { expect, it, onTestFinished } from "vitest";
+import { freePort } from "./testing/free-port.js";
+
+interface Example {
+  readonly packages: readonly string[];
+  readonly code: string;
+  readonly output: string;
+}
+
+type Packages = ReadonlyMap<string, { readonly folder: string; readonly manifest: { readonly private?: boolean } }>;
+
+const root = new URL("../../../", import.meta.url);
+const { readmeExample }: { readmeExample: (readme: string) => Example } = await import(
+  new URL("scripts/readme-example.mjs", root).href
+);
+const { workspacePackages }: { workspacePackages: (parent: string) => Packages } = await import(
+  new URL("scripts/workspace.mjs", root).href
+);
+
+const packages = workspacePackages("packages");
+const folderOf = (name: string): string => fileURLToPath(new URL(packages.get(name)?.folder ?? name, root));
+const published = [...packages].filter(([, { manifest }]) => !manifest.private).map(([name]) => name);
+
+it.for(published)("the example in the README of %s prints what the README says", async (name, { skip }) => {
+  const example = readmeExample(readFileSync(join(folderOf(name), "README.md"), "utf8"));
+  expect(example.packages).toContain(name);
+
+  const env = { ...process.env };
+  if (example.code.includes("DATABASE_URL")) {
+    const server = await startPostgres();
+    if (server === undefined) return skip("PostgreSQL is not installed.");
+    onTestFinished(() => server.stop());
+    env.DATABASE_URL = server.url;
+  }
+
+  // The example can import only the packages that the README tells the reader to install.
+  const cwd = await mkdtemp(join(tmpdir(), "concordat-readme-"));
+  onTestFinished(() => rm(cwd, { recursive: true }));
+  await mkdir(join(cwd, "node_modules/@concordat"), { recursive: true });
+  for (const one of example.packages) await symlink(folderOf(one), join(cwd, "node_modules", one), "junction");
+  const port = String(await freePort());
+  await writeFile(join(cwd, "example.mjs"), example.code.replaceAll("8444", port));
+
+  const { stdout } = await promisify(execFile)(process.execPath, ["example.mjs"], { cwd, env });
+  expect(stdout.replaceAll(port, "8444")).toBe(example.output);
+});

@@ -1,0 +1,24 @@
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+
+const read = (path: string): string => readFileSync(new URL(path, import.meta.url), "utf8");
+
+/** Returns the names that a file re-exports from the modules that `source` matches. */
+const exportsOf = (text: string, source = /./): string[] =>
+  [...text.replace(/\/\*\*.*?\*\//gs, "").matchAll(/export (?:type )?\{([^}]*)\} from "([^"]+)"/g)]
+    .filter(([, , from = ""]) => source.test(from))
+    .flatMap(([, names = ""]) => names.match(/\w+(?=\s*(?:,|$))/g) ?? []);
+
+it("concordat exports every name that the replica declares in its api folder", () => {
+  const exported = exportsOf(read("../src/replica-api.ts") + read("../src/deprecated.ts"));
+  const declared = exportsOf(read("../../replica/src/index.ts"), /^\.\/api\//);
+  expect(declared).toContain("Replica");
+  expect(declared.filter((name) => !exported.includes(name))).toEqual([]);
+});
+
+it("the published declarations mark the accidental exports as deprecated", () => {
+  const declarations = read("../dist/types/concordat/src/deprecated.d.ts");
+  const names = exportsOf(declarations);
+  expect(names).toContain("notesIn");
+  for (const name of names) expect(declarations).toMatch(new RegExp(`@deprecated[^/]*/\\s*(type )?${name}\\b`));
+});

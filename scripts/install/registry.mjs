@@ -1,0 +1,139 @@
+// Runs `npm run release` against a Verdaccio registry on the loopback interface, and installs what it published.
+import { deepEqual, equal, match } from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { readmeExample } from "../readme-example.mjs";
+
+const VERDACCIO = "verdaccio@6.3.2";
+
+/** The layers that must be usable without the rest of Concordat. */
+const STANDALONE = ["config", "identity", "protocol", "crdt", "storage-lmdb"];
+
+const REPLICATING_PROGRAM = `
+import { lmdbStorage, openReplica, serve } from "concordat";
+
+const a = await openReplica({ storage: lmdbStorage("./a") });
+const b = await openReplica({ storage: lmdbStorage("./b") });
+const servedA = await serve(a, { directory: "./a", origin: "repl://localhost:" + process.argv[2] });
+const servedB = await serve(b, { directory: "./b" });
+await servedB.members.join(await servedA.members.invite());
+const id = await a.create({ title: "replicated" });
+await b.waitFor(a.token(), { timeoutMs: 300_000 });
+console.log((await b.get(id)).attributes.title);
+await b.close();
+await a.close();
+`;
+
+const STORAGE_FIX = '---\n"@concordat/storage": patch\n"@concordat/storage-lmdb": patch\n---\n\nFix the storage.\n';
+
+/**
+ * @param options.follow Runs a command in a directory, and returns its output.
+ * @param options.newProgram Creates an empty project with the given name.
+ * @param options.env The environment of every command.
+ * @param options.repository The path of the git repository to release.
+ */
+export const testRegistry = async ({ follow, newProgram, env, repository }) => {
+  const directory = newProgram("registry");
+  const registry = await startRegistry(directory, follow, env);
+  const clone = join(directory, "clone");
+  const git = (...args) => follow(clone, "git", ...args);
+  const release = () => follow(clone, "npm", "run", "release", "--", "--registry", registry.url);
+
+  const install = async (name, ...packages) => {
+    const program = newProgram(`registry ${name}`);
+    await follow(program, "npm", "install", "--registry", registry.url, "--no-audit", "--no-fund", ...packages);
+    return program;
+  };
+
+  const runExample = async (name) => {
+    const program = await install(name, `@concordat/${name}`);
+    const readme = readFileSync(join(program, `node_modules/@concordat/${name}/README.md`), "utf8");
+    match(readme, new RegExp(`^npm install @concordat/${name}$`, "m"));
+    const { code, output } = readmeExample(readme);
+    writeFileSync(join(program, "example.mjs"), code);
+    equal(await follow(program, "node", "example.mjs"), output);
+  };
+
+  try {
+    await follow(directory, "git", "clone", "--quiet", repository, clone);
+    await git("config", "user.name", "Release test");
+    await git("config", "user.email", "release@example.invalid");
+    await release();
+    equal(await git("status", "--porcelain"), "");
+
+    const program = await install("concordat", "concordat");
+    writeFileSync(join(program, "replicate.mjs"), REPLICATING_PROGRAM);
+    equal(await follow(program, "node", "replicate.mjs", String(await freePort())), "replicated\n");
+    const { version } = JSON.parse(readFileSync(join(clone, "package.json"), "utf8"));
+    const commit = (await git("rev-parse", "--short=8", "HEAD")).trim();
+    equal(await follow(program, "npx", "--no", "--", "concordat", "--version"), `${version}+${commit}\n`);
+    for (const name of STANDALONE) await runExample(name);
+
+    // A fix of two layers releases those layers and the two bundles, and nothing else.
+    writeFileSync(join(clone, ".changeset/storage-fix.md"), STORAGE_FIX);
+    await git("add", "--all");
+    await git("commit", "--quiet", "--message", "Fix the storage");
+    await release();
+    const tags = (await git("tag", "--points-at", "HEAD")).trim().split("\n");
+    deepEqual(tags.map((tag) => tag.replace(/@[\d.]+$/, "")).sort(), [
+      "@concordat/node",
+      "@concordat/storage",
+      "@concordat/storage-lmdb",
+      "concordat",
+    ]);
+    match(readFileSync(join(clone, "CHANGELOG.md"), "utf8").split(/^## /m)[1], /Fix the storage\./);
+
+    // The replica is from the first release and the adapter is from the second, but they share one storage package.
+    const mixed = await install("mixed", "@concordat/replica", "@concordat/storage-lmdb");
+    const files = readdirSync(join(mixed, "node_modules"), { recursive: true });
+    equal(files.filter((file) => /@concordat[\\/]storage[\\/]package\.json$/.test(file)).length, 1);
+  } finally {
+    await registry.stop();
+  }
+};
+
+/** Starts Verdaccio. It serves the Concordat packages itself, and fetches all others from npm's configured registry. */
+const startRegistry = async (directory, follow, env) => {
+  await follow(directory, "npm", "install", "--no-audit", "--no-fund", VERDACCIO);
+  const own = { access: "$all", publish: "$all" };
+  const config = {
+    storage: "./storage",
+    max_body_size: "100mb",
+    web: { enable: false },
+    log: { type: "stdout", format: "pretty", level: "error" },
+    uplinks: { upstream: { url: (await follow(directory, "npm", "config", "get", "registry")).trim(), timeout: "5m" } },
+    packages: { concordat: own, "@concordat/*": own, "**": { access: "$all", proxy: "upstream" } },
+  };
+  // JSON is valid YAML.
+  writeFileSync(join(directory, "config.yaml"), JSON.stringify(config));
+  const address = `127.0.0.1:${await freePort()}`;
+  // npm does not publish without a token, although this registry accepts anonymous users.
+  writeFileSync(join(env.HOME, ".npmrc"), `//${address}/:_authToken=anonymous\n`, { flag: "a" });
+
+  const args = ["node_modules/verdaccio/bin/verdaccio", "--config", "config.yaml", "--listen", address];
+  const server = spawn(process.execPath, args, { cwd: directory, env, stdio: ["ignore", "inherit", "inherit"] });
+  const exited = once(server, "exit");
+  const url = `http://${address}/`;
+  while (!(await fetch(`${url}-/ping`).catch(() => undefined))?.ok) {
+    if (server.exitCode !== null || server.signalCode !== null)
+      throw new Error("Verdaccio exited before it was ready.");
+    await sleep(100);
+  }
+  const stop = () => {
+    server.kill();
+    return exited;
+  };
+  return { url, stop };
+};
+
+const freePort = async () => {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address();
+  await once(server.close(), "close");
+  return port;
+};

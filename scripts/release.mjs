@@ -1,0 +1,85 @@
+// Versions, builds and publishes every package that has changed, including `concordat`.
+//
+//     npm run release [-- --registry URL]
+//
+// The script is safe to rerun after a failure, because it publishes only the versions that the registry lacks.
+import { execFileSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { parseArgs } from "node:util";
+import { npm } from "./npm.mjs";
+import { pnpm } from "./pnpm.mjs";
+import { addBundleToChangesets, copyBundleVersion, pendingChangesets, useRegistryInReadmes } from "./versions.mjs";
+import { workspacePackages } from "./workspace.mjs";
+
+const root = fileURLToPath(new URL("..", import.meta.url));
+const { registry } = parseArgs({ options: { registry: { type: "string" } } }).values;
+
+const git = (...args) => execFileSync("git", args, { cwd: root, encoding: "utf8" }).trim();
+const build = (...options) => pnpm("exec", "turbo", "run", "build", "--output-logs=errors-only", ...options);
+const rootVersion = () => JSON.parse(readFileSync(join(root, "package.json"), "utf8")).version;
+
+const fail = (message) => {
+  process.stderr.write(`${message}\n`);
+  process.exit(1);
+};
+
+/** Applies the pending changesets, and commits the new versions, changelogs and generated documentation. */
+const commitVersions = () => {
+  addBundleToChangesets();
+  pnpm("exec", "changeset", "version");
+  copyBundleVersion();
+  useRegistryInReadmes();
+  build("--filter=@concordat/node");
+  pnpm("run", "generate");
+  pnpm("exec", "biome", "format", "--write", "package.json", ...manifestFiles());
+  git("add", "--all");
+  git("commit", "--quiet", "--message", `release: version the packages (concordat ${rootVersion()})`);
+};
+
+const manifestFiles = () =>
+  [...workspacePackages("packages", "apps").values()].map(({ folder }) => `${folder}/package.json`);
+
+/**
+ * Provenance requires each manifest to name the repository that the workflow runs in. This sets that field from the
+ * environment of GitHub Actions until the script exits, so that forks and mirrors need no edits.
+ */
+const nameRepository = () => {
+  const { GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: name } = process.env;
+  if (!server || !name) return;
+  for (const file of ["package.json", ...manifestFiles()]) {
+    const path = join(root, file);
+    const text = readFileSync(path, "utf8");
+    const directory = file.replace(/\/?package\.json$/, "") || undefined;
+    const repository = { type: "git", url: `git+${server}/${name}.git`, directory };
+    process.on("exit", () => writeFileSync(path, text));
+    writeFileSync(path, `${JSON.stringify({ ...JSON.parse(text), repository }, undefined, 2)}\n`);
+  }
+};
+
+/** Publishes the repository's root, which Changesets leaves out because it is not a workspace package. */
+const publishConcordat = () => {
+  const release = `concordat@${rootVersion()}`;
+  const { status, stdout, stderr } = npm(["view", release, "version", "--prefer-online"]);
+  if (status !== 0 && !stderr.includes("E404")) fail(`Cannot look up ${release} in the registry.\n${stderr}`);
+  if (stdout.trim() !== "") return process.stdout.write(`${release} is already published.\n`);
+  if (npm(["publish", "--ignore-scripts", "--loglevel=warn"], "inherit").status !== 0)
+    fail(`Publishing ${release} failed. Fix the error above, and run npm run release again.`);
+  git("tag", "--force", "--annotate", "--message", release, release);
+};
+
+if (git("status", "--porcelain") !== "")
+  fail("The working tree has uncommitted changes. Commit or discard them, and run npm run release again.");
+
+pnpm("install", "--frozen-lockfile", "--reporter=append-only", "--loglevel=warn");
+if (pendingChangesets().length > 0) commitVersions();
+build("--filter=./packages/*");
+// The bundle embeds the commit hash, which the build cache does not track.
+build("--filter=@concordat/concordat", "--filter=@concordat/node", "--only", "--force");
+
+if (registry) process.env.npm_config_registry = registry;
+nameRepository();
+pnpm("exec", "changeset", "publish");
+publishConcordat();
+process.stdout.write("\nEverything is published. Push the release with: git push --follow-tags\n");

@@ -1,0 +1,22 @@
+// `npm run test:unit` is the fast loop for contributors. It runs the unit tests of the libraries, and needs only
+// Node.js and npm. `npm test` adds lint, types, property tests, scenarios, simulations and the tests with real nodes.
+import { pnpm } from "./pnpm.mjs";
+
+/** These packages need a server or an installation, or only have slow tests. */
+const EXCLUDED_PACKAGES = ["concordat", "conformance", "simulator", "storage-postgres"];
+const EXCLUDED_FILES = ["**/*.property.test.ts", "src/scenario/**"];
+
+// With CI=true, a test fails instead of being skipped when a system program is missing.
+delete process.env.CI;
+
+const filters = ["./packages/*", ...EXCLUDED_PACKAGES.map((name) => `!@concordat/${name}`)];
+pnpm("install", "--frozen-lockfile", "--reporter=append-only", "--loglevel=warn");
+pnpm(
+  ...["exec", "turbo", "run", "build", "--output-logs=errors-only"],
+  ...filters.map((filter) => `--filter=${filter}`),
+);
+pnpm(
+  ...["exec", "turbo", "run", "test", "--only", "--force", "--continue=always", "--concurrency=100%"],
+  ...["--log-order=grouped", ...filters.map((filter) => `--filter=${filter}`)],
+  ...["--", "--reporter=dot", "--maxWorkers=1", ...EXCLUDED_FILES.map((files) => `--exclude=${files}`)],
+);
