@@ -3,6 +3,7 @@ import { mkdir, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { startPostgres } from "@concordat/storage-postgres/testing";
 import { describe, expect, it } from "vitest";
+import { hasOpenssl } from "../../../scripts/openssl.js";
 import { runCommand, startCommand } from "./testing/command.js";
 import { eventually } from "./testing/eventually.js";
 import { createNode, createPair, createSyncedPair } from "./testing/nodes.js";
@@ -141,7 +142,7 @@ it("init rejects a path that is too long for the admin socket, and creates nothi
 describe("configtest warns about likely problems", () => {
   const OWN = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"];
 
-  it("warns about a TLS certificate only if its issuer is missing from the chain", async () => {
+  it.runIf(hasOpenssl)("warns about a TLS certificate only if its issuer is missing from the chain", async () => {
     const node = await createNode();
     const openssl = (...args: string[]) => execFileSync("openssl", args, { cwd: node.directory, stdio: "ignore" });
     const root = ["-x509", ...OWN, "-keyout", "root.key", "-out", "root.pem", "-days", "2", "-subj", "/CN=authority"];

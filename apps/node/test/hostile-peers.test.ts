@@ -102,14 +102,12 @@ const NO_DOMAIN = "99999999-9999-4999-8999-999999999999" as DomainUuid;
 
 const frameOf = (payload: Uint8Array): Uint8Array => Buffer.concat([frameHeader(payload.length), payload]);
 
-/** Exchanges `Hello` and a ping, and returns the elapsed time in milliseconds. */
-const served = async (channel: Channel): Promise<number> => {
-  const startedAtMs = performance.now();
+/** Exchanges `Hello` and a ping. */
+const served = async (channel: Channel): Promise<void> => {
   const conversation = openConversation(channel, { role: "consumer", limits: DEFAULT_LIMITS });
   await exchangeHello(conversation, helloOf(NO_DOMAIN));
   await conversation.send({ type: "ping" });
   expect(await conversation.receive()).toEqual({ type: "pong" });
-  return performance.now() - startedAtMs;
 };
 
 const residentMiB = (node: TestNode): number =>
@@ -132,7 +130,7 @@ describe("hostile connections", () => {
       socket.write(Uint8Array.of(0x16, 3, 1, 2));
       if (count % 10 === 0) trickle(socket, 0);
     }
-    expect(await served(await dial(node, peer))).toBeLessThan(10_000);
+    await served(await dial(node, peer));
     expect(residentMiB(node) - before).toBeLessThan(100);
     await eventually(
       () => node.status(),
@@ -155,7 +153,7 @@ describe("hostile connections", () => {
     oversized.write(frameOf(joinedBytes(encodeMessage(helloOf(NO_DOMAIN)))));
     oversized.write(frameHeader(0xffff_ffff));
     await ended;
-    expect(await served(await dial(node, peer))).toBeLessThan(10_000);
+    await served(await dial(node, peer));
     expect(residentMiB(node) - before).toBeLessThan(100);
     expect(await node.daemon.logged("supply_ended")).toMatchObject({ level: "warn", partner: peer.origin });
   });

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, it } from "vitest";
+import { hasOpenssl } from "../../../scripts/openssl.js";
 import { runCommand } from "./testing/command.js";
 import { createNode } from "./testing/nodes.js";
 
@@ -89,7 +90,7 @@ describe("concordat show-replication-certificate", () => {
     expect(stderr).toContain("Add a [replication] section");
   });
 
-  it("prints the same fingerprint as openssl", async () => {
+  it.runIf(hasOpenssl)("prints the same fingerprint as openssl", async () => {
     const node = await createNode();
     const metadata = await node.json<Record<string, string>>("show-replication-certificate-metadata");
     const pem = join(node.directory, "data/identity.pem");

@@ -30,4 +30,4 @@ test("a run without faults makes changes and counts no faults", async () => {
 test("a cluster of twelve nodes converges", async () => {
   const { plan } = await run({ seed: 5, nodes: 12, steps: 800 });
   expect(plan.nodes).toBe(12);
-}, 240_000);
+});

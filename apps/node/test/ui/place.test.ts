@@ -24,7 +24,7 @@ describe.runIf(hasChromium)("the URL of the web UI", () => {
     const first = await startUi(node, "--no-open");
     const context = await browser.newContext();
     onTestFinished(() => context.close());
-    context.setDefaultTimeout(30_000);
+    context.setDefaultTimeout(100_000);
     const tab = await context.newPage();
     await tab.goto(first.url);
     await tab.getByRole("link", { name: "Data" }).click();

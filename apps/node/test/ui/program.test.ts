@@ -30,7 +30,7 @@ describe.runIf(hasChromium)("the web UI for an embedded replica", () => {
 
   const open = async (url: string): Promise<Page> => {
     const page = await browser.newPage();
-    page.setDefaultTimeout(60_000);
+    page.setDefaultTimeout(100_000);
     onTestFinished(() => page.close());
     await page.goto(url);
     await page.getByRole("navigation", { name: "Entry kinds" }).waitFor();

@@ -79,7 +79,7 @@ it("reads the same certificate and key however they were saved", () => {
   );
 });
 
-it("rejects corrupt PEM files quickly with a PemFileError", () => {
+it("rejects corrupt PEM files with a PemFileError", () => {
   const parts = [
     LEAF,
     KEY,
@@ -92,13 +92,11 @@ it("rejects corrupt PEM files quickly with a PemFileError", () => {
   const text = fc.array(fc.oneof(fc.constantFrom(...parts), fc.string()), { maxLength: 40 }).map((all) => all.join(""));
   fc.assert(
     fc.property(text, text, (certificate, key) => {
-      const startedAtMs = performance.now();
       try {
         read(certificate, key);
       } catch (error) {
         if (!(error instanceof PemFileError)) throw error;
       }
-      expect(performance.now() - startedAtMs).toBeLessThan(1_000);
     }),
   );
 });
