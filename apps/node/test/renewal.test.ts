@@ -5,7 +5,7 @@ import { createIdentity, saveIdentity } from "@concordat/identity";
 import { beforeAll, expect, it } from "vitest";
 import { eventually } from "./testing/eventually.js";
 import { checkStatusShape, converge, type TestNode } from "./testing/node.js";
-import { createNode, createPair } from "./testing/nodes.js";
+import { createPair } from "./testing/nodes.js";
 import { WriteLoad } from "./testing/write-load.js";
 
 beforeAll(checkStatusShape);
