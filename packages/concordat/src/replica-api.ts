@@ -149,6 +149,7 @@ export type {
   VerifyProgress,
   VerifyReport,
   Violation,
+  WaitingWrites,
   WaitOptions,
   WaitOutcome,
   WaitUntilSentOptions,
