@@ -4,7 +4,7 @@ import { TEST_DEFAULTS } from "../../vitest.defaults.js";
 export default defineConfig({
   test: {
     ...TEST_DEFAULTS,
-    // One server for all files, started and stopped around them.
+    // All test files share one server, which is started before them and stopped afterwards.
     globalSetup: ["src/testing/global-server.ts"],
   },
 });

@@ -121,11 +121,11 @@ const foreignText = (bytes: Uint8Array, encoding: string, linesBefore: number): 
   const lines = encoding === "utf-8" ? foreignLines(bytes.subarray(begun)) : [];
   const [first] = lines;
   if (first === undefined) {
-    return new TextError(`is not valid ${name}`, linesBefore + 1, "save it as UTF-8");
+    return new TextError(`is not valid ${name}`, linesBefore + 1, "Save the text as UTF-8.");
   }
   // Use the line that best distinguishes the encodings. Many code pages agree on é, but few agree on ř.
   const [readings] = lines.map((line) => possibleReadings(line.bytes)).sort((one, other) => other.length - one.length);
-  return new TextError("is not valid UTF-8", linesBefore + first.number, "save it as UTF-8", readings);
+  return new TextError("is not valid UTF-8", linesBefore + first.number, "Save the text as UTF-8.", readings);
 };
 
 const zeroByte = (line: number, bytes: Uint8Array): TextError => {
@@ -133,8 +133,10 @@ const zeroByte = (line: number, bytes: Uint8Array): TextError => {
   // In most languages every other byte of UTF-16 is zero.
   const encoding = ["UTF-16BE", "UTF-16LE"][zeros.findIndex((count) => count > bytes.length / 4)];
   return encoding
-    ? new TextError(`is probably ${encoding} without a byte order mark`, line, "save it as UTF-8", [[encoding, ""]])
-    : new TextError("contains a NUL byte", line, "remove the NUL bytes with: tr -d '\\000' < FILE > NEW");
+    ? new TextError(`is probably ${encoding} without a byte order mark`, line, "Save the text as UTF-8.", [
+        [encoding, ""],
+      ])
+    : new TextError("contains a NUL byte", line, "Remove the NUL bytes with: tr -d '\\000' < FILE > NEW");
 };
 
 interface ForeignLine {

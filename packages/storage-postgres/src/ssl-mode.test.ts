@@ -8,7 +8,7 @@ import { parseAddress } from "./server-address.js";
 import { encryptionsToTry } from "./ssl-mode.js";
 import { type PostgresServer, startPostgres } from "./testing/postgres-server.js";
 
-/** Opens a session, and tells whether it is encrypted. */
+/** Opens a session, and returns whether it is encrypted. */
 const isEncrypted = async (server: PostgresServer, query: string, host = "localhost"): Promise<boolean> => {
   const url = `${server.url.replace("127.0.0.1", host)}?${query}`;
   const connection = await Connection.open({ address: parseAddress(url), answerWaitMs: 10_000 }, "test");
@@ -17,7 +17,7 @@ const isEncrypted = async (server: PostgresServer, query: string, host = "localh
   return row?.ssl === "t";
 };
 
-describe.runIf(inject("postgresUrl") !== undefined)("sslmode means what libpq says", () => {
+describe.runIf(inject("postgresUrl") !== undefined)("sslmode compatibility with libpq", () => {
   let server: PostgresServer;
   let folder = "";
   const certificate = (name: string, ...more: string[]): void => {
@@ -37,13 +37,13 @@ describe.runIf(inject("postgresUrl") !== undefined)("sslmode means what libpq sa
     rmSync(folder, { recursive: true });
   });
 
-  it("on a server without encryption", async () => {
+  it("honors each sslmode on a server without TLS", async () => {
     for (const mode of ["disable", "allow", "prefer"]) expect(await isEncrypted(server, `sslmode=${mode}`)).toBe(false);
     for (const mode of ["require", "verify-full"])
       await expect(isEncrypted(server, `sslmode=${mode}`)).rejects.toThrow(/SSL/);
   });
 
-  it("on one with a certificate that nobody else signed", async () => {
+  it("honors each sslmode on a server with a self-signed certificate", async () => {
     const [{ data_directory: data } = {}] = (await server.query("SHOW data_directory")) as { data_directory: string }[];
     const { uid, gid } = statSync(data as string);
     for (const name of ["", "server.key", "server.crt"]) chownSync(join(folder, name), uid, gid);
@@ -63,20 +63,20 @@ describe.runIf(inject("postgresUrl") !== undefined)("sslmode means what libpq sa
     for (const query of [`sslmode=require&${wrong}`, `sslmode=verify-ca&${wrong}`, "sslmode=verify-full"])
       await expect(isEncrypted(server, query), query).rejects.toThrow(/certificate/);
 
-    // The server wants encryption.
+    // Make the server require encryption.
     writeFileSync(join(data as string, "pg_hba.conf"), "hostssl all all 127.0.0.1/32 trust\n");
     await server.query("SELECT pg_reload_conf()").catch(() => undefined);
     await expect.poll(() => isEncrypted(server, "sslmode=allow")).toBe(true);
   });
 });
 
-it("sslrootcert=system trusts whom the system trusts, and only for the right name", () => {
+it("uses the system trust store for sslrootcert=system, and requires verify-full with it", () => {
   const { parameters } = parseAddress("postgres://db.example/x?sslrootcert=system");
   expect(encryptionsToTry(parameters)).toEqual([{}]);
   expect(() => encryptionsToTry(new Map([...parameters, ["sslmode", "require"]]))).toThrow(/verify-full/);
 });
 
-it("without sslmode, takes TLS where the server has it, and on this machine where the server wants it", () => {
+it("prefers TLS without sslmode, but on localhost uses it only if the server requires it", () => {
   const unverified = { rejectUnauthorized: false };
   expect(encryptionsToTry(new Map())).toEqual([unverified, false]);
   expect(encryptionsToTry(new Map(), true)).toEqual([false, unverified]);
