@@ -1,16 +1,67 @@
-import { readFile } from "node:fs/promises";
+import { readdirSync, readFileSync } from "node:fs";
+
+const DOCS = new URL("../../../../docs/", import.meta.url);
 
 export interface CodeBlock {
   readonly language: string;
   readonly code: string;
-  /** The page says that it holds in a moment, not at once. */
+  /** The block follows `<!-- eventually -->`: it is repeated until replication has caught up. */
   readonly eventually: boolean;
+  /** What the block prints, if the next block on the page is marked `text output`. */
+  readonly output: string | undefined;
 }
 
-/** The code of a page of `docs/`, in order. */
-export const codeBlocks = async (page: string): Promise<CodeBlock[]> => {
-  const text = await readFile(new URL(`../../../../docs/${page}`, import.meta.url), "utf8");
-  return [...text.matchAll(/(<!-- in a moment -->\n\n)?```(\w+)\n(.*?)```/gs)].map(
-    ([, moment, language = "", code = ""]) => ({ language, code, eventually: moment !== undefined }),
-  );
+export interface Program {
+  readonly name: string;
+  readonly code: string;
+  /** `undefined` if the page shows no output for the program. */
+  readonly output: string | undefined;
+}
+
+/** The README, the tutorials and the guides, relative to `docs/`. */
+export const PAGES_WITH_EXAMPLES: readonly string[] = [
+  "../README.md",
+  ...["getting-started", "guides"].flatMap((folder) =>
+    readdirSync(new URL(`${folder}/`, DOCS)).map((name) => `${folder}/${name}`),
+  ),
+];
+
+const textOf = (page: string): string => readFileSync(new URL(page, DOCS), "utf8");
+
+/** Returns the code blocks of a page in order, except those that follow `<!-- not run -->`. */
+export const codeBlocks = (page: string): CodeBlock[] => {
+  const blocks = [...textOf(page).matchAll(/(?:<!-- (not run|eventually) -->\n\n)?^```([^\n]*)\n(.*?)^```$/gms)];
+  return blocks.flatMap(([, marker, language = "", code = ""], index) => {
+    if (marker === "not run" || language === "text output") return [];
+    const [, , nextLanguage, nextCode] = blocks[index + 1] ?? [];
+    const output = nextLanguage === "text output" ? nextCode : undefined;
+    return [{ language, code, eventually: marker === "eventually", output }];
+  });
 };
+
+/** Returns the programs of a page. A `js` block that begins with `// NAME.mjs` starts one, and later blocks continue it. */
+export const programsOf = (page: string): Program[] => {
+  const programs: Program[] = [];
+  for (const { code, output } of codeBlocks(page).filter(({ language }) => language === "js")) {
+    const name = /^\/\/ (\S+\.mjs)\n/.exec(code)?.[1];
+    const before = name === undefined ? programs.pop() : { name, code: "", output: undefined };
+    if (before === undefined) continue;
+    const allOutput = output === undefined ? before.output : (before.output ?? "") + output;
+    programs.push({ name: before.name, code: `${before.code}${code}\n`, output: allOutput });
+  }
+  return programs;
+};
+
+/** Returns the `sh` blocks of a page that is marked `<!-- shell session -->`, and none for other pages. */
+export const shellSessionOf = (page: string): CodeBlock[] =>
+  textOf(page).includes("<!-- shell session -->") ? codeBlocks(page).filter(({ language }) => language === "sh") : [];
+
+/** The `npm install` command of the tutorial. */
+export const installCommand = (): string =>
+  codeBlocks("getting-started/library.md")
+    .find(({ language }) => language === "sh")
+    ?.code.trim() ?? "";
+
+/** Matches output as a page shows it, where `…` stands for any text within a line. */
+export const outputPattern = (output: string): RegExp =>
+  new RegExp(`^${output.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&").replaceAll("…", ".*")}$`);
