@@ -193,7 +193,7 @@ const WAYS = {
   "the tarball, with the newest pnpm": async (program) => {
     // Use the options that the library guide gives.
     const [, options = ""] =
-      /`pnpm add ((?:--\S+ )*)/.exec(readFileSync(join(root, "docs/getting-started/library.md"), "utf8")) ?? [];
+      /`pnpm add ((?:--\S+ )*)/.exec(readFileSync(join(root, "docs/guides/installation.md"), "utf8")) ?? [];
     const command = join(newest, "node_modules/.bin/pnpm");
     await follow(program, command, "add", ...options.trim().split(" "), await packed());
     await follow(program, command, "install", "--frozen-lockfile");

@@ -24,7 +24,7 @@ const pages = await Promise.all(
 );
 const textOf = (name: string): string => pages.find((page) => page.name === name)?.text ?? "";
 
-/** As GitHub makes them. */
+/** Returns the anchors of a page's headings, as GitHub derives them. */
 const anchorsIn = (text: string): string[] =>
   [...text.matchAll(/^#+ (.*)$/gm)].map(
     ([, heading = ""]) =>
@@ -58,16 +58,16 @@ describe("errors/README.md", () => {
   const page = textOf("errors/README.md");
   const explained = Object.values(EXPLANATIONS).flatMap((codes) => Object.entries(codes));
 
-  it("explains each finding of doctor and each error that names a section, once: in book/explanations.ts", () => {
+  it("has exactly one explanation for each doctor finding and each error that links to a section", () => {
     const codes = [...Object.keys(FINDINGS), ...ERRORS_WITH_PAGE];
     expect(explained.map(([code]) => code).sort()).toEqual(codes.sort());
   });
 
-  it("has the meaning of a finding from doctor", () => {
+  it("takes the meaning of each finding from doctor", () => {
     expect(explained.filter(([code, { meaning }]) => code in FINDINGS && meaning !== undefined)).toEqual([]);
   });
 
-  it.each(ERRORS_WITH_PAGE)("%s is in the tables of codes, with a command that repairs it", (code) => {
+  it.each(ERRORS_WITH_PAGE)("%s is listed in the tables of codes, and its remedy names a command", (code) => {
     expect(new Map(explained).get(code)?.remedy).toContain("`concordat ");
     expect(page + textOf("reference/http-api.md")).toMatch(
       new RegExp(`^\\| \\[\`${code}\`\\]\\(.*#${code}\\) \\| `, "m"),
@@ -77,7 +77,7 @@ describe("errors/README.md", () => {
 
 it("the configuration page has every key in its table", () => {
   const tables: Readonly<Record<keyof typeof knownKeys, string>> = {
-    top: "## At the top",
+    top: "## Top-level keys",
     storage: "## [storage]",
     api: "## [api]",
     backup: "## [backup]",
@@ -96,8 +96,8 @@ it("the configuration page has every key in its table", () => {
   }
 });
 
-/** Names of TLS and PostgreSQL that only pages have. */
-const OF_OTHERS = ["no_application_protocol", "xact_start"];
+/** Names from TLS and PostgreSQL, which occur in the docs but not in the code. */
+const EXTERNAL_NAMES = ["no_application_protocol", "xact_start"];
 
 const namesInCode = new Set(
   REPOSITORY_FILES.filter((file) => /\.(tsx?|m?js|json)$/.test(file)).flatMap(
@@ -142,7 +142,7 @@ describe.each(pages)("$name", ({ name, text }) => {
 
   it("names only functions, options, fields and keys that the code has", () => {
     const names = [...text.matchAll(/`(?:\w+\.)?([a-z]+[A-Z_]\w+)[`(]/g)].map(([, one = ""]) => one);
-    expect(names.filter((one) => !namesInCode.has(one) && !OF_OTHERS.includes(one))).toEqual([]);
+    expect(names.filter((one) => !namesInCode.has(one) && !EXTERNAL_NAMES.includes(one))).toEqual([]);
   });
 
   it("names only existing commands and options", async () => {

@@ -1,19 +1,25 @@
-import { execFile } from "node:child_process";
-import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { expect, it } from "vitest";
-import { CLI, type CommandResult, cleanEnvironment, runCommand, startCommand } from "./testing/command.js";
+import { textOfFile } from "./testing/book/repository-files.js";
+import { type CommandResult, runCommand, startCommand } from "./testing/command.js";
 import { eventually } from "./testing/eventually.js";
 import { freePort } from "./testing/free-port.js";
 import { fetchOnce } from "./testing/http.js";
 import { converge, type TestNode } from "./testing/node.js";
 import { createNode, createNodes } from "./testing/nodes.js";
 
-const page = await readFile(new URL("../../../docs/guides/administration.md", import.meta.url), "utf8");
+const GUIDES = ["monitoring", "backup-and-recovery", "administration"];
 
-/** All commands on the page, in order. */
-const shown = [...page.matchAll(/^ {4}(concordat .*?)(?: +# .*)?$/gm)].map(([, line = ""]) => line);
+/** The commands in these guides, except those in shell sessions, which the tests of the installed package run. */
+const shown = GUIDES.flatMap((guide) => {
+  const page = textOfFile(`docs/guides/${guide}.md`).replace(
+    /<!-- shell session -->.*<!-- end of shell session -->/s,
+    "",
+  );
+  const blocks = page.match(/^```sh\n.*?^```$/gms) ?? [];
+  return [...blocks.join("\n").matchAll(/^(concordat .*?)(?: +# .*)?$/gm)].map(([, line = ""]) => line);
+});
 
 const readiness = async ({ socketPath }: TestNode): Promise<number> =>
   (await fetchOnce({ socketPath, path: "/readyz" })).status;
@@ -28,17 +34,7 @@ const joinedTo = async (founder: TestNode): Promise<TestNode> => {
   return node;
 };
 
-/** Runs a line with quotes or redirections. */
-const inShell = (line: string, { directory }: TestNode): Promise<CommandResult> =>
-  promisify(execFile)("/bin/sh", ["-c", `concordat() { "${process.execPath}" "${CLI}" "$@"; }; ${line}`], {
-    cwd: directory,
-    env: cleanEnvironment(),
-  }).then(
-    (output) => ({ ...output, exitCode: 0 }),
-    (error) => ({ stdout: error.stdout, stderr: error.stderr, exitCode: error.code }),
-  );
-
-it("every command in docs/guides/administration.md works on four nodes, from top to bottom", async () => {
+it("the commands in the operations guides work on a cluster of four nodes", async () => {
   const nodes = (await createNodes(4)) as [TestNode, TestNode, TestNode, TestNode];
   const [a, b, c, d] = nodes;
   for (const node of nodes) {
@@ -70,33 +66,30 @@ it("every command in docs/guides/administration.md works on four nodes, from top
 
   const backups = join(a.directory, "backups");
   await mkdir(backups);
-  await writeFile(join(a.directory, "entries.ndjson"), '{"attributes":{"class":"note","title":"imported"}}\n');
-  const left = [...shown];
-  /** Runs the next command on the page with the names of the test nodes. */
-  const next = async (
-    expected: string,
+  const left = new Set(shown);
+  /** Runs a command from a guide, with the names of the test nodes in place of those in the example. */
+  const follow = async (
+    line: string,
     exitCodes = [0],
     at: TestNode = a,
     names: Readonly<Record<string, string>> = { "repl://b.example:8444": b.origin },
   ): Promise<CommandResult> => {
-    const line = left.shift() ?? "nothing";
-    expect(line).toBe(expected);
+    expect(shown).toContain(line);
+    left.delete(line);
     const typed = Object.entries({ ...names, "/var/backups": backups }).reduce(
       (text, [name, own]) => text.replaceAll(name, own),
       line,
     );
-    const result = /['">|]/.test(typed)
-      ? await inShell(typed, at)
-      : await runCommand(typed.split(" ").slice(1), { cwd: at.directory });
+    const result = await runCommand(typed.split(" ").slice(1), { cwd: at.directory });
     expect(exitCodes, `${typed}: ${result.stderr}`).toContain(result.exitCode);
     return result;
   };
 
   // The status
-  const { stdout: status } = await next("concordat status");
+  const { stdout: status } = await follow("concordat status");
   expect(status).toMatch(/^In sync with all 3 partners/);
   expect(status).toMatch(/^PARTNER +STATE +DIRECTION +LAG +BEHIND BY +LAST PULL +CERTIFICATE$/m);
-  expect(left.shift()).toBe("concordat status --watch");
+  expect(left.delete("concordat status --watch")).toBe(true);
   const watch = startCommand(["status", "--watch"], a.directory);
   await eventually(
     () => watch.output.stdout,
@@ -104,49 +97,42 @@ it("every command in docs/guides/administration.md works on four nodes, from top
   );
   watch.interrupt();
   expect((await watch.exited).exitCode).toBe(0);
-  const { conditions, partners } = JSON.parse((await next("concordat status --json")).stdout);
+  const { conditions, partners } = JSON.parse((await follow("concordat status --json")).stdout);
   expect({ conditions, lag: partners[0].lag.seconds }).toEqual({ conditions: [], lag: 0 });
 
   // The doctor
   await allWell();
-  expect((await next("concordat doctor")).stdout).toContain("No problems found.");
-  expect(JSON.parse((await next("concordat doctor --json")).stdout)).toMatchObject({ daemon: "running", findings: [] });
+  await follow("concordat doctor");
+  expect(JSON.parse((await follow("concordat doctor --json")).stdout)).toMatchObject({
+    daemon: "running",
+    findings: [],
+  });
 
   // Back up, restore
-  await next("concordat backup /var/backups/node-a.concordat");
+  await follow("concordat backup /var/backups/node-a.concordat");
   const since = await a.put({ class: "note", title: "written since the backup" });
   await eventually(() => b.has(since), Boolean);
   const { serverUuid } = await a.status();
-  await next("concordat restore /var/backups/node-a.concordat");
+  await follow("concordat restore /var/backups/node-a.concordat");
   expect((await a.status()).serverUuid).not.toBe(serverUuid);
   await eventually(() => a.has(since), Boolean);
   await converge(...nodes);
 
   // Erase
-  await next("concordat compact");
+  await follow("concordat compact");
   expect((await readdir(join(a.directory, "data"))).filter((name) => name.endsWith(".mdb"))).toHaveLength(1);
   await converge(...nodes);
 
   // Verify, compare
-  await next("concordat verify");
-  expect(JSON.parse((await next("concordat verify --json")).stdout)).toMatchObject({ problems: [] });
+  await follow("concordat verify");
+  expect(JSON.parse((await follow("concordat verify --json")).stdout)).toMatchObject({ problems: [] });
   await allWell();
-  await next("concordat digest --with repl://b.example:8444");
-
-  // Import and export
-  await next("concordat export --filter 'class eq \"note\"' > notes.ndjson");
-  expect(await readFile(join(a.directory, "notes.ndjson"), "utf8")).toContain(note);
-  await next("concordat export --csv > entries.csv");
-  expect((await next("concordat import entries.csv")).stderr).toContain("nothing changed");
-  await a.run("import", "entries.ndjson");
-  await converge(...nodes);
-  expect((await next("concordat import --undo")).stderr).toContain("removed 1 entry");
-  await converge(...nodes);
+  await follow("concordat digest --with repl://b.example:8444");
 
   // The configuration
   await a.editConfig((text) => text.replace("task_poll_interval = 1", "task_poll_interval = 2"));
-  expect((await next("concordat reload --dry-run")).stdout).toContain("replication.task_poll_interval: 1 → 2");
-  await next("concordat reload");
+  expect((await follow("concordat reload --dry-run")).stdout).toContain("replication.task_poll_interval: 1 → 2");
+  await follow("concordat reload");
 
   // The members: nodes that joined with a token
   const founder = await createNode();
@@ -160,18 +146,18 @@ it("every command in docs/guides/administration.md works on four nodes, from top
     "repl://e.example:8444": renamed.origin,
     "repl://e2.example:8444": `repl://localhost:${await freePort()}`,
   };
-  expect((await next("concordat members", [0], founder, known)).stdout).toContain(renamed.origin);
-  await next("concordat members remove repl://d.example:8444", [0], founder, known);
-  await next("concordat members promote repl://c.example:8444", [0], founder, known);
-  await next("concordat members rename repl://e.example:8444 repl://e2.example:8444", [0], renamed, known);
+  expect((await follow("concordat members", [0], founder, known)).stdout).toContain(renamed.origin);
+  await follow("concordat members remove repl://d.example:8444", [0], founder, known);
+  await follow("concordat members promote repl://c.example:8444", [0], founder, known);
+  await follow("concordat members rename repl://e.example:8444 repl://e2.example:8444", [0], renamed, known);
 
   // A partner stands still
-  await next("concordat pause repl://b.example:8444");
+  await follow("concordat pause repl://b.example:8444");
   expect((await a.run("status")).exitCode).toBe(6);
   const told = await b.linkIs(a, "unwilling");
   expect(told.partners.find(({ origin }) => origin === a.origin)?.message).toContain("has paused replication");
   expect(await Promise.all(nodes.map(readiness))).toEqual([200, 200, 200, 200]);
-  await next("concordat resume repl://b.example:8444");
+  await follow("concordat resume repl://b.example:8444");
   await allWell();
 
   // A node that only reads
@@ -184,13 +170,13 @@ it("every command in docs/guides/administration.md works on four nodes, from top
 
   // A new certificate
   const before = (await a.status()).certificate?.fingerprintSha256;
-  await next("concordat renew-replication-certificate");
+  await follow("concordat renew-replication-certificate");
   await eventually(
     () => a.status(),
     ({ certificate }) => certificate?.fingerprintSha256 !== before,
   );
   await allWell();
-  await next("concordat renew-replication-certificate --now");
-  await next("concordat status", [0, 6]);
-  expect(left, "what nobody has followed").toEqual([]);
+  await follow("concordat renew-replication-certificate --now");
+  await follow("concordat status", [0, 6]);
+  expect([...left], "commands that this test does not run").toEqual([]);
 });

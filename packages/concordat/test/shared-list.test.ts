@@ -7,7 +7,7 @@ import { chromium, type Page } from "playwright-core";
 import { expect, it, vi } from "vitest";
 import { freePort } from "./testing/free-port.js";
 import { installInto } from "./testing/install.js";
-import { codeBlocks } from "./testing/page.js";
+import { installCommand } from "./testing/page.js";
 
 const pathOf = (path: string): string => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
 const browserPath = spawnSync(process.execPath, [pathOf("scripts/chromium.mjs")], { encoding: "utf8" }).stdout.trim();
@@ -32,8 +32,7 @@ const rename = async (page: Page, title: string): Promise<void> => {
 it.runIf(browserPath !== "")(
   "three instances of the shared-list example sync after a disconnection, and a conflict is resolved in the browser",
   async () => {
-    const [install] = (await codeBlocks("getting-started/library.md")).filter(({ language }) => language === "sh");
-    const folder = await installInto("shared-list", install?.code.trim() ?? "");
+    const folder = await installInto("shared-list", installCommand());
     for (const file of ["app.mjs", "page.html"]) await cp(pathOf(`examples/shared-list/${file}`), join(folder, file));
     expect((await readFile(join(folder, "app.mjs"), "utf8")).split("\n").length).toBeLessThan(200);
     const programs = [];

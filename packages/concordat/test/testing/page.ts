@@ -29,8 +29,8 @@ export const PAGES_WITH_EXAMPLES: readonly string[] = [
 const textOf = (page: string): string => readFileSync(new URL(page, DOCS), "utf8");
 
 /** Returns the code blocks of a page in order, except those that follow `<!-- not run -->`. */
-export const codeBlocks = (page: string): CodeBlock[] => {
-  const blocks = [...textOf(page).matchAll(/(?:<!-- (not run|eventually) -->\n\n)?^```([^\n]*)\n(.*?)^```$/gms)];
+const codeBlocks = (markdown: string): CodeBlock[] => {
+  const blocks = [...markdown.matchAll(/(?:<!-- (not run|eventually) -->\n\n)?^```([^\n]*)\n(.*?)^```$/gms)];
   return blocks.flatMap(([, marker, language = "", code = ""], index) => {
     if (marker === "not run" || language === "text output") return [];
     const [, , nextLanguage, nextCode] = blocks[index + 1] ?? [];
@@ -42,7 +42,7 @@ export const codeBlocks = (page: string): CodeBlock[] => {
 /** Returns the programs of a page. A `js` block that begins with `// NAME.mjs` starts one, and later blocks continue it. */
 export const programsOf = (page: string): Program[] => {
   const programs: Program[] = [];
-  for (const { code, output } of codeBlocks(page).filter(({ language }) => language === "js")) {
+  for (const { code, output } of codeBlocks(textOf(page)).filter(({ language }) => language === "js")) {
     const name = /^\/\/ (\S+\.mjs)\n/.exec(code)?.[1];
     const before = name === undefined ? programs.pop() : { name, code: "", output: undefined };
     if (before === undefined) continue;
@@ -52,13 +52,15 @@ export const programsOf = (page: string): Program[] => {
   return programs;
 };
 
-/** Returns the `sh` blocks of a page that is marked `<!-- shell session -->`, and none for other pages. */
-export const shellSessionOf = (page: string): CodeBlock[] =>
-  textOf(page).includes("<!-- shell session -->") ? codeBlocks(page).filter(({ language }) => language === "sh") : [];
+/** Returns the `sh` blocks between `<!-- shell session -->` and `<!-- end of shell session -->` or the end of the page. */
+export const shellSessionOf = (page: string): CodeBlock[] => {
+  const [, session = ""] = textOf(page).split(/<!-- (?:end of )?shell session -->/);
+  return codeBlocks(session).filter(({ language }) => language === "sh");
+};
 
 /** The `npm install` command of the tutorial. */
 export const installCommand = (): string =>
-  codeBlocks("getting-started/library.md")
+  codeBlocks(textOf("getting-started/library.md"))
     .find(({ language }) => language === "sh")
     ?.code.trim() ?? "";
 

@@ -7,7 +7,10 @@ const BLOCK_TIMEOUT_MS = 60_000;
 export class ShellSession {
   readonly #shell: ChildProcess;
   readonly #closed: Promise<unknown>;
+  /** Everything that the session has printed on stdout and stderr. */
   #output = "";
+  /** The stdout of the current block. */
+  #stdout = "";
   #blocks = 0;
 
   constructor(cwd: string, path: string) {
@@ -24,25 +27,33 @@ export class ShellSession {
         this.#output += text;
       });
     }
+    this.#shell.stdout?.on("data", (text: string) => {
+      this.#stdout += text;
+    });
     this.#shell.stdin?.write("set -euo pipefail\n");
   }
 
-  /** Runs a block to completion. If one of its commands fails, rejects with all output so far. */
-  async run(code: string): Promise<void> {
+  /** Runs a block to completion, and returns its stdout. If one of its commands fails, rejects with all output so far. */
+  async run(code: string): Promise<string> {
     this.#blocks += 1;
-    const mark = `end of block ${this.#blocks}`;
-    this.#shell.stdin?.write(`${code}\necho "${mark}"\n`);
+    const marker = `end of block ${this.#blocks}\n`;
+    this.#stdout = "";
+    // The shell reads its commands from stdin, which the block must not consume.
+    this.#shell.stdin?.write(`{\n${code}\n} < /dev/null\nprintf '${marker}'\n`);
     const until = performance.now() + BLOCK_TIMEOUT_MS;
-    const isOver = (): boolean => this.#output.includes(mark) || this.#shell.exitCode !== null;
+    const isOver = (): boolean => this.#stdout.includes(marker) || this.#shell.exitCode !== null;
     while (!isOver() && performance.now() < until) {
       await Promise.race([this.#closed, new Promise((resolve) => setTimeout(resolve, 20))]);
     }
-    if (!this.#output.includes(mark)) throw new Error(`This block failed:\n${code}\n\nOutput so far:\n${this.#output}`);
+    if (!this.#stdout.includes(marker))
+      throw new Error(`This block failed:\n${code}\n\nOutput so far:\n${this.#output}`);
+    return this.#stdout.slice(0, this.#stdout.indexOf(marker));
   }
 
-  /** Runs a block repeatedly until it succeeds. */
-  async eventually(code: string): Promise<void> {
-    await this.run(`until (set -e\n${code}\n); do sleep 0.1; done`);
+  /** Runs a block in a subshell, and returns its stdout. A failure is reported in the result and does not end the session. */
+  async attempt(code: string): Promise<{ readonly succeeded: boolean; readonly stdout: string }> {
+    const output = await this.run(`set +e\n(set -e\n${code}\n)\nprintf ' %s' $?\nset -e`);
+    return { succeeded: output.endsWith(" 0"), stdout: output.slice(0, output.lastIndexOf(" ")) };
   }
 
   async end(): Promise<void> {

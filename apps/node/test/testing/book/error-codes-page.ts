@@ -4,15 +4,15 @@ import { EXPLANATIONS, type Explanation } from "./explanations.js";
 import { linkedCode } from "./linked-code.js";
 import { wrapped } from "./wrapped.js";
 
-/** The unions of error codes, in which a comment explains each code. */
+/** The union types of error codes. A comment in the source explains each code. */
 const SOURCES = [
   ["Commands", "packages/system", "errors/command-error.ts", "CommandErrorCode"],
   ["`server.toml`", "packages/config", "config-issue.ts", "ConfigIssueCode"],
-  ["The replica", "packages/replica", "api/replica-error.ts", "ReplicaErrorCode"],
-  ["The store", "packages/storage", "storage-error.ts", "StorageErrorCode"],
-  ["A connection", "packages/protocol", "protocol-error.ts", "ProtocolErrorCode"],
+  ["Replicas", "packages/replica", "api/replica-error.ts", "ReplicaErrorCode"],
+  ["Storage", "packages/storage", "storage-error.ts", "StorageErrorCode"],
+  ["Connections", "packages/protocol", "protocol-error.ts", "ProtocolErrorCode"],
   ["Identities", "packages/identity", "identity-error.ts", "IdentityErrorCode"],
-  ["Members of a topology", "packages/membership", "membership-error.ts", "MembershipErrorCode"],
+  ["Cluster membership", "packages/membership", "membership-error.ts", "MembershipErrorCode"],
 ] as const;
 
 const ROOT = new URL("../../../../../", import.meta.url);
@@ -22,7 +22,7 @@ interface ErrorCode {
   readonly meaning: string;
 }
 
-/** The text of a comment on one line, without the marks at the beginning of its lines. */
+/** Joins the lines of a comment, and removes their leading asterisks. */
 const oneLine = (comment: string): string =>
   comment
     .split(/\n\s*\*? */)
@@ -31,7 +31,7 @@ const oneLine = (comment: string): string =>
 
 const codesOf = async (folder: string, file: string, type: string): Promise<ErrorCode[]> => {
   const source = await readFile(new URL(`${folder}/src/${file}`, ROOT), "utf8");
-  // Comments may contain semicolons. The one that ends the union follows a code.
+  // Comments may contain semicolons. The semicolon that ends the union directly follows a code.
   const [, union = ""] = new RegExp(`^export type ${type} =([^]*?\\| "\\w+");`, "m").exec(source) ?? [];
   const inUnion = [...union.matchAll(/(?:\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\s*)?\| "(\w+)"/g)];
   return inUnion.map(([, comment, code = ""]) => ({
@@ -43,19 +43,22 @@ const codesOf = async (folder: string, file: string, type: string): Promise<Erro
 };
 
 const INTRODUCTION = [
-  "Each code with its meaning, cause and remedy; `concordat doctor` and failed commands print the address of its " +
-    "section (`errors/unreachable.md`, as earlier versions print it, is the section `unreachable`). Codes are stable: " +
-    "branch on them, never on messages. [HTTP API](../reference/http-api.md#errors) has the answers of the API, and " +
-    "[commands](../reference/cli.md) the exit codes. `pnpm generate` writes this page from the code.",
-  "Each finding makes `doctor` exit with 6, unless it is a *notice*. Links try again by themselves, at the latest " +
-    "after `task_poll_interval`. To *pin* a certificate, put the line that `concordat show-replication-certificate` " +
-    "prints on its node into the [table](../reference/configuration.md#replicationreplhostport) for that node in the other's " +
-    "`server.toml`, and run `concordat reload` there.",
+  "This page explains each problem that `concordat status` and `concordat doctor` report, and lists [all error " +
+    "codes](#all-error-codes). Codes are stable, so branch on them instead of on messages. The [HTTP " +
+    "reference](../reference/http-api.md#errors) lists the errors of the HTTP API, and the [CLI " +
+    "reference](../reference/cli.md) lists the exit codes.",
+  "A problem makes `doctor` exit with code 6, unless it is marked as a *notice*. A failed link retries " +
+    "automatically, at least once every `task_poll_interval`.",
+  "Several remedies ask you to *pin* a node's certificate. Run `concordat show-replication-certificate` on that " +
+    "node, and put the result into its [partner table](../reference/configuration.md#replicationreplhostport) in " +
+    "the other node's `server.toml`. Then run `concordat reload` on the other node.",
 ];
 
 export const errorsPage = async (): Promise<string> =>
   [
     "# Errors",
+    "",
+    "<!-- Do not edit: `pnpm generate` writes this page. -->",
     ...INTRODUCTION.flatMap((paragraph) => ["", ...wrapped(paragraph)]),
     ...Object.entries(EXPLANATIONS).flatMap(([heading, codes]) => [
       "",
@@ -63,9 +66,9 @@ export const errorsPage = async (): Promise<string> =>
       ...Object.entries(codes).flatMap(([code, explanation]) => sectionOf(code, explanation)),
     ]),
     "",
-    "## All codes of commands and libraries",
+    "## All error codes",
     "",
-    "A command that relays an answer of the HTTP API has the code of that answer.",
+    "If a command fails because of an error from the HTTP API, it reports the code of that error.",
     "",
     await errorCodeTables(),
   ].join("\n");
@@ -74,7 +77,11 @@ const sectionOf = (code: string, { cause, meaning, remedy }: Explanation): strin
   "",
   `### ${code}`,
   "",
-  ...wrapped(`${meaning ?? meaningOfFinding(code as keyof typeof FINDINGS)} **Cause.** ${cause} **Remedy.** ${remedy}`),
+  ...wrapped(meaning ?? meaningOfFinding(code as keyof typeof FINDINGS)),
+  "",
+  ...wrapped(`**Cause.** ${cause}`),
+  "",
+  ...wrapped(`**Remedy.** ${remedy}`),
 ];
 
 const meaningOfFinding = (code: keyof typeof FINDINGS): string => {
@@ -88,12 +95,12 @@ export const errorCodeTables = async (): Promise<string> => {
     SOURCES.map(async ([title, folder, file, type]) => {
       const codes = await codesOf(folder, file, type);
       if (codes.length === 0 || codes.some(({ meaning }) => meaning === ""))
-        throw new Error(`${file}: a code without a comment`);
+        throw new Error(`Every error code in ${file} needs a comment.`);
       const rows = codes.map(({ code, meaning }) => `| ${linkedCode(code, "")} | ${meaning} |`);
       return [
-        `### ${title} (\`${type}\` of @concordat/${folder.replace(/.*\//, "")})`,
+        `### ${title} (\`${type}\` in @concordat/${folder.replace(/.*\//, "")})`,
         "",
-        "| code | means |",
+        "| Code | Meaning |",
         "|---|---|",
         ...rows,
         "",

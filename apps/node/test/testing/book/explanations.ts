@@ -1,6 +1,6 @@
-/** Sentences in Markdown, from which `pnpm generate` writes the section of a code in `docs/errors/README.md`. */
+/** The Markdown from which `pnpm generate` writes a code's section in `docs/errors/README.md`. */
 export interface Explanation {
-  /** Only of an error: a finding has the meaning that `doctor` prints. */
+  /** Only for errors. The meaning of a finding is the one that `doctor` prints. */
   readonly meaning?: string;
   readonly cause: string;
   readonly remedy: string;
@@ -9,466 +9,514 @@ export interface Explanation {
 const PARTNERS = {
   unreachable: {
     cause:
-      "The partner is down, listens elsewhere than its origin says ([bind-loopback](#bind-loopback)), or a " +
-      "firewall is in the way.",
+      "The partner is down, a firewall blocks the connection, or the partner listens on a different address than " +
+      "its origin (see [bind-loopback](#bind-loopback)).",
     remedy:
-      "Try `concordat status` there, and `nc -vz HOST PORT` here. If a member has moved and this node has not " +
-      "heard of it, run `concordat members rename OLD NEW` on an administrator.",
+      "Run `concordat status` on the partner, and `nc -vz HOST PORT` on this node. If a member has moved and this " +
+      "node does not know its new address, run `concordat members rename OLD NEW` on an administrator.",
   },
   "name-not-resolved": {
-    cause: "The name service does not know the host of its origin.",
-    remedy: "Correct the origin, or the name service (`getent hosts HOST`).",
+    cause: "The host name in the partner's origin does not resolve.",
+    remedy: "Correct the origin or the DNS record. You can test the name with `getent hosts HOST`.",
   },
   "domain-mismatch": {
-    cause: "Each new or emptied node founds a domain of its own.",
+    cause: "Every new or emptied node creates its own domain, and nodes of different domains do not replicate.",
     remedy:
-      "Decide whose content stays, and run `concordat refresh-replication-consumer --from repl://…` on the " +
-      "**other** node. `--keep-local-changes` merges both databases; `--discard-local-changes` exports what only " +
-      "that node had.",
+      "Decide which node's data to keep, and run `concordat refresh-replication-consumer --from repl://…` on the " +
+      "**other** node. Pass `--keep-local-changes` to merge both databases, or `--discard-local-changes` to " +
+      "export the replaced entries to a file.",
   },
   "refresh-required": {
-    cause: "This node pulled them before the fork was found.",
+    cause: "This node pulled changes from a forked history before the fork was detected.",
     remedy:
-      "Run `concordat refresh-replication-consumer --from repl://…`; changes that only this node has stay. " +
-      "`automatic_refresh` does so by itself.",
+      "Run `concordat refresh-replication-consumer --from repl://…`. Changes that only this node has are kept. " +
+      "With `automatic_refresh`, the node does this automatically.",
   },
   unwilling: {
     cause:
-      "It is empty, is being refreshed, heals a fork, has paused the link, or runs an earlier version and was " +
-      "away for too long.",
-    remedy: "If it was away or is empty, refresh it. Otherwise wait, or see `concordat status` there.",
+      "The partner is empty, is being refreshed, is healing a fork, or has paused the link. It may also run an " +
+      "older version and have been offline for too long.",
+    remedy:
+      "Run `concordat status` on the partner. If it is empty or was offline for too long, refresh it. Otherwise " +
+      "wait.",
   },
   "node-was-away": {
-    cause: "Such a node was away for longer than deletions are kept.",
-    remedy: "Update it, or run the command that its `status` prints.",
+    cause: "A node of an older version was offline for longer than deletions are kept.",
+    remedy: "Upgrade that node, or run the command that its `status` prints.",
   },
   critical: {
-    cause: "Two nodes were apart for longer than deletions are kept.",
-    remedy: "Update one of them.",
+    cause: "Two nodes of an older version were disconnected for longer than deletions are kept.",
+    remedy: "Upgrade one of the two nodes.",
   },
   "rules-differ": {
-    cause: "`[attributes]` of two nodes differ.",
-    remedy: "Update them.",
+    cause: "Two nodes of an older version have different `[attributes]` tables.",
+    remedy: "Upgrade both nodes.",
   },
   "partner-database-replaced": {
-    cause: "The partner's disk was lost, or it was refreshed from another topology.",
+    cause: "The partner lost its disk, or was refreshed from another cluster.",
     remedy:
-      "On the *partner*, run `concordat refresh-replication-consumer --from THIS-NODE --keep-local-changes`. To" +
-      " take over its domain instead, run that here.",
+      "On the *partner*, run `concordat refresh-replication-consumer --from THIS-NODE --keep-local-changes`. To " +
+      "adopt the partner's domain instead, run the same command on this node, with the partner's origin.",
   },
   "nothing-pulled": {
-    cause: "It is new; `/readyz` answers 503.",
-    remedy: "`concordat status` shows what is wrong with each link.",
+    cause: "The node is new, and has not completed a pull yet. `/readyz` returns 503.",
+    remedy: "Run `concordat status` to see what is wrong with each link.",
   },
   refreshing: {
     cause:
-      "This node is new, was away for long, or is being refreshed. `/readyz` answers 503, unless it was in touch " +
-      "with another partner.",
-    remedy: "Wait; it also goes on after an interruption.",
+      "This node is new, was offline for a long time, or is being refreshed. `/readyz` returns 503, unless the " +
+      "node was recently in sync with another partner.",
+    remedy: "Wait. The transfer resumes automatically after an interruption.",
   },
   "no-overlap": {
-    cause: "A data directory was emptied, or put together by hand.",
-    remedy: "Run `concordat refresh-replication-consumer --from repl://…` on the node whose content is to go.",
+    cause: "A data directory was emptied, or was assembled by hand.",
+    remedy: "Run `concordat refresh-replication-consumer --from repl://…` on the node whose data you want to replace.",
   },
   "duplicate-server-uuid": {
-    cause: "A disk was copied or put back, or the partner is this node under another name.",
+    cause: "A machine was cloned or rolled back, or the partner is this same node under another name.",
     remedy:
-      "Usually none: the copy heals once it can compare its history with a partner's (`fork_healed` in the log). " +
-      "Do not refresh it before it has met all its partners. If the state stays, remove a partner that leads back" +
-      " to this node. If nothing is supplied to the partner, make the link `mutual-pull` until the fork is " +
-      "healed. Otherwise refresh the copy.",
+      "Usually you only have to wait. The clone heals itself once it can compare its history with a partner's, " +
+      "and logs `fork_healed`. Do not refresh it before it has connected to all of its partners. If the problem " +
+      "persists, remove any partner whose origin points back to this node. If the link is one-way, make it " +
+      "`mutual-pull` until the fork is healed. As a last resort, refresh the clone.",
   },
   "clock-skew": {
-    cause: "The clocks, or the times of changes, are more than `max_clock_skew` ahead.",
+    cause: "A node's clock, or the timestamp of a change, is more than `max_clock_skew` ahead.",
     remedy:
-      "Set both clocks (`timedatectl`). A node then gives its changes the right time, once a partner that it " +
-      "pulls from has confirmed its clock. If several clocks were ahead together, the other nodes accept nothing " +
-      "from these until the time that `status` names; raise `max_clock_skew` there to end that earlier.",
+      "Correct both clocks (see `timedatectl`). The node then corrects the timestamps of its changes, once a " +
+      "partner that it pulls from has confirmed its clock. If several clocks were ahead together, the other nodes " +
+      "reject their changes until the time that `status` shows. To end that sooner, raise `max_clock_skew` on the " +
+      "other nodes.",
   },
   "stamped-ahead": {
-    cause: "This node, or one that it pulls from, took writes while its clock was ahead.",
-    remedy: "As for [clock-skew](#clock-skew).",
+    cause: "This node, or a node that it pulls from, accepted writes while its clock was ahead.",
+    remedy: "See [clock-skew](#clock-skew).",
   },
   "clock-drift": {
-    cause: "Two clocks are more than a tenth of `max_clock_skew` apart; the one that is ahead wins too often.",
-    remedy: "Let both follow a time service (`timedatectl`).",
+    cause:
+      "Two clocks differ by more than a tenth of `max_clock_skew`. The node whose clock is ahead wins conflicts " +
+      "that it should lose.",
+    remedy: "Enable time synchronization on both machines (see `timedatectl`).",
   },
   "storage-full": {
-    cause: "The disk of `db_path` is full.",
-    remedy: "Make room ([disk-low](#disk-low)); the link continues by itself.",
+    cause: "The disk that holds `db_path` is full.",
+    remedy: "Free disk space (see [disk-low](#disk-low)). Replication then resumes automatically.",
   },
   "protocol-error": {
-    cause: "The message says what it sent.",
-    remedy: "Compare `concordat --version` on both. If they are equal and the error stays, report it with both logs.",
+    cause: "The partner sent something that the protocol does not allow. The message has the details.",
+    remedy:
+      "Compare `concordat --version` on both nodes. If the versions are equal and the error persists, report a " +
+      "bug with both logs.",
   },
   paused: {
-    cause: "An operator ran `concordat pause` here.",
+    cause: "An operator ran `concordat pause` on this node.",
     remedy: "Run `concordat resume repl://…`.",
   },
   "changes-missing": {
-    cause: "The partner's changes have not arrived for more than four polls.",
-    remedy: "If the link is catching up, wait. Otherwise follow the finding about the link.",
+    cause: "The partner has changes that have not arrived for more than four poll intervals.",
+    remedy: "If the link is catching up, wait. Otherwise fix the problem that is reported for the link.",
   },
   "partner-behind": {
-    cause: "The partner has not acknowledged them for more than four polls.",
-    remedy: "Run `concordat doctor` there.",
+    cause: "The partner has not acknowledged this node's changes for more than four poll intervals.",
+    remedy: "Run `concordat doctor` on the partner.",
   },
   "partner-does-not-pull": {
-    cause: "The partner is down, refused, or new; or its table for this node is missing or `allow-pull`.",
-    remedy: "Run `concordat doctor` there, and see [refused-connections](#refused-connections) here.",
+    cause:
+      "The partner is down or new, or this node rejects it. Its table for this node may also be missing, or have " +
+      "the type `allow-pull`.",
+    remedy:
+      "Run `concordat doctor` on the partner, and check this node for " +
+      "[refused-connections](#refused-connections).",
   },
   "purge-horizon-near": {
-    cause: "The last complete pull is three quarters of `changelog_max_age` ago.",
+    cause: "Three quarters of `changelog_max_age` have passed since the last complete pull.",
     remedy: "Repair the link.",
   },
   "version-differs": {
-    cause: "The partner's `Hello` names another version.",
-    remedy: "Finish the upgrade.",
+    cause: "The partner reports a different version of Concordat.",
+    remedy: "Finish the [upgrade](../guides/upgrades.md).",
   },
   "refused-connections": {
-    cause: "The message names the certificates of the last hour.",
-    remedy: "If the address is a partner's, pin its certificate. A stranger learns only that a port is open.",
+    cause: "Peers with unknown certificates connected during the last hour. The message lists the certificates.",
+    remedy:
+      "If the address belongs to a partner, pin its certificate. Otherwise you can ignore this, because the peer " +
+      "learns only that the port is open.",
   },
 };
 
 const MEMBERS = {
   "membership-copied": {
-    cause: "A disk was copied, or put back to an older state.",
+    cause: "A disk was cloned, or was rolled back to an older state.",
     remedy:
-      "Stop the copy. To keep it, with its content, run `concordat join TOKEN --origin repl://ITS-NAME:8444` " +
-      "there, with a token of another member.",
+      "Stop the clone. To keep it as a separate node with its data, create a token on another member, and run " +
+      "`concordat join TOKEN --origin repl://ITS-NAME:8444` on the clone.",
   },
   "copied-disk": {
-    cause: "A node without an open port had joined before its disk became an image.",
-    remedy: "On all copies but one, run `concordat join TOKEN` with a new token; each keeps its writes.",
+    cause: "A disk image was made of an outbound-only node after the node had joined.",
+    remedy: "On every clone except one, run `concordat join TOKEN` with a new token. Each clone keeps its writes.",
   },
   "writes-left-out": {
     cause:
-      "The entries have moved to the site, and its whole node has not heard of that yet; or the site runs a changed program.",
-    remedy: "Bring that node in sync with the other whole nodes. If it stays, `concordat members remove` the site.",
+      "The entries were moved to the site, and its full node has not learned of the move yet. The site may also " +
+      "be running modified software.",
+    remedy:
+      "Bring that full node in sync with the other full nodes. If the problem persists, remove the site with " +
+      "`concordat members remove`.",
   },
   "membership-ended": {
     cause:
-      "It was removed, or another node joined under its origin; `/readyz` answers 503. If it left by itself, this" +
-      " is a notice.",
+      "This node was removed, or another node joined under its origin. `/readyz` returns 503. If the node left " +
+      "voluntarily, this is only a notice.",
     remedy:
-      "Join again with a new token. To keep it on its own, run `concordat members remove` here with its own " +
+      "Join again with a new token. To run the node on its own, run `concordat members remove` on it with its own " +
       "origin.",
   },
   "administrator-missing": {
-    cause: "All were removed at once, or this node has not approved a recovery yet.",
+    cause: "All administrators were removed at the same time, or this node has not approved a recovery yet.",
     remedy:
-      "Run `concordat members recover` on one node, and `concordat members approve` with its origin on each other" +
-      " one.",
+      "Run `concordat members recover` on one node. Then run `concordat members approve` with that node's origin " +
+      "on each of the other nodes.",
   },
   "membership-unusable": {
     cause: "`membership.json` or `sites.json` in `db_path` cannot be read.",
-    remedy: "Restore the file. Or move it away, start the node, and join again; no content is lost.",
+    remedy: "Restore the file. Alternatively, move it away, start the node, and join again. No data is lost.",
   },
 };
 
 const CERTIFICATES = {
   "certificate-refused": {
     cause:
-      "The partner has pinned another one, does not supply this node, or its clock is behind; its log says which " +
-      "(`connection_refused`).",
-    remedy: "Pin this node's certificate there. If the partner has left, remove its table here.",
+      "The partner has pinned a different certificate, is not configured to supply this node, or has a clock that " +
+      "is behind. The event `connection_refused` in its log says which.",
+    remedy:
+      "Pin this node's certificate on the partner. If the partner has left the cluster, remove its table from " +
+      "this node's `server.toml`.",
   },
   "certificate-not-pinned": {
-    cause: "It has a new one, its origin leads elsewhere, or an attacker intercepts the connection.",
+    cause:
+      "The partner has a new certificate, its origin points to another machine, or an attacker is intercepting " +
+      "the connection.",
     remedy:
-      "Over a channel that you trust, compare the fingerprint with `concordat " +
-      "show-replication-certificate-metadata` there. Pin it only if they are equal.",
+      "Run `concordat show-replication-certificate-metadata` on the partner, over a channel that you trust. Pin " +
+      "the new certificate only if the fingerprints match.",
   },
   "certificate-expired": {
-    cause: "One has expired or is not valid yet, or a clock is years off.",
-    remedy: "Check the clocks. Renew the certificate that the message names, and pin it on the other side.",
+    cause: "A certificate has expired or is not valid yet, or a clock is wrong by years.",
+    remedy: "Check both clocks. Renew the certificate that the message names, and pin the new one on the other node.",
   },
   "certificate-missing": {
-    cause: "Another service, or a proxy that ends TLS, listens there.",
-    remedy: "Let replication reach the node itself.",
+    cause: "Another service, or a proxy that terminates TLS, is listening at the partner's origin.",
+    remedy: "Make sure that replication connections reach the node directly.",
   },
   "own-certificate-expired": {
-    cause: "Its certificate has expired after four years, or the clock is wrong.",
+    cause: "The certificate has reached the end of its four-year validity, or the clock is wrong.",
     remedy:
-      "Check the clock. Run `concordat renew-replication-certificate --now`, and pin the new one on every " +
-      "partner.",
+      "Check the clock. Then run `concordat renew-replication-certificate --now`, and pin the new certificate on " +
+      "every partner.",
   },
   "own-certificate-not-yet-valid": {
-    cause: "No time service had set the clock.",
-    remedy: "As for [own-certificate-expired](#own-certificate-expired).",
+    cause: "The clock is wrong, or was wrong when the certificate was created.",
+    remedy: "See [own-certificate-expired](#own-certificate-expired).",
   },
   "own-certificate-expiring": {
-    cause: "This node's certificate ends within 30 days.",
+    cause: "This node's certificate expires within 30 days.",
     remedy: "Run `concordat renew-replication-certificate`.",
   },
   "own-certificate-pinned": {
-    cause: "This node's certificate was pasted into the wrong file.",
-    remedy: "Pin the partner's certificate here, and this node's there.",
+    cause: "This node's certificate was pasted into its own `server.toml` instead of the partner's.",
+    remedy: "Pin the partner's certificate on this node, and this node's certificate on the partner.",
   },
   "pin-expired": {
-    cause: "Every certificate that is pinned for it has expired.",
-    remedy: "Renew it there, and pin it here.",
+    cause: "Every certificate that is pinned for the partner has expired.",
+    remedy: "Renew the certificate on the partner, and pin the new one on this node.",
   },
   "pin-not-yet-valid": {
-    cause: "The partner's clock was ahead, or this one is behind.",
+    cause: "The partner's clock was ahead when it created the certificate, or this node's clock is behind.",
     remedy:
-      "If both clocks are right, run `concordat renew-replication-certificate --now` there, and pin the new one " +
-      "here.",
+      "If both clocks are correct now, run `concordat renew-replication-certificate --now` on the partner, and " +
+      "pin the new certificate on this node.",
   },
   "pin-outdated": {
-    cause: "A node never writes certificates into `server.toml`.",
-    remedy: "Pin the new one in place of the old.",
+    cause: "The partner has renewed its certificate, and nodes never write certificates to `server.toml`.",
+    remedy: "Replace the old certificate in `server.toml` with the new one.",
   },
   "pin-expiring": {
-    cause: "The partner's pinned certificate ends within 30 days.",
-    remedy: "Renew it there.",
+    cause: "The partner's pinned certificate expires within 30 days.",
+    remedy: "Renew the certificate on the partner.",
   },
   "pin-shared": {
-    cause: "A line was pasted twice, or a disk was copied.",
-    remedy: "Pin the certificate of each. If two have the same, move the identity file of one away, and restart it.",
+    cause: "The same certificate was pasted twice, or a disk was cloned.",
+    remedy:
+      "Pin each partner's own certificate. If two partners really have the same one, move `identity.pem` away on " +
+      "one of them, and restart it.",
   },
   "identity-unusable": {
     cause: "`identity.pem` in `db_path` is unreadable or damaged.",
-    remedy: "Restore the file. Or move it away, restart, and pin the new certificate on every partner.",
+    remedy:
+      "Restore the file. Alternatively, move it away, restart the node, and pin the new certificate on every " +
+      "partner.",
   },
   "learned-certificates-unusable": {
     cause: "`learned-partner-certificates.json` in `db_path` cannot be read.",
     remedy:
-      "Restore the file. Or move it away, and pin the new certificates of partners that do not announce them " +
-      "again.",
+      "Restore the file. Alternatively, move it away, and pin the current certificate of each partner that has " +
+      "renewed.",
   },
   "key-file-open": {
-    cause: "Others have rights to the identity file; if only the group has, the daemon removes them.",
+    cause:
+      "Other users have access to the identity file. If only its group has access, the daemon removes that " +
+      "automatically.",
     remedy:
-      "`chmod 600` the file. If others may have read it, move it away, restart, and pin the new certificate on " +
-      "every partner.",
+      "Run `chmod 600` on the file. If someone may have read it, move it away, restart the node, and pin the new " +
+      "certificate on every partner.",
   },
 };
 
 const CONFIGURATION = {
   "config-unreadable": {
-    cause: "It is missing, or this user may not read it.",
-    remedy: "Name it with `--config`, run the command as its owner, or make one with `concordat init`.",
+    cause: "The configuration file is missing, or this user is not allowed to read it.",
+    remedy:
+      "Pass its path with `--config`, run the command as the file's owner, or create the file with `concordat " +
+      "init`.",
   },
   "config-invalid": {
-    cause: "It has errors, or names a file that cannot be used.",
-    remedy: "Correct what `concordat configtest` lists, and reload.",
+    cause: "`server.toml` has errors, or names a file that cannot be used.",
+    remedy: "Fix the errors that `concordat configtest` lists, and reload.",
   },
   "config-open": {
-    cause: "They may write `server.toml`.",
-    remedy: "Run `chmod go-w server.toml`, and look for changes with `concordat reload --dry-run`.",
+    cause: "Other users have write access to `server.toml`.",
+    remedy: "Run `chmod go-w server.toml`, and check for unexpected changes with `concordat reload --dry-run`.",
   },
   "config-not-loaded": {
-    cause: "`server.toml` has changed.",
-    remedy: "Run `concordat reload`; it names settings that need a restart.",
+    cause: "`server.toml` has changed since the node loaded it.",
+    remedy: "Run `concordat reload`. It names any settings that need a restart.",
   },
   "api-certificate-expired": {
-    cause: "Nothing renews the files `tls_cert` and `tls_key`.",
+    cause: "The files that `tls_cert` and `tls_key` name were not renewed.",
     remedy:
-      "Renew them ([a hook for certbot](../guides/deployment.md#clients-on-other-machines)). With `LoadCredential=`, " +
-      "also restart the node.",
+      "Renew them, for example with the [certbot hook](../guides/deployment.md#clients-on-other-machines). If you " +
+      "use `LoadCredential=`, also restart the node.",
   },
   "api-certificate-not-yet-valid": {
-    cause: "A clock is or was wrong.",
-    remedy: "Set the clock, or make the certificate anew.",
+    cause: "This node's clock is wrong, or the issuer's clock was.",
+    remedy: "Correct the clock, or issue a new certificate.",
   },
   "api-certificate-expiring": {
-    cause: "It ends within two weeks; a notice while a fifth of its life is left.",
-    remedy: "As for [api-certificate-expired](#api-certificate-expired).",
+    cause:
+      "The certificate expires within two weeks. This is only a notice while more than a fifth of its lifetime " +
+      "remains.",
+    remedy: "See [api-certificate-expired](#api-certificate-expired).",
   },
   "token-expired": {
-    cause: "A client has sent it within the last week.",
-    remedy: "Give the client a new one (`concordat token create NAME`), and revoke the old one.",
+    cause: "A client has sent an expired API token within the last week.",
+    remedy: "Give the client a new token from `concordat token create NAME`, and revoke the old one.",
   },
   "token-expiring": {
-    cause: "It is in use, and ends within two weeks; a notice while a fifth of its life is left.",
-    remedy: "As for [token-expired](#token-expired).",
+    cause:
+      "An API token that is in use expires within two weeks. This is only a notice while more than a fifth of its " +
+      "lifetime remains.",
+    remedy: "See [token-expired](#token-expired).",
   },
   "no-partners": {
-    cause: "The node is no member, and has no table for a partner.",
+    cause: "The node is not a member of a cluster, and has no partner table.",
     remedy:
-      "Let [another node join](../getting-started/cluster.md), and make backups until then. A member that has lost its disk " +
-      "joins again with a new token.",
+      "[Add another node](../getting-started/cluster.md), and make backups until then. If this node is a member " +
+      "that lost its disk, join again with a new token.",
   },
   "read-only": {
     cause: "`read_only` or `CONCORDAT_READ_ONLY` is true.",
-    remedy: "Set it to false, and reload.",
+    remedy: "To accept writes, set it to false and reload.",
   },
   "log-level-verbose": {
     cause: "`log_level` is `debug` or `trace`.",
     remedy: "Set it to `info`, and reload.",
   },
   "port-taken": {
-    cause: "That is the `bindaddress` of `[replication]`.",
-    remedy: "Stop it (`ss -ltnp` finds it), or choose another port, also in the origin.",
+    cause: "Another process is listening on the `bindaddress` of `[replication]`.",
+    remedy:
+      "Find the process with `ss -ltnp`, and stop it. Alternatively, choose another port in both `bindaddress` " +
+      "and `origin`.",
   },
   "bind-unavailable": {
-    cause: "`bindaddress` of `[replication]` is wrong, or a port that this user may not use.",
-    remedy: "Choose an address of this machine (`0.0.0.0` is all), and a port from 1024 on.",
+    cause:
+      "The `bindaddress` of `[replication]` is not an address of this machine, or has a port that this user may " +
+      "not use.",
+    remedy: "Use one of this machine's addresses, or `0.0.0.0` for all of them, and a port of 1024 or higher.",
   },
   "bind-loopback": {
-    cause: "It listens on a loopback address, and its origin names another.",
+    cause: "The node listens on a loopback address, but its origin names another address.",
     remedy: 'Set `bindaddress = "0.0.0.0:PORT"` in `[replication]`, and restart.',
   },
   "origin-not-resolved": {
-    cause: "The host in `origin` has no address.",
-    remedy: "Give it one; or correct `origin`, also in the tables of the partners.",
+    cause: "The host name in `origin` does not resolve.",
+    remedy: "Add a DNS record for it. Alternatively, correct `origin` here and in the partners' tables.",
   },
   "origin-elsewhere": {
     cause: "`origin` and `bindaddress` have different ports.",
-    remedy: "Use one port for both, unless it is forwarded.",
+    remedy: "Use the same port for both, unless the port is forwarded.",
   },
 };
 
 const DATABASE = {
   "daemon-not-running": {
-    cause: "Nothing answers at `adminbindpath`; the last line of the log says why.",
-    remedy: "Start it (`concordat server`, or `systemctl start concordat`), and run the doctor again.",
+    cause: "Nothing is listening at `adminbindpath`. The last line of the log says why the daemon stopped.",
+    remedy: "Start it with `concordat server` or `systemctl start concordat`, and run `concordat doctor` again.",
   },
   "daemon-denied": {
     cause: "The admin socket belongs to another user.",
-    remedy: "Run the command as that user: `sudo -u concordat …`.",
+    remedy: "Run the command as that user, for example with `sudo -u concordat`.",
   },
   "database-in-use": {
-    cause: "A command has it open, or a daemon hangs or has another `adminbindpath`.",
+    cause: "Another command has the database open, or a daemon is hanging or uses a different `adminbindpath`.",
     remedy:
-      "Try again in a moment. Then find the program (`fuser -v` on the files in `db_path`), and stop it or use " +
-      "its socket.",
+      "Try again in a moment. If the problem persists, find the process by running `fuser -v` on the files in " +
+      "`db_path`. Stop that process, or use its socket.",
   },
   "database-missing": {
     cause: "The node is new, or `db_path` has changed.",
-    remedy: "Check `db_path`. Then start the daemon, and refresh or restore it.",
+    remedy: "Check `db_path`. Then start the daemon, and refresh or restore the node.",
   },
   "database-unreachable": {
-    cause: "The PostgreSQL server at `url` is down, or lacks the user or the database.",
-    remedy: "Try `psql URL`. The node needs a schema of its own.",
+    cause: "The PostgreSQL server at `url` is down, or the user or the database does not exist.",
+    remedy: "Test the connection with `psql URL`. Each node needs its own PostgreSQL schema.",
   },
   "library-unusable": {
-    cause: "`node_modules` came from another machine or with `--omit=optional`, or glibc is older than 2.34.",
-    remedy: "Install the program anew here. On an older Linux, use a container or PostgreSQL.",
+    cause:
+      "`node_modules` was copied from another machine or installed with `--omit=optional`, or glibc is older than " +
+      "2.34.",
+    remedy: "Reinstall Concordat on this machine. On an older Linux, use a container or PostgreSQL storage.",
   },
   "database-newer": {
-    cause: "A downgrade, or two installed versions; nothing is damaged.",
+    cause: "Concordat was downgraded, or two versions are installed. The database is not damaged.",
     remedy:
-      "Run the newer version, or follow [downgrade](../guides/deployment.md#downgrade). `export` with the newer and " +
-      "`import` with the older works, too.",
+      "Run the newer version, or follow the steps for a [downgrade](../guides/upgrades.md#downgrade). You can " +
+      "also export the entries with the newer version, and import them with the older one.",
   },
   "database-current-unknown": {
     cause: "The file `CURRENT` in `db_path` is missing.",
     remedy:
-      "Copy it from where the directory came from, or write the name of the right database into it; the message " +
-      "lists them.",
+      "If you copied the directory, copy that file too. Otherwise write the name of the correct database into it. " +
+      "The message lists the candidates.",
   },
   "database-denied": {
-    cause: "Files in `db_path` were copied or unpacked by root.",
-    remedy: "Run the printed `chown` or `chmod`.",
+    cause: "Files in `db_path` belong to another user, usually because root copied or unpacked them.",
+    remedy: "Run the `chown` or `chmod` command that `doctor` prints.",
   },
   "database-damaged": {
-    cause: "The message says what is wrong.",
+    cause: "The stored data is corrupt. The message has the details.",
     remedy:
-      "Copy `db_path` to a safe place, and check the disk. Run `concordat restore FILE`; or move the database " +
-      "away, start the node, and refresh it.",
+      "Copy `db_path` to a safe place, and check the disk. Then run `concordat restore FILE`. Alternatively, move " +
+      "the database files away, start the node, and refresh it from a partner.",
   },
   "database-directory-open": {
-    cause: "They have rights to `db_path`, or to the directory of the admin socket.",
-    remedy: "`chmod 700` it.",
+    cause: "Other users have access to `db_path`, or to the directory of the admin socket.",
+    remedy: "Run `chmod 700` on the directory.",
   },
   "storage-memory": {
     cause: '`[storage]` has `type = "memory"`.',
-    remedy: 'Set `"lmdb"`, and restart. If no partner has the data, `export` it before and `import` it after.',
+    remedy:
+      'Set `type = "lmdb"`, and restart. If no partner has the data, export it before the restart, and import it ' +
+      "afterwards.",
   },
   "disk-on-network": {
-    cause: "`db_path` is on NFS, SMB or the like.",
+    cause: "`db_path` is on a network file system, such as NFS or SMB.",
     remedy:
-      "Stop the node, and move `db_path` to a local disk; or use [PostgreSQL](../reference/configuration.md#storage).",
+      "Stop the node, and move `db_path` to a local disk. Alternatively, use " +
+      "[PostgreSQL](../reference/configuration.md#storage).",
   },
   "disk-low": {
-    cause: "The disk of `db_path` has less room than a second database needs.",
+    cause: "The disk that holds `db_path` does not have enough free space for a second copy of the database.",
     remedy:
-      "Make room. You may delete the files that `old_database_kept` in the log names, and `discarded-*.ndjson` " +
-      "once you have read them.",
+      "Free disk space. You can delete the files that the log event `old_database_kept` names, and any " +
+      "`discarded-*.ndjson` files that you no longer need.",
   },
   "disk-full": {
-    cause: "There was no room for the last write; `/readyz` still answers 200.",
-    remedy: "Make room ([disk-low](#disk-low)); writes then work again by themselves.",
+    cause: "The last write failed for lack of disk space. `/readyz` still returns 200.",
+    remedy: "Free disk space (see [disk-low](#disk-low)). Writes then work again without a restart.",
   },
   "indexes-missing": {
-    cause: "An upgrade or new rules need other indexes.",
-    remedy: "Free as much as the message says; the node then makes them.",
+    cause: "An upgrade or a schema change needs new indexes, and there is not enough disk space for them.",
+    remedy: "Free as much space as the message says. The node then builds the indexes automatically.",
   },
   storage_failed: {
     meaning:
-      "The storage failed, and the write may not have happened; acknowledged writes are safe. If no more writes " +
-      "are possible, the node exits with 1.",
-    cause: "A disk or database server failed, or another node has opened the same schema; the log says which.",
+      "The storage failed, so the write may or may not have been applied. Acknowledged writes are safe. If no " +
+      "further writes are possible, the node exits with code 1.",
+    cause:
+      "A disk or the database server failed, or another node has opened the same PostgreSQL schema. The log says " +
+      "which.",
     remedy:
-      "If the node runs again, run `concordat verify`, check the disk, and send refused writes again. Otherwise " +
-      "repair what `concordat doctor` names; on a new disk, refresh or restore. Each node needs a schema of its " +
-      "own.",
+      "If the node is running again, run `concordat verify`, check the disk, and retry the failed writes. " +
+      "Otherwise fix the problems that `concordat doctor` reports. After replacing a disk, refresh or restore the " +
+      "node. Each node needs its own PostgreSQL schema.",
   },
   "conflicts-waiting": {
-    cause: "Two nodes wrote at the same time.",
-    remedy: "Run `concordat conflicts list`, then `concordat conflicts resolve ID --keep winner` or another choice.",
+    cause: "Nodes made concurrent changes that could not be merged completely.",
+    remedy:
+      "Run `concordat conflicts list`, and [resolve each conflict](../guides/conflicts.md), for example with " +
+      "`concordat conflicts resolve ID --keep winner`.",
   },
   "discarded-entries-kept": {
-    cause: "No operator has imported or renamed it yet.",
+    cause: "The file of discarded entries has not been imported or renamed yet.",
     remedy:
-      "Run `concordat import FILE`, with `--uuid` for single entries. If you want none, rename the file as " +
-      "printed.",
+      "Run `concordat import FILE`, with `--uuid` if you want only some of the entries. If you want none, rename " +
+      "the file as `doctor` suggests.",
   },
 };
 
 const BACKUPS = {
   "no-backups": {
     cause:
-      "No member has a table [`[backup]`](../reference/configuration.md#backup); one backup by hand counts for two weeks.",
-    remedy: "Give any node such a table, and reload.",
+      "No member has a [`[backup]`](../reference/configuration.md#backup) table. A manual backup silences this " +
+      "notice for two weeks.",
+    remedy: "Add a `[backup]` table on any full node, and reload.",
   },
   "backup-missing": {
-    cause: "That node is gone or was set up anew, or its `status` says why they fail.",
-    remedy: "As for [no-backups](#no-backups).",
+    cause: "The node that made the backups is gone or was reinstalled, or its backups are failing.",
+    remedy: "Run `concordat status` on that node. If it is gone, see [no-backups](#no-backups).",
   },
   "backup-late": {
-    cause: "The first backup failed, or two are missing; the message says why.",
-    remedy: "Repair the folder, and reload: the node then makes one at once.",
+    cause: "The first backup failed, or two scheduled backups were missed. The message says why.",
+    remedy: "Fix the backup directory, and reload. The node then makes a backup immediately.",
   },
   "backup-first": {
-    cause: "`doctor --upgrade` found none.",
-    remedy: "Run the printed `concordat backup`.",
+    cause: "`concordat doctor --upgrade` found no recent backup.",
+    remedy: "Run the `concordat backup` command that it prints.",
   },
   backup_damaged: {
-    meaning: "No part of the backup can be used. The node was not changed.",
-    cause: "The file was cut off or altered, or is no backup.",
+    meaning: "The backup is damaged, and no part of it can be restored. The node was not changed.",
+    cause: "The file is truncated or was modified, or it is not a backup.",
     remedy:
-      "Copy it again, run `concordat restore OLDER-FILE`, or refresh from a partner. Where a pipe makes backups, " +
-      "check both exit codes (`set -o pipefail`).",
+      "Copy the file again, run `concordat restore OLDER-FILE`, or refresh from a partner. If you make backups " +
+      "through a pipe, check the exit codes of both commands (`set -o pipefail`).",
   },
   backup_unsupported: {
     meaning: "The backup is complete, but this version cannot read it. The node was not changed.",
-    cause: "Another version made it; `head -c 600 FILE` shows which.",
+    cause: "The backup was made by another version. `head -c 600 FILE` shows which.",
     remedy: "Run `concordat restore FILE` with that version, or refresh from a partner.",
   },
   file_exists: {
-    meaning: "The file exists already, and was not changed.",
-    cause: "It may be the last good backup.",
+    meaning: "The file already exists, and was not changed.",
+    cause: "Concordat does not overwrite a file by default, because it may be your last good backup.",
     remedy:
-      "Choose another name, or run `concordat backup --force FILE`, which replaces it once the new one is " +
+      "Choose another name, or run `concordat backup --force FILE`. That replaces the file once the new backup is " +
       "complete.",
   },
   other_import: {
-    meaning: "A row of the file may be an entry that has changed, or a new one. Nothing was imported.",
-    cause: "The row has no `uuid`, and equals an entry in one column only.",
-    remedy: "If it is that entry, name the column: `concordat import --key name FILE`. If not, `--no-key` adds it.",
+    meaning: "A row in the file could be either an update to an existing entry or a new entry. Nothing was imported.",
+    cause: "The row has no `uuid`, and matches an existing entry in only one column.",
+    remedy:
+      "To update that entry, name the key column, as in `concordat import --key name FILE`. To insert the row as " +
+      "a new entry, pass `--no-key`.",
   },
   journal_damaged: {
-    meaning: "Of 0.1.0 alone: its record of a cut import cannot be read.",
-    cause: "`FILE.import` is damaged, or belongs to another program.",
+    meaning: "The record of an interrupted import cannot be read. Only version 0.1.0 reports this error.",
+    cause: "The file `FILE.import` is damaged, or belongs to another program.",
     remedy: "Upgrade, and run `concordat import FILE` again.",
   },
 };
 
-/** By the heading under which the page has them. */
+/** The explanations, grouped by their heading on the page. */
 export const EXPLANATIONS: Readonly<Record<string, Readonly<Record<string, Explanation>>>> = {
   Partners: PARTNERS,
   Members: MEMBERS,

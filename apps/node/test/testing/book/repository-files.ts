@@ -7,7 +7,7 @@ const filesBelow = (folder: string): string[] =>
     .filter(({ name }) => !["node_modules", "dist"].includes(name) && !name.startsWith("."))
     .flatMap((entry) => (entry.isDirectory() ? filesBelow(`${folder}${entry.name}/`) : [`${folder}${entry.name}`]));
 
-/** Paths from the root, without what is installed or built. */
+/** All source files, relative to the repository root. Installed and built files are excluded. */
 export const REPOSITORY_FILES: readonly string[] = ["apps/", "docs/", "examples/", "packages/", "scripts/"].flatMap(
   filesBelow,
 );

@@ -1,6 +1,6 @@
 const COLUMNS_MAX = 120;
 
-/** A paragraph in lines as the other pages have them. Code stays on one line. */
+/** Wraps a paragraph to the width of the hand-written pages, without breaking inline code. */
 export const wrapped = (paragraph: string): string[] => {
   const lines: string[] = [];
   for (const [word] of paragraph.matchAll(/(?:`[^`]*`|\S)+/g)) {
