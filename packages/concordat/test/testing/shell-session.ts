@@ -18,7 +18,7 @@ export class ShellSession {
       cwd,
       // Use a separate process group, so that background processes can be stopped together with the shell.
       detached: true,
-      env: { ...process.env, PATH: `${path}:${process.env.PATH}`, CONCORDAT_CONFIG: "" },
+      env: { ...process.env, PATH: `${path}:${process.env.PATH}`, CONCORDAT_CONFIG: undefined },
       stdio: ["pipe", "pipe", "pipe"],
     });
     this.#closed = once(this.#shell, "close");
