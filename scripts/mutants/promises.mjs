@@ -112,7 +112,7 @@ export const mutants = [
     promise: "a crash does no harm",
     name: "a write is acknowledged before it is durable",
     suite: "packages/simulator/src/seeds.property.test.ts",
-    test: "every promise holds in any topology, with any faults",
+    test: "all guarantees hold in a random cluster with random faults",
     file: `${REPLICA}/content/write/writer.ts`,
     find: "    try {\n      await keepPlaces(",
     replace: "    for (const finish of done) finish();\n    try {\n      await keepPlaces(",

@@ -3,10 +3,14 @@ import { expect, test } from "vitest";
 import { type Action, type SimulationOptions, simulate, type Workload } from "./index.js";
 import { defaultWorkload } from "./workload.js";
 
-/** `npm run mutants` runs more, with a mistake in the code. */
+/** `npm run mutants` sets this variable to run more seeds against code with a deliberate bug. */
 const { CONCORDAT_SIMULATION_SEEDS } = process.env;
 
-/** Tests that every seed keeps all promises. @param options the options of one seed */
+/**
+ * Defines a test that checks all guarantees for several seeds.
+ *
+ * @param options Returns the simulation options for a seed.
+ */
 const holds = (promise: string, options: (seed: number) => Omit<SimulationOptions, "seed">, seeds = 4): void => {
   test(promise, async () => {
     for (let seed = 1; seed <= Number(CONCORDAT_SIMULATION_SEEDS ?? seeds); seed += 1) {
@@ -19,13 +23,16 @@ const holds = (promise: string, options: (seed: number) => Omit<SimulationOption
 
 const threeToFive = (seed: number): number => 3 + (seed % 3);
 
-/** Purges after half of all writes. */
+/** The default workload, followed by a purge after half of the writes. */
 const purging: Workload = async (context) => {
   await defaultWorkload(context);
   if (context.random.chance(0.5)) await context.replica.purge();
 };
 
-/** Node 0 writes, node 1 goes back in time while node 2 is cut off, and node 0 writes on. */
+/**
+ * Returns a schedule in which node 0 writes, node 1 is rolled back while node 2 is disconnected, and node 0 continues
+ * to write.
+ */
 const relayGoesBack = (seed: number): Action[] => {
   const writes = (fromMs: number, count: number): Action[] =>
     Array.from({ length: count }, (_, index) => ({
@@ -44,7 +51,7 @@ const relayGoesBack = (seed: number): Action[] => {
   ];
 };
 
-/** Writes an attribute whose merge kind differs between two schemas. */
+/** A workload that writes an attribute whose merge type differs between the two schemas. */
 const ofTwoKinds: Workload = async ({ writer, random }) => {
   const uuid = `00000000-0000-4000-8000-00000000000${random.below(2)}` as Uuid;
   await writer.transact(async (transaction) => {
@@ -53,59 +60,56 @@ const ofTwoKinds: Workload = async ({ writer, random }) => {
 };
 
 // `npm test` also simulates the first 40 seeds with the same options.
-holds("every promise holds in any topology, with any faults", () => ({}), 1);
+holds("all guarantees hold in a random cluster with random faults", () => ({}), 1);
 
-// Each failed once. `npm run simulate -- --seed N` shows what happens in it.
+// Each of these seeds once failed. `npm run simulate -- --seed N` replays a seed.
 test.each([
   478, 1_258, 1_396, 1_793, 2_771, 2_833, 3_343, 3_614, 3_619, 4_223, 4_352, 4_796, 6_128, 6_380, 6_657, 7_092, 7_743,
   7_761, 8_907, 9_879, 11_362, 11_740, 12_078, 13_859, 18_201,
 ])(
-  "every promise holds at seed %i",
+  "all guarantees hold for seed %i",
   async (seed) => {
     expect(await simulate({ seed, sites: false, memorySnapshots: true })).toMatchObject({ kind: "converged" });
   },
   60_000,
 );
 
-// A whole node or a site went back in time, and the two then showed different things, or lost a write.
-test.each([979, 9_529, 11_369, 14_019])("sites keep every promise at seed %i", async (seed) => {
+// In these seeds, a full node or a site was rolled back, and the two nodes then diverged or lost a write.
+test.each([979, 9_529, 11_369, 14_019])("all guarantees hold for a cluster with sites, for seed %i", async (seed) => {
   expect(await simulate({ seed, memorySnapshots: true })).toMatchObject({
     kind: "converged",
     plan: { sites: expect.any(Array) },
   });
 });
 
-// These topologies have few kinds of faults, which repeat often. Few seeds of the test above reach such states.
+// The following tests repeat a few fault classes often. Few seeds with the default options reach such states.
 
-holds("changes that a lost node had supplied in part reach every node without another write", (seed) => ({
+holds("changes that a lost node had partly replicated reach every node without a further write", (seed) => ({
   nodes: threeToFive(seed),
   steps: 60,
   faults: { "refresh-discarding": 0.02, restore: 0.02 },
 }));
 
-holds("no deleted entry returns, even if its deletion was purged while nodes were disconnected", (seed) => ({
+holds("no deleted entry reappears, even if its deletion was purged while nodes were disconnected", (seed) => ({
   nodes: threeToFive(seed),
   steps: 300,
   workload: purging,
   faults: { partition: 0.05, "one-way-partition": 0.02, "long-outage": 0.02, "connection-cut": 0.05 },
 }));
 
-holds("nodes that were away for one to five times the age of deletions just pull, also several at once", (seed) => ({
+holds("nodes that were offline for one to five times changelog_max_age converge, even several at once", (seed) => ({
   nodes: threeToFive(seed),
   steps: 300,
   workload: purging,
   faults: { "long-outage": 0.06, "crash-unsynced-lost": 0.02, "disk-full": 0.02, "connection-cut": 0.05 },
 }));
 
-holds(
-  "a node whose disk went back in time unnoticed, and that writes on, loses no change that another has",
-  (seed) => ({
-    nodes: 2 + (seed % 2),
-    steps: 300,
-    faults: { "disk-rolled-back": 0.1, partition: 0.2 },
-    memorySnapshots: true,
-  }),
-);
+holds("a node that keeps writing after an unnoticed disk rollback loses no change that another node has", (seed) => ({
+  nodes: 2 + (seed % 2),
+  steps: 300,
+  faults: { "disk-rolled-back": 0.1, partition: 0.2 },
+  memorySnapshots: true,
+}));
 
 holds("disks that are rolled back and copied many times cause no fork and no wrong counter", (seed) => ({
   nodes: threeToFive(seed),
@@ -119,13 +123,13 @@ holds("sites and their full nodes keep every surviving increment through many ro
   memorySnapshots: false,
 }));
 
-holds("a relay whose disk went back in time unnoticed supplies all changes again", (seed) => ({
+holds("a relay supplies all changes again after an unnoticed disk rollback", (seed) => ({
   nodes: 3,
   faults: "none",
   actions: relayGoesBack(seed),
 }));
 
-holds("operators' actions lose no acknowledged change, and bring back no deleted one", (seed) => ({
+holds("operator actions lose no acknowledged change and revive no deleted entry", (seed) => ({
   nodes: threeToFive(seed),
   steps: 300,
   faults: {
@@ -138,7 +142,7 @@ holds("operators' actions lose no acknowledged change, and bring back no deleted
 }));
 
 holds(
-  "imports write what their files have changed, and taking them back leaves the values of others",
+  "an import writes only what changed in its file, and undoing it keeps the values of other writers",
   (seed) => ({
     nodes: 2 + (seed % 2),
     steps: 300,
@@ -147,7 +151,7 @@ holds(
   2,
 );
 
-holds("values that were written under different merge kinds all remain", (seed) => ({
+holds("values that were written under different merge types are all kept", (seed) => ({
   nodes: threeToFive(seed),
   steps: 300,
   workload: ofTwoKinds,

@@ -24,7 +24,7 @@ writeFileSync(join(target, "program.br"), packFolder(program));
 const work = mkdtempSync(join(tmpdir(), "concordat-released-"));
 const folder = (name: string): string => join(work, name);
 
-/** Leave out LMDB's lock files, which are created again, and sockets. */
+/** Excludes sockets and LMDB's lock files, which are recreated automatically. */
 const isKept = (path: string): boolean => !/-lock$|\.sock$/.test(path);
 
 const archive = (name: string): void => writeFileSync(join(target, `${name}.br`), packFolder(folder(name), isKept));
@@ -35,7 +35,7 @@ const write = (name: string, value: unknown): void =>
 writePackages(readPackages(packages), folder("declarations"), "1.0.0");
 archive("declarations");
 
-/** The output of a script that then kills itself. */
+/** Runs a script that kills itself at the end, and returns its parsed output. */
 const runKilled = async <T>(name: string, directory: string): Promise<T> => {
   const script = new URL(name, import.meta.url).pathname;
   const child = spawn(process.execPath, [script, directory], { stdio: ["ignore", "pipe", "inherit"] });
@@ -55,7 +55,7 @@ const acknowledged = await runKilled<number>("make-rotated-log.mjs", folder("rot
 writeFileSync(join(folder("rotated-log"), "acknowledged"), String(acknowledged));
 archive("rotated-log");
 
-/** What the released daemon and its commands show of a node. */
+/** Returns the state of a node as the released daemon reports it. */
 const showNode = async (directory: string, deleted: readonly string[]): Promise<unknown> => {
   const server = await startServer(directory);
   try {
@@ -73,11 +73,12 @@ for (const directory of [killed, partner]) mkdirSync(directory);
 await makeNodeFiles(killed, partner);
 const made = await runKilled<MadeDatabase>("make-database.mjs", join(killed, "data"));
 const files = readdirSync(join(killed, "data")).join("\n");
-// The current database, the one that a restore replaced, and the one of an interrupted refresh.
-if (!/\.journal$/m.test(files) || files.match(/\.mdb$/gm)?.length !== 3) throw new Error(`what is missing?\n${files}`);
+// Expect three databases: the current one, the one that a restore replaced, and the one from an interrupted refresh.
+if (!/\.journal$/m.test(files) || files.match(/\.mdb$/gm)?.length !== 3)
+  throw new Error(`Expected a journal and three databases, but found:\n${files}`);
 archive("killed-node");
 
-// From here on, the clock of this process and its commands shows the time of the last write to the database.
+// From here on, the clock of this process and its commands is set to the time of the last write to the database.
 process.env.AHEAD_MS = String(Number(process.env.AHEAD_MS) + made.aheadMs);
 const shownAt = new Date().toISOString();
 
@@ -94,7 +95,7 @@ const server = await startServer(scripted);
 write("commands.json", await shownCommands((...args) => runConcordat(scripted, args)));
 await stopServer(server);
 
-// The library can read custom merge kinds, which the daemon does not know.
+// The library can read custom merge types, which the daemon does not know.
 const replica = await openReplica({ storage: lmdbStorage(join(stopped, "data")), attributes: SCHEMA });
 const content = await shownContent(replica);
 await replica.close();

@@ -6,18 +6,18 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 /**
- * Makes the test data of a released version, with a build of that very version:
+ * Generates the test data for a release, using a build of that release:
  *
  *     node apps/node/test/released/make.mjs COMMIT
  *
- * README.md says what there is. With CONCORDAT_RELEASED_TREE it takes a tree of that commit which is built already.
+ * README.md describes the files. Set CONCORDAT_RELEASED_TREE to use an existing build of the commit.
  */
 const HERE = fileURLToPath(new URL(".", import.meta.url));
 const REPOSITORY = join(HERE, "../../../..");
 
 /**
- * The time at which the data appears to be created. Certificates are valid from then on, and tests set their clocks by
- * it.
+ * The simulated time at which the data is created. Certificates are valid from this time, and tests set their clocks
+ * relative to it.
  */
 const MADE_AT = "2026-01-01T00:00:00Z";
 const SHIFTED_CLOCK =
@@ -81,7 +81,7 @@ writeFileSync(
   library,
   ["crdt", "protocol", "replica", "storage"].map((name) => `export * as ${name} from "@concordat/${name}";\n`).join(""),
 );
-// The built command reads its code from files beside it, which cannot be bundled.
+// The built command loads its code from adjacent files, so it cannot be bundled directly.
 const commandLine = join(work, "command-line.mjs");
 writeFileSync(
   commandLine,

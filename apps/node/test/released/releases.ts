@@ -1,4 +1,4 @@
-/** The commits that count as releases, whose data is stored here. */
+/** The commits that count as releases. Their data is stored in this folder. */
 export const RELEASES = ["06b3216", "8a97856", "bba23fc", "700e82c"] as const;
 
 /** The releases that have sites, outbound-only nodes and a shared schema. Each has a stored cluster. */

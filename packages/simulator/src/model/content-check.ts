@@ -8,7 +8,7 @@ export interface ShownContent {
   readonly ruv: Ruv;
 }
 
-/** Whether `ruv` covers `change`. */
+/** Returns whether `ruv` covers `change`. */
 export const claims = (ruv: Ruv, { server, ts }: Pick<RecordedChange, "server" | "ts">): boolean =>
   (ruv.get(server)?.seen ?? 0) >= ts;
 
@@ -24,16 +24,16 @@ export const contentProblems = ({ entries, ruv }: ShownContent, history: History
   };
   const live = new Map<string, Entry>();
   for (const entry of entries) {
-    if (live.has(entry.uuid)) problems.push(`two live entries have the uuid ${entry.uuid}`);
+    if (live.has(entry.uuid)) problems.push(`two live entries have the UUID ${entry.uuid}`);
     live.set(entry.uuid, entry);
     if (history.settled.has(entry.uuid)) continue;
     const name = nameOfCreation({ uuid: entry.uuid, ...entry.createdAt });
-    // Another server may have withdrawn and announced again what a forked server created.
+    // If a forked server created the entry, another server may have withdrawn the creation and announced it again.
     if (!history.creations.has(name) && !history.hasForks && history.untoldCopies === 0)
-      problems.push(`entry ${entry.uuid} is live, and nobody created ${name}`);
+      problems.push(`entry ${entry.uuid} is live, but the history has no creation ${name}`);
   }
   for (const [uuid, creations] of creationsByUuid(history)) {
-    // Changes of a fork may return under another uuid, while this history knows them by the old one.
+    // The changes of a forked server may reappear under a new server UUID, while the history knows only the old UUID.
     const isUnclear = ({ creates }: CreationHistory): boolean =>
       creates.length === 0 || creates.some((change) => history.isForked(change));
     if (history.settled.has(uuid) || (history.hasForks && creations.some(isUnclear))) continue;
@@ -52,7 +52,10 @@ const creationsByUuid = (history: History): ReadonlyMap<string, readonly Creatio
   return all;
 };
 
-/** Of all creations of a uuid, readers see one entry. */
+/**
+ * Returns why `entry` cannot result from `creations`, or `undefined` if it can. Readers see all creations of a UUID as
+ * a single entry.
+ */
 const whyNotOf = (
   creations: readonly CreationHistory[],
   entry: Entry | undefined,
@@ -62,12 +65,12 @@ const whyNotOf = (
   const { isCertain } = claimed;
   if (entry === undefined) {
     const isDue = creations.some(({ creates, deletes }) => creates.some(isCertain) && deletes.length === 0);
-    return isDue ? "is claimed and not there, and nobody deleted it" : undefined;
+    return isDue ? "is missing, although the version vector covers its creation and nobody deleted it" : undefined;
   }
   const left = creations.filter(({ deletes }) => !deletes.some(isCertain));
-  if (left.length === 0) return "is live, and was deleted, which is claimed";
-  // What one writer replaced in two creations may come back with the deletion of one of them, or with a creation that a
-  // healed fork announced again.
+  if (left.length === 0) return "is live, although the version vector covers its deletion";
+  // A value that one writer replaced in two creations may reappear when one of the creations is deleted, or when a
+  // healed fork announces a creation again.
   const isDeleted = ({ deletes }: CreationHistory): boolean => deletes.length > 0;
   const mayReturn =
     history.hasForks || left.some(isDeleted) || (creations.some(isDeleted) && haveCommonWriter(creations));
@@ -79,7 +82,7 @@ const whyNotOf = (
   for (const name of names) {
     if (entry.hidden.includes(name)) continue;
     const operations = left.flatMap(({ attributes }) => attributes.get(name) ?? []);
-    // Increments of a forked server may count twice (docs/internals/data-model.md, section 6).
+    // The increments of a forked server may be counted twice (docs/internals/data-model.md, section 6).
     if (history.forkedWriter && operations.some(({ effect }) => effect.kind === "counter")) continue;
     const why = whyNotShown(entry.attributes[name], operations, { ...claimed, hasSeveral: left.length > 1 });
     if (why) return `attribute ${name} ${why}`;
@@ -94,7 +97,10 @@ const haveCommonWriter = (creations: readonly CreationHistory[]): boolean => {
   return new Set(changes).size < changes.length;
 };
 
-/** The changes to the entries that `problem` names, in the order in which their writers learned the outcome. */
+/**
+ * Describes the changes to the entries that `problem` mentions, in the order in which their writers learned the
+ * outcome.
+ */
 export const historyOf = (problem: string, history: History): string[] =>
   history.changes
     .filter(({ operations }) => operations.some(({ creation }) => problem.includes(creation.uuid)))

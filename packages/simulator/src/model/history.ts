@@ -1,21 +1,24 @@
 import type { MergeKind, Ruv, RuvRow, ServerUuid, Uuid, Value } from "@concordat/crdt";
 
-/** The checks derive the expected content from these records alone, and share no code with the merge. */
+/**
+ * A change as its writer saw it. The checks derive the expected content from these records alone, and share no code
+ * with the merge.
+ */
 export interface RecordedChange {
   readonly ts: number;
   readonly server: ServerUuid;
   readonly node: number;
   operations: readonly RecordedOperation[];
-  /** `unknown`: the process ended or the disk failed before the writer had an answer. */
+  /** The status is `unknown` if the process ended or the disk failed before the writer got a result. */
   status: "acknowledged" | "unknown" | "refused";
   /**
-   * Whether a replica may lack the change forever: it was never acknowledged, the only disk with it was lost or went
-   * back in time, or an operator discarded it.
+   * Whether a replica may lack the change permanently. That is allowed if the change was never acknowledged, if the
+   * only disk that had it was lost or rolled back, or if an operator discarded it.
    */
   mayBeMissing: boolean;
   /** Whether the change was acknowledged before its disk was lost. A replica that covers it must then still have it. */
   isWholeIfCovered?: boolean;
-  /** What the writer had seen; absent if not recorded. */
+  /** The changes that the writer had seen, if they were recorded. */
   readonly before?: Knowledge;
 }
 
@@ -23,8 +26,9 @@ export interface RecordedChange {
 export interface Knowledge {
   readonly ruv: Ruv;
   /**
-   * Changes that the version vector does not cover yet: an interrupted pull left them, perhaps in some of the entries
-   * only that they wrote to. By `nameOfChange`, and by `nameInCreation`.
+   * Changes that the node has, but that its version vector does not cover yet. An interrupted pull leaves such changes
+   * behind, possibly in only some of the entries that they wrote to. Each change is listed under both `nameOfChange`
+   * and `nameInCreation`.
    */
   readonly early: ReadonlySet<string>;
 }
@@ -38,8 +42,8 @@ export const nameInCreation = (change: Pick<RecordedChange, "ts" | "server">, cr
   `${nameOfChange(change)} in ${nameOfCreation(creation)}`;
 
 /**
- * Whether the writer of `later` had seen `earlier`, in `creation` if that is given. Each server has seen its own
- * changes.
+ * Returns whether the writer of `later` had seen `earlier`. If `creation` is given, the writer must have seen the
+ * change in that creation. A server has always seen its own changes.
  */
 export const isKnownTo = (
   later: RecordedChange,
@@ -55,7 +59,7 @@ export type RecordedOperation =
   | { readonly kind: "delete"; readonly creation: Creation }
   | { readonly kind: "attribute"; readonly creation: Creation; readonly attribute: string; readonly effect: Effect };
 
-/** Identifies one creation of a uuid by its change id. */
+/** Identifies one creation of a UUID by its change ID. */
 export interface Creation {
   readonly uuid: Uuid;
   readonly ts: number;
@@ -63,9 +67,15 @@ export interface Creation {
 }
 
 export type Effect =
-  /** `isSame`: the attribute already showed this value, perhaps under another merge kind, which this write replaces. */
+  /**
+   * `isSame` means that the attribute already had this value, possibly under another merge type that this write
+   * replaces.
+   */
   | { readonly kind: "register"; readonly value: Value | undefined; readonly isSame?: boolean }
-  /** `isSame`: adds an element that showed already. It is written only if it was part of a plain value. */
+  /**
+   * `isSame` means that the write adds an element that was already visible. The element is stored again only if it was
+   * part of a register's value.
+   */
   | {
       readonly kind: "set";
       readonly present: readonly Value[];
@@ -73,9 +83,9 @@ export type Effect =
       readonly isSame?: boolean;
     }
   | { readonly kind: "map"; readonly values: Readonly<Record<string, Value>>; readonly removed: readonly string[] }
-  /** `isStart`: a counter that returns with its entry. Of several, the newest counts. */
+  /** `isStart` marks the initial value of a counter in a restored entry. If there are several, the newest one wins. */
   | { readonly kind: "counter"; readonly amount: number; readonly isStart?: boolean }
-  /** The recorder does not know the effect. */
+  /** The effect of the write is unknown to the recorder. */
   | { readonly kind: "untold" };
 
 export const nameOfCreation = ({ uuid, ts, server }: Creation): string => `${uuid} of ${ts} by ${server}`;
@@ -95,42 +105,47 @@ export interface CreationHistory {
 export class History {
   readonly changes: RecordedChange[] = [];
   readonly creations = new Map<string, CreationHistory>();
-  /** Changes whose writer has no answer yet. */
+  /** The changes whose writer has not received a result yet. */
   readonly pending = new Set<RecordedChange>();
   /** By node key, the time after which the changes of all of that node's writers have forked or got new IDs. */
   readonly #forked = new Map<string, number>();
   /** The writer that a snapshot of memory has forked. The checks allow lost or doubled changes only in such a run. */
   forkedWriter: ServerUuid | undefined;
   /**
-   * Whether the forked node took a new server uuid before it found the fork: it was refreshed, or its clock had been
-   * ahead. No node then treats the lost history as its own.
+   * Whether the forked node got a new server UUID before it detected the fork, because it was refreshed or its clock
+   * had been ahead. No node then treats the lost history as its own.
    */
   isForkLeft = false;
   /** The lineage hashes of the forked node's commits since the fork. */
   readonly forkedLineages = new Set<bigint>();
-  /** Whether the forked node took writes while its link reported the fork but not the parting. */
+  /**
+   * Whether the forked node accepted writes after its link had reported the fork, but before the fork point was known.
+   */
   isForkIgnored = false;
-  /** When the forked node changed its server uuid, for any reason. */
+  /** The time at which the forked node changed its server UUID, for any reason. */
   forkEndedAtMs: number | undefined;
-  /** The newest change of a forked server at the time of the fork, in microseconds. */
+  /** The timestamp of the forked server's newest change at the time of the fork, in microseconds. */
   #forkedUntil = 0;
   /**
-   * Whether a forked server reused a time up to that one, which needs a clock that was set back. Partners that have
-   * seen the newest change never ask for such a change.
+   * Whether a forked server reused a timestamp from before the fork, which requires its clock to have been set back.
+   * Partners that have seen the server's newest change never request such a change.
    */
   isForkInterleaved = false;
 
-  /** Recoveries that have not ended. After a crash, there may be a copy of which nobody has told. */
+  /**
+   * The number of recoveries that have not finished. After a crash, a recovery may have created an entry that was never
+   * recorded.
+   */
   untoldCopies = 0;
 
-  /** Entries whose content follows from how somebody settled a conflict, which is not recorded. */
+  /** The entries whose content depends on how somebody resolved a conflict. Resolutions are not recorded. */
   readonly settled = new Set<string>();
 
   get hasForks(): boolean {
     return this.#forked.size > 0;
   }
 
-  /** Whether any change is in only one of two histories. */
+  /** Whether any change exists in only one of the two histories of a fork. */
   get hasTwoHistories(): boolean {
     return this.changes.some((change) => this.isForked(change));
   }
@@ -162,12 +177,12 @@ export class History {
     }
   }
 
-  /** The outcome of the node's pending changes stays unknown. */
+  /** Records that the node's process ended, so that the outcome of its pending changes stays unknown. */
   processEnded(node: number): void {
     this.#leaveUnknown((change) => change.node === node);
   }
 
-  /** The outcome of its pending changes stays unknown, even if a caller gets an answer later. */
+  /** Marks the outcome of the server's pending changes as unknown, even if a caller receives a result later. */
   serverLost(server: ServerUuid): void {
     this.#leaveUnknown((change) => change.server === server);
   }
@@ -181,7 +196,8 @@ export class History {
   }
 
   /**
-   * Forks the history of `server`. Its changes after `afterMicros` exist in two versions, or return under another uuid.
+   * Records that the history of `server` has forked. Its changes after `afterMicros` exist in two versions, or reappear
+   * under another server UUID.
    */
   fork(server: ServerUuid, afterMicros: number): void {
     const key = nodeKeyOf(server);
@@ -206,7 +222,7 @@ export class History {
     return ruv.get(writer)?.seen ?? Math.max(0, ...own.map(([, { seen }]) => seen));
   }
 
-  /** Whether `row` describes the history that the forked node lost. */
+  /** Returns whether `row` describes the history that the forked node lost. */
   isLostHistory({ lineage }: RuvRow, server: ServerUuid): boolean {
     return (
       server === this.forkedWriter &&
@@ -229,7 +245,7 @@ export class History {
   }
 }
 
-/** Without those to an entry that the same change made once more afterwards. */
+/** Returns `operations` without those on an entry that the same change later created again. */
 const lastingOperations = (operations: readonly RecordedOperation[]): readonly RecordedOperation[] => {
   const begun = new Map<string, number>();
   for (const [at, { kind, creation }] of operations.entries())
@@ -240,7 +256,7 @@ const lastingOperations = (operations: readonly RecordedOperation[]): readonly R
 export const kindsWritten = (operations: readonly AttributeOperation[]): ReadonlySet<MergeKind | "untold"> =>
   new Set(operations.map(({ effect }) => effect.kind));
 
-/** A value that is already there is not written again. */
+/** Returns whether `effect` changes anything. A replica does not rewrite a value that it already has. */
 export const changesAnything = (effect: Effect): boolean => {
   switch (effect.kind) {
     case "register":

@@ -15,17 +15,17 @@ const IN_FLIGHT_MS = 1_000;
 const DEADLINES_MS = 2 * SETTINGS.deadlines.idleMs;
 
 export interface Healed {
-  /** Each round lasts two poll intervals. */
+  /** The number of rounds until the nodes converged. Each round lasts two poll intervals. */
   readonly rounds: number;
-  /** Time from the end of all faults until all nodes were equal. */
+  /** The time from the end of all faults until the nodes converged. */
   readonly equalAfterMs: number;
-  /** The entries that any node had at the end of all faults, if a history forked. */
+  /** The entries that existed on any node when all faults ended. Empty unless a history forked. */
   readonly held: ReadonlySet<string>;
 }
 
 /**
- * Ends all faults and writes, and waits until the nodes are equal. Simulated operators do only what the links ask for.
- * Invariant 1.
+ * Ends all faults and writes, and waits until the nodes have converged (invariant 1). The simulated operators do only
+ * what the link statuses ask for.
  */
 export const heal = async (world: World): Promise<Healed> => {
   endFaults(world);
@@ -47,13 +47,13 @@ export const heal = async (world: World): Promise<Healed> => {
     if (isEqual(world)) await world.pass(IN_FLIGHT_MS);
     if (isEqual(world)) return { rounds: round + 1, equalAfterMs, held };
   }
-  throw new Violation("convergence", `not equal after ${roundsMax} rounds: ${differences(world)}`);
+  throw new Violation("convergence", `the nodes did not converge within ${roundsMax} rounds: ${differences(world)}`);
 };
 
 const isAtRest = ({ process }: SimulatedNode): boolean => process?.writes === 0 && process.replacement === undefined;
 
 const endFaults = (world: World): void => {
-  world.say("everything is put right");
+  world.say("all faults end");
   world.rightSinceMs = world.time.nowMs;
   world.hasForkWitness = world.nodes.some(({ ruv }) =>
     [...ruv].some(([server, row]) => world.history.isLostHistory(row, server)),
@@ -83,20 +83,23 @@ const startAll = async (world: World): Promise<void> => {
   }
   for (const node of world.nodes) {
     const { replica, index } = node;
-    if (replica === undefined) throw new Violation("crash-recovery", `node ${index} does not start`);
+    if (replica === undefined) throw new Violation("crash-recovery", `node ${index} failed to start`);
     node.setPartners();
     if (replica.schema !== node.schema)
-      await world.until(replica.setSchema(node.schema), `the schema of node ${index}`);
+      await world.until(replica.setSchema(node.schema), `setting the schema of node ${index}`);
   }
 };
 
-/** More than any simulated clock is ever wrong. */
+/** A clock skew limit that exceeds the error of any simulated clock. */
 const SKEW_RAISED_MS = 1_000 * 24 * 3_600_000;
 
-/** Do not wait for times further ahead than this: the node that wrote them corrects them. */
+/**
+ * The run does not wait for timestamps that are further ahead than this, because the node that wrote them corrects
+ * them.
+ */
 const STAMPED_AHEAD_MS_MAX = 24 * 3_600_000;
 
-/** Waits until nodes accept changes that were refused because their time was in the future. */
+/** Waits until the nodes accept the changes that they rejected because their timestamps were in the future. */
 const passFutureStamps = async (world: World): Promise<void> => {
   const stamps = world.nodes.flatMap(({ ruv }) => [...ruv.values()].map(({ seen }) => seen));
   const aheads = stamps.map((stamp) => (stamp - EPOCH_MICROS) / 1_000 - world.time.nowMs);
@@ -105,18 +108,18 @@ const passFutureStamps = async (world: World): Promise<void> => {
 };
 
 /**
- * If several nodes have changes from the future, none of them may correct the times. An operator then raises
- * `max_clock_skew` everywhere, so that all nodes accept them.
+ * Raises `max_clock_skew` on all nodes, as an operator would, so that they accept changes with future timestamps. This
+ * is needed if several nodes have such changes, because none of them may then correct the timestamps.
  */
 const allowStampsAhead = (world: World): void => {
   if (!world.nodes.some(({ isStampedAhead }) => isStampedAhead)) return;
-  world.say("all nodes take changes of the future, as an operator has configured them");
+  world.say("an operator configures all nodes to accept changes with future timestamps");
   world.count("skew-raised");
   world.clockSkewMaxMs = SKEW_RAISED_MS;
   for (const replica of world.running) replica.adjust({ clockSkewMaxMs: SKEW_RAISED_MS });
 };
 
-/** Equal version vectors are not enough while a link still reports a fork. */
+/** Returns whether the nodes have converged. Equal version vectors are not enough while a link still reports a fork. */
 const isEqual = (world: World): boolean => areVectorsEqual(world) && !(world.history.hasForks && isHealing(world));
 
 const isHealing = ({ running }: World): boolean =>
@@ -138,13 +141,13 @@ const isSeenEqual = (left: SimulatedNode, right: SimulatedNode): boolean => {
   return right.replica !== undefined && claimsAllOf(left, right) && claimsAllOf(right, left);
 };
 
-/** A missing row equals a row of zero. */
+/** Returns whether the version vector of `left` covers that of `right`. A missing row counts as zero. */
 const claimsAllOf = (left: SimulatedNode, right: SimulatedNode): boolean => {
   for (const [server, { seen }] of right.ruv) if ((left.ruv.get(server)?.seen ?? 0) < seen) return false;
   return true;
 };
 
-/** Link states that need a refresh, which only an operator decides. */
+/** The link states that require a refresh, which only an operator may decide on. */
 const NEEDS_REFRESH: ReadonlySet<PartnerStatus["state"]> = new Set([
   "refresh-required",
   "domain-mismatch",
@@ -152,7 +155,10 @@ const NEEDS_REFRESH: ReadonlySet<PartnerStatus["state"]> = new Set([
   "duplicate-server-uuid",
 ]);
 
-/** Does what the links ask an operator for, one refresh at a time. If one is refused, tries the next node that asks. */
+/**
+ * Does what the link statuses ask an operator to do, one refresh at a time. If a refresh is rejected, tries the next
+ * node that asks for one.
+ */
 const actAsOperator = async (world: World): Promise<void> => {
   for (const node of world.nodes) {
     const { replica } = node;
@@ -168,18 +174,18 @@ const actAsOperator = async (world: World): Promise<void> => {
   }
 };
 
-/** A node that only supplies cannot find the parting of its fork. It has to pull from a partner. */
+/** Lets a supply-only node pull from a partner. Without pulling, the node cannot find its fork point. */
 const linkBothWays = (world: World, node: SimulatedNode, origin: string): void => {
   const partner = world.nodes.find((other) => other.origin === origin);
   if (partner === undefined) return;
-  world.say(`the operators of node ${node.index} and node ${partner.index} let each pull from the other`);
+  world.say(`an operator configures node ${node.index} and node ${partner.index} to pull from each other`);
   world.link({ from: node.index, to: partner.index, pulls: "both" });
   for (const each of [node, partner]) each.setPartners();
 };
 
 /**
- * If several nodes have withdrawn changes, a refreshed node pulls them again from the next one. So refresh all nodes
- * while every other link is down (docs/internals/data-model.md, section 6).
+ * Refreshes all nodes while every other link is down. If several nodes have withdrawn changes, a node that is refreshed
+ * alone would pull those changes again from another node (docs/internals/data-model.md, section 6).
  */
 const refreshTogether = async (world: World): Promise<void> => {
   const [asked] = world.nodes.flatMap(({ replica }) => replica?.status().partners ?? []).filter(needsRefresh);
@@ -196,7 +202,10 @@ const refreshTogether = async (world: World): Promise<void> => {
   for (const node of world.nodes) node.setPartners();
 };
 
-/** No partner pulls from a pull-only node. Changes that only it still has must be discarded by a refresh. */
+/**
+ * Refreshes the pull-only node if it has changes that its partner lacks. No partner pulls from that node, so those
+ * changes must be discarded.
+ */
 const refreshPullOnly = async (world: World): Promise<void> => {
   const { pullOnly } = world.plan;
   const node = pullOnly === undefined ? undefined : world.node(pullOnly);
@@ -205,7 +214,10 @@ const refreshPullOnly = async (world: World): Promise<void> => {
   await refresh(world, node, partner.origin);
 };
 
-/** Whether `partner` started a new domain on an empty disk, so that it needs the refresh and `node` does not. */
+/**
+ * Returns whether `partner` started a new domain on an empty disk. In that case the partner needs the refresh, not
+ * `node`.
+ */
 const isAstray = (world: World, node: SimulatedNode, { origin }: PartnerStatus): boolean => {
   const partner = world.nodes.find((other) => other.origin === origin);
   return partner !== undefined && !world.isInDomain(partner) && world.isInDomain(node);
