@@ -16,7 +16,7 @@ export const isForkHidden = (world: World): boolean => {
   const { nodes, history, counts, forkedAtMs = 0, rightSinceMs, time } = world;
   if (history.forkedWriter === undefined || !history.hasTwoHistories) return false;
   if (history.isForkLeft || history.isForkInterleaved || history.isForkIgnored) return true;
-  // After a disk was cloned, one of the two nodes may keep the server UUID.
+  // After a running machine was cloned, one of the two nodes may keep the server UUID.
   if (nodes.filter((node) => isOfFork(node, history)).length <= (counts.has("memory-cloned") ? 1 : 0)) return false;
   const isRight = rightSinceMs > forkedAtMs;
   if (isRight && !world.hasForkWitness && !counts.has("memory-cloned")) return true;
