@@ -142,7 +142,7 @@ it("reports each link state in status --json, /readyz, /metrics, the web UI and 
   expect(metric("catching_up_estimated_entries")).toBe(ENTRIES);
   expect(metric("catching_up_remaining_seconds")).toBeGreaterThan(0);
   expect(metric("lag_changes")).toBe(lag?.changes);
-  expect((await a.run("status")).stdout).toMatch(/of about 1,000 entries, .* left$/m);
+  expect((await a.run("status")).stdout).toMatch(/of about 1,000 entries, .* left\)$/m);
   await page?.getByText(/of about 1,000 entries .* left$/).waitFor();
 
   throttle.allow(Number.POSITIVE_INFINITY);

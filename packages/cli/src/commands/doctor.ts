@@ -1,4 +1,5 @@
 import type { Command } from "@commander-js/extra-typings";
+import { namedFile } from "@concordat/daemon/files";
 import { EXIT_CODE } from "@concordat/system";
 import { defineCommand } from "./command-context.js";
 import { examinationLines } from "./finding-lines.js";
@@ -18,7 +19,7 @@ export const addDoctor = (program: Command): void => {
       json: [examination],
       lines: [
         ...(upgrade && examination.findings.length > 0 ? [examination.verdict] : []),
-        ...examinationLines(examination, terminal.style),
+        ...examinationLines(examination, terminal.style, namedFile(file)),
       ],
       exitCode: isDegraded ? EXIT_CODE.degraded : EXIT_CODE.ok,
     };

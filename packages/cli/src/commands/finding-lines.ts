@@ -1,12 +1,21 @@
 import type { Examination } from "../doctor/examine.js";
 import type { Finding } from "../doctor/finding.js";
 import { printable } from "../terminal/printable.js";
+import { remedyLines } from "../terminal/remedy-lines.js";
+import { wrapped } from "../terminal/table.js";
 import type { Style } from "../terminal/terminal.js";
 
-export const examinationLines = ({ verdict, findings, notChecked }: Examination, style: Style): string[] => [
+/** Formats the output of `concordat doctor`. `file` is the configuration file, if the printed commands need `-c`. */
+export const examinationLines = (
+  { verdict, findings, notChecked }: Examination,
+  style: Style,
+  file: string | undefined,
+): string[] => [
   ...headLines(verdict, findings, style),
-  ...findings.flatMap((finding) => ["", ...linesOf(finding, style)]),
-  ...(notChecked.length === 0 ? [] : ["", ...notChecked.map((what) => style.dim(`Not checked: ${what}.`))]),
+  ...findings.flatMap((finding) => ["", ...linesOf(finding, style, file)]),
+  ...(notChecked.length === 0
+    ? []
+    : ["", ...notChecked.flatMap((what) => wrapped(`Not checked: ${what}.`, style.width).map(style.dim))]),
 ];
 
 const headLines = (verdict: string, findings: readonly Finding[], style: Style): string[] => {
@@ -17,12 +26,19 @@ const headLines = (verdict: string, findings: readonly Finding[], style: Style):
   return [style.bad(`${head}:`)];
 };
 
-const linesOf = ({ code, about, message, meaning, remedy, command, page }: Finding, style: Style): string[] => [
+const linesOf = (
+  { code, about, message, meaning, remedy, remedies, command, page }: Finding,
+  style: Style,
+  file: string | undefined,
+): string[] => [
   style.bold(`${code}  ${printable(about)}`),
-  ...message.split("\n").map((line) => `  ${printable(line)}`),
-  `  ${meaning}`,
+  // A message with several lines quotes the configuration file and has carets below it, so it is not wrapped.
+  ...message
+    .split("\n")
+    .flatMap((line) => wrapped(printable(line), message.includes("\n") ? undefined : style.width, "  ")),
+  ...wrapped(meaning, style.width, "  "),
   // If the remedy is only a command, print it once, ready to copy.
-  ...(remedy === undefined || remedy === command ? [] : [`  → ${printable(remedy)}`]),
+  ...(remedies === undefined || remedy === command ? [] : remedyLines(remedies, file, style.width)),
   ...(command === undefined ? [] : [`  $ ${printable(command)}`]),
   style.dim(`  ${page}`),
 ];

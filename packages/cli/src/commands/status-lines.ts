@@ -4,12 +4,12 @@ import {
   type CatchingUpJson,
   type ConditionJson,
   type LagJson,
-  remedyText,
   withLocalTimes,
 } from "@concordat/http-api/json";
 import { formatBytes, formatCount, formatDuration, formatEntries } from "@concordat/system";
 import { printable } from "../terminal/printable.js";
-import { tableRows } from "../terminal/table.js";
+import { remedyLines } from "../terminal/remedy-lines.js";
+import { tableRows, wrapped } from "../terminal/table.js";
 import type { Style } from "../terminal/terminal.js";
 
 /**
@@ -19,16 +19,24 @@ import type { Style } from "../terminal/terminal.js";
  * @param file the configuration file, if the printed commands need `-c`
  */
 export const statusLines = (status: NodeStatus, style: Style, nowMs: number, file?: string): string[] => [
-  (status.health === "ok" ? style.good : style.bad)(printable(status.verdict)),
-  ...nodeLines(status, nowMs).map(style.dim),
+  ...wrapped(printable(status.verdict), style.width).map(status.health === "ok" ? style.good : style.bad),
+  ...nodeLines(status, nowMs)
+    .flatMap((line) => factLines(line, style.width))
+    .map(style.dim),
   ...rollbackLines(status),
   ...serverLines(status).map(style.bad),
   ...conditionsOf(status, undefined).flatMap((condition) =>
-    adviceLines(withoutRepetition(condition, status.partners), file),
+    adviceLines(withoutRepetition(condition, status.partners), file, style),
   ),
   ...partnerLines(status, style, nowMs, file),
   ...refusedLines(status.refusedConnections, nowMs),
 ];
+
+/** Breaks a line of facts that is wider than the terminal, between two facts. */
+const factLines = (line: string, width = Number.POSITIVE_INFINITY): string[] => {
+  const end = line.length <= width ? -1 : line.lastIndexOf(" · ", width);
+  return end < 0 ? [line] : [line.slice(0, end), ...factLines(line.slice(end + " · ".length), width)];
+};
 
 const nodeLines = (status: NodeStatus, nowMs: number): string[] => {
   const { origin, totals, domainUuid, serverUuid, version, startedAt, certificate, readOnly } = status;
@@ -100,10 +108,10 @@ const partnerLines = (status: NodeStatus, style: Style, nowMs: number, file: str
     ...head.map(style.bold),
     ...partners.flatMap((partner, index) => [
       ...(rows[index] ?? []),
-      ...explanation(partner, file),
+      ...explanation(partner, file, style),
       ...conditionsOf(status, partner.origin)
         .filter(({ message }) => message !== partner.message)
-        .flatMap((condition) => adviceLines(withoutRepetition(condition, [partner]), file)),
+        .flatMap((condition) => adviceLines(withoutRepetition(condition, [partner]), file, style)),
     ]),
   ];
 };
@@ -152,18 +160,19 @@ const expiryText = (certificates: readonly CertificateJson[], nowMs: number): st
 };
 
 /** Returns the explanation of a partner's state, or nothing if the partner is in sync. */
-const explanation = (partner: NodePartnerJson, file: string | undefined): string[] => {
+const explanation = (partner: NodePartnerJson, file: string | undefined, style: Style): string[] => {
   const { state, message, catchingUp } = partner;
   if (state === "in-sync") return [];
-  const progress = catchingUp === undefined ? "" : `: ${progressText(catchingUp)}`;
-  return adviceLines({ ...partner, message: `${message}${progress}` }, file);
+  const progress = catchingUp === undefined ? "" : ` (${progressText(catchingUp)})`;
+  return adviceLines({ ...partner, message: `${message}${progress}` }, file, style);
 };
 
 type Advice = Pick<ConditionJson, "message" | "remedy" | "remedies">;
 
-const adviceLines = ({ message, remedy, remedies }: Advice, file: string | undefined): string[] => {
-  const advice = remedies === undefined ? remedy : remedyText(remedies, file);
-  return [`  ${printable(message)}`, ...(advice === undefined ? [] : [`  → ${printable(advice)}`])];
+const adviceLines = ({ message, remedy, remedies }: Advice, file: string | undefined, { width }: Style): string[] => {
+  const messageLines = wrapped(printable(message), width, "  ");
+  if (remedies !== undefined) return [...messageLines, ...remedyLines(remedies, file, width)];
+  return remedy === undefined ? messageLines : [...messageLines, `  → ${printable(remedy)}`];
 };
 
 const progressText = ({ entries, entriesEstimate, bytes, secondsLeft }: CatchingUpJson): string => {

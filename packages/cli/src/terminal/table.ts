@@ -42,20 +42,28 @@ export const columnWidths = (rows: Rows): number[] => {
 export const totalWidth = (widths: readonly number[]): number =>
   widths.reduce((sum, width) => sum + width, 0) + GAP.length * (widths.length - 1);
 
-/** Indents text and wraps it at spaces. A word that is longer than a line is not broken. */
-export const indented = (text: string, width = Number.POSITIVE_INFINITY): string[] => {
+/**
+ * Wraps text at spaces. A word that is longer than a line is not broken, and without a width nothing is wrapped.
+ *
+ * @param prefix the start of the first line
+ * @param indent the start of the following lines
+ */
+export const wrapped = (text: string, width: number | undefined, prefix = "", indent = prefix): string[] => {
   const [first = "", ...words] = text.split(" ");
   const lines: string[] = [];
-  let line = `  ${first}`;
+  let line = `${prefix}${first}`;
   for (const word of words) {
-    if (line.length + 1 + word.length <= width) line += ` ${word}`;
+    if (width === undefined || line.length + 1 + word.length <= width) line += ` ${word}`;
     else {
       lines.push(line);
-      line = `    ${word}`;
+      line = `${indent}${word}`;
     }
   }
   return [...lines, line];
 };
+
+/** Wraps text that belongs to the table row above it. */
+export const indented = (text: string, width: number | undefined): string[] => wrapped(text, width, "  ", "    ");
 
 /** Shortens text to at most `width` UTF-16 code units, ending it with an ellipsis. Never splits a surrogate pair. */
 export const truncated = (text: string, width: number): string =>

@@ -36,19 +36,30 @@ import { isTrouble, verdictOf } from "./verdict.js";
 
 /** The status of a replica as JSON. Times are in ISO 8601 with microseconds, and unknown values are omitted. */
 export type StatusJson = v.InferOutput<typeof statusShape>;
+/** A condition as the status reports it. */
 export type ConditionJson = v.InferOutput<typeof conditionShape>;
+/** The status of the replication link to one partner. */
 export type PartnerJson = v.InferOutput<typeof partnerShape>;
 export type Direction = PartnerJson["direction"];
+/** How far this node is behind a partner. */
 export type LagJson = v.InferOutput<typeof lagShape>;
+/** The progress of a running pull. */
 export type CatchingUpJson = v.InferOutput<typeof catchingUpShape>;
+/** The information that a partner sent about itself in its last handshake. */
 export type PeerJson = v.InferOutput<typeof peerShape>;
+/** The progress of a running refresh. */
 export type RefreshJson = v.InferOutput<typeof refreshShape>;
 /** A daemon's response to `GET /v1/status`. */
 export type NodeStatusJson = v.InferOutput<typeof nodeStatusShape>;
+/** The status of a partner as a daemon reports it, including the partner's certificates. */
 export type NodePartnerJson = v.InferOutput<typeof nodePartnerShape>;
+/** The fingerprint and the validity period of a certificate. */
 export type CertificateJson = v.InferOutput<typeof certificateShape>;
+/** A certificate that a partner announced during a renewal. */
 export type LearnedCertificateJson = v.InferOutput<typeof learnedCertificateShape>;
+/** A group of similar connections that the replication port refused. */
 export type RefusedConnectionJson = v.InferOutput<typeof refusedConnectionShape>;
+/** The progress of this node's certificate renewal. */
 export type RenewalJson = v.InferOutput<typeof renewalShape>;
 
 /**

@@ -11,7 +11,7 @@ import {
 import { type Entry, mergeKindOf, type Schema } from "@concordat/replica";
 import type { ImportRow } from "./import-request.js";
 import { placesOf, WITHIN } from "./places.js";
-import { isEqual, printOf, textOf } from "./print.js";
+import { isEqual, shortHashOf, textOf } from "./print.js";
 
 /** A value from a file, paired with the value that is currently in the database. */
 export interface Cell {
@@ -78,7 +78,7 @@ export const valueAt = (attributes: JsonObject, column: string): Json | undefine
 export const nameOfCell = ({ place, path }: Cell): string => (path.length > 0 ? [place, ...path].join(WITHIN) : place);
 
 export const cellHashOf = (uuid: string, cell: string, json?: Json): string =>
-  printOf(uuid, "\n", cell, "\n", textOf(json));
+  shortHashOf(uuid, "\n", cell, "\n", textOf(json));
 
 /**
  * Returns whether a cell had this value when its row was produced. Without `json`, it returns whether the cell had any

@@ -14,8 +14,9 @@ import type { CounterEdit } from "./counter-edit.js";
 import { blankNote, EntryLife, type EntryNote, type OfChange } from "./entry-life.js";
 import { EntryRules } from "./entry-rules.js";
 import { WITHIN } from "./places.js";
-import { isEqual, printOf } from "./print.js";
+import { isEqual, shortHashOf } from "./print.js";
 
+/** The record of one import. */
 export interface ImportSummary {
   readonly id: Uuid;
   /** The absolute path of the file, or `-` for stdin. */
@@ -112,7 +113,8 @@ export class ImportNotes {
 
   /** Remembers the key for files with these columns, or that such files no longer have a key. */
   async noteList(columns: readonly string[], run: string, key: string | undefined): Promise<void> {
-    const [notes, name] = [notesIn(this.transaction), nameOfList(columns, KEYED)];
+    const notes = notesIn(this.transaction);
+    const name = nameOfList(columns, KEYED);
     if (key === undefined) {
       notes.write(nameOfList(columns, KEYLESS), run);
       return notes.write(name, undefined);
@@ -237,7 +239,7 @@ export class ImportNotes {
   /**
    * Returns the hashes of the last imported row that had the attribute `name`, or of the last row if `name` is omitted.
    */
-  lastPrints({ listed, makers }: EntryNote, name?: string): Record<string, string> | undefined {
+  lastHashes({ listed, makers }: EntryNote, name?: string): Record<string, string> | undefined {
     // An entry that survives an undo keeps the values from the import that created it.
     const counts = (run: string): boolean => !this.isUndone(run) || Object.values(makers).includes(run);
     return listed.findLast(({ run, prints }) => counts(run) && (!name || Object.hasOwn(prints, name)))?.prints;
@@ -247,11 +249,11 @@ export class ImportNotes {
    * Records an imported row. An earlier row is dropped once an import that can no longer be undone has superseded all
    * of its cells.
    */
-  notePrints(note: EntryNote, by: OfChange, prints: Record<string, string>): void {
-    if (isEqual(this.lastPrints(note), prints)) return;
+  noteHashes(note: EntryNote, by: OfChange, prints: Record<string, string>): void {
+    if (isEqual(this.lastHashes(note), prints)) return;
     const final = note.listed.findLastIndex((one) => !this.runs.has(one.run));
-    const isSaidAnew = (cell: string): boolean => cell.includes(WITHIN) || cell in (note.listed[final]?.prints ?? {});
-    const kept = note.listed.filter((one, at) => at >= final || !Object.keys(one.prints).every(isSaidAnew));
+    const isSuperseded = (cell: string): boolean => cell.includes(WITHIN) || cell in (note.listed[final]?.prints ?? {});
+    const kept = note.listed.filter((one, at) => at >= final || !Object.keys(one.prints).every(isSuperseded));
     note.listed = [...kept, { ...by, prints }];
   }
 
@@ -266,7 +268,8 @@ export class ImportNotes {
   }
 
   save(): void {
-    let [columns, first] = ["", ""];
+    let columns = "";
+    let first = "";
     for (const [uuid, { note, text: before }] of this.#entries) {
       if (note === undefined) continue;
       const names = Object.keys(note.listed.at(-1)?.prints ?? {}).filter((cell) => !cell.includes(WITHIN));
@@ -297,22 +300,23 @@ const jsonOf = (note: EntryNote): string => {
   } satisfies Record<keyof EntryNote, unknown>);
 };
 
-const printOfNames = (names: readonly string[]): string => printOf(names.toSorted().join("\n"));
+const hashOfNames = (names: readonly string[]): string => shortHashOf(names.toSorted().join("\n"));
 
-const nameOfList = (columns: readonly string[], prefix: string): string => prefix + printOfNames(columns);
+const nameOfList = (columns: readonly string[], prefix: string): string => prefix + hashOfNames(columns);
 
-const shortPrints = (names: readonly string[]): readonly string[] => names.map((name) => printOf(name).slice(-2));
+const columnHashes = (names: readonly string[]): readonly string[] => names.map((name) => shortHashOf(name).slice(-2));
 
 /**
  * Builds the first line of a note. It remains after the entry is purged, so that reimporting the file does not
  * resurrect the entry. It contains only hashes of column names, and no values.
  */
-const firstLineOf = (columns: readonly string[]): string => [printOfNames(columns), ...shortPrints(columns)].join(" ");
+const firstLineOf = (columns: readonly string[]): string => [hashOfNames(columns), ...columnHashes(columns)].join(" ");
 
 /** Returns whether a note's first line came from a file with the same columns, or with a subset or superset of them. */
 export const isOfList = (firstLine: string | undefined, columns: readonly string[]): boolean => {
-  const [[all, ...had], has] = [firstLine?.split(" ") ?? [], shortPrints(columns)];
+  const [all, ...had] = firstLine?.split(" ") ?? [];
+  const has = columnHashes(columns);
   const isWithin = (some: readonly string[], others: readonly string[]): boolean =>
     some.length > 1 && some.every((one) => others.includes(one));
-  return all === printOfNames(columns) || isWithin(had, has) || isWithin(has, had);
+  return all === hashOfNames(columns) || isWithin(had, has) || isWithin(has, had);
 };

@@ -9,7 +9,7 @@ import { EntryRules } from "./entry-rules.js";
 import { type ImportNotes, withNotes } from "./import-notes.js";
 import type { DifferentValue, ImportedRows, ImportRequest, ImportRow, RowOutcome } from "./import-request.js";
 import { changesOf, isCounter, WITHIN } from "./places.js";
-import { printOf } from "./print.js";
+import { shortHashOf } from "./print.js";
 import type { RowSearch } from "./row-search.js";
 import { RowUuid } from "./row-uuid.js";
 import { typedRow } from "./typed-row.js";
@@ -116,7 +116,7 @@ class ImportStep {
   async #write(notes: ImportNotes, rows: ReadonlyMap<number, RowUuid>): Promise<void> {
     const { answer, request } = this;
     const all = [...rows.values()];
-    const file = printOf(request.file);
+    const file = shortHashOf(request.file);
     await RowUuid.load(notes, all);
     for (const [at, named] of rows) {
       this.at = at;
@@ -179,7 +179,7 @@ class ImportStep {
     this.#show(answer.edits, compared.taken);
     this.#show(answer.contested, compared.contested);
     const by = { run: id, change: compared.writes.size > 0 ? nameOfChange(notes.transaction.changeId) : undefined };
-    if (compared.prints && !isPlan) notes.notePrints(note, by, compared.prints);
+    if (compared.prints && !isPlan) notes.noteHashes(note, by, compared.prints);
     if (!isPlan) notes.noteEdits(note, by, compared.edits);
     const isReplaced = !hasBase && !row.isPart && !row.isAddition;
     const hasMore = isReplaced && (row.state ?? row.hiddenValues) !== undefined;
@@ -216,7 +216,7 @@ class ImportStep {
     note.makers[life] = run;
     for (const name of Object.keys(attributes))
       if (isCounter(schema, name)) note.counted.push({ run, name, by: Number(attributes[name]), life });
-    if (row.isDerived) notes.notePrints(note, { run }, rowHashesOf(schema, uuid, row));
+    if (row.isDerived) notes.noteHashes(note, { run }, rowHashesOf(schema, uuid, row));
     if (row.base !== undefined) notes.noteEdits(note, { run }, counterEdits(schema, row));
     note.isTakenBack = undefined;
     this.#written.push(uuid);

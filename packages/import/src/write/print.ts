@@ -16,7 +16,7 @@ export const hashOf = (...pieces: readonly string[]): number => {
   return (one ^ (other >>> 13) ^ other) >>> 2;
 };
 
-export const printOf = (...pieces: readonly string[]): string => hashOf(...pieces).toString(36);
+export const shortHashOf = (...pieces: readonly string[]): string => hashOf(...pieces).toString(36);
 
 /** Serialises JSON canonically, so that property order does not matter. */
 export const textOf = (json: Json | undefined): string =>

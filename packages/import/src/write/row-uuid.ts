@@ -5,7 +5,7 @@ import { derivedUuid } from "./derived-uuid.js";
 import { type ImportNotes, isOfList } from "./import-notes.js";
 import type { ImportRow } from "./import-request.js";
 import { WITHIN } from "./places.js";
-import { looseText, printOf } from "./print.js";
+import { looseText, shortHashOf } from "./print.js";
 import type { RowKey } from "./row-key.js";
 
 /** Resolves a row to its entry, even a deleted one, or to the UUID for a new entry. */
@@ -96,14 +96,14 @@ export class RowUuid {
     if (found.kind === "absent") return isOfList(listedAs, names);
     const note = await notes.of(uuid);
     const schema = notes.rules.of(row.attributes);
-    const known = names.filter((name) => name !== key.column && notes.lastPrints(note, name) !== undefined);
+    const known = names.filter((name) => name !== key.column && notes.lastHashes(note, name) !== undefined);
     if (known.length === 0 && found.kind === "live") return false;
     if (known.length === 0) return listedAs === undefined || names.length === 1 || isOfList(listedAs, names);
     // LDIF turns a single value into an array once another entry has several.
     const single = mapMembers(row.attributes, (json) => (Array.isArray(json) && json.length === 1 ? json[0] : json));
     const own = [row.attributes, single].map((attributes) => rowHashesOf(schema, uuid, { ...row, attributes }));
     const differs = (name: string): boolean =>
-      own.every((prints) => hashesAt(prints, name) !== hashesAt(notes.lastPrints(note, name), name));
+      own.every((prints) => hashesAt(prints, name) !== hashesAt(notes.lastHashes(note, name), name));
     if (found.kind === "live") return !names.some(differs);
     const unlike = known.filter(differs);
     return !unlike.includes("kind") && unlike.length * 2 < known.length;
@@ -115,7 +115,7 @@ export class RowUuid {
    */
   async apartFromOtherFiles(notes: ImportNotes, uuid: Uuid, file: string): Promise<Uuid> {
     const { files } = await notes.of(uuid);
-    return this.#hasKey || !files || files.includes(printOf(file)) ? uuid : (this.row.former?.[0] ?? uuid);
+    return this.#hasKey || !files || files.includes(shortHashOf(file)) ? uuid : (this.row.former?.[0] ?? uuid);
   }
 }
 

@@ -1,0 +1,30 @@
+import { doing, run } from "@concordat/http-api/json";
+import { expect, it } from "vitest";
+import { remedyLines } from "./remedy-lines.js";
+
+const REMEDY = [
+  { when: "if it should stay", steps: [run("resume", "--all")] },
+  {
+    when: "otherwise",
+    steps: [
+      doing("edit-configuration", "remove the partner's table from the configuration file of this node"),
+      run("refresh-replication-consumer", "--from", "repl://b.example:8444"),
+    ],
+  },
+];
+
+it("prints a remedy on one line to a pipe", () => {
+  expect(remedyLines(REMEDY, undefined, undefined)).toEqual([
+    expect.stringMatching(/^ {2}→ if it should stay, concordat resume --all; otherwise, remove .*:8444$/),
+  ]);
+});
+
+it("starts a line for each option of a remedy on a terminal, and wraps instructions but not commands", () => {
+  expect(remedyLines(REMEDY, undefined, 50)).toEqual([
+    "  → if it should stay, concordat resume --all",
+    "  → otherwise:",
+    "    remove the partner's table from the",
+    "    configuration file of this node",
+    "    then concordat refresh-replication-consumer --from repl://b.example:8444",
+  ]);
+});
