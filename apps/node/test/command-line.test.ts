@@ -111,6 +111,12 @@ describe("the command line", () => {
     expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: `${node.configFile} is valid\n` });
   });
 
+  it("ignores an empty CONCORDAT_CONFIG", async () => {
+    const { directory } = await createNode();
+    const { stdout } = await runCommand(["configtest"], { cwd: directory, environment: { CONCORDAT_CONFIG: "" } });
+    expect(stdout).toBe("server.toml is valid\n");
+  });
+
   it("exits with 78 for an invalid configuration file, and lists all errors with their positions", async () => {
     const file = join(cwd, "wrong.toml");
     await writeFile(file, 'db_pth = "./data"\nlog_level = "loud"\n');

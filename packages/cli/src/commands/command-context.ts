@@ -38,8 +38,10 @@ export const defineCommand = <Values extends unknown[], Options extends OptionVa
   work: (context: CommandContext, options: Options & CommonOptions, ...values: Values) => Promise<Answer | ExitCode>,
 ): void => {
   const config = command.createOption("-c, --config <file>", "The node's configuration file.");
+  // An empty variable counts as unset, like the other CONCORDAT_ variables.
+  if (process.env.CONCORDAT_CONFIG !== "") config.env("CONCORDAT_CONFIG");
   command
-    .addOption(config.env("CONCORDAT_CONFIG").default("server.toml"))
+    .addOption(config.default("server.toml"))
     .option("--json", "Print data as JSON, and errors as one line of JSON.")
     .addHelpText("after", `\nExample:\n  ${example.split("\n").join("\n  ")}`)
     .action(async (...parameters: unknown[]) => {
