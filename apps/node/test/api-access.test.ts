@@ -118,7 +118,7 @@ describe("concordat token", () => {
     const refused = await fetchOnce({ port, path: "/v1/entries", headers });
     expect([refused.status, JSON.parse(refused.body).detail]).toEqual([
       401,
-      expect.stringMatching(/^the token brief expired at 2026-01-01/),
+      expect.stringMatching(/^The token brief expired at 2026-01-01/),
     ]);
     await fetchOnce({ port, path: "/v1/entries", headers: await authorise("used", "read") });
     await eventually(
@@ -268,7 +268,7 @@ describe("the data API over TLS", () => {
     );
     const { exitCode, stderr } = await node.run("server");
     expect(exitCode).toBe(78);
-    expect(stderr).toContain("cannot read");
-    expect(stderr).toContain("tls_cert of [api]");
+    expect(stderr).toContain("Cannot read");
+    expect(stderr).toContain("tls_cert in the [api] section");
   });
 });

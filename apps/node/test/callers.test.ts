@@ -207,7 +207,7 @@ it.each(EARLY_RELEASES.filter((release) => release !== "06b3216"))(
     );
     expect(refused).toMatchObject({
       exitCode: expect.any(Number),
-      stderr: expect.stringContaining("runs an earlier version"),
+      stderr: expect.stringContaining("runs an older version"),
     });
     await rm(directory, { recursive: true });
   },

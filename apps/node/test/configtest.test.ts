@@ -64,7 +64,7 @@ describe("configtest rejects configurations that the server would reject", () =>
     const { exitCode, stderr } = await node.run("configtest");
     expect({ exitCode, stderr }).toMatchObject({
       exitCode: 78,
-      stderr: expect.stringContaining("absent.crt: there is no such file or directory (ENOENT)"),
+      stderr: expect.stringContaining("absent.crt: no such file or directory (ENOENT)"),
     });
   });
 
@@ -136,7 +136,7 @@ it("init rejects a path that is too long for the admin socket, and creates nothi
   const { exitCode, stderr } = await runCommand(["init", "-c", file, "--origin", "repl://localhost:1"], {
     cwd: node.directory,
   });
-  expect({ exitCode, stderr }).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("a system allows 107") });
+  expect({ exitCode, stderr }).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("the limit is 107") });
 });
 
 describe("configtest warns about likely problems", () => {

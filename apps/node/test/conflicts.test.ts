@@ -216,7 +216,7 @@ describe("concordat conflicts", () => {
     await a.remove(target);
     await converge(a, b);
     const shown = await succeeds(b, "conflicts", "show", `reference.${target}`);
-    expect(shown).toContain('held {"title":"Assam"}');
+    expect(shown).toContain('contained {"title":"Assam"}');
     const [, printed = ""] = /^ +concordat (conflicts resolve .* --bring-back)/m.exec(shown) ?? [];
     await succeeds(b, ...printed.split(" "));
     await goneOnBoth();
@@ -261,7 +261,7 @@ describe("concordat conflicts", () => {
     expect((await a.run("conflicts", "resolve", "overwrite.x", "--keep", "both")).exitCode).toBe(2);
     const unknown = await a.run("conflicts", "show", "overwrite.x");
     expect(unknown.exitCode).toBe(1);
-    expect(unknown.stderr).toContain("there is no conflict overwrite.x");
+    expect(unknown.stderr).toContain("Conflict overwrite.x does not exist");
   });
 });
 

@@ -36,7 +36,7 @@ describe("concordat entry", () => {
     expect(await node.run("entry", "delete", uuid)).toMatchObject({
       exitCode: 0,
       stdout: "",
-      stderr: `deleted ${uuid}\n`,
+      stderr: `Deleted ${uuid}\n`,
     });
     const gone = await node.run("entry", "get", uuid);
     expect(gone).toMatchObject({ exitCode: 1, stdout: "" });
@@ -204,7 +204,7 @@ describe("concordat import and export", () => {
   it("exits with 2 if the file to import does not exist", async () => {
     expect(await node.run("import", "absent.ndjson")).toMatchObject({
       exitCode: 2,
-      stderr: "concordat: cannot read absent.ndjson: there is no such file or directory (ENOENT)\n",
+      stderr: "concordat: Cannot read absent.ndjson: no such file or directory (ENOENT).\n",
     });
   });
 });

@@ -93,7 +93,7 @@ it("no personal data remains after a deletion, a purge and `compact`, except in 
   const { stderr } = await node.run("compact");
   expect(await filesWith(node.directory)).toEqual(["data/damaged/db-1.mdb"]);
   expect(stderr).toContain(`${join(node.directory, "data/damaged")} holds an unreadable database`);
-  expect(stderr).toContain(`${join(node.directory, "backups")} has a backup from before`);
+  expect(stderr).toContain(`${join(node.directory, "backups")} still holds a backup from before`);
 });
 
 it("startup removes temporary files that a killed process left in the data directory", async () => {

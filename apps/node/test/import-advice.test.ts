@@ -41,7 +41,7 @@ it("following the advice that import prints preserves references and a partner's
   expect((await importing("january (1).csv", JANUARY)).stderr).toContain("1 entry was changed in the database");
 
   const FEBRUARY = "1,Ann,Zug,555\n2,Ben,Zug,556\n3,Cy,Bern,557\n4,Dora,Zug,558\n";
-  const [, key = ""] = /add (--key \w+)/.exec((await importing("february.csv", FEBRUARY)).stderr) ?? [];
+  const [, key = ""] = /existing entries: +(--key \w+)/.exec((await importing("february.csv", FEBRUARY)).stderr) ?? [];
   const february = await importing("february.csv", FEBRUARY, ...key.split(" "));
   expect(february.stderr).toContain("1 new, 2 changed, 1 equal");
   await converge(a, b);

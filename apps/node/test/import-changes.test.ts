@@ -42,7 +42,7 @@ describe("importing an edited export", () => {
     const { desk, text } = await exported();
     const before = await desk.content();
     const saved = Buffer.from(text.replace("\ufeff", "").replace("Łą", "??"), "latin1");
-    expect(await desk.import(saved, "--encoding", "windows-1252")).toContain('name stays "Ann Łąka-Müller"');
+    expect(await desk.import(saved, "--encoding", "windows-1252")).toContain('name keeps the value "Ann Łąka-Müller"');
     expect(await desk.content()).toEqual(before);
   });
 });
@@ -135,7 +135,7 @@ describe("importing an unedited export", () => {
     await desk.node.put({ kind: "shop", mail: "s@x, t@x" });
     const text = await desk.table();
     const before = await desk.content();
-    expect(await desk.import(text)).toContain("5 entries were there already");
+    expect(await desk.import(text)).toContain("5 entries were already up to date");
     for (const line of text.split("\r\n").slice(1, -1)) await desk.node.remove(line.slice(0, 36));
     await desk.import(text);
     expect(await desk.content()).toEqual(before);

@@ -56,7 +56,7 @@ describe("import file formats", () => {
     await node.run("import", "file");
     await writeFile(path("file"), "title,zip\nc,12345\nd,01234\n");
     expect((await node.run("import", "file")).stderr).toContain('--text "zip"');
-    expect((await node.run("import", "--text", "zip", "file")).stderr).toContain("imported 2 entries");
+    expect((await node.run("import", "--text", "zip", "file")).stderr).toContain("Imported 2 entries");
     expect((await node.run("export")).stdout.match(/"zip":[^,}]*/g)?.sort()).toEqual(
       ["01234", "01234", "12345", "12345"].map((zip) => `"zip":"${zip}"`),
     );

@@ -177,7 +177,7 @@ describe("rejected imports", () => {
   ])("rejects a row that may be a changed entry (%s), and reports it in a dry run", async (_, list) => {
     const desk = await ImportingNode.start();
     await desk.import(JANUARY);
-    const advice = /has the number of an entry.*--key number/s;
+    const advice = /has the same number as an existing entry.*--key number/s;
     expect(await desk.import(list, "--dry-run")).toMatch(advice);
     expect(await desk.refusal(list)).toMatch(advice);
   });

@@ -47,7 +47,7 @@ describe.skipIf(!hasTerminal)("import prompts on a terminal", () => {
     const desk = await ImportingNode.start();
     await desk.import("name,phone,town\nAnn,a,Bern\n");
     const command = await importing(desk, "name,phone,town\nAnn,a,Zug\n");
-    await command.answer("with its name?", keys);
+    await command.answer("that have the same name?", keys);
     await command.answer("Import this file?", "y");
     expect(await command.ended).toBe(0);
     expect((await desk.content()).map(({ town }) => town)).toEqual(towns);

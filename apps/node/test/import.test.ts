@@ -116,7 +116,10 @@ describe("import previews and safeguards", () => {
     const before = await uuids();
     await writeFile(file, `${table}Bo;4,5\n`);
     const asked = await node.run("import", "list.csv");
-    expect(asked).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("line 3 has the name of an entry") });
+    expect(asked).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringContaining("line 3 has the same name as an existing entry"),
+    });
     const [, option = "", name = ""] = /(--key) (\w+)/.exec(asked.stderr) ?? [];
     expect((await node.run("import", option, name, "list.csv")).stderr).toContain("1 changed, 1 equal");
     expect(await uuids()).toEqual(before);
@@ -127,7 +130,7 @@ describe("import previews and safeguards", () => {
     expect((await node.run("export")).stdout).toContain('"size":3.5');
     expect((await node.run("import", "--undo")).stderr).toContain("removed 2 entries");
     expect((await node.run("import", "--undo", "list.csv")).exitCode).toBe(1);
-    expect((await node.run("import", "list.csv")).stderr).toContain("imported 2 entries");
+    expect((await node.run("import", "list.csv")).stderr).toContain("Imported 2 entries");
     expect(await entries()).toBe(2);
   });
 

@@ -230,7 +230,7 @@ describe("a three-node cluster from the manifest", () => {
     await Promise.all([second.ready(), third.ready()]);
     await eventually(
       () => first.output,
-      (output) => output.includes("waits for another token"),
+      (output) => output.includes("could not join. Retrying"),
     );
     await second.exec("entry", "put", '{"title":"3"}');
     await setTokens({ [nameOf(0)]: await token(second) });

@@ -438,7 +438,7 @@ it("status shows the new origin of a member whose section in server.toml still h
   await b.stop();
   await moved.start();
   await a.linkIs(b, "unreachable");
-  expect((await a.run("status")).stdout).toContain(`→ write ${moved.origin} in place of ${b.origin} in server.toml`);
+  expect((await a.run("status")).stdout).toContain(`→ replace ${b.origin} with ${moved.origin} in server.toml`);
   expect(await a.run("pause", b.origin)).toMatchObject({ exitCode: 0 });
   expect(await a.run("resume", b.origin)).toMatchObject({ exitCode: 0 });
   await a.editConfig((text) => text.replace(b.origin, moved.origin));

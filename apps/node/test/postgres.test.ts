@@ -173,7 +173,7 @@ describe.runIf(server !== undefined)("a node on PostgreSQL", () => {
     const node = await createNode('[storage]\ntype = "postgres"\nurl = "postgres://me:hunter2@127.0.0.1:1/absent"\n');
     const { exitCode, stderr } = await node.run("server");
     expect(exitCode).toBe(1);
-    expect(stderr).toContain("cannot open schema concordat of 127.0.0.1:1/absent");
+    expect(stderr).toContain("Cannot open schema concordat on 127.0.0.1:1/absent");
     expect(stderr).not.toContain("hunter2");
   });
 });
