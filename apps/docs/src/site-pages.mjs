@@ -1,0 +1,51 @@
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+
+export const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
+
+/**
+ * @typedef {object} SitePage
+ * @property {string} path The absolute path of the Markdown file.
+ * @property {string} title
+ * @property {string} group The heading under which the navigation lists the page.
+ */
+
+/** @type {(path: string, group: string) => SitePage} */
+const pageAt = (path, group) => {
+  const [, heading = path] = /^# (.*)/.exec(readFileSync(path, "utf8")) ?? [];
+  return { path, group, title: heading.replaceAll("`", "") };
+};
+
+/** The pages of the manual, in the order and under the headings of its table of contents. */
+const manual = () =>
+  readFileSync(join(ROOT, "docs/README.md"), "utf8")
+    .split(/^##+ /m)
+    .slice(1)
+    .flatMap((section) =>
+      [...section.matchAll(/\]\(([^)]+\.md)\)/g)].map(([, link]) =>
+        pageAt(join(ROOT, "docs", link), section.slice(0, section.indexOf("\n"))),
+      ),
+    );
+
+/** @type {(parent: string, group: string) => SitePage[]} */
+const readmesIn = (parent, group) =>
+  readdirSync(join(ROOT, parent))
+    .map((name) => join(ROOT, parent, name, "README.md"))
+    .filter((path) => existsSync(path))
+    .map((path) => pageAt(path, group));
+
+/**
+ * All pages of the site except its home page, in the order of the navigation.
+ *
+ * @type {readonly SitePage[]}
+ */
+export const SITE_PAGES = [
+  ...manual(),
+  ...readmesIn("examples", "Examples"),
+  ...readmesIn("packages", "Packages"),
+  ...readmesIn("apps", "Packages"),
+  ...["docs/README.md", "CHANGELOG.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "SECURITY.md"].map((name) =>
+    pageAt(join(ROOT, name), "Project"),
+  ),
+];

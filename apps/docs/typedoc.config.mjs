@@ -1,0 +1,30 @@
+import { join } from "node:path";
+import { ROOT, SITE_PAGES } from "./src/site-pages.mjs";
+
+/** The reference is generated from the declarations that users install, so the packages must be built first. */
+const DECLARATIONS = join(ROOT, "packages/concordat/dist/types/concordat/src");
+
+/** @type {import("typedoc").TypeDocOptions} */
+export default {
+  name: "Concordat",
+  entryPoints: ["index", "http", "postgres", "parts"].map((name) => join(DECLARATIONS, `${name}.d.ts`)),
+  tsconfig: "tsconfig.site.json",
+  readme: join(ROOT, "README.md"),
+  projectDocuments: SITE_PAGES.map(({ path }) => path),
+  plugin: ["./src/site-plugin.mjs"],
+  out: "dist/site",
+  treatWarningsAsErrors: true,
+  groupOrder: [...new Set(SITE_PAGES.map(({ group }) => group)), "*"],
+  navigation: { includeGroups: true, includeFolders: false },
+  headings: { readme: false, document: false },
+  sort: ["kind", "alphabetical-ignoring-documents"],
+  sortEntryPoints: false,
+  searchInComments: true,
+  searchInDocuments: true,
+  disableSources: true,
+  includeHierarchySummary: false,
+  highlightLanguages: ["bash", "http", "javascript", "json", "nginx", "python", "sql", "toml", "typescript", "yaml"],
+  ignoredHighlightLanguages: ["caddyfile", "exchange", "mermaid"],
+  // Public types refer to helper types that are deliberately not exported.
+  validation: { notExported: false },
+};
