@@ -34,6 +34,16 @@ test("a daemon learns the kinds of a program before their entries, and refuses w
   await closeAll([shop, node]);
 });
 
+test("a daemon that learns kinds while its database is empty passes verification", async () => {
+  const [shop, node] = [await program("shop", { product: { price } }), await daemon("daemon")];
+  await refreshFrom(node, shop);
+  await pullOnce(node, shop);
+  await shop.replica.create({ kind: "product", price: 12 });
+  await pullOnce(node, shop);
+  expect((await node.replica.verify()).problems).toEqual([]);
+  await closeAll([shop, node]);
+});
+
 test("a version that is upgraded changes the rules, and a mere restart of the other does not", async () => {
   const first = { product: { price, code: { type: "string", unique: true, required: true } } } as const;
   const second = { product: { price: { type: "integer" }, total: { type: "integer" } } } as const;
