@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { eventually } from "./testing/eventually.js";
 import { ImportingNode } from "./testing/importing-node.js";
 import { createNode, createSyncedPair } from "./testing/nodes.js";
-import { startShop } from "./testing/sites.js";
+import { shopToken, startShop } from "./testing/sites.js";
 
 const JANUARY = "number,name,town,phone\n1,Ann,Bern,a\n2,Bob,Chur,b\n3,Cy,Zug,c\n";
 const FEBRUARY = JANUARY.replace("Chur", "Davos");
@@ -351,6 +351,13 @@ describe("imports on disconnected nodes", () => {
       ]);
     },
   );
+
+  it("rows with the same key for two areas create separate entries at a full node", async () => {
+    const hq = await ImportingNode.start();
+    await shopToken(hq.node, "shop-1");
+    for (const area of ["shop-1", "shop-2"]) await hq.import(`number,name,area\n1,tea,${area}\n`, ...BY_NUMBER);
+    expect((await hq.content()).map(({ area }) => area).sort()).toEqual(["shop-1", "shop-2"]);
+  });
 });
 
 it("an interrupted import and its continuation are undone together", async () => {

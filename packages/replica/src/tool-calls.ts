@@ -83,3 +83,6 @@ async function* visitEach(replica: Replica, visitor: EntryVisitor): AsyncGenerat
     yield;
   }
 }
+
+/** Returns the attribute that holds the area of an entry, or `undefined` if the cluster has no sites. */
+export const areaAttributeOf = (replica: Replica): string | undefined => (replica as ReplicaHandle).areaAttribute();

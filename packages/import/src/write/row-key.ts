@@ -1,6 +1,6 @@
 import type { Json } from "@concordat/json";
 import { attributesToJson } from "@concordat/json";
-import type { Entry, Replica, ReplicaStatus, Uuid } from "@concordat/replica";
+import { areaAttributeOf, type Entry, type Replica, type ReplicaStatus, type Uuid } from "@concordat/replica";
 import { valueAt } from "./cells.js";
 import { uuidOfText } from "./derived-uuid.js";
 import { EntryRules } from "./entry-rules.js";
@@ -13,7 +13,7 @@ export class RowKey {
   readonly isUnique: boolean;
   readonly #status: Pick<ReplicaStatus, "domainUuid" | "site">;
   readonly #rules: EntryRules;
-  /** On a full node that has sites, the attribute that holds the area. */
+  /** The attribute that holds the area, if the cluster has sites. */
   readonly #area: string | undefined;
 
   /**
@@ -27,7 +27,7 @@ export class RowKey {
   ) {
     this.isUnique = column !== undefined && replica.schema[column]?.unique === true;
     this.#status = replica.status();
-    this.#area = replica.status().partners.find(({ site }) => site)?.site?.attribute;
+    this.#area = areaAttributeOf(replica);
     this.#rules = new EntryRules(replica);
   }
 
@@ -59,8 +59,7 @@ export class RowKey {
     const { site } = this.#status;
     if (kind !== null && kind !== attributes.kind && this.#rules.kindOf(row.attributes)) return false;
     const area = this.#areaOf(row);
-    const name = site?.attribute ?? this.#area;
-    return name === undefined || (site === undefined && area === undefined) || area === attributes[name];
+    return this.#area === undefined || (site === undefined && area === undefined) || area === attributes[this.#area];
   }
 
   /**
@@ -99,6 +98,6 @@ export class RowKey {
 
   #areaOf({ attributes }: ImportRow): Json | undefined {
     const { site } = this.#status;
-    return attributes[site?.attribute ?? this.#area ?? "area"] ?? site?.writes[0];
+    return attributes[this.#area ?? "area"] ?? site?.writes[0];
   }
 }
