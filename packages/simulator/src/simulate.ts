@@ -1,5 +1,6 @@
 import type { Kinds, Replica, Schema } from "@concordat/replica";
-import { SITE_SCHEMA, SiteWrites } from "./model/site-writes.js";
+import { SITE_SCHEMA, siteKinds } from "./model/site-schema.js";
+import { SiteWrites } from "./model/site-writes.js";
 import { boot } from "./run/boot.js";
 import { checkAll } from "./run/final-checks.js";
 import { heal } from "./run/heal.js";
@@ -97,11 +98,12 @@ const STEPS_DEFAULT = 1_000;
 export const simulate = async (options: SimulationOptions): Promise<SimulationOutcome> => {
   const drawn = drawPlan(options, SeededRandom.of(options.seed, 1));
   const plan = hasSites(options) ? withSites(drawn, SeededRandom.of(options.seed, 16)) : drawn;
-  const siteWrites = plan.sites && new SiteWrites(plan.sites);
+  const siteWrites = plan.sites && plan.siteFeatures && new SiteWrites(plan.sites, plan.siteFeatures);
   const world = new World({
     plan,
     schema: siteWrites ? SITE_SCHEMA : (options.schema ?? DEFAULT_SCHEMA),
-    kinds: options.kinds ?? [],
+    kinds: siteWrites ? siteKinds(siteWrites.features) : (options.kinds ?? []),
+    siteWrites,
     workload: siteWrites ? (context) => siteWrites.write(context) : (options.workload ?? defaultWorkload),
   });
   const actions: Action[] = [];
@@ -175,7 +177,8 @@ const reportOf = (world: World, actions: readonly Action[], siteWrites?: SiteWri
   actions,
   steps: world.steps,
   faults: Object.fromEntries([...world.counts].sort()),
-  changes: siteWrites?.acknowledged ?? world.history.changes.filter(({ status }) => status === "acknowledged").length,
+  changes:
+    siteWrites?.ledger.acknowledged ?? world.history.changes.filter(({ status }) => status === "acknowledged").length,
   bytes: world.bytes,
   traceHash: world.trace.hash,
   virtualMs: world.time.nowMs,

@@ -1,118 +1,114 @@
 import type { Uuid } from "@concordat/crdt";
-import type { AttributeChanges, Entry, Replica, Schema } from "@concordat/replica";
-import { areasOf } from "../schedule/site-plan.js";
+import type { AttributeChanges, Entry, KindReplica, Kinds, Replica } from "@concordat/replica";
+import type { SiteFeatures } from "../schedule/plan.js";
 import type { SeededRandom } from "../seeded-random.js";
 import type { WorkloadContext } from "../workload.js";
+import { labelFor, SiteLedger, type Tally, type WrittenItem } from "./site-ledger.js";
+import { areaOfSite, SiteRights } from "./site-rights.js";
 
-export const SITE_SCHEMA: Schema = { area: { index: true }, tags: { merge: "set" }, hits: { merge: "counter" } };
+/** The keys that are saved and imported in every area. */
+export const SKUS = ["k0", "k1", "k2"] as const;
 
-/** How often a kind of write was begun, and how often it was acknowledged. A crash leaves the rest open. */
-interface Tally {
-  begun: number;
-  acknowledged: number;
-}
-
-interface WrittenEntry {
-  readonly creation: Tally;
-  readonly deletions: Tally;
-  readonly counts: Tally;
-  /** Acknowledged ones. Nobody removes any. */
-  readonly tags: number[];
-  /** All that anybody has tried to put it in. */
-  readonly areas: Set<string | undefined>;
-}
-
-const tally = (): Tally => ({ begun: 0, acknowledged: 0 });
-
-/**
- * The workload of a run with sites, and what must follow from it. It judges by what was written alone: the version
- * vector of a site does not say what the site holds.
- */
+/** The workload of a run with sites. It records each write in the ledger before it begins. */
 export class SiteWrites {
-  readonly #written = new Map<Uuid, WrittenEntry>();
+  readonly rights: SiteRights;
+  readonly ledger: SiteLedger;
 
-  constructor(private readonly sites: readonly number[]) {}
-
-  get acknowledged(): number {
-    const each = [...this.#written.values()].flatMap((one) => [one.creation, one.deletions, one.counts]);
-    return each.reduce((sum, { acknowledged }) => sum + acknowledged, 0);
+  constructor(
+    sites: readonly number[],
+    readonly features: SiteFeatures,
+  ) {
+    this.rights = new SiteRights(sites, features.limitsMoves);
+    this.ledger = new SiteLedger(this.rights, features.cascades);
   }
 
-  async write({ replica, random, node, turn }: WorkloadContext): Promise<void> {
+  async write(context: WorkloadContext): Promise<void> {
+    const { replica, random, node, turn } = context;
+    const area = this.drawOwnArea(replica, node, random);
+    if (area === undefined) return;
+    const items = await this.#writableItems(replica);
+    const draw = random.fraction();
+    if (draw < 0.06) return this.#save(replica, area, random.pick(SKUS), turn);
+    if (items.length === 0 || draw < 0.18) return this.#create(context, { area: area === NO_AREA ? undefined : area });
+    const { uuid } = random.pick(items);
+    if (this.features.belongs === "none" || draw > 0.34) return this.#change(context, uuid);
+    if (draw < 0.29) return this.#create(context, { parent: uuid });
+    const parent = random.pick(items).uuid;
+    this.ledger.item(uuid)?.parents.add(parent);
+    return replica.modify(uuid, { parent });
+  }
+
+  /** Deletes one of the items that the node may write, chosen by `number`. */
+  async delete(replica: Replica, node: number, number: number): Promise<void> {
+    const items = this.#isAwaitingCopy(replica, node) ? [] : await this.#writableItems(replica);
+    const uuid = items[number % items.length]?.uuid;
+    if (uuid) await tallied((this.ledger.item(uuid) as WrittenItem).deletions, replica.delete(uuid));
+  }
+
+  /** Returns an area in which the node may create entries, or `undefined` if it is a site that writes none. */
+  drawOwnArea(replica: Replica, node: number, random: SeededRandom): string | undefined {
+    if (this.#isAwaitingCopy(replica, node)) return undefined;
+    const { site } = replica.status();
+    return site ? site.writes[0] : this.#drawArea(random);
+  }
+
+  /** A site starts as a full node, and stays one until it has taken its first copy. */
+  #isAwaitingCopy(replica: Replica, node: number): boolean {
+    return this.rights.sites.includes(node) && replica.status().site === undefined;
+  }
+
+  #drawArea(random: SeededRandom): string {
+    return random.pick([...this.rights.sites.map(areaOfSite), "all", NO_AREA]);
+  }
+
+  async #writableItems(replica: Replica): Promise<Entry[]> {
     const writes = replica.status().site?.writes;
-    // It has not taken its first copy yet.
-    if (this.sites.includes(node) && writes === undefined) return;
     const { entries } = await replica.list({ limit: 100 });
-    const own = entries.filter(({ attributes }) => writes?.includes(attributes.area as string) ?? true);
-    const area = random.pick([...this.sites.flatMap((site) => areasOf(site).writes), "all", undefined]);
-    if (own.length === 0 || random.chance(0.15)) return this.#create(replica, turn, writes?.[0] ?? area);
-    return this.#change(replica, random.pick(own).uuid, { random, turn, area });
+    return entries.filter(
+      ({ uuid, attributes }) => this.ledger.item(uuid) && (writes?.includes(attributes.area as string) ?? true),
+    );
   }
 
-  async #create(replica: Replica, turn: number, area: string | undefined): Promise<void> {
+  async #save(replica: Replica, area: string, sku: string, turn: number): Promise<void> {
+    await (replica as KindReplica<Kinds>).kinds.stock?.save({ area, sku, label: labelFor(area, turn) });
+    this.ledger.noteStock(area, sku);
+  }
+
+  #create(
+    { replica, node, turn }: WorkloadContext,
+    place: { readonly area?: string | undefined; readonly parent?: Uuid },
+  ): Promise<void> {
     const uuid = `00000000-0000-4000-8000-${String(turn).padStart(12, "0")}` as Uuid;
-    const written = { creation: tally(), deletions: tally(), counts: tally(), tags: [], areas: new Set([area]) };
-    this.#written.set(uuid, written);
-    await tallied(written.creation, replica.create({ secret: turn, ...(area && { area }) }, { uuid }));
+    const item = this.ledger.addItem(uuid);
+    const { area, parent } = place;
+    item.areas.add(area);
+    if (parent) item.parents.add(parent);
+    // If `belongs` is not in force, the child gets the area that its site writes at that moment.
+    if (parent && this.rights.sites.includes(node))
+      for (const own of this.rights.of(node).was ?? []) item.areas.add(own);
+    const attributes = { kind: "item", secret: turn, tags: [turn], ...(area && { area }), ...(parent && { parent }) };
+    return this.ledger.tagged(item, turn, () => replica.create(attributes, { uuid }));
   }
 
-  async #change(replica: Replica, uuid: Uuid, { random, turn, area }: Drawn): Promise<void> {
-    const written = this.#written.get(uuid) as WrittenEntry;
+  #change({ replica, random, turn }: WorkloadContext, uuid: Uuid): Promise<void> {
+    const item = this.ledger.item(uuid) as WrittenItem;
     const modify = (changes: AttributeChanges): Promise<void> => replica.modify(uuid, changes);
     const draw = random.fraction();
-    if (draw < 0.08) return tallied(written.deletions, replica.delete(uuid));
-    if (draw < 0.35) return tallied(written.counts, modify({ hits: { increment: 1 } }));
-    if (draw < 0.55) return modify({ note: random.chance(0.3) ? undefined : turn });
-    if (draw < 0.7) return modify({ tags: { add: [turn] } }).then(() => void written.tags.push(turn));
-    written.areas.add(area);
-    return modify({ area });
-  }
-
-  /** What is wrong with the entries of a whole node at the end of a run that may lose nothing. */
-  lostIn(entries: readonly Entry[]): string | undefined {
-    const shown = new Map(entries.map(({ uuid, attributes }) => [uuid, attributes]));
-    for (const [uuid, { counts, creation, deletions, tags }] of this.#written) {
-      const attributes = shown.get(uuid);
-      if (attributes === undefined) {
-        if (creation.acknowledged > 0 && deletions.begun === 0) return `entry ${uuid} is gone, and nobody deleted it`;
-        continue;
-      }
-      if (deletions.acknowledged > 0) return `entry ${uuid} was deleted, and is back`;
-      const hits = Number(attributes.hits ?? 0);
-      if (hits < counts.acknowledged || hits > counts.begun)
-        return `entry ${uuid} counts ${hits}, after ${counts.acknowledged} to ${counts.begun} increments`;
-      const lost = tags.find((tag) => !(attributes.tags as readonly number[] | undefined)?.includes(tag));
-      if (lost !== undefined || attributes.secret === undefined) return `entry ${uuid} lacks ${lost ?? "its secret"}`;
-    }
-    return undefined;
-  }
-
-  /** Describes a counter that is higher than the number of increments. Not even a lost disk excuses that. */
-  countedTwiceIn(entries: readonly Entry[]): string | undefined {
-    const begun = (uuid: Uuid): number => this.#written.get(uuid)?.counts.begun ?? Number.POSITIVE_INFINITY;
-    const entry = entries.find(({ uuid, attributes }) => Number(attributes.hits ?? 0) > begun(uuid));
-    return entry && `Entry ${entry.uuid} counts ${entry.attributes.hits} after ${begun(entry.uuid)} increments.`;
-  }
-
-  /** Whether anybody has tried to delete the entry. */
-  mayBeDeleted(uuid: string): boolean {
-    return this.#written.get(uuid as Uuid)?.deletions.begun !== 0;
-  }
-
-  /** Whether the entry may ever have been in an area that the site reads. */
-  mayKnow(site: number, uuid: Uuid): boolean {
-    return areasOf(site).reads.some((area) => this.#written.get(uuid)?.areas.has(area));
+    if (draw < 0.06) return tallied(item.deletions, replica.delete(uuid));
+    if (draw < 0.3) return tallied(item.counts, modify({ hits: { increment: 1 } }));
+    if (draw < 0.42) return modify({ note: random.chance(0.3) ? undefined : turn });
+    if (draw < 0.68) return this.ledger.tagged(item, turn, () => modify({ tags: { add: [turn] } }));
+    const area = this.#drawArea(random);
+    item.areas.add(area);
+    return modify({ area: area === NO_AREA ? undefined : area });
   }
 }
 
-interface Drawn {
-  readonly random: SeededRandom;
-  readonly turn: number;
-  readonly area: string | undefined;
-}
+/** Stands for an item without an area. A stock entry gets it as an area that no site reads. */
+const NO_AREA = "nowhere";
 
-const tallied = async (counted: Tally, writing: Promise<unknown>): Promise<void> => {
-  counted.begun += 1;
+const tallied = async (tally: Tally, writing: Promise<unknown>): Promise<void> => {
+  tally.begun += 1;
   await writing;
-  counted.acknowledged += 1;
+  tally.acknowledged += 1;
 };

@@ -17,6 +17,15 @@ import {
 } from "./actions/people.js";
 import { recover } from "./actions/recoveries.js";
 import { settle } from "./actions/settlements.js";
+import {
+  changeRights,
+  changeSiteSchema,
+  deleteItem,
+  expectNoLeak,
+  importStock,
+  resolveAtSites,
+  undoStockImport,
+} from "./actions/sites.js";
 import { fill, shrink } from "./actions/sizes.js";
 import type { World } from "./world.js";
 
@@ -87,6 +96,7 @@ const ACTIONS: { readonly [Kind in ActionKind["kind"]]: Perform<Kind> } = {
   "partner-added": addPartner,
   renew,
   schema: changeSchema,
+  "site-rights": changeRights,
   "pull-now": (_, { replica }) => replica?.pullNow(),
   purge: (world, node) => watched(world, node, "purge", ({ replica }) => replica?.purge()),
   heal: () => false,
@@ -94,8 +104,21 @@ const ACTIONS: { readonly [Kind in ActionKind["kind"]]: Perform<Kind> } = {
   compare,
 };
 
+/** The actions that replace those of the same name in a run with sites. */
+const SITE_ACTIONS: Partial<typeof ACTIONS> = {
+  schema: changeSiteSchema,
+  delete: deleteItem,
+  settle: resolveAtSites,
+  "import-list": importStock,
+  "import-export": importStock,
+  "undo-import": undoStockImport,
+  "write-back": (world, node, action) => write(world, node, { ...action, kind: "write" }),
+  compare: expectNoLeak,
+};
+
 /** Performs an action if the current state allows it. Returns whether it did. */
 export const perform = (world: World, action: ActionKind): boolean => {
   const node = world.node("node" in action ? action.node : "from" in action ? action.from : 0);
-  return (ACTIONS[action.kind] as Perform<ActionKind["kind"]>)(world, node, action) !== false;
+  const own = world.siteWrites && SITE_ACTIONS[action.kind];
+  return ((own ?? ACTIONS[action.kind]) as Perform<ActionKind["kind"]>)(world, node, action) !== false;
 };

@@ -8,10 +8,11 @@ import { historyOf } from "../model/content-check.js";
 import { CounterLedger } from "../model/counter-ledger.js";
 import { forgottenRemovals } from "../model/forgotten-removals.js";
 import { History } from "../model/history.js";
+import type { SiteWrites } from "../model/site-writes.js";
 import { Network } from "../network/network.js";
 import { messageOf, type NodeContext, type NodeProcess, SimulatedNode } from "../node/simulated-node.js";
 import type { Plan } from "../schedule/plan.js";
-import { areasOf } from "../schedule/site-plan.js";
+import { LOSING } from "../schedule/site-plan.js";
 import type { Edge } from "../schedule/topology.js";
 import { SeededRandom } from "../seeded-random.js";
 import { quiescence } from "../system/event-loop.js";
@@ -43,6 +44,8 @@ export interface WorldOptions {
   /** By version. */
   readonly kinds: readonly Kinds[];
   readonly workload: Workload;
+  /** Set in a run with sites. */
+  readonly siteWrites?: SiteWrites | undefined;
 }
 
 /** The state of one run: time, network, nodes and history. */
@@ -51,6 +54,7 @@ export class World {
   readonly schema: Schema;
   readonly kinds: readonly Kinds[];
   readonly workload: Workload;
+  readonly siteWrites: SiteWrites | undefined;
   readonly time = new VirtualTime();
   readonly trace = new Trace();
   readonly history = new History();
@@ -86,11 +90,12 @@ export class World {
   #violation: Violation | undefined;
   #hasLoss = false;
 
-  constructor({ plan, schema, kinds, workload }: WorldOptions) {
+  constructor({ plan, schema, kinds, workload, siteWrites }: WorldOptions) {
     this.plan = plan;
     this.schema = schema;
     this.kinds = kinds;
     this.workload = workload;
+    this.siteWrites = siteWrites;
     this.edges = [...plan.edges];
     this.network = new Network({
       time: this.time,
@@ -136,6 +141,15 @@ export class World {
     if (this.siteCopies.get(original) !== copy) return;
     this.siteCopies.delete(original);
     copy.end({ unsynced: "lost", isSilent: false, downMs: undefined });
+    this.siteWrites?.ledger.noteLoss(this.survivingStates());
+  }
+
+  /** Whether this run may lose acknowledged writes together with the only disk that has them. */
+  get mayLoseWrites(): boolean {
+    const { counts, history, plan } = this;
+    return (
+      history.hasForks || counts.has("refreshed-by-operator") || LOSING.some((kind) => (plan.faults[kind] ?? 0) > 0)
+    );
   }
 
   /** Makes the counter ledger start again from the surviving disks at the end of this step. */
@@ -231,7 +245,11 @@ export class World {
     await quiescence();
     this.steps += 1;
     for (const node of this.nodes) this.observer.observe(node);
-    if (this.#hasLoss) this.counters.recount(this.survivingStates());
+    if (this.#hasLoss) {
+      const disks = this.survivingStates();
+      this.counters.recount(disks);
+      if (this.mayLoseWrites) this.siteWrites?.ledger.noteLoss(disks);
+    }
     this.#hasLoss = false;
     if (this.#violation) throw this.#violation;
   }
@@ -314,7 +332,7 @@ export class World {
       type,
       automaticRefresh: this.plan.automaticRefresh[from.index] ?? true,
       calls: this.isCaller(to.index),
-      site: this.isSite(to.index) ? areasOf(to.index) : undefined,
+      site: this.isSite(to.index) ? this.siteWrites?.rights.of(to.index) : undefined,
       connect: (signal) => {
         const { process } = from;
         if (process === undefined) return new Promise(() => undefined);

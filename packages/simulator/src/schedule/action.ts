@@ -131,6 +131,8 @@ export type ActionKind =
   | { readonly kind: "renew"; readonly node: number }
   /** The node changes to the next schema, or back. */
   | { readonly kind: "schema"; readonly node: number; readonly isNext: boolean }
+  /** An operator gives a site other areas. Each full node hears of the change after its own delay. */
+  | { readonly kind: "site-rights"; readonly node: number; readonly seed: number }
   | { readonly kind: "pull-now" | "purge" | "verify" | "compare"; readonly node: number }
   /** All faults end and all nodes become equal before the run continues. */
   | { readonly kind: "heal" };

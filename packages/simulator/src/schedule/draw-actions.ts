@@ -112,6 +112,8 @@ const drawPartTold = (loss: Loss, { edges, latencyMs }: Plan, random: SeededRand
 const drawWork = (plan: Plan, random: SeededRandom): ActionKind => {
   const node = random.below(plan.nodes);
   const draw = random.fraction();
+  if (draw < 0.04 && plan.sites && plan.siteFeatures?.changesRights)
+    return { kind: "site-rights", node: random.pick(plan.sites), seed: random.word() };
   if (draw < 0.78) return { kind: "write", node, seed: random.word() };
   if (draw < 0.85) return { kind: "photograph", node };
   if (draw < 0.88) return { kind: "pull-now", node };

@@ -15,6 +15,8 @@ export interface Plan {
   readonly callers?: readonly number[];
   /** Those of the callers that hold only a part of the data. */
   readonly sites?: readonly number[];
+  /** Set together with `sites`. */
+  readonly siteFeatures?: SiteFeatures;
   /** Whether each node refreshes by itself, by index. */
   readonly automaticRefresh: readonly boolean[];
   readonly changelogMaxAgeMs: number;
@@ -26,6 +28,18 @@ export interface Plan {
   readonly entryBytesMax?: number;
   /** Whether snapshots of disks include the machine's memory, so that restoring or copying one forks a history. */
   readonly memorySnapshots?: boolean;
+}
+
+/** The features of partial replication that a run with sites uses. */
+export interface SiteFeatures {
+  /** Which versions of the application declare that a child belongs to its parent. */
+  readonly belongs: "none" | "one-version" | "all-versions";
+  /** Whether deleting a parent deletes its children. */
+  readonly cascades: boolean;
+  /** Whether sites may move entries only to other sites. */
+  readonly limitsMoves: boolean;
+  /** Whether operators change the areas of sites. */
+  readonly changesRights: boolean;
 }
 
 export interface PlanOptions {

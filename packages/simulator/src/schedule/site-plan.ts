@@ -3,26 +3,31 @@ import { ALL_ACTS, type FaultKind, probabilitiesOf } from "./fault-profile.js";
 import type { Plan } from "./plan.js";
 import type { Edge } from "./topology.js";
 
-/** A site has no partners but its whole nodes, and acts of people name entries that it may not hold. */
-const LEFT_OUT: ReadonlySet<FaultKind> = new Set([...ALL_ACTS, "partner-added", "schema-change"]);
+/** The acts that runs with sites have. The actions of the other acts expect the entries of the default workload. */
+const SITE_ACTS: readonly FaultKind[] = ["written-while-away", "backup-restored", "conflicts-settled", "imported"];
 
-/** Classes that may lose changes. Half of the runs have none, and are held to every write. */
-export const LOSING = ["restore", "refresh-discarding", "disk-rolled-back", "disk-cloned"] as const;
+/** The probability of each of these acts, in the half of the seeds that has it. */
+const ACT_PROBABILITY = 0.02;
 
-/** `plan` with one to three whole nodes in a mesh, and two or three sites that call up to two of them each. */
+/** The fault classes that may lose changes. Half of the runs have none of them, and must keep every write. */
+export const LOSING = ["restore", "refresh-discarding", "disk-rolled-back", "disk-cloned", "backup-restored"] as const;
+
+/** Returns `plan` with one to three full nodes in a mesh, and two or three sites that each call up to two of them. */
 export const withSites = (plan: Plan, random: SeededRandom): Plan => {
-  const wholes = Array.from({ length: random.between(1, 3) }, (_, index) => index);
-  const sites = Array.from({ length: random.between(2, 3) }, (_, index) => wholes.length + index);
-  const edges = wholes.flatMap((from) => wholes.slice(from + 1).map((to): Edge => ({ from, to, pulls: "both" })));
+  const fullNodes = Array.from({ length: random.between(1, 3) }, (_, index) => index);
+  const sites = Array.from({ length: random.between(2, 3) }, (_, index) => fullNodes.length + index);
+  const edges = fullNodes.flatMap((from) => fullNodes.slice(from + 1).map((to): Edge => ({ from, to, pulls: "both" })));
   for (const site of sites)
-    for (const to of new Set([site % wholes.length, (site + 1) % wholes.length]))
+    for (const to of new Set([site % fullNodes.length, (site + 1) % fullNodes.length]))
       edges.push({ from: site, to, pulls: "both" });
-  const losing: readonly FaultKind[] = random.chance(0.5) ? LOSING : [];
-  const faults = probabilitiesOf((kind) =>
-    LEFT_OUT.has(kind) || losing.includes(kind) ? 0 : (plan.faults[kind] ?? 0),
-  );
-  const nodes = wholes.length + sites.length;
-  const automaticRefresh = Array.from({ length: nodes }, () => true);
+  // A site has no partners other than its full nodes.
+  const excluded: readonly FaultKind[] = ["partner-added", ...(random.chance(0.5) ? LOSING : [])];
+  const faults = probabilitiesOf((kind) => {
+    if (excluded.includes(kind)) return 0;
+    if (SITE_ACTS.includes(kind)) return random.chance(0.5) ? ACT_PROBABILITY : 0;
+    return ALL_ACTS.some((act) => act === kind) ? 0 : (plan.faults[kind] ?? 0);
+  });
+  const nodes = fullNodes.length + sites.length;
   const { entryBytesMax: _, ...others } = plan;
   return {
     ...others,
@@ -30,15 +35,15 @@ export const withSites = (plan: Plan, random: SeededRandom): Plan => {
     edges,
     faults,
     sites,
+    siteFeatures: {
+      belongs: random.pick(["none", "one-version", "all-versions", "all-versions"] as const),
+      cascades: random.chance(0.3),
+      limitsMoves: random.chance(0.3),
+      changesRights: random.chance(0.4),
+    },
     callers: sites,
-    automaticRefresh,
+    automaticRefresh: Array.from({ length: nodes }, () => true),
     supplyOnly: undefined,
     pullOnly: undefined,
   };
 };
-
-/** Of the node with that index. */
-export const areasOf = (site: number): { readonly reads: string[]; readonly writes: string[] } => ({
-  reads: ["all", `site-${site}`],
-  writes: [`site-${site}`],
-});

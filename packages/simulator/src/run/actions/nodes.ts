@@ -95,8 +95,7 @@ export const verify = (world: World, node: SimulatedNode): boolean =>
 /** Checks the visible content of a running node against the history. */
 export const compare = (world: World, node: SimulatedNode): boolean =>
   watched(world, node, "compare", async ({ replica }) => {
-    // The history has no writes of a run with sites.
-    if (replica === undefined || world.plan.sites) return;
+    if (replica === undefined) return;
     const ruv = replica.ruv();
     const entries = [];
     for await (const entry of replica.entries()) entries.push(entry);

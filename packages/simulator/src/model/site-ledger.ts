@@ -1,0 +1,167 @@
+import { type EntryState, elementBytes, type Uuid } from "@concordat/crdt";
+import { readValue } from "@concordat/protocol";
+import type { Entry } from "@concordat/replica";
+import type { SiteRights } from "./site-rights.js";
+
+/** How often a kind of write was begun, and how often it was acknowledged. A crash leaves the difference open. */
+export interface Tally {
+  begun: number;
+  acknowledged: number;
+}
+
+/** What has been written to one item. */
+export interface WrittenItem {
+  readonly deletions: Tally;
+  readonly counts: Tally;
+  /** The tags whose write was acknowledged, including the one from the creation. Nobody removes a tag. */
+  readonly tags: number[];
+  /** Every area that a writer has tried to give the item. */
+  readonly areas: Set<unknown>;
+  /** Every parent that a writer has tried to give the item. */
+  readonly parents: Set<Uuid>;
+  /** Whether an operator has rejected writes to the item, or brought it back after its deletion. */
+  isOverruled: boolean;
+  /** Whether a disk was lost after a deletion began, so that the deletion may have been lost with it. */
+  mayReturn: boolean;
+}
+
+/**
+ * Records the writes of a run with sites, and judges the final state by them. It does not use version vectors, because
+ * the vector of a site does not say what the site holds.
+ */
+export class SiteLedger {
+  readonly #items = new Map<Uuid, WrittenItem>();
+  /** Every tag that a writer has tried to add. */
+  readonly #begunTags = new Set<number>();
+  /** The tags that were on no surviving disk after a loss. */
+  readonly #excusedTags = new Set<number>();
+  /** The keys of the stock entries whose write was acknowledged, and that must therefore exist. */
+  readonly #stock = new Set<string>();
+  /** Whether stock entries may be gone, after a lost disk, an undone import or a rejected write. */
+  mayLackStock = false;
+
+  constructor(
+    private readonly rights: SiteRights,
+    private readonly cascades: boolean,
+  ) {}
+
+  get acknowledged(): number {
+    const counts = [...this.#items.values()].map(
+      ({ counts, deletions, tags }) => counts.acknowledged + deletions.acknowledged + tags.length,
+    );
+    return counts.reduce((sum, count) => sum + count, this.#stock.size);
+  }
+
+  /** Returns `undefined` for an entry that is not an item. */
+  item(uuid: string): WrittenItem | undefined {
+    return this.#items.get(uuid as Uuid);
+  }
+
+  addItem(uuid: Uuid): WrittenItem {
+    const [deletions, counts] = [
+      { begun: 0, acknowledged: 0 },
+      { begun: 0, acknowledged: 0 },
+    ];
+    const item = {
+      deletions,
+      counts,
+      tags: [],
+      areas: new Set(),
+      parents: new Set<Uuid>(),
+      isOverruled: false,
+      mayReturn: false,
+    };
+    this.#items.set(uuid, item);
+    return item;
+  }
+
+  /** Records that `write` adds `tag` to the item. */
+  async tagged(item: WrittenItem, tag: number, write: () => Promise<unknown>): Promise<void> {
+    this.#begunTags.add(tag);
+    await write();
+    item.tags.push(tag);
+  }
+
+  noteStock(area: string, sku: string): void {
+    this.#stock.add(`${area} ${sku}`);
+  }
+
+  /** Excuses the writes that none of the surviving `disks` holds. */
+  noteLoss(disks: readonly (readonly EntryState[])[]): void {
+    const surviving = new Set(disks.flat().flatMap(tagsIn));
+    for (const tag of this.#begunTags) if (!surviving.has(tag)) this.#excusedTags.add(tag);
+    for (const item of this.#items.values()) item.mayReturn ||= item.deletions.begun > 0;
+    this.mayLackStock = true;
+  }
+
+  /**
+   * Describes the first acknowledged write that the final `entries` of a full node lack.
+   *
+   * @param hasLosses whether disks may have been lost. `CounterLedger` then checks the increments.
+   */
+  lostIn(entries: readonly Entry[], hasLosses: boolean): string | undefined {
+    const shown = new Map(entries.map(({ uuid, attributes }) => [uuid, attributes]));
+    for (const [uuid, { counts, deletions, isOverruled, mayReturn, tags }] of this.#items) {
+      const attributes = shown.get(uuid);
+      if (isOverruled || (attributes === undefined && this.mayBeDeleted(uuid))) continue;
+      if (attributes && deletions.acknowledged > 0 && !mayReturn) return `Entry ${uuid} was deleted, and is back.`;
+      const present = (attributes?.tags ?? []) as readonly number[];
+      const lost = tags.find((tag) => !present.includes(tag) && !this.#excusedTags.has(tag));
+      if (lost !== undefined) return `Entry ${uuid} ${attributes ? "lacks" : "is gone with"} the write ${lost}.`;
+      const hits = Number(attributes?.hits ?? 0);
+      if (!hasLosses && hits < counts.acknowledged)
+        return `Entry ${uuid} counts ${hits} after ${counts.acknowledged} increments.`;
+    }
+    const keys = new Set(entries.map(({ attributes: { area, sku } }) => `${area} ${sku}`));
+    const missing = this.mayLackStock ? undefined : [...this.#stock].find((key) => !keys.has(key));
+    return missing && `The stock entry "${missing}" is gone.`;
+  }
+
+  /** Describes a counter that is higher than the number of increments. Not even a lost disk excuses that. */
+  countedTwiceIn(entries: readonly Entry[]): string | undefined {
+    for (const { uuid, attributes } of entries) {
+      const item = this.#items.get(uuid);
+      // An entry that is brought back can coexist with its original, if a lost disk took the deletion along.
+      if (item && !item.isOverruled && Number(attributes.hits ?? 0) > item.counts.begun)
+        return `Entry ${uuid} counts ${attributes.hits} after ${item.counts.begun} increments.`;
+    }
+    return undefined;
+  }
+
+  /** Whether anybody may have deleted the entry, directly or by a cascade. */
+  mayBeDeleted(uuid: string): boolean {
+    const item = this.item(uuid);
+    if (item === undefined) return true;
+    const family = this.cascades ? this.#withAncestors(item) : [item];
+    return family.some(({ deletions, isOverruled }) => deletions.begun > 0 || isOverruled);
+  }
+
+  /** Describes an entry among the stored `states` of a site that was never meant for any area that the site has read. */
+  leakIn(site: number, states: readonly EntryState[]): string | undefined {
+    for (const state of states) {
+      const uuid = state.conflictOf ?? state.uuid;
+      const item = this.#items.get(uuid);
+      const isRead = (area: unknown): boolean => this.rights.hasEverRead(site, area);
+      const label = state.attributes.get("label")?.register?.value;
+      const isAllowed = item
+        ? this.#withAncestors(item).some(({ areas }) => [...areas].some(isRead))
+        : label === undefined || isRead(areaOfLabel(readValue(label)));
+      if (!isAllowed) return `Site ${site} holds ${uuid}, which was never in its areas.`;
+    }
+    return undefined;
+  }
+
+  #withAncestors(item: WrittenItem): WrittenItem[] {
+    const family = new Set([item]);
+    for (const { parents } of family) for (const parent of parents) family.add(this.#items.get(parent) as WrittenItem);
+    return [...family];
+  }
+}
+
+/** Returns a value for a stock entry that names the area for which it is written. */
+export const labelFor = (area: string, number: number): string => `${area}: ${number}`;
+
+export const areaOfLabel = (label: unknown): string | undefined => String(label).split(":")[0];
+
+const tagsIn = ({ attributes }: EntryState): unknown[] =>
+  [...(attributes.get("tags")?.set?.elements.keys() ?? [])].map((key) => readValue(elementBytes(key)));

@@ -1,0 +1,34 @@
+import type { SiteOptions } from "@concordat/replica";
+
+/** Returns the area that the site with this node index has at first. */
+export const areaOfSite = (site: number): string => `site-${site}`;
+
+/** The current rights of each site, as its operator has decided them, and everything that it was allowed before. */
+export class SiteRights {
+  readonly #current = new Map<number, SiteOptions>();
+  readonly #everRead = new Map<number, ReadonlySet<unknown>>();
+
+  /** @param limitsMoves whether sites may move entries only to the areas of other sites. */
+  constructor(
+    readonly sites: readonly number[],
+    private readonly limitsMoves: boolean,
+  ) {
+    for (const site of sites) this.grant(site, areaOfSite(site), true);
+  }
+
+  of(site: number): SiteOptions {
+    return this.#current.get(site) as SiteOptions;
+  }
+
+  /** Lets a site read `all` and `area`, in place of its present areas. */
+  grant(site: number, area: string, mayWrite: boolean): void {
+    const [reads, writes] = [["all", area], mayWrite ? [area] : []];
+    const was = [...new Set([...(this.#current.get(site)?.was ?? []), ...writes])];
+    this.#current.set(site, { reads, writes, was, ...(this.limitsMoves && { gives: ["site-*"] }) });
+    this.#everRead.set(site, new Set([...(this.#everRead.get(site) ?? []), ...reads]));
+  }
+
+  hasEverRead(site: number, area: unknown): boolean {
+    return this.#everRead.get(site)?.has(area) === true;
+  }
+}

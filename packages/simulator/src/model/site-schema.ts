@@ -1,0 +1,30 @@
+import type { Kinds, Schema } from "@concordat/replica";
+import type { SiteFeatures } from "../schedule/plan.js";
+
+export const SITE_SCHEMA: Schema = { area: { index: true }, tags: { merge: "set" }, hits: { merge: "counter" } };
+
+/** The schema that nodes change to during a run with sites. It has other indexes. */
+export const NEXT_SITE_SCHEMA: Schema = {
+  ...SITE_SCHEMA,
+  area: { ordered: true },
+  tags: { merge: "set", index: true },
+  note: { ordered: true },
+};
+
+/**
+ * Returns two versions of an application's kinds. A node changes to the other version at each start.
+ *
+ * An `item` moves between areas, and may have a parent. A `stock` entry stays in its area, and is written by its key.
+ */
+export const siteKinds = ({ belongs, cascades }: SiteFeatures): readonly Kinds[] => {
+  const child = { reference: "item", belongs: cascades ? "cascade" : true } as const;
+  const plain = { reference: "item" } as const;
+  const stock = { area: {}, sku: { uniqueWith: ["area"] }, label: {} };
+  return [
+    { item: { parent: belongs === "all-versions" ? child : plain }, stock },
+    {
+      item: { parent: belongs === "none" ? plain : child, secret: { index: true } },
+      stock: { ...stock, label: { ordered: true } },
+    },
+  ];
+};

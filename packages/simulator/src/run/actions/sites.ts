@@ -1,0 +1,129 @@
+// The actions that differ in a run with sites, because `SiteLedger` and not the history records its writes.
+import { randomUuid } from "@concordat/crdt";
+import { type ImportRow, importRows, listImports, RowSearch, undoImport } from "@concordat/import/write";
+import type { Replica } from "@concordat/replica";
+import { storedStates } from "../../disk/stored-states.js";
+import { labelFor } from "../../model/site-ledger.js";
+import { areaOfSite } from "../../model/site-rights.js";
+import { NEXT_SITE_SCHEMA, SITE_SCHEMA } from "../../model/site-schema.js";
+import { type SiteWrites, SKUS } from "../../model/site-writes.js";
+import type { SimulatedNode } from "../../node/simulated-node.js";
+import type { ActionOf } from "../../schedule/action.js";
+import { SeededRandom } from "../../seeded-random.js";
+import { members } from "../members.js";
+import type { World } from "../world.js";
+import { isRefusal } from "./imports.js";
+import { restart, watched } from "./nodes.js";
+
+/** The longest time until a full node hears of new rights. */
+const RIGHTS_DELAY_MS_MAX = 5_000;
+
+/** Gives a site the area of any site, and sometimes takes away its right to write. */
+export const changeRights = (world: World, site: SimulatedNode, { seed }: ActionOf<"site-rights">): boolean => {
+  const rights = world.siteWrites?.rights;
+  if (rights === undefined || !world.isSite(site.index)) return false;
+  const random = SeededRandom.of(seed);
+  rights.grant(site.index, areaOfSite(random.pick(rights.sites)), random.chance(0.85));
+  world.count("rights-changed");
+  for (const node of members(world))
+    world.time.after(random.between(0, RIGHTS_DELAY_MS_MAX), () => {
+      const partner = node.partners.get(site.index);
+      if (partner === undefined) return;
+      node.partners.set(site.index, world.partner(node, site, partner.type));
+      node.setPartners();
+    });
+  return true;
+};
+
+/** Changes the node's indexes while it runs, or restarts it with the other version of the application. */
+export const changeSiteSchema = (world: World, node: SimulatedNode, { isNext }: ActionOf<"schema">): boolean => {
+  world.count("schema-change");
+  if (!isNext) return restart(world, node, { kind: "restart", node: node.index, downMs: 100 });
+  node.schema = node.schema === SITE_SCHEMA ? NEXT_SITE_SCHEMA : SITE_SCHEMA;
+  return watched(world, node, "setSchema", ({ replica, schema }) =>
+    replica?.setSchema(schema).catch((error: unknown) => world.failedDisk(node, error)),
+  );
+};
+
+export const deleteItem = (world: World, node: SimulatedNode, { entry }: ActionOf<"delete">): boolean =>
+  writing(world, node, "a deletion", async (replica, writes) => {
+    await writes.delete(replica, node.index, entry);
+    world.count("written-while-away");
+  });
+
+/** Resolves one of the node's conflicts in a random way. Waiting writes are preferred, because they are rare. */
+export const resolveAtSites = (world: World, node: SimulatedNode, { seed }: ActionOf<"settle">): boolean =>
+  writing(world, node, "resolving a conflict", async (replica, { ledger }) => {
+    const random = SeededRandom.of(seed);
+    const open = (await replica.conflicts()).conflicts.filter(({ resolutions }) => resolutions.length > 0);
+    if (open.length === 0) return;
+    const { id, kind, losers, resolutions, uuid } = open.find((one) => one.kind === "waiting") ?? random.pick(open);
+    // `restore` would create an entry that the ledger does not know.
+    const action = random.pick(resolutions.filter((one) => one !== "restore"));
+    const item = ledger.item(uuid);
+    const isOverruling =
+      (kind === "waiting" && action === "keep-winner") || (kind === "deletion" && action === "keep-loser");
+    if (isOverruling && item) item.isOverruled = true;
+    if (isOverruling && !item) ledger.mayLackStock = true;
+    await replica.resolveConflict(id, { action, loser: random.below(losers.length) });
+    world.count("conflicts-settled");
+    if (kind === "waiting") world.count(action === "keep-loser" ? "waiting-accepted" : "waiting-rejected");
+  });
+
+/** Imports a list of stock for one area. Other areas have entries with the same keys, which it must leave alone. */
+export const importStock = (world: World, node: SimulatedNode, { seed }: { readonly seed: number }): boolean =>
+  writing(world, node, "an import", async (replica, writes) => {
+    const random = SeededRandom.of(seed);
+    const area = writes.drawOwnArea(replica, node.index, random);
+    if (area === undefined) return;
+    // A site can leave the area out, unless its rights may change before the rows are written.
+    const isImplied = world.isSite(node.index) && !writes.features.changesRights && random.chance(0.5);
+    const rows = SKUS.map(
+      (sku): ImportRow => ({
+        uuid: randomUuid(random.bytes(16)),
+        attributes: { kind: "stock", sku, label: labelFor(area, random.below(1_000)), ...(!isImplied && { area }) },
+        isDerived: true,
+        isPart: true,
+      }),
+    );
+    const request = { id: randomUuid(random.bytes(16)), file: "-", line: 1, rows, key: "sku", replaces: true };
+    await importRows(replica, request, await RowSearch.open(replica, request));
+    for (const sku of SKUS) writes.ledger.noteStock(area, sku);
+    world.count("imported");
+  });
+
+export const undoStockImport = (world: World, node: SimulatedNode, { seed }: ActionOf<"undo-import">): boolean =>
+  writing(world, node, "undoing an import", async (replica, { ledger }) => {
+    const open = (await listImports(replica)).filter(({ undoneAt }) => undoneAt === undefined);
+    if (open.length === 0) return;
+    ledger.mayLackStock = true;
+    await undoImport(replica, SeededRandom.of(seed).pick(open).id);
+    world.count("import-taken-back");
+  });
+
+/** Checks that no site stores an entry of an area that it was never allowed to read. */
+export const expectNoLeak = (world: World): void => {
+  for (const site of world.nodes.filter(({ index }) => world.isSite(index))) {
+    // Until its first copy, a site is a full node.
+    if (site.replica?.status().site === undefined) continue;
+    const leak = world.siteWrites?.ledger.leakIn(site.index, storedStates(site.disk));
+    if (leak) world.violate("content", leak);
+  }
+};
+
+/** Runs `work` as a write of the node's process. */
+const writing = (
+  world: World,
+  node: SimulatedNode,
+  what: string,
+  work: (replica: Replica, writes: SiteWrites) => Promise<void>,
+): boolean => {
+  const { replica, process } = node;
+  if (replica === undefined || process === undefined || world.siteWrites === undefined) return false;
+  process.writes += 1;
+  const done = work(replica, world.siteWrites).finally(() => {
+    process.writes -= 1;
+  });
+  world.watch(`${what} at node ${node.index}`, done, isRefusal);
+  return true;
+};
