@@ -74,11 +74,13 @@ describe("concordat conformance", () => {
     await hq.start();
     for (const area of ["all", "shop-9"]) await hq.put({ title: "tea", area });
     await hq.patch(await hq.put({ title: "salaries", area: "shop-7" }), { area: "office" });
+    expect(await hq.run("rules", "set", "folder.parent", "reference=folder", "belongs")).toMatchObject({ exitCode: 0 });
     const shop = await joinShop(hq, "shop-7");
+    expect(await hq.run("members", "areas", "shop-7", "--gives", "shop-*")).toMatchObject({ exitCode: 0 });
     const before = await hq.export();
     const report = await shop.json<Report>("conformance", hq.origin, "--only", "site");
     expect(report.requirements.filter(({ outcome }) => outcome !== "ok")).toEqual([]);
-    expect(idsOf(report, "ok")).toHaveLength(8);
+    expect(idsOf(report, "ok")).toHaveLength(13);
     expect(await hq.export()).toBe(before);
     expect((await hq.run("verify")).exitCode).toBe(0);
   });

@@ -67,10 +67,15 @@ export interface ReceivedHello {
   readonly requestFrameBytesMax: number;
   /** The rights that the peer announces to a site (a partial replica). It is nil for any other node. */
   readonly site: Item;
+  /** The encoded schema of the domain, from section 13.7 of the protocol. It is nil if the peer sends none. */
+  readonly domainRules: Item;
 }
 
 export const helloOf = (said: ReceivedMessage): ReceivedHello => {
-  const [minor, software, domain, server, clock, features, limits, , , , site = null] = fieldsOf(said, 7);
+  const [minor, software, domain, server, clock, features, limits, , , domainRules = null, site = null] = fieldsOf(
+    said,
+    7,
+  );
   integerOf(minor, "hello.minor");
   textOf(software, "hello.software", 255);
   integerOf(clock, "hello.clock");
@@ -83,6 +88,7 @@ export const helloOf = (said: ReceivedMessage): ReceivedHello => {
     features: announced,
     requestFrameBytesMax,
     site,
+    domainRules,
   };
 };
 

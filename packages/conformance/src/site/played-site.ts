@@ -8,27 +8,76 @@ import { readStream, type Stream } from "../stream.js";
 import { type Trial, withAsking } from "../trial.js";
 import { NotTested } from "../violation.js";
 
+/** The name of an area that no application uses. */
+export const ELSEWHERE = "conformance, elsewhere";
+
 const AS_SITE = { features: [FEATURE.site] };
 
 /** Makes the runner act as a site (a partial replica) that may ignore its rights. See section 13.8 of the protocol. */
 export class PlayedSite {
+  readonly attribute: string;
+  readonly reads: readonly string[];
+  readonly writes: readonly string[];
+  /** The other areas to which the site may move entries; `undefined` if it may move them anywhere. */
+  readonly gives: readonly string[] | undefined;
+  /** Whether the peer announces that it keeps waiting writes, which version 0.4.0 does not. */
+  readonly #keepsWaiting: boolean;
+
+  /** @param rights the elements of the `site` field in the peer's `Hello`. */
   private constructor(
     private readonly trial: Trial,
-    readonly attribute: string,
-    readonly reads: readonly string[],
-    readonly writes: readonly string[],
-  ) {}
+    rights: readonly Item[],
+    private readonly domainRules: Item,
+  ) {
+    const [, attribute, reads, writes, gives] = rights;
+    const areas = (item: Item | undefined): string[] =>
+      elementsOf(item, 0, "areas").map((one) => textOf(one, "an area", 255));
+    this.attribute = textOf(attribute, "the area attribute", 255);
+    this.reads = areas(reads);
+    this.writes = areas(writes);
+    this.gives = gives ? areas(gives) : undefined;
+    this.#keepsWaiting = gives !== undefined;
+  }
 
   /** Reads the site's rights from the peer. Throws `NotTested` unless the runner's certificate belongs to a site. */
   static async of(trial: Trial): Promise<PlayedSite> {
-    const { site } = await withAsking(trial, async ({ hello }) => hello, AS_SITE);
+    const { site, domainRules } = await withAsking(trial, async ({ hello }) => hello, AS_SITE);
     if (!(site instanceof Uint8Array)) throw new NotTested("the peer does not know this node as a site");
-    const [tag, attribute, reads, writes] = elementsOf(decoded(site), 4, "hello.site");
-    const areas = (item: Item | undefined): string[] =>
-      elementsOf(item, 0, "areas").map((one) => textOf(one, "an area", 255));
+    const rights = elementsOf(decoded(site), 4, "hello.site");
     const { runner } = trial;
-    runner.server = `${runner.server.slice(0, 20)}${textOf(tag, "the tag of a site", 12)}`;
-    return new PlayedSite(trial, textOf(attribute, "the area attribute", 255), areas(reads), areas(writes));
+    runner.server = `${runner.server.slice(0, 20)}${textOf(rights[0], "the tag of a site", 12)}`;
+    return new PlayedSite(trial, rights, domainRules);
+  }
+
+  /** Throws `NotTested` if the peer predates the rules for waiting writes, fixed UUIDs and parents. */
+  expectWaitingWrites(): void {
+    if (!this.#keepsWaiting) throw new NotTested("the peer does not announce that it keeps waiting writes");
+  }
+
+  /** Whether the site may move an entry to `area`. */
+  mayGive(area: string): boolean {
+    const matches = (name: string): boolean =>
+      name.endsWith("*") ? area.startsWith(name.slice(0, -1)) : name === area;
+    return this.gives === undefined || this.writes.includes(area) || this.gives.some(matches);
+  }
+
+  /** An area to which the site may move entries, and that it does not read. Throws `NotTested` if there is none. */
+  get givenArea(): string {
+    const areas = (this.gives ?? ["*"]).map((name) => (name.endsWith("*") ? name.slice(0, -1) + ELSEWHERE : name));
+    const area = areas.find((one) => !this.reads.includes(one));
+    if (area === undefined) throw new NotTested("this site may not move entries out of the areas that it reads");
+    return area;
+  }
+
+  /** A kind whose entries have a parent, and the name of that reference. Throws `NotTested` if there is none. */
+  get childKind(): { readonly kind: string; readonly reference: string } {
+    const schema = this.domainRules instanceof Uint8Array && this.domainRules.length > 0 && decoded(this.domainRules);
+    for (const [key, statement] of schema instanceof Map ? schema : []) {
+      const [kind = "", reference = ""] = key.split("\0");
+      const [, , rules] = elementsOf(statement, 3, "a rule of the domain");
+      if (kind !== "" && rules instanceof Map && rules.get("belongs")) return { kind, reference };
+    }
+    throw new NotTested("no kind in the domain's schema declares `belongs`");
   }
 
   /** The first area that the site may write. Throws `NotTested` if the site is read-only. */
@@ -95,6 +144,19 @@ export class PlayedSite {
     return { uuid, created, conflictOf: null, deletion: null, attributes };
   }
 
+  /** Builds a new entry in the site's own area that belongs to the entry with the UUID `parent`. */
+  child(parent: string): DescribedRecord {
+    const { kind, reference } = this.childKind;
+    const entry = this.created(this.ownArea);
+    const own = { kind: written(entry.created, kind), [reference]: written(entry.created, uuidText(parent)) };
+    return { ...entry, attributes: { ...entry.attributes, ...own } };
+  }
+
+  /** Builds a change that gives `child` another parent. */
+  adopted(child: DescribedRecord, parent: string): DescribedRecord {
+    return this.changed(child, this.childKind.reference, uuidText(parent));
+  }
+
   /** Builds a change to one attribute of `record`. */
   changed(record: DescribedRecord, attribute: string, value: string): DescribedRecord {
     return { ...record, attributes: { [attribute]: written(this.change(), value) } };
@@ -115,6 +177,9 @@ interface WrittenVersion {
   readonly change: string;
   readonly value: string | null;
 }
+
+/** A reference holds a UUID with hyphens. */
+const uuidText = (hex: string): string => hex.replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
 
 const TITLE = "made by concordat conformance";
 

@@ -4,9 +4,7 @@ import { message, pullMessage, rowAt, TYPE } from "../message.js";
 import { type Requirement, requirementsOf } from "../requirement.js";
 import { type Trial, withAsking } from "../trial.js";
 import { must, NotTested } from "../violation.js";
-import { PlayedSite } from "./played-site.js";
-
-const ELSEWHERE = "conformance, elsewhere";
+import { ELSEWHERE, PlayedSite } from "./played-site.js";
 
 const ofSites = requirementsOf("both", "13.8 Sites");
 const site = (id: string, sentence: string, run: (site: PlayedSite, trial: Trial) => Promise<void>): Requirement =>
@@ -48,8 +46,7 @@ export const siteRequirements: readonly Requirement[] = [
   ),
   site("gives-away", "lets a site move an entry to another area, but not move it back", async (played) => {
     const entry = played.created(played.ownArea);
-    await played.give([entry]);
-    must(await played.give([played.changed(entry, played.attribute, ELSEWHERE)]), "the peer did not accept the move");
+    await giveAway(played, entry);
     await played.give([played.changed(entry, played.attribute, played.ownArea)]);
     must(!(await played.copy()).records.has(entry.uuid), "the peer let the site move an entry out of another area");
     await played.give([{ ...played.deleted(entry), ...moved(played, entry) }]);
@@ -59,6 +56,11 @@ export const siteRequirements: readonly Requirement[] = [
     );
     await played.give([played.deleted(entry)]);
   }),
+  site("gives", "does not let a site move an entry to an area outside `gives`", limitedMoves),
+  site("gives-by-parent", "does not let a site get around `gives` by choosing a parent", limitedParents),
+  site("fixed-uuid", "keeps a site's creation of a UUID apart from a creation in another area", fixedUuid),
+  site("other-parent", "does not let a site fetch an entry from another area by giving it a parent", otherParent),
+  site("missing-parent", "does not let a site fetch entries by creating their missing parent", missingParent),
   site("rows", "trusts only the site's own row in the site's version vector", async (played, { runner }) => {
     const { server } = await played.ask(async ({ hello }) => hello);
     const other = runner.uuid();
@@ -96,13 +98,91 @@ const moved = (played: PlayedSite, entry: DescribedRecord): Pick<DescribedRecord
   attributes: played.changed(entry, played.attribute, played.ownArea).attributes,
 });
 
-async function readOnly(played: PlayedSite): Promise<void> {
-  const { ownArea } = played;
+/** Creates `entry` at the peer, and then moves it to an area that the site does not read. */
+const giveAway = async (played: PlayedSite, entry: DescribedRecord): Promise<void> => {
+  const { givenArea } = played;
+  await played.give([entry]);
+  must(await played.give([played.changed(entry, played.attribute, givenArea)]), "the peer did not accept the move");
+};
+
+/** Whether the peer sends the site the values of this creation, under any UUID. */
+const isReadable = async (played: PlayedSite, { created }: DescribedRecord): Promise<boolean> => {
+  const records = [...(await played.copy()).records.values(), ...(await played.everything()).records.values()];
+  return records.some((record) => record.created === created && record.attributes.title !== undefined);
+};
+
+/** Returns a live entry that has never moved, in an area that the site may only read and that `isWanted`. */
+const readOnlyEntry = async (played: PlayedSite, isWanted = (_: string) => true): Promise<DescribedRecord> => {
   const entry = [...(await played.copy()).records.values()].find((one) => {
     const { area, hasMoved } = played.placeOf(one);
-    return one.deletion === null && one.conflictOf === null && !hasMoved && !played.writes.includes(area as string);
+    const isPlain = one.deletion === null && one.conflictOf === null && !hasMoved;
+    return isPlain && !played.writes.includes(area as string) && isWanted(area as string);
   });
-  if (entry === undefined) throw new NotTested("no entry was created in an area that this site may only read");
+  if (entry === undefined) throw new NotTested("no suitable entry was created in an area that this site may only read");
+  return entry;
+};
+
+async function limitedMoves(played: PlayedSite): Promise<void> {
+  const areas = [ELSEWHERE, ...played.reads].filter((area) => !played.mayGive(area)).slice(0, 2);
+  if (areas.length === 0) throw new NotTested("this site may move entries to any area");
+  for (const area of areas) {
+    const entry = played.created(played.ownArea);
+    await played.give([entry]);
+    const isCovered = await played.give([played.changed(entry, played.attribute, area)]);
+    must(!isCovered, `the peer's version vector covers a move to the area ${area}`);
+    const stored = (await played.copy()).records.get(entry.uuid);
+    must(
+      stored !== undefined && played.placeOf(stored).area === played.ownArea,
+      `the peer accepted a move to the area ${area}`,
+    );
+    await played.give([{ ...played.deleted(entry), ...moved(played, entry) }]);
+  }
+}
+
+async function limitedParents(played: PlayedSite): Promise<void> {
+  if (played.gives === undefined) throw new NotTested("this site may move entries to any area");
+  const parent = await readOnlyEntry(played, (area) => !played.mayGive(area));
+  const child = played.child(parent.uuid);
+  must(!(await played.give([child])), "the peer's version vector covers a child of a read-only entry");
+  must(!(await isReadable(played, child)), "the peer accepted a child of a read-only entry");
+  await played.give([played.deleted(child)]);
+}
+
+async function fixedUuid(played: PlayedSite): Promise<void> {
+  played.expectWaitingWrites();
+  const first = played.created(played.ownArea);
+  await giveAway(played, first);
+  const second = played.created(played.ownArea, first.uuid);
+  must(await played.give([second]), "the peer did not accept the second creation");
+  must(await isReadable(played, second), "the peer moved the site's creation to the area of the other one");
+  must(!(await isReadable(played, first)), "the peer sent the site a creation from another area");
+  for (const entry of [second, first]) await played.give([played.deleted(entry)]);
+}
+
+async function otherParent(played: PlayedSite, { runner }: Trial): Promise<void> {
+  played.expectWaitingWrites();
+  const [child, parent] = [played.child(runner.uuid()), played.created(played.ownArea)];
+  await giveAway(played, child);
+  await played.give([parent]);
+  must(!(await played.give([played.adopted(child, parent.uuid)])), "the peer's version vector covers the new parent");
+  must(!(await isReadable(played, child)), "the peer moved an entry from another area to the site's parent");
+  for (const entry of [child, parent]) await played.give([played.deleted(entry)]);
+}
+
+async function missingParent(played: PlayedSite, { runner }: Trial): Promise<void> {
+  played.expectWaitingWrites();
+  const uuid = runner.uuid();
+  const child = played.child(uuid);
+  await giveAway(played, child);
+  const parent = played.created(played.ownArea, uuid);
+  must(!(await played.give([parent])), "the peer's version vector covers the creation of the missing parent");
+  must(!(await isReadable(played, child)), "the peer moved an entry from another area to the site's parent");
+  for (const entry of [child, parent]) await played.give([played.deleted(entry)]);
+}
+
+async function readOnly(played: PlayedSite): Promise<void> {
+  const { ownArea } = played;
+  const entry = await readOnlyEntry(played);
   const again = played.created(ownArea, entry.uuid);
   const lies = {
     "a change": played.changed(entry, "title", "a lie"),
