@@ -123,7 +123,19 @@ it("a removed site receives no more changes, and can rejoin with other areas wit
   const other = await startShop(a, "shop-2");
   const { members } = await shop.json<MembersAnswer>("members");
   expect(members.map(({ origin }) => origin)).toEqual([a.origin, b.origin, "shop-1"]);
+  const cancelled = await shop.put({ title: "cancelled" });
+  for (const node of [a, b]) await arrives(cancelled, node);
+  for (const node of [a, b]) await node.pause(shop);
+  await shop.remove(cancelled);
+  const unsent = await shop.put({ title: "not sent before the removal" });
+  await shop.stop();
+  for (const node of [a, b]) await node.resume(shop);
   await b.json("members", "remove", "shop-1");
+  await eventually(
+    () => a.json<MembersAnswer>("members"),
+    (now) => now.members.every(({ origin }) => origin !== "shop-1"),
+  );
+  await shop.start();
   const late = await a.put({ area: "all" });
   await arrives(late, other);
   const { conditions } = await eventually(
@@ -134,11 +146,15 @@ it("a removed site receives no more changes, and can rejoin with other areas wit
   expect(await shop.has(late)).toBe(false);
 
   const offer = await a.put({ area: "offers" });
-  const unsent = await shop.put({ title: "while it was no member" });
+  await expect(shop.put({ title: "would never be sent" })).rejects.toThrow(/read_only/);
   const options = "--name shop-1 --reads offers,shop-1 --writes shop-1".split(" ");
   const joined = await shop.run("join", (await b.json<{ token: string }>("invite", ...options)).token);
   expect(joined.exitCode, joined.stderr).toBe(0);
   await arrives(unsent, a);
+  await eventually(
+    () => a.has(cancelled),
+    (isThere) => !isThere,
+  );
   expect([await shop.has(offer), await shop.has(late)]).toEqual([true, false]);
 
   // The node that admitted the other site leaves, and that site keeps replicating.
