@@ -17,29 +17,34 @@ import { type Checker, Violation } from "./violation.js";
 import { DEFAULT_SCHEMA, defaultWorkload, type Workload } from "./workload.js";
 
 export interface SimulationOptions {
-  /** Determines the nodes, the faults and their times. */
+  /** The seed, which determines the nodes, the faults and their timing. */
   readonly seed: number;
-  /** 2 to 50. By default drawn from the seed, mostly small. */
+  /** The number of nodes. By default, it is drawn from the seed: between 2 and 50, and usually small. */
   readonly nodes?: number;
   /**
-   * The number of events before all faults end: actions, received frames, synced commits and timers. 1,000 by default.
+   * The number of events before all faults end. Events are actions, received frames, synced commits and timers. The
+   * default is 1,000.
    */
   readonly steps?: number;
   readonly schema?: Schema;
   /**
-   * The kinds of entries of a program, in several versions. Nodes run different ones at a time, and each start of a
-   * node takes the next, whose kinds are in `WorkloadContext.kinds`. Transactions of its `writer` have them, too.
+   * The kinds (collections) of each version of an application. Different nodes run different versions at the same time,
+   * and a node switches to the next version each time it starts. A workload finds the current version in
+   * `WorkloadContext.kinds`, and can use its kinds in the transactions of `writer`.
    */
   readonly kinds?: readonly Kinds[];
-  /** Makes one write at one node. Called repeatedly. */
+  /** A function that makes one write on one node. The simulator calls it repeatedly. */
   readonly workload?: Workload;
-  /** Probabilities to use instead of drawing them. Classes that are left out do not occur. */
+  /**
+   * The probability of each fault class, to use instead of drawing them from the seed. Classes that are left out do not
+   * occur.
+   */
   readonly faults?: Partial<FaultProbabilities> | "none";
-  /** Fault classes that occur in addition to those of the seed. */
+  /** Fault classes that occur in addition to the classes drawn from the seed. */
   readonly alsoFaults?: readonly FaultKind[];
   /**
-   * Whether some nodes are sites, with a schema and a workload of their own. By default in every tenth seed, unless
-   * other options say what to run.
+   * Whether some nodes are sites (partial replicas). Such a run uses its own schema and workload. By default, every
+   * tenth seed has sites, unless other options specify what to run.
    */
   readonly sites?: boolean | undefined;
   /**
@@ -47,25 +52,25 @@ export interface SimulationOptions {
    * allow for what healing cannot repair. By default, a fifth of the seeds have such snapshots.
    */
   readonly memorySnapshots?: boolean | undefined;
-  /** Called at the end, when all replicas are equal. An error that it throws is a violation. */
+  /** A check that is called at the end, when all replicas have converged. If it throws, the outcome is a violation. */
   readonly check?: (replicas: readonly Replica[]) => void | Promise<void>;
-  /** The exact actions to perform, instead of those of the seed. */
+  /** The exact actions to perform, instead of drawing them from the seed. */
   readonly actions?: readonly Action[];
 }
 
 export interface SimulationReport {
   readonly seed: number;
   readonly plan: Plan;
-  /** All performed actions, in order: a complete schedule. */
+  /** All actions that were performed, in order. They form a complete schedule that can be replayed. */
   readonly actions: readonly Action[];
   readonly steps: number;
   /** How often each fault took effect. */
   readonly faults: Readonly<Record<string, number>>;
   /** The number of acknowledged changes. */
   readonly changes: number;
-  /** The number of bytes that arrived. */
+  /** The number of bytes that were delivered over the network. */
   readonly bytes: number;
-  /** 16 hexadecimal digits, equal for two runs of one seed. */
+  /** A hash of the run's events, as 16 hexadecimal digits. Two runs with the same options have the same hash. */
   readonly traceHash: string;
   readonly virtualMs: number;
 }
@@ -74,9 +79,9 @@ export type SimulationOutcome = SimulationReport &
   (
     | {
         readonly kind: "converged";
-        /** Rounds of two poll intervals until all replicas were equal. */
+        /** The number of rounds until all replicas had converged. Each round lasts two poll intervals. */
         readonly rounds: number;
-        /** Simulated time from the end of all faults until all replicas were equal. */
+        /** The simulated time from the end of all faults until all replicas had converged. */
         readonly equalAfterMs: number;
       }
     | {
@@ -92,8 +97,18 @@ const STEPS_DEFAULT = 1_000;
 
 /**
  * Runs many replicas on simulated networks, disks and clocks with the faults of `seed`, ends all faults, and checks
- * every promise of the model (docs/internals/data-model.md). Two runs with the same options do exactly the same. Returns violations
- * and never rejects because of one. Concurrent runs must not share state through `workload` or `check`.
+ * every guarantee of the data model (docs/internals/data-model.md).
+ *
+ * Two runs with the same options behave identically. A violation is returned as the outcome, and never causes a
+ * rejection. Concurrent runs must not share state through `workload` or `check`.
+ *
+ * @example
+ * ```ts
+ * import { simulate } from "@concordat/simulator";
+ *
+ * const outcome = await simulate({ seed: 1, nodes: 3 });
+ * if (outcome.kind === "violation") console.log(outcome.checker, outcome.message);
+ * ```
  */
 export const simulate = async (options: SimulationOptions): Promise<SimulationOutcome> => {
   const drawn = drawPlan(options, SeededRandom.of(options.seed, 1));
@@ -114,7 +129,7 @@ export const simulate = async (options: SimulationOptions): Promise<SimulationOu
     await play(world, options, actions);
     const { held, ...healed } = await heal(world);
     await (siteWrites ? checkSites(world, siteWrites) : checkAll(world, held));
-    await world.until(Promise.resolve(options.check?.(world.running)), "the check of the caller").catch(asViolation);
+    await world.until(Promise.resolve(options.check?.(world.running)), "the `check` callback").catch(asViolation);
     return { kind: "converged", ...healed, ...report() };
   } catch (error) {
     const violation =

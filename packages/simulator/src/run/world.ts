@@ -24,7 +24,8 @@ import type { FeedFollower } from "./feed-follower.js";
 import { Observer } from "./observer.js";
 
 /**
- * Settings shared by all nodes. Some times are shorter than the defaults, so that a run reaches states that take days.
+ * The settings shared by all nodes. Some durations are shorter than the defaults, so that a run reaches states that
+ * would otherwise take days.
  */
 export const SETTINGS = {
   pollIntervalMs: 5_000,
@@ -32,16 +33,18 @@ export const SETTINGS = {
   switchAfterMs: 4_000,
   chunkBytesMax: 256 * 1024,
   deadlines: { handshakeMs: 10_000, frameMs: 30_000, idleMs: 90_000 },
-  /** The most frames that may wait in one direction: the send window, and a final message that is not awaited. */
+  /**
+   * The maximum number of frames queued in one direction: the send window, plus a final message that is not awaited.
+   */
   framesWaitingMax: 6,
-  /** How long a process runs on after its disk failed, and then stays down. */
+  /** How long a process keeps running after its disk has failed, and how long it then stays down. */
   failedDiskMs: [20, 500],
 } as const;
 
 export interface WorldOptions {
   readonly plan: Plan;
   readonly schema: Schema;
-  /** By version. */
+  /** The kinds of each version of the application. */
   readonly kinds: readonly Kinds[];
   readonly workload: Workload;
   /** Set in a run with sites. */
@@ -69,17 +72,17 @@ export class World {
   readonly observer: Observer;
   /** When a snapshot with memory was restored or copied, which happens at most once in a run. */
   forkedAtMs: number | undefined;
-  /** Up to when that disk said that a partner had its changes. */
+  /** The time up to which a partner had confirmed the forked node's changes, according to that node's disk. */
   agreedAtForkMicros = Number.POSITIVE_INFINITY;
-  /** When the last `heal` began. */
+  /** The time at which the last `heal` began. */
   rightSinceMs = 0;
-  /** Whether any version vector then had rows of a history that its node has lost. */
+  /** Whether any version vector had rows from a lost history when the last `heal` began. */
   hasForkWitness = false;
   /** The current `max_clock_skew` of all nodes. */
   clockSkewMaxMs: number = SETTINGS.clockSkewMaxMs;
   /** The domain that the first node founded and the others joined. */
   domain: DomainUuid | undefined;
-  /** The program that follows each node's changes, if any. */
+  /** The application that follows each node's change feed, if any. */
   readonly followers = new Map<SimulatedNode, FeedFollower>();
   hasBooted = false;
   /** Callbacks for each start of a node's process. */
@@ -110,7 +113,7 @@ export class World {
         this.trace.note(to);
       },
       onUnrefused: (at, partner) =>
-        this.violate("hostile-frame", `node ${at} puts up with a hostile frame of ${partner}`),
+        this.violate("hostile-frame", `node ${at} accepted a hostile frame from ${partner}`),
     });
     this.observer = new Observer(this);
     for (let index = 0; index < plan.nodes; index += 1) this.addNode();
@@ -214,7 +217,7 @@ export class World {
     this.trace.say(this.time.nowMs, line);
   }
 
-  /** Records a violation. Only the first one counts. */
+  /** Records a violation. Only the first violation of a run is kept. */
   violate(checker: Checker, message: string, cause?: unknown): void {
     if (this.#violation) return;
     for (const line of historyOf(message, this.history).slice(-40)) this.say(line);
@@ -254,7 +257,7 @@ export class World {
     if (this.#violation) throw this.#violation;
   }
 
-  /** Runs events until `work` settles. */
+  /** Runs events until `work` resolves or rejects. */
   async until<T>(work: Promise<T>, what: string, withinMs = 600_000): Promise<T> {
     let outcome: { readonly value: T } | { readonly error: unknown } | undefined;
     work.then(
@@ -269,7 +272,7 @@ export class World {
     const untilMs = this.time.nowMs + withinMs;
     while (outcome === undefined) {
       const isLate = (this.time.nextAtMs() ?? Number.POSITIVE_INFINITY) > untilMs;
-      if (isLate || !(await this.step())) throw new Violation("stuck", `${what} has not come to an end`);
+      if (isLate || !(await this.step())) throw new Violation("stuck", `${what} did not finish`);
     }
     if ("error" in outcome) throw outcome.error;
     return outcome.value;
@@ -304,8 +307,8 @@ export class World {
   }
 
   /**
-   * Whether `node` belongs to this domain, rather than to a new one that it started on an empty disk. For a node that
-   * is down, the last known answer.
+   * Returns whether `node` belongs to this domain, rather than to a new domain that it started on an empty disk. For a
+   * node that is down, the last known domain is used.
    */
   isInDomain({ domain }: SimulatedNode): boolean {
     return domain === undefined || domain === this.domain;
@@ -315,17 +318,23 @@ export class World {
     return this.nodes.flatMap(({ replica }) => (replica ? [replica] : []));
   }
 
-  /** Whether nobody can connect to that node. At first, all can be reached: they join one after the other. */
+  /**
+   * Returns whether the node is outbound-only. While the cluster boots, every node is reachable, because the nodes join
+   * one after another.
+   */
   isCaller(index: number): boolean {
     return this.hasBooted && this.plan.callers?.includes(index) === true;
   }
 
-  /** At first, it holds everything: it becomes a site once it meets a partner that takes it for one. */
+  /**
+   * Returns whether the node is a site. While the cluster boots, every node holds all data. A node becomes a site when
+   * it meets a partner that treats it as one.
+   */
   isSite(index: number): boolean {
     return this.hasBooted && this.plan.sites?.includes(index) === true;
   }
 
-  /** How `from` is configured to reach its partner `to`. */
+  /** Returns the options with which `from` is configured to reach its partner `to`. */
   partner(from: SimulatedNode, to: SimulatedNode, type: PartnerOptions["type"]): PartnerOptions {
     return {
       origin: to.origin,
@@ -359,7 +368,10 @@ export class World {
     this.#restartSoon(node);
   }
 
-  /** The history knows these changes by their old ids, so it treats the new ones as a fork. */
+  /**
+   * Records that changes were given new timestamps. The history knows the changes by their old IDs, so it treats the
+   * new IDs as a fork.
+   */
   restamped(server: ServerUuid, afterMicros: number): void {
     this.history.fork(server, afterMicros);
     this.forkedAtMs = this.time.nowMs;

@@ -3,17 +3,16 @@ import type { HostileFrame } from "../network/hostile-frame.js";
 import type { Way } from "../network/way.js";
 
 /**
- * One action of a run, in milliseconds from its beginning. A run is a list of actions, and any of them may be left out.
+ * One action of a run, with its time in milliseconds since the run began. A run is a list of actions, and any of them
+ * may be left out.
  */
 export type Action = { readonly atMs: number } & ActionKind;
 
-/** `node`, `from` and `to` are indexes of nodes, modulo the number of nodes. */
+/** What an action does. `node`, `from` and `to` are node indexes, modulo the number of nodes. */
 export type ActionKind =
-  /** One call of the workload. */
+  /** Calls the workload once. */
   | { readonly kind: "write"; readonly node: number; readonly seed: number }
-  /**
-   * Ends the process at its `afterEffects`-th effect from now on disk or network, or at its `afterEffects`-th commit.
-   */
+  /** Crashes the process after `afterEffects` more disk or network operations, or after `afterEffects` more commits. */
   | {
       readonly kind: "crash";
       readonly node: number;
@@ -21,7 +20,7 @@ export type ActionKind =
       readonly afterEffects: number;
       readonly downMs: number;
       readonly unsynced: Unsynced;
-      /** Partners receive no reset, as after a power loss. */
+      /** If true, the node's partners receive no connection reset, as after a power loss. */
       readonly isSilent: boolean;
     }
   | { readonly kind: "restart"; readonly node: number; readonly downMs: number }
@@ -53,13 +52,13 @@ export type ActionKind =
   | { readonly kind: "read-error"; readonly node: number; readonly reads: number }
   | { readonly kind: "write-error"; readonly node: number }
   | { readonly kind: "clock-jump"; readonly node: number; readonly ms: number }
-  /** Seconds shown for each second that passes; 0 stops the clock. */
+  /** Sets how many seconds the clock advances for each simulated second. A rate of 0 stops the clock. */
   | { readonly kind: "clock-rate"; readonly node: number; readonly rate: number }
   | { readonly kind: "clock-right"; readonly node: number }
   | { readonly kind: "photograph"; readonly node: number }
   /**
-   * The machine is lost at its `afterEffects`-th effect from now. Its operator restores the `age`-th last disk image.
-   * Changes that only this node had are lost.
+   * The machine is lost after `afterEffects` more disk or network operations, and its operator restores an earlier disk
+   * image. An `age` of 0 selects the newest image. Changes that only this node had are lost.
    */
   | {
       readonly kind: "restore";
@@ -68,7 +67,9 @@ export type ActionKind =
       readonly downMs: number;
       readonly afterEffects: number;
     }
-  /** The disk goes back to the `age`-th last image, and the node does not know. */
+  /**
+   * The disk is rolled back to an earlier image without the node's knowledge. An `age` of 0 selects the newest image.
+   */
   | {
       readonly kind: "roll-back";
       readonly node: number;
@@ -87,57 +88,63 @@ export type ActionKind =
   /** An operator makes a backup of the running replica. */
   | { readonly kind: "backup"; readonly node: number }
   /**
-   * An operator restores the `age`-th last backup to the running replica. With `isAsking`, only if no changes are lost.
+   * An operator restores a backup to the running replica. An `age` of 0 selects the newest backup. With `isAsking`, the
+   * restore happens only if no changes would be lost.
    */
   | { readonly kind: "restore-backup"; readonly node: number; readonly age: number; readonly isAsking?: true }
   /** The machine is lost. The node starts with an empty disk and founds a new domain. */
   | { readonly kind: "empty-disk"; readonly node: number; readonly downMs: number }
-  /** An operator joins a node with a domain of its own to a partner's domain, and keeps the entries of both. */
+  /** An operator joins a node that has its own domain to a partner's domain, and keeps the entries of both domains. */
   | { readonly kind: "merge-domains"; readonly node: number; readonly from: number }
-  /** An operator recovers discarded entries of all running nodes, `times` in a row. */
+  /** An operator recovers the discarded entries of all running nodes, and does so `times` times in a row. */
   | { readonly kind: "recover"; readonly node: number; readonly times: number }
-  /** Brings the `entry`-th deleted entry back under its uuid, modulo their number. */
+  /** Restores a deleted entry under its old UUID. `entry` is an index into the deleted entries, modulo their number. */
   | { readonly kind: "bring-back"; readonly node: number; readonly entry: number }
-  /** Deletes the `entry`-th visible entry, modulo their number. */
+  /** Deletes an entry. `entry` is an index into the visible entries, modulo their number. */
   | { readonly kind: "delete"; readonly node: number; readonly entry: number }
   /**
-   * Adds to an attribute whose merge kind the next schema changes. A node with the old schema writes the whole
-   * attribute.
+   * Adds to an attribute whose merge type changes in the next schema. A node with the old schema overwrites the entire
+   * attribute instead.
    */
   | { readonly kind: "add"; readonly node: number; readonly entry: number; readonly seed: number }
-  /** Adds large elements to an entry. Two nodes that do this apart exceed the size limit together. */
+  /**
+   * Adds large elements to an entry. If two disconnected nodes both do this, the merged entry exceeds the size limit.
+   */
   | { readonly kind: "fill"; readonly node: number; readonly entry: number; readonly seed: number }
-  /** Removes an element from the largest entry, or deletes the entry. The size limit never refuses this. */
+  /** Removes an element from the largest entry, or deletes that entry. The size limit must never reject this write. */
   | { readonly kind: "shrink"; readonly node: number; readonly isDeletion: boolean }
-  /** A program starts to copy the node's entries by following its changes, across restarts of either. */
+  /**
+   * An application starts to copy the node's entries by following its change feed, and continues after either of them
+   * restarts.
+   */
   | { readonly kind: "follow"; readonly node: number }
-  /** That program stops for a while. */
+  /** The application that follows the change feed stops for `ms` milliseconds. */
   | { readonly kind: "leave-feed"; readonly node: number; readonly ms: number }
-  /** A program reads an entry, changes it, and writes back all of it. */
+  /** An application reads an entry, changes it, and writes the entire entry back. */
   | { readonly kind: "write-back"; readonly node: number; readonly seed: number }
-  /** Somebody settles a conflict that the node lists. */
+  /** A user resolves one of the conflicts that the node lists. */
   | { readonly kind: "settle"; readonly node: number; readonly seed: number }
-  /** An operator imports a list, of which some cells have changed. */
+  /** An operator imports a file in which some cells have changed. */
   | { readonly kind: "import-list"; readonly node: number; readonly seed: number }
-  /** An operator exports a table, edits one cell, and imports it a little later. */
+  /** An operator exports the entries, edits one cell, and imports the file a little later. */
   | { readonly kind: "import-export"; readonly node: number; readonly seed: number }
-  /** An operator takes back one of the node's imports. */
+  /** An operator undoes one of the node's imports. */
   | { readonly kind: "undo-import"; readonly node: number; readonly seed: number }
-  /** A copy of the disk starts as another node. */
+  /** A new node starts from a copy of this node's disk. */
   | { readonly kind: "clone"; readonly node: number; readonly memory?: "restored" }
   | { readonly kind: "partner-removed"; readonly edge: number; readonly ms: number }
   | { readonly kind: "partner-added"; readonly from: number; readonly to: number }
   /** The node has a new certificate and reconnects to all partners. */
   | { readonly kind: "renew"; readonly node: number }
-  /** The node changes to the next schema, or back. */
+  /** The node switches to the next schema, or back to the original schema. */
   | { readonly kind: "schema"; readonly node: number; readonly isNext: boolean }
   /** An operator gives a site other areas. Each full node hears of the change after its own delay. */
   | { readonly kind: "site-rights"; readonly node: number; readonly seed: number }
   | { readonly kind: "pull-now" | "purge" | "verify" | "compare"; readonly node: number }
-  /** All faults end and all nodes become equal before the run continues. */
+  /** All faults end and all nodes converge before the run continues. */
   | { readonly kind: "heal" };
 
 export type ActionOf<Kind extends ActionKind["kind"]> = ActionKind & { readonly kind: Kind };
 
-/** @deprecated Its name is `ActionKind`. */
+/** @deprecated Use `ActionKind` instead. */
 export type Deed = ActionKind;

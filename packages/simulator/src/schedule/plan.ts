@@ -8,23 +8,26 @@ export interface Plan {
   readonly nodes: number;
   readonly edges: readonly Edge[];
   readonly faults: FaultProbabilities;
-  /** A node that never pulls, and one from which no node pulls. */
+  /** The indexes of a node that never pulls (`supplyOnly`) and of a node from which no node pulls (`pullOnly`). */
   readonly supplyOnly: number | undefined;
   readonly pullOnly: number | undefined;
-  /** Nodes without an open port, which connect to their partners for both directions. No two of them are partners. */
+  /**
+   * The outbound-only nodes. They have no open port, so they open the connections for both directions. No two of them
+   * are partners.
+   */
   readonly callers?: readonly number[];
-  /** Those of the callers that hold only a part of the data. */
+  /** The outbound-only nodes that are sites, and so hold only a part of the data. */
   readonly sites?: readonly number[];
   /** Set together with `sites`. */
   readonly siteFeatures?: SiteFeatures;
-  /** Whether each node refreshes by itself, by index. */
+  /** Whether each node refreshes automatically, by node index. */
   readonly automaticRefresh: readonly boolean[];
   readonly changelogMaxAgeMs: number;
   readonly latencyMs: readonly [number, number];
   readonly syncMsMax: number;
   readonly slowReads: number;
   readonly chunkEntriesMax: number;
-  /** The size limit of an entry; the replica's default if absent. */
+  /** The size limit of an entry. If it is absent, the replica's default applies. */
   readonly entryBytesMax?: number;
   /** Whether snapshots of disks include the machine's memory, so that restoring or copying one forks a history. */
   readonly memorySnapshots?: boolean;
@@ -50,16 +53,16 @@ export interface PlanOptions {
   readonly memorySnapshots?: boolean | undefined;
 }
 
-/** Fits all that a workload writes to one entry, with little to spare. */
+/** An entry size limit that is just large enough for everything that the workload writes to one entry. */
 export const SMALL_ENTRY_BYTES = 16 * 1024;
 
-/** The probability of a requested class: about three faults in a run. */
+/** The probability of a fault class that was explicitly requested. It yields about three faults per run. */
 const ASKED_PROBABILITY = 0.03;
 
 /** The share of seeds that test the healing of forks. The other seeds test that forks are prevented. */
 const MEMORY_SNAPSHOTS_SHARE = 0.2;
 
-/** `changelog_max_age`: short enough to purge within a run, or too long. */
+/** The values of `changelog_max_age` that are short enough for a purge to happen within a run. */
 const SHORT_AGES_MS = [10_000, 30_000, 120_000] as const;
 const LONG_AGE_MS = 7 * 24 * 3_600_000;
 
@@ -79,7 +82,7 @@ export const drawPlan = (options: PlanOptions, random: SeededRandom): Plan => {
     ...topology,
     memorySnapshots,
     callers: faults === "none" ? [] : drawCallers(nodes, topology.edges, SeededRandom.of(seed, 8)),
-    // A generator of its own, so that a new fault class leaves the rest of a plan unchanged.
+    // The faults are drawn from a separate generator, so that adding a fault class leaves the rest of a plan unchanged.
     faults: drawnFaults,
     ...(drawnFaults["entry-outgrown"] ? { entryBytesMax: SMALL_ENTRY_BYTES } : {}),
     automaticRefresh: Array.from({ length: nodes }, () => random.chance(0.5)),

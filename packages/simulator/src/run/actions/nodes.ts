@@ -38,7 +38,7 @@ export const crash = (world: World, node: SimulatedNode, action: ActionOf<"crash
     const batches = process.storage.unsynced;
     world.count("crash");
     if (batches > 0) world.count(action.unsynced === "torn" ? "crash-torn-batch" : `crash-unsynced-${action.unsynced}`);
-    world.say(`node ${node.index} crashes, ${batches} batches ${action.unsynced}`);
+    world.say(`node ${node.index} crashes with ${batches} unsynced batches (${action.unsynced})`);
     node.end(action);
   });
   return true;
@@ -47,7 +47,7 @@ export const crash = (world: World, node: SimulatedNode, action: ActionOf<"crash
 export const restart = (world: World, node: SimulatedNode, { downMs }: ActionOf<"restart">): boolean => {
   if (node.replica === undefined) return false;
   world.count("restart");
-  world.watch(`the stop of node ${node.index}`, node.stop());
+  world.watch(`stopping node ${node.index}`, node.stop());
   world.time.after(downMs, () => node.start());
   return true;
 };
@@ -87,7 +87,7 @@ export const changeSchema = (world: World, node: SimulatedNode, { isNext }: Acti
 export const verify = (world: World, node: SimulatedNode): boolean =>
   watched(world, node, "verify", async ({ replica, process }) => {
     const report = await replica?.verify();
-    // Without room on the disk, rows are incomplete, which `verify` reports. The last checks want them whole.
+    // While the disk is full, some rows are missing, and `verify` reports that. The final checks require complete rows.
     if (report === undefined || process?.isGivenUp || report.problems.some(isForRoom)) return;
     if (report.problems.length > 0) world.violate("verify", `node ${node.index}: ${report.problems[0]}`);
   });
