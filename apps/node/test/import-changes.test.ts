@@ -162,7 +162,7 @@ describe.each(["table", "lines"] as const)("a cell that was edited in an export 
     const { desk, text } = await exported(format);
     await desk.import(text.replace("Bern", "Zug"));
     await desk.import(text.replace("Bob", "Bobby"));
-    expect((await desk.importAs("copy", text.replace("Bern", "Sion"))).stderr).toContain('town stays "Zug"');
+    expect((await desk.importAs("copy", text.replace("Bern", "Sion"))).stderr).toContain('town keeps the value "Zug"');
     expect(await desk.content()).toMatchObject([{ town: "Zug" }, { name: "Bobby", phone: "new" }]);
   });
 });
@@ -195,7 +195,7 @@ describe("importing a file again", () => {
   });
 
   it.each([
-    ["", "Genf", 'town stays "Genf"'],
+    ["", "Genf", 'town keeps the value "Genf"'],
     ["Zug", null, "town stays empty"],
   ])(
     "reports the difference on every import when the cell is %j and a colleague has written %j",
@@ -269,7 +269,7 @@ describe("importing a file again", () => {
     await desk.import("name,due\nAnn,2026-01-02\n", ...BY_NAME);
     await desk.import("name,due\nAnn,2026-02-03\n", ...BY_NAME);
     expect(await desk.content()).toEqual([{ name: "Ann", due: "2026-02-03T00:00:00.000Z" }]);
-    expect(await desk.import("name,due\nAnn,2026-02-03\n", ...BY_NAME)).toContain("nothing changed");
+    expect(await desk.import("name,due\nAnn,2026-02-03\n", ...BY_NAME)).toContain("Nothing was changed");
   });
 
   it.each([

@@ -18,7 +18,7 @@ describe("reloading the configuration", () => {
     a.process.signal("SIGHUP");
     expect(await a.daemon.logged("config_reloaded")).toMatchObject({ changed: ["partners"], restartNeeded: [] });
     const { exitCode, stdout, stderr } = await b.run("reload");
-    expect({ exitCode, stdout, stderr }).toEqual({ exitCode: 0, stdout: "", stderr: "reloaded: partners changed\n" });
+    expect({ exitCode, stdout, stderr }).toEqual({ exitCode: 0, stdout: "", stderr: "Reloaded. Changed: partners.\n" });
     await b.linkIs(a, "in-sync");
     await a.put({ title: "over the new link" });
     await converge(a, b);
@@ -40,7 +40,7 @@ describe("reloading the configuration", () => {
     );
     const [before] = settled.partners;
     await b.editConfig((text) => text.replace('log_level = "info"', 'log_level = "error"'));
-    expect((await b.run("reload")).stderr).toBe("reloaded: log_level changed\n");
+    expect((await b.run("reload")).stderr).toBe("Reloaded. Changed: log_level.\n");
     const after = (await b.status()).partners[0];
     expect(after?.connected).toBe(true);
     expect(after?.bytesReceived).toBeGreaterThanOrEqual(before?.bytesReceived ?? 0);
@@ -60,7 +60,7 @@ describe("reloading the configuration", () => {
     const node = await createNode();
     await node.start();
     await node.editConfig((text) => text.replace('log_level = "info"', 'log_level = "error"'));
-    expect((await node.run("reload")).stderr).toBe("reloaded: log_level changed\n");
+    expect((await node.run("reload")).stderr).toBe("Reloaded. Changed: log_level.\n");
     expect((await node.run("reload")).exitCode).toBe(0);
     expect(node.daemon.log().filter(({ event }) => event === "config_reloaded")).toHaveLength(0);
   });
@@ -168,7 +168,7 @@ describe("reloading the configuration", () => {
     a.process.signal("SIGHUP");
     const logged = await a.daemon.logged("config_invalid");
     expect(logged).toMatchObject({ level: "error" });
-    expect(logged.msg).toContain("nothing changed");
+    expect(logged.msg).toContain("keeps its previous configuration");
     expect(String(logged.issues)).toContain("tpye");
     await a.editConfig((text) => text.replace("tpye =", "type ="));
     expect((await a.status()).partners.map(({ origin }) => origin)).toEqual(before.map(({ origin }) => origin));

@@ -63,7 +63,7 @@ export const reportLines = (sent: SentRows, isPlan = false): readonly string[] =
       `${were(deleted)} deleted in the meantime (${linesOf(sent.lines.deleted)}). Add --replace to restore from the file.`,
     ...examples.contested.map(
       ({ operation, name, here, file, isSpoilt }) =>
-        `Line ${formatCount(operation)}: ${name} keeps the value ${named(here)}, because ${isSpoilt ? "the file's value seems to have been mangled into" : "it was also changed in the database. The file has"} ${named(file)}.`,
+        `Line ${formatCount(operation)}: ${name} ${here === null ? "stays empty" : `keeps the value ${named(here)}`}, because ${isSpoilt ? "the file's value seems to have been mangled into" : "it was also changed in the database. The file has"} ${named(file)}.`,
     ),
     examples.contested.length > 0 &&
       "Add --replace to use all of the file's values, which also overwrites changes that others made.",
