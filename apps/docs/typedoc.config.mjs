@@ -4,6 +4,8 @@ import { ROOT, SITE_PAGES } from "./src/site-pages.mjs";
 /** The reference is generated from the declarations that users install, so the packages must be built first. */
 const DECLARATIONS = join(ROOT, "packages/concordat/dist/types/concordat/src");
 
+const GROUPS = [...new Set(SITE_PAGES.map(({ group }) => group))];
+
 /** @type {import("typedoc").TypeDocOptions} */
 export default {
   name: "Concordat",
@@ -14,7 +16,7 @@ export default {
   plugin: ["./src/site-plugin.mjs"],
   out: "dist/site",
   treatWarningsAsErrors: true,
-  groupOrder: [...new Set(SITE_PAGES.map(({ group }) => group)), "*"],
+  groupOrder: [...GROUPS.flatMap((group) => (group === "Reference" ? [group, "API reference"] : group)), "*"],
   navigation: { includeGroups: true, includeFolders: false },
   headings: { readme: false, document: false },
   sort: ["kind", "alphabetical-ignoring-documents"],

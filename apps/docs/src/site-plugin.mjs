@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { Converter, ReflectionKind, ValidatingFileRegistry } from "typedoc";
+import { Comment, CommentTag, Converter, ReflectionKind, ValidatingFileRegistry } from "typedoc";
 import { SITE_PAGES } from "./site-pages.mjs";
 
 /**
@@ -14,6 +14,7 @@ export const load = (app) => {
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, ({ project }) => {
     for (const module of project.getChildrenByKind(ReflectionKind.Module)) {
       module.name = module.name === "index" ? "concordat" : `concordat/${module.name}`;
+      module.comment = new Comment([], [new CommentTag("@group", [{ kind: "text", text: "API reference" }])]);
     }
     for (const document of project.documents ?? []) {
       const path = resolve(project.files.getReflectionPath(document) ?? "");

@@ -1,4 +1,5 @@
 import { execFile } from "node:child_process";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
@@ -39,6 +40,18 @@ const freePorts = async (): Promise<(code: string) => string> => {
 it("finds the examples", () => {
   expect(programs.length).toBeGreaterThan(12);
   expect(sessions.length).toBeGreaterThan(4);
+});
+
+it("every link in the installed manual leads to an installed file", () => {
+  const docs = join(project, "node_modules/concordat/docs");
+  const pages = readdirSync(docs, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".md"));
+  const broken = pages.flatMap((page) =>
+    [...readFileSync(join(docs, page), "utf8").matchAll(/\]\((?!https?:)([^)#\s]+)/g)]
+      .filter(([, link = ""]) => !existsSync(join(docs, dirname(page), link)))
+      .map(([, link]) => `${page}: ${link}`),
+  );
+  expect(pages).toContain("errors/README.md");
+  expect(broken).toEqual([]);
 });
 
 describe.each(NODE_VERSIONS)("on $name", ({ directory }) => {

@@ -157,11 +157,20 @@ const MEMBERS = {
   },
   "writes-left-out": {
     cause:
-      "The entries were moved to the site, and its full node has not learned of the move yet. The site may also " +
-      "be running modified software.",
+      "The full node runs version 0.4 and has not learned yet that the entries were moved to the site, or the site " +
+      "has been tampered with.",
     remedy:
-      "Bring that full node in sync with the other full nodes. If the problem persists, remove the site with " +
-      "`concordat members remove`.",
+      "Upgrade that full node, or bring it in sync with the other full nodes. If the problem persists, remove the " +
+      "site with `concordat members remove`.",
+  },
+  "writes-waiting": {
+    cause:
+      "The entries were moved to the site on another full node, this node was restored from a backup, or the site " +
+      "has been tampered with.",
+    remedy:
+      "If a move has not arrived yet, wait. Otherwise review the writes with `concordat conflicts list`, and " +
+      "[accept or reject them](../guides/partial-replication.md#decide-on-waiting-writes). If the site was stolen, " +
+      "remove it first.",
   },
   "membership-ended": {
     cause:
