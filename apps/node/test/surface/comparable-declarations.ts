@@ -126,7 +126,9 @@ export class ComparableDeclarations {
     if (member.type === "TsLiteralType" || member.type === "TsTypeReference") return this.#textOf(member);
     if (member.type !== "TsTypeLiteral") return undefined;
     const { members = [] } = member;
-    const literals = members.filter((one) => one.typeAnnotation?.typeAnnotation?.type === "TsLiteralType");
+    const literals = members.filter(
+      (one) => !one.optional && one.typeAnnotation?.typeAnnotation?.type === "TsLiteralType",
+    );
     return literals.length === 0 ? undefined : literals.map((one) => this.#textOf(one)).join();
   }
 
