@@ -3,6 +3,7 @@ import type { LiveResult, QueryPlan } from "./api/query.js";
 import { KindReader } from "./content/query/kind-reader.js";
 import type { KindQueryOptions } from "./content/query/parsed-query.js";
 import type { Queries } from "./content/query/queries.js";
+import type { TotalsOptions, TotalsRow } from "./content/query/totals-query.js";
 import type { EntryKindWriter, ProgramTransaction } from "./content/write/kind-writer.js";
 
 /** The calls of a replica for one kind of entries. Each write is a transaction. */
@@ -29,6 +30,10 @@ export class KindCalls extends KindReader<Queries> {
 
   live(options?: KindQueryOptions, signal?: AbortSignal): AsyncIterable<LiveResult> {
     return this.source.live(options, signal, this.kind);
+  }
+
+  liveTotals(options?: TotalsOptions, signal?: AbortSignal): AsyncIterable<readonly TotalsRow[]> {
+    return this.source.liveTotals(options, signal, this.kind);
   }
 
   /** A call of `KindWriter`, in a transaction of its own. */

@@ -9,12 +9,15 @@ import type { RuleChange, StatedRule } from "@concordat/replica";
 export const nameOf = ({ kind, attribute }: Pick<StatedRule, "attribute" | "kind">): string =>
   kind === undefined ? `${attribute.includes(".") ? "." : ""}${attribute}` : `${kind}.${attribute}`;
 
+/** The settings whose value is a comma-separated list of attributes. */
+const LIST_RULES = ["uniqueWith", "indexWith"];
+
 /** Formats settings in their command-line notation, such as `type=number` and `required`. */
 export const wordsOf = ({ rules }: Pick<StatedRule, "rules">): string[] =>
   Object.entries(valueToJson(rules) as JsonObject)
     .map(([rule, value]) => {
       if (value === true) return rule;
-      if (rule === "uniqueWith" && Array.isArray(value)) return `${rule}=${value.join()}`;
+      if (LIST_RULES.includes(rule) && Array.isArray(value)) return `${rule}=${value.join()}`;
       return `${rule}=${typeof value === "string" ? value : JSON.stringify(value)}`;
     })
     .sort();
@@ -39,7 +42,7 @@ const ruleIn = (word: string): readonly [rule: string, value: ReturnType<typeof 
   const end = word.indexOf("=");
   const [rule, text] = end < 0 ? [word, "true"] : [word.slice(0, end), word.slice(end + 1)];
   if (rule === "default") return [rule, valueFromJson(jsonOf(text), "/default")];
-  if (rule === "uniqueWith" && end >= 0 && text !== "false") return [rule, text.split(",")];
+  if (LIST_RULES.includes(rule) && end >= 0 && text !== "false") return [rule, text.split(",")];
   return [rule, text === "true" || (text === "false" ? undefined : text)];
 };
 

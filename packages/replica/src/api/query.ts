@@ -5,6 +5,10 @@ import type { ListOptions } from "./reading.js";
 /** One value of the attribute must satisfy all comparisons; of a set or array, one element. */
 export interface ValueComparison<V = GivenValue> {
   readonly eq?: V;
+  /** Matches if no value equals this one. An entry without a value matches as well. */
+  readonly ne?: V;
+  /** Whether the attribute has a value. An empty string, array or object counts as no value. */
+  readonly present?: boolean;
   readonly gt?: V;
   readonly gte?: V;
   readonly lt?: V;
@@ -19,14 +23,19 @@ export interface ValueComparison<V = GivenValue> {
 /** An equal value or comparisons. Write an object as `{ eq: … }`. */
 export type Condition<V = GivenValue> = V | ValueComparison<V>;
 
-/** By attribute; all conditions must hold. */
-export type Where = Readonly<Record<string, Condition<GivenValue | null> | undefined>>;
+/**
+ * Conditions by attribute, all of which must hold. The key `or` takes a list of such objects, at least one of which
+ * must hold, unless the schema declares an attribute named `or`.
+ */
+export interface Where {
+  readonly [attribute: string]: Condition<GivenValue | null> | readonly Where[] | undefined;
+}
 
 export interface QueryOptions<A = Attributes, W = Where, O = string> extends Omit<ListOptions<A>, "after"> {
   readonly where?: W | undefined;
   /**
-   * An `ordered` attribute; entries without it are left out. Defaults to the first attribute in `where` with a range,
-   * or to the order of uuids.
+   * The attribute to sort by. Entries without a value for it are omitted. Without an index that has this order, the
+   * query scans all matches. Defaults to the first `ordered` attribute in `where` with a range, or to the order of UUIDs.
    */
   readonly orderBy?: O | undefined;
   /** Descending. */
@@ -49,14 +58,27 @@ export interface QueryPage<A = Attributes> {
 export interface QueryPlan {
   /** The attribute whose index is used; `undefined` for a scan of all entries. */
   readonly index: string | undefined;
+  /** The remaining attributes of the index, if it is a compound index. */
+  readonly indexWith?: readonly string[];
   /** Attributes in `where` that the index covers. */
   readonly answered: readonly string[];
   /** Attributes in `where` that are checked on each entry found. */
   readonly tried: readonly string[];
   /** The attribute that sorts the result, or `uuid`. */
   readonly orderBy: string;
-  /** Whether the entries of the index are few, and are sorted after reading them all. */
+  /** Whether all matches are read and then sorted, because they are few or because no index has the order. */
   readonly sorts: boolean;
+  /**
+   * For a query of a kind, the rule that would make it faster, by attribute.
+   *
+   * @example
+   * { shop: { indexWith: ["placedAt"] } }
+   */
+  readonly suggestedIndex?:
+    | Readonly<
+        Record<string, { readonly index?: true; readonly ordered?: true; readonly indexWith?: readonly string[] }>
+      >
+    | undefined;
 }
 
 /** The result of a live query, and its changes since the last one. */

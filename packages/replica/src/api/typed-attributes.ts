@@ -97,7 +97,7 @@ type FoundBy<R> = R extends { readonly merge: "map" } ? GivenOf<R> : GivenElemen
 
 /** An object as such would be comparisons. */
 export type ConditionOf<R> = R extends { readonly merge: "map" }
-  ? { readonly eq: GivenOf<R> }
+  ? { readonly eq: GivenOf<R> } | { readonly ne: GivenOf<R> } | { readonly present: boolean }
   : Condition<R extends { readonly merge: "counter" } ? number | bigint : GivenElementOf<R>>;
 
 export type ChangeOf<R> =
@@ -180,13 +180,13 @@ type IndexedNames<S> = NamesWith<
 >;
 
 export type QueryOptionsOf<S> =
-  IsTyped<S> extends true
-    ? QueryOptions<
-        AttributesOf<S>,
-        { readonly [K in keyof S]?: ConditionOf<S[K]> | Condition<GivenElementOf<S[K]>> | undefined },
-        NamesWith<S, { readonly ordered: true }>
-      >
-    : QueryOptions;
+  IsTyped<S> extends true ? QueryOptions<AttributesOf<S>, WhereOf<S>, keyof S & string> : QueryOptions;
+
+type WhereOf<S> = {
+  readonly [K in keyof S | "or"]?: K extends keyof S
+    ? ConditionOf<S[K]> | Condition<GivenElementOf<S[K]>> | undefined
+    : readonly WhereOf<S>[];
+};
 
 /** The replica for a schema: `ReplicaOf<typeof attributes>`. */
 export type ReplicaOf<S> = Replica<

@@ -12,8 +12,10 @@ import type {
 } from "./transaction.js";
 import type { ConditionOf, KindAttributes, KindChanges, NewKindAttributes, ShownOf } from "./typed-attributes.js";
 
-/** By attribute; all conditions must hold. */
-export type KindWhere<K> = { readonly [N in keyof K]?: ConditionOf<K[N]> };
+/** Conditions by attribute, all of which must hold. `or` takes alternatives, unless the kind has an attribute `or`. */
+export type KindWhere<K> = {
+  readonly [N in keyof K | "or"]?: N extends keyof K ? ConditionOf<K[N]> : readonly KindWhere<K>[];
+};
 
 /** All references, with their names: `"order.product"`. Filtered for each kind, since to make them takes longer. */
 type References<All> = {
@@ -40,8 +42,8 @@ export type KindInclude<K, All = unknown, Name = never> = {
 
 export interface KindQuery<K, I = KindInclude<K>> extends Pick<QueryOptions, "search" | "reverse" | "limit" | "after"> {
   readonly where?: KindWhere<K> | undefined;
-  /** An `ordered` attribute; defaults to the first one in `where` with a range, or to the order of uuids. */
-  readonly orderBy?: { [N in keyof K]: K[N] extends { readonly ordered: true } ? N : never }[keyof K] | undefined;
+  /** The attribute to sort by. Defaults to the first `ordered` one in `where` with a range, or to the order of UUIDs. */
+  readonly orderBy?: keyof K | undefined;
   /** Brings along the entries to which these attributes refer, or that refer to an entry of the result. */
   readonly include?: I | undefined;
 }
@@ -76,6 +78,44 @@ type TotalBy<K, B, T, None = never> = [B] extends [keyof K]
     ? T | None
     : ReadonlyMap<PartOf<ShownOf<K[B]>> | undefined, T>
   : T | None;
+
+/** Groups the entries by the calendar day, week or month of a date. */
+export interface PeriodGrouping<N = string> {
+  readonly attribute: N;
+  /** A day is named "2026-01-31" and a month "2026-01". A week is named by the date of its Monday. */
+  readonly per: "day" | "week" | "month";
+  /** An IANA time zone, such as "Europe/Zurich". Defaults to UTC. */
+  readonly timeZone?: string | undefined;
+}
+
+type GroupingOf<K> = keyof K | PeriodGrouping<NamesOf<K, Date | readonly Date[]>>;
+
+export interface TotalsOptions<K, N, B> extends Pick<QueryOptions, "search"> {
+  readonly where?: KindWhere<K> | undefined;
+  /** The attribute of which `sum`, `min` and `max` are computed. Without it, entries are only counted. */
+  readonly of?: N | undefined;
+  /** The attributes and calendar periods to group by. */
+  readonly by?: B | readonly B[] | undefined;
+}
+
+/** The totals of one group of entries. */
+export interface TotalsRow<K, N, B> {
+  /** The group's value for each attribute in `by`. It is `undefined` for the entries that have none. */
+  readonly group: {
+    readonly [G in B as G extends PeriodGrouping<infer A extends keyof K> ? A : G & keyof K]:
+      | (G extends keyof K ? PartOf<ShownOf<K[G]>> : string)
+      | undefined;
+  };
+  readonly count: number;
+  /** `undefined` unless all values of `of` are numbers. */
+  readonly sum: [N] extends [never]
+    ? undefined
+    : [N] extends [NamesOf<K, number | readonly number[]>]
+      ? number
+      : number | undefined;
+  readonly min: PartOf<ShownOf<K[N & keyof K]>> | undefined;
+  readonly max: PartOf<ShownOf<K[N & keyof K]>> | undefined;
+}
 
 export interface KindEntry<All, K, I = unknown> extends Entry<KindAttributes<K>> {
   readonly included: Included<All, K, I>;
@@ -141,6 +181,17 @@ export interface KindWriter<All, K, Name = never> {
     attribute: N,
     options?: TotalOptions<K, B>,
   ): Promise<TotalBy<K, B, PartOf<ShownOf<K[N]>>, undefined>>;
+  /**
+   * Computes the count, sum, minimum and maximum of each group in one pass. The rows are sorted by group. Without `by`,
+   * there is exactly one row.
+   *
+   * @example
+   * await order.totals({ of: "cents", by: ["shop", { attribute: "placedAt", per: "day", timeZone: "Europe/Zurich" }] });
+   * // [{ group: { shop: "north", placedAt: "2026-01-31" }, count: 2, sum: 1130, min: 480, max: 650 }]
+   */
+  totals<N extends keyof K = never, const B extends GroupingOf<K> = never>(
+    options?: TotalsOptions<K, N, B>,
+  ): Promise<readonly TotalsRow<K, N, B>[]>;
 }
 
 /** The entries of one kind. */
@@ -152,6 +203,17 @@ export interface KindOf<All, K, Name = never> extends KindWriter<All, K, Name> {
     options?: KindQuery<K, I>,
     signal?: AbortSignal,
   ): AsyncIterable<KindLiveResult<All, K, I>>;
+  /**
+   * Yields the result of `totals`, and then a new result whenever a local or replicated write changes it. Ends when
+   * `signal` aborts or the replica closes.
+   *
+   * @example
+   * for await (const rows of order.liveTotals({ of: "cents", by: "shop" }, signal)) render(rows);
+   */
+  liveTotals<N extends keyof K = never, const B extends GroupingOf<K> = never>(
+    options?: TotalsOptions<K, N, B>,
+    signal?: AbortSignal,
+  ): AsyncIterable<readonly TotalsRow<K, N, B>[]>;
 }
 
 export interface KindTransaction<All> extends Transaction {

@@ -118,8 +118,8 @@ describe("kinds of entries", () => {
     });
     // @ts-expect-error orders have no price
     await expect(order.query({ where: { price: 1 } })).rejects.toMatchObject({ code: "invalid_argument" });
-    // @ts-expect-error it is not ordered
-    await expect(order.query({ orderBy: "number" })).rejects.toMatchObject({ code: "not_indexed" });
+    // @ts-expect-error orders have no price
+    await expect(order.query({ orderBy: "price" })).rejects.toMatchObject({ code: "invalid_argument" });
     // @ts-expect-error it is no reference
     await expect(order.query({ include: { number: true } })).rejects.toMatchObject({ code: "invalid_argument" });
     await expect(order.modify(tea, { quantity: 2 })).rejects.toMatchObject({ code: "entry_not_found" });
@@ -369,7 +369,7 @@ describe("kinds of entries", () => {
     const indexOf = async (where: Parameters<typeof order.count>[0]): Promise<string | undefined> =>
       (await order.explain({ where })).index;
     expect([await indexOf({ state: "open" }), await indexOf({ quantity: 1 })]).toEqual(["state", undefined]);
-    await expect(shop.query({ where: { state: "open" } })).rejects.toThrow("ask one kind");
+    await expect(shop.query({ where: { state: "open" } })).rejects.toThrow("Query one kind");
   });
 
   test("find a map as a whole", async () => {

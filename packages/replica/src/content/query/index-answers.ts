@@ -1,20 +1,31 @@
 import { UUID_BYTES } from "@concordat/crdt";
-import { encodeValue } from "@concordat/protocol";
-import type { UseValue } from "@concordat/storage";
+import { encodeValue, readValue } from "@concordat/protocol";
+import type { Snapshot, UseValue } from "@concordat/storage";
 import type { EntryKind } from "../../api/entry-kinds.js";
+import type { Constraints } from "../../database/constraint-index.js";
 import type { Database } from "../../database/database.js";
 import { entryKeyOfBytes, SPACES, uniqueKey } from "../../database/key-space.js";
 import { firstRowOf, pagesOf } from "../../database/snapshot-reads.js";
 import { masksAnything } from "../../schema/constraint/constraints.js";
-import { encodeIndexed, indexKeyOf } from "../../schema/constraint/indexed-values.js";
+import {
+  encodeIndexed,
+  entriesOfRow,
+  HASHED_INDEX_ROWS,
+  indexKeyOf,
+  plainIndexRows,
+} from "../../schema/constraint/indexed-values.js";
 import { isRangeExact, rangeOf } from "../../schema/constraint/ordered-value.js";
 import { valueKeyBytes, valueKeyOf } from "../../schema/constraint/ruled-values.js";
 import { CLAIM_BYTES } from "../../schema/constraint/unique-index.js";
 import { unmaskedView } from "../read/entry-reader.js";
-import { countIn, membersKey, orderedRows, rowsNamed } from "./candidates.js";
+import { countIn, hasOneValue, membersKey, orderedRows, rowsNamed } from "./candidates.js";
+import type { Group } from "./group-totals.js";
 import { isMetByNone, isMetByPlaceholder } from "./matching.js";
-import type { ParsedCondition, ParsedQuery } from "./parsed-query.js";
-import { type MatchPage, matchesIn, matchPages, type QueryContext } from "./run-query.js";
+import type { ParsedQuery } from "./parsed-query.js";
+import type { ParsedCondition } from "./parsed-where.js";
+import type { QueryContext } from "./query-context.js";
+import { type MatchPage, matchesIn } from "./run-query.js";
+import { scanMatches } from "./scan-matches.js";
 
 /**
  * The result of a query for one value, where two reads of a store in memory tell: the most frequent query. `undefined`
@@ -65,12 +76,48 @@ const onlyClaiming = onlyIn(CLAIM_BYTES);
 
 /** Reads no entries if an index has the answer. @throws ReplicaError `not_indexed`, `invalid_argument`. */
 export const countEntries = async (context: QueryContext, query: ParsedQuery): Promise<number> => {
-  const counted = query.conditions.length < 2 ? await countIndexed(context, query) : undefined;
+  const counted =
+    query.conditions.length < 2 && query.tests.length === 0 ? await countIndexed(context, query) : undefined;
   if (counted !== undefined) return counted;
   let count = 0;
-  for await (const { length } of matchPages(context, query)) count += length;
+  await scanMatches(context, query, [], { add: () => count++ });
   return count;
 };
+
+/**
+ * Reads the number of entries for each value from the attribute's index, which stores it. Returns `undefined` if there
+ * is no such index, or if its rows do not tell everything.
+ */
+export const countsInIndex = async (
+  { database, snapshot }: QueryContext,
+  of: EntryKind,
+  attribute: string,
+): Promise<Group[] | undefined> => {
+  const { constraints } = database.index;
+  const [column, members] = [rowsNamed(constraints, "index", of, attribute), membersKey(database.index, of)];
+  if (column === undefined || members === undefined || !hasOneValue(of, attribute)) return undefined;
+  const { absent, default: instead } = of.attributes.get(attribute) ?? {};
+  if (absent !== instead && (await mayHavePlaceholders(constraints, snapshot))) return undefined;
+  const range = plainIndexRows(column);
+  const groups: Group[] = [];
+  let uncounted = await countIn(snapshot, [members]);
+  for await (const rows of pagesOf(snapshot, range, ROWS_MAX))
+    for (const { key, value } of rows) {
+      const count = entriesOfRow(value);
+      const found = readValue(key.subarray(range.from.length));
+      // The index encodes a large number as a bigint.
+      groups.push({ values: [typeof found === "bigint" ? Number(found) : found], total: { count, sum: 0 } });
+      uncounted -= count;
+    }
+  if (uncounted === 0) return groups;
+  // The other entries have no value, unless their values are so long that the index holds only hashes.
+  if (await firstRowOf(snapshot, HASHED_INDEX_ROWS)) return undefined;
+  return [...groups, { values: [undefined], total: { count: uncounted, sum: 0 } }];
+};
+
+/** Only invalid entries have placeholders, and all of them are listed once the indexes are complete. */
+const mayHavePlaceholders = async ({ former }: Constraints, snapshot: Snapshot): Promise<boolean> =>
+  former !== undefined || (await firstRowOf(snapshot, SPACES.invalid)) !== undefined;
 
 /** The rows of an index that has exactly one for each matching entry; `undefined` without such an index. */
 const countIndexed = async ({ database, snapshot }: QueryContext, query: ParsedQuery): Promise<number | undefined> => {
@@ -86,9 +133,7 @@ const countIndexed = async ({ database, snapshot }: QueryContext, query: ParsedQ
   const { unique, reference, schema } = constraints;
   // Some of their values may be hidden.
   if (of === undefined && (unique.includes(attribute) || reference.includes(attribute))) return undefined;
-  // Only invalid entries have placeholders.
-  if (isMetByPlaceholder(of, condition) && (constraints.former || (await firstRowOf(snapshot, SPACES.invalid))))
-    return undefined;
+  if (isMetByPlaceholder(of, condition) && (await mayHavePlaceholders(constraints, snapshot))) return undefined;
   const isOne = eq !== undefined && Object.keys(condition).length === 2;
   const indexed = rowsNamed(constraints, "index", of, attribute);
   if (isOne && indexed !== undefined) return countIn(snapshot, [indexKeyOf(indexed, encodeIndexed(eq), createHash)]);

@@ -3,21 +3,27 @@ import { expectKnownOptions } from "../../api/arguments.js";
 import { columnName } from "../../api/column.js";
 import type { Entry } from "../../api/entry.js";
 import type { EntryKind } from "../../api/entry-kinds.js";
+import { storedValue } from "../../api/given-value.js";
 import type { QueryPage, Where } from "../../api/query.js";
 import { ReplicaError } from "../../api/replica-error.js";
 import { encodeIndexed } from "../../schema/constraint/indexed-values.js";
+import { isDecodable } from "../../schema/constraint/ordered-value.js";
 import { valueKeyOf } from "../../schema/constraint/ruled-values.js";
 import { readUniqueRows } from "../../schema/constraint/unique-index.js";
 import { actualValue, kindView } from "../../schema/view/kind-view.js";
-import { GroupTotals, type Total } from "./group-totals.js";
-import { expectAttributes, type KindQueryOptions, type ParsedCondition, type ParsedQuery } from "./parsed-query.js";
+import { hasOneValue } from "./candidates.js";
+import type { KindQueryOptions, ParsedQuery } from "./parsed-query.js";
+import type { ParsedCondition } from "./parsed-where.js";
 import type { QuerySource } from "./query-source.js";
 import type { IncludingEntry } from "./run-query.js";
+import { type TotalsOptions, TotalsQuery, type TotalsRow } from "./totals-query.js";
 
 export interface TotalOptions extends Pick<KindQueryOptions, "where" | "search"> {
   /** Gives a total for each value of this attribute. */
   readonly by?: string | undefined;
 }
+
+const TOTAL_OPTIONS = { where: true, search: true, by: true };
 
 type Totals<T> = ReadonlyMap<Value | undefined, T>;
 
@@ -43,7 +49,7 @@ export class KindReader<S extends QuerySource = QuerySource> {
     const query = this.source.parsed(options, this.kind);
     const unique = query.conditions.find((one) => one.eq !== undefined && this.kind.schema[one.attribute]?.unique);
     // Others may have the value, too, until somebody settles it.
-    const { entries } = await this.source.page({ ...query, limit: unique ? undefined : 1 });
+    const { entries } = await this.source.page({ ...query, limit: unique ? undefined : 1, mayEndEarly: false });
     const holder = unique && entries.length > 1 ? await this.#holderOf(unique) : undefined;
     return (entries.find(({ uuid }) => uuid === holder) ?? entries[0]) as IncludingEntry | undefined;
   }
@@ -52,14 +58,15 @@ export class KindReader<S extends QuerySource = QuerySource> {
     return this.source.count(where, this.kind);
   }
 
-  countBy(by: string, where?: Where): Promise<Totals<number>> {
-    return this.#totals({ where, by }, undefined, ({ count }) => count) as Promise<Totals<number>>;
+  async countBy(by: string, where?: Where): Promise<Totals<number>> {
+    if (by === undefined) throw invalid("countBy needs the name of an attribute.");
+    return this.#each(undefined, { where, by }, ({ count }) => count) as Promise<Totals<number>>;
   }
 
   async sum(attribute: string, options?: TotalOptions): Promise<number | Totals<number>> {
-    const sum = await this.#totals(options, attribute, (total) => {
-      if (!Number.isNaN(total.sum)) return total.sum;
-      throw new ReplicaError("invalid_argument", `sum adds numbers, and ${JSON.stringify(attribute)} has other values`);
+    const sum = await this.#each(expectName(attribute), options, (row) => {
+      if (row.sum !== undefined) return row.sum;
+      throw invalid(`sum adds numbers, and ${JSON.stringify(attribute)} has other values`);
     });
     return sum ?? 0;
   }
@@ -72,36 +79,48 @@ export class KindReader<S extends QuerySource = QuerySource> {
     return this.#outermost("max", attribute, options);
   }
 
-  async #outermost(end: "min" | "max", attribute: string, options?: TotalOptions): Promise<Outermost> {
-    const { ordered, merge } = this.kind.schema[attribute] ?? {};
-    if (!ordered || merge !== undefined || options?.by !== undefined)
-      return this.#totals(options, attribute, (total) => total[end]);
-    const { entries } = await this.query({ ...options, orderBy: attribute, reverse: end === "max", limit: 1 });
-    if (entries[0] === undefined) return undefined;
-    return actualValue(entries[0].attributes, attribute) ?? this.#totals(options, attribute, (total) => total[end]);
+  async totals(options?: TotalsOptions): Promise<readonly TotalsRow[]> {
+    const totals = new TotalsQuery(this.kind, options);
+    const { attribute, by, names, query } = totals;
+    const [only] = by;
+    const isUnfiltered = query.conditions.length + query.tests.length === 0 && !query.filter;
+    const isPlainCount = only && by.length === 1 && !only.periodOf && attribute === undefined && isUnfiltered;
+    const counted = isPlainCount ? await this.source.storedCounts(this.kind, only.attribute) : undefined;
+    const read = (asked: ParsedQuery) => this.source.scan(asked, names, () => totals.createTotals());
+    return totals.rowsOf(counted ?? (await this.source.askTwice(query, read, ({ size }) => size === 0)).all);
   }
 
-  /** `undefined` if there is nothing to add. */
-  async #totals<T>(
-    { by, ...options }: TotalOptions = {},
+  async #outermost(end: "min" | "max", attribute: string, options: TotalOptions = {}): Promise<Outermost> {
+    expectKnownOptions(options, TOTAL_OPTIONS);
+    const { by, where, search } = options;
+    const fromAll = (): Promise<Outermost> => this.#each(attribute, options, (row) => row[end]);
+    const isIndexed = hasOneValue(this.kind, expectName(attribute)) && this.kind.schema[attribute]?.ordered;
+    if (!isIndexed || by !== undefined) return fromAll();
+    const query = this.source.parsed(
+      { where, search, orderBy: attribute, reverse: end === "max", limit: 1 },
+      this.kind,
+    );
+    const [entry] = (await this.source.page({ ...query, mayEndEarly: false })).entries;
+    if (entry === undefined) return undefined;
+    const value = actualValue(entry.attributes, attribute);
+    // The index also lists placeholders, and does not sort long values that start alike.
+    return value !== undefined && isDecodable(storedValue(value)) ? value : fromAll();
+  }
+
+  /** Returns one figure, or a map with a figure for each value of `by`. */
+  async #each<T>(
     attribute: string | undefined,
-    shown: (total: Total) => T | undefined,
+    options: TotalOptions = {},
+    figureOf: (row: TotalsRow) => T | undefined,
   ): Promise<T | Totals<T> | undefined> {
-    expectKnownOptions(options, { where: true, search: true });
-    expectAttributes(this.kind, [attribute ?? [], by ?? []].flat());
-    const read = (query: ParsedQuery): Promise<GroupTotals> =>
-      this.source.read(query, async (pages) => {
-        const totals = new GroupTotals(attribute, by);
-        for await (const matches of pages) for (const { entry } of matches) totals.add(entry.attributes);
-        return totals;
-      });
-    const query = this.source.parsed(options, this.kind);
-    const { groups } = await this.source.askTwice(query, read, ({ size }) => size === 0);
-    const totals = [...groups].flatMap(([group, total]) => {
-      const value = shown(total);
-      return value === undefined ? [] : [[group, value] as const];
-    });
-    return by === undefined ? totals[0]?.[1] : new Map(totals);
+    expectKnownOptions(options, TOTAL_OPTIONS);
+    const { by } = options;
+    if (by !== undefined && typeof by !== "string")
+      throw invalid('"by" must be the name of one attribute. To group by several, or by a period, call totals().');
+    const rows = await this.totals({ ...options, of: attribute });
+    if (by === undefined) return figureOf(rows[0] as TotalsRow);
+    const figures = rows.map((row) => [row.group[by], figureOf(row)] as const);
+    return new Map(figures.filter((pair): pair is [Value | undefined, T] => pair[1] !== undefined));
   }
 
   /** The entry that had a unique value first. */
@@ -113,3 +132,10 @@ export class KindReader<S extends QuerySource = QuerySource> {
     return settleUnique([...(claims?.values() ?? [])], "earliest").holder?.uuid;
   }
 }
+
+const expectName = (attribute: string): string => {
+  if (typeof attribute === "string") return attribute;
+  throw invalid("The first argument must be the name of one attribute.");
+};
+
+const invalid = (message: string): ReplicaError => new ReplicaError("invalid_argument", message);

@@ -86,8 +86,8 @@ test("one ends with its signal, and the others go on", async () => {
   expect(await end).toEqual({ done: true, value: undefined });
 });
 
-test("a live query that has to look for more entries ends with an error if the schema has no order for them", async () => {
-  const page = replica.live({ orderBy: "name", limit: 1 })[Symbol.asyncIterator]();
+test("a live query that has to look for more entries ends with an error if the schema has no index for them", async () => {
+  const page = replica.live({ where: { name: { gte: "" } }, limit: 1 })[Symbol.asyncIterator]();
   const { value } = await page.next();
   const next = expect(page.next()).rejects.toMatchObject({ code: "not_indexed" });
   await replica.setSchema({});

@@ -126,8 +126,6 @@ const versionsOf = (entry: Entry): string =>
 const includedIn = (entry: Entry): readonly Entry[] =>
   Object.values((entry as Partial<IncludingEntry>).included ?? {}).flatMap((one) => one ?? []);
 
-const PAGE = 1_000;
-
 /** The visible part of a result, up to its limit. */
 class LiveWindow {
   readonly #limit: number;
@@ -154,7 +152,7 @@ class LiveWindow {
 
   async #fill(): Promise<void> {
     while (this.#hasMore && this.#matches.length < this.#limit) {
-      const limit = Math.min(this.#limit - this.#matches.length, PAGE);
+      const limit = this.#limit - this.#matches.length;
       const after = this.#matches.at(-1)?.place ?? this.query.after;
       const { matches, reached } = await this.source.matchesOf({ ...this.query, after, limit, mayEndEarly: false });
       for (const match of matches) this.#put(match);

@@ -5,9 +5,11 @@ import type { QueryPage, Where } from "../../api/query.js";
 import type { Constraints } from "../../database/constraint-index.js";
 import type { Database } from "../../database/database.js";
 import { kindView } from "../../schema/view/kind-view.js";
+import type { Group } from "./group-totals.js";
 import { nextOf } from "./order-place.js";
 import { type KindQueryOptions, type ParsedQuery, parseQuery, secondReading } from "./parsed-query.js";
-import { type IncludingEntry, includedOf, type MatchPage, type MatchPages } from "./run-query.js";
+import { type IncludingEntry, includedOf, type MatchPage } from "./run-query.js";
+import type { MatchSink } from "./scan-matches.js";
 
 /** Answers queries: those of a replica, or those of a transaction, which also finds its own writes. */
 export abstract class QuerySource {
@@ -15,13 +17,18 @@ export abstract class QuerySource {
   abstract get(uuid: Uuid): Promise<Entry | undefined>;
   /** In the order of `uuids`. */
   abstract getMany(uuids: readonly Uuid[]): Promise<readonly (Entry | undefined)[]>;
-  /** Reads all matches of one moment. */
-  abstract read<T>(query: ParsedQuery, work: (pages: MatchPages) => Promise<T>): Promise<T>;
+  /** Passes all matches of one snapshot to a new sink, with at least the attributes `names`, and returns that sink. */
+  abstract scan<S extends MatchSink>(query: ParsedQuery, names: readonly string[], createSink: () => S): Promise<S>;
   abstract matchesOf(query: ParsedQuery): Promise<MatchPage>;
   protected abstract numberOf(query: ParsedQuery): Promise<number>;
 
   get constraints(): Constraints {
     return this.database.index.constraints;
+  }
+
+  /** Returns the number of entries for each value of an attribute, or `undefined` if no index stores those numbers. */
+  async storedCounts(_of: EntryKind, _attribute: string): Promise<readonly Group[] | undefined> {
+    return undefined;
   }
 
   /** @param of the kind of the entries, unless they are of every kind. */

@@ -97,8 +97,9 @@ describe("a query", () => {
   test("is refused when no index helps, or it is empty", async () => {
     const refused: [unknown, string][] = [
       [{ where: { title: "1" } }, "not_indexed"],
-      [{ orderBy: "title" }, "not_indexed"],
-      [{ orderBy: "state" }, "not_indexed"],
+      [{ where: { title: "1" }, orderBy: "title" }, "not_indexed"],
+      [{ where: { state: { ne: "open" } } }, "not_indexed"],
+      [{ orderBy: "due", reverse: "yes" }, "invalid_argument"],
       [{ where: { due: {} } }, "invalid_argument"],
       [{ where: { state: undefined } }, "invalid_argument"],
       [{ where: { state: "open", due: { gte: day(1), lt: undefined } } }, "invalid_argument"],

@@ -1,5 +1,5 @@
 import type { Value } from "@concordat/crdt";
-import { encodeValue } from "@concordat/protocol";
+import { decodeText, encodeValue } from "@concordat/protocol";
 import { compareKeys, prefixRange } from "@concordat/storage";
 import type { ValueComparison } from "../../api/query.js";
 import { NOTHING } from "../../database/key-space.js";
@@ -21,6 +21,36 @@ export const orderedValue = (value: Value): Uint8Array => {
   if (typeof value === "number" || typeof value === "bigint") return orderedNumber(value);
   if (typeof value === "boolean") return Uint8Array.of(KIND.boolean, value ? 1 : 0);
   return value instanceof Uint8Array ? ofAnyLength(KIND.bytes, value) : ofAnyLength(KIND.other, encodeValue(value));
+};
+
+/** Whether `readOrdered` returns exactly `value` for its encoding. */
+export const isDecodable = (value: Value): boolean =>
+  typeof value === "string" ? isWholeInOrder(value) : typeof value === "number" || typeof value === "boolean";
+
+/** Returns where the encoding that starts at `start` ends. A single zero stands for no value. */
+export const orderedEnd = (bytes: Uint8Array, start: number): number => {
+  const kind = bytes[start];
+  if (kind === KIND.number) return start + NUMBER_LENGTH;
+  if (kind === 0 || kind === KIND.boolean) return start + (kind === 0 ? 1 : 2);
+  let at = start + 1;
+  while (at < bytes.length && (bytes[at] !== 0 || bytes[at + 1] !== 0)) at += 1;
+  return at + END.length;
+};
+
+const FLOAT = new DataView(new ArrayBuffer(8));
+
+/** Decodes a value for which `isDecodable` holds. Returns `undefined` for the zero that stands for no value. */
+export const readOrdered = (bytes: Uint8Array, start: number, end: number): Value | undefined => {
+  const kind = bytes[start];
+  if (kind === KIND.text) {
+    const text = decodeText(bytes, start + 1, end - END.length);
+    return text.includes("\0") ? text.replaceAll("\0\u0001", "\0") : text;
+  }
+  if (kind !== KIND.number) return kind === KIND.boolean ? bytes[start + 1] === 1 : undefined;
+  const isNegative = (bytes[start + 1] as number) < 0x80;
+  for (let at = 0; at < 8; at += 1)
+    FLOAT.setUint8(at, (bytes[start + 1 + at] as number) ^ (isNegative ? 0xff : at === 0 ? 0x80 : 0));
+  return FLOAT.getFloat64(0);
 };
 
 type Comparison = ValueComparison<Value>;
@@ -59,7 +89,8 @@ const narrowed = (left: ValueRange, right: ValueRange): ValueRange => ({
 });
 
 const isWholeInOrder = (value: Value): boolean => {
-  if (typeof value === "string") return UTF8.encode(value).length < ORDERED_BYTES_MAX;
+  if (typeof value === "string")
+    return 3 * value.length < ORDERED_BYTES_MAX || UTF8.encode(value).length < ORDERED_BYTES_MAX;
   return typeof value !== "object" || (value instanceof Uint8Array && value.length < ORDERED_BYTES_MAX);
 };
 
