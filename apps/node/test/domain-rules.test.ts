@@ -90,6 +90,15 @@ test("an operator can set a schema rule, see which entries violate it, and remov
   expect(await put()).toMatchObject({ exitCode: 0 });
 });
 
+test("a rule that would make the schema too large is rejected with the limit", async () => {
+  const node = await createNode();
+  await node.start();
+  const rule = `default=${"Terms and conditions. ".repeat(4_500)}`;
+  for (let number = 0; number < 10; number += 1)
+    await node.ask("POST", "/v1/admin/rules", { name: `contract.terms${number}`, rules: [rule] });
+  expect((await node.run("rules", "set", "contract.more", rule)).stderr).toMatch(/1,?048,?576|1 MiB/);
+});
+
 test("import uses the schema's types and merge types, even for a kind that has no entries yet", async () => {
   const node = await createNode();
   await node.start();

@@ -109,7 +109,11 @@ const writes = fc.array(fc.tuple(fc.constantFrom("create", "modify", "delete"), 
 });
 
 /** Applies the same writes to the replica and to the model. */
-const write = async (source: Orders, { model }: Opened, all: typeof writes extends fc.Arbitrary<infer W> ? W : never) => {
+const write = async (
+  source: Orders,
+  { model }: Opened,
+  all: typeof writes extends fc.Arbitrary<infer W> ? W : never,
+) => {
   for (const [action, pick, entry] of all) {
     const uuid = [...model.keys()][pick % model.size] as Uuid;
     const { extra: _, ...changes } = entry;

@@ -5,10 +5,11 @@ import type { QueryOptions } from "./api/query.js";
 import type { Replica } from "./api/replica.js";
 import type { Schema } from "./api/schema.js";
 import { AREA } from "./api/site.js";
+import { cursorAfter } from "./content/query/query-source.js";
 import type { EntryVisitor } from "./content/read/entry-reader.js";
 import type { KindCalls } from "./kind-calls.js";
 import type { DomainRules, ReplicaHandle } from "./replica-handle.js";
-import { isOfKind, kindView } from "./schema/view/kind-view.js";
+import { isOfKind, kindView, withoutPlaceholders } from "./schema/view/kind-view.js";
 
 /** A kind of entries of any program, for tools. Attributes have the names that they have in entries. */
 export interface DeclaredKind extends Pick<EntryKind, "name" | "isUnnamed"> {
@@ -22,6 +23,8 @@ export interface DeclaredKindPage {
   readonly uuids: readonly Uuid[];
   /** For `after`; `undefined` on the last page. */
   readonly next: string | undefined;
+  /** Returns the value of `after` that continues after the entry at an index of `uuids`. */
+  nextAfter(index: number): string;
 }
 
 export const domainRules = (replica: Replica): DomainRules => (replica as ReplicaHandle).domainRules;
@@ -39,7 +42,9 @@ export const attributesByKind = (replica: Replica): ((entry: Entry) => Attribute
   const calls = kindsOf(replica);
   return (entry) => {
     const own = calls.find(({ kind }) => isOfKind(entry, kind));
-    return own ? { ...entry.attributes, ...kindView(entry, own.kind)?.attributes } : entry.attributes;
+    return own
+      ? { ...entry.attributes, ...withoutPlaceholders(kindView(entry, own.kind)?.attributes ?? {}) }
+      : entry.attributes;
   };
 };
 
@@ -51,8 +56,10 @@ const declaredKind = (calls: KindCalls): DeclaredKind => ({
   page: async ({ where = {}, orderBy, ...options }) => {
     const own = Object.entries(where).map(([stored, one]) => [nameInKind(calls.kind, stored), one] as const);
     const order = orderBy === undefined ? {} : { orderBy: nameInKind(calls.kind, orderBy) };
-    const { entries, next } = await calls.query({ ...options, ...order, where: Object.fromEntries(own) });
-    return { uuids: entries.map(({ uuid }) => uuid), next };
+    const query = { ...options, ...order, where: Object.fromEntries(own) };
+    const { entries, next } = await calls.query(query);
+    const nextAfter = (index: number): string => cursorAfter(entries[index] as Entry, query, calls.kind);
+    return { uuids: entries.map(({ uuid }) => uuid), next, nextAfter };
   },
 });
 

@@ -183,7 +183,8 @@ const selected = (model: Model, { where, search = "" }: Pick<Query, "where" | "s
 export const expectedOrder = (model: Model, query: Query, isOrdered: (name: string) => boolean): Uuid[] => {
   const { or: _, ...conditions } = query.where;
   const isRange = (one: Comparisons): boolean => asksForValue(one) && !("eq" in one || "in" in one);
-  const by = query.orderBy ?? (Object.entries(conditions).find(([name, one]) => isOrdered(name) && isRange(one))?.[0] as Name);
+  const by =
+    query.orderBy ?? (Object.entries(conditions).find(([name, one]) => isOrdered(name) && isRange(one))?.[0] as Name);
   const direction = query.reverse ? -1 : 1;
   const placeOf = (entry: ModelEntry): Scalar | undefined => {
     if (by === undefined) return 0;

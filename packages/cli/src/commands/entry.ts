@@ -103,7 +103,7 @@ const addList = (entry: Command): void => {
     .option("--filter <filter>", `List only matching entries, such as 'title sw "hel" and tags pr'.`)
     .option(
       "--sort <attribute>",
-      "Sort by an ordered attribute. Prefix it with - for descending order. Entries without the attribute are omitted.",
+      "Sort by an attribute. Prefix it with - for descending order. Entries without the attribute are omitted.",
     )
     .option("--limit <count>", "The maximum number of entries to print.", "100")
     .option("--cursor <cursor>", "Continue from where the previous page ended.");

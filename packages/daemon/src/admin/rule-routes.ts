@@ -54,14 +54,16 @@ export const ruleRoutes = (replica: Replica, membership: MembershipService | und
     const change = changeOf(name, rules);
     if (change.attribute === membership?.areaAttribute && isUnfitForAreas(change))
       throw new Problem("invalid_change", `${whyUnfit(change.attribute)} Store the area in each entry instead.`);
-    const breaks = await all.breaksOf(change).catch((cause: unknown) => {
-      if (!(cause instanceof ReplicaError && cause.code === "invalid_schema")) throw cause;
-      throw new Problem("invalid_change", cause.message, { cause });
-    });
-    if (c.req.query("dry-run") !== "true") await all.state(change);
+    const breaks = await all.breaksOf(change).catch(rejectInvalidSchema);
+    if (c.req.query("dry-run") !== "true") await all.state(change).catch(rejectInvalidSchema);
     return c.json({ breaks } satisfies RuleAnswer);
   });
   return app;
+};
+
+const rejectInvalidSchema = (cause: unknown): never => {
+  if (!(cause instanceof ReplicaError && cause.code === "invalid_schema")) throw cause;
+  throw new Problem("invalid_change", cause.message, { cause });
 };
 
 /** No partner accepts the schema of a site or of a read-only member, so a change there would affect that node alone. */

@@ -30,7 +30,8 @@ export const sortedPages = (
 
 export const queryProblem = (error: ReplicaError, cursor: string | undefined): Error => {
   if (error.code === "not_indexed") return new Problem("invalid_parameter", `sort: ${error.message}`, { cause: error });
-  if (error.code !== "invalid_argument" || cursor === undefined) return error;
+  if (error.code !== "invalid_argument") return error;
+  if (cursor === undefined) return new Problem("invalid_parameter", error.message, { cause: error });
   const detail =
     "The cursor was not issued for this listing. Use the `next` value of the previous page, or omit it to start over.";
   return new Problem("invalid_cursor", detail, { cause: error });

@@ -1,4 +1,5 @@
 import { Problem } from "@concordat/json";
+import { ReplicaError, searchTest } from "@concordat/replica";
 import type { Filter } from "./filter.js";
 import { FilterError } from "./filter-error.js";
 import { parseFilter } from "./parse-filter.js";
@@ -13,7 +14,7 @@ export const filterOf = ({
 }: Readonly<Partial<Record<"filter" | "search", string>>>): Filter | undefined => {
   const filters = [
     ...(filter === undefined ? [] : [filterParameter(filter)]),
-    ...(search?.trim() ? [{ kind: "search", words: search } as const] : []),
+    ...(search?.trim() ? [searchParameter(search)] : []),
   ];
   return filters.length > 1 ? { kind: "and", filters } : filters[0];
 };
@@ -25,5 +26,15 @@ export const filterParameter = (text: string): Filter => {
   } catch (error) {
     if (!(error instanceof FilterError)) throw error;
     throw new Problem("invalid_filter", error.message, { cause: error, members: { position: error.position } });
+  }
+};
+
+/** @throws Problem `invalid_parameter` if the search is too long */
+const searchParameter = (words: string): Filter => {
+  try {
+    searchTest(words);
+    return { kind: "search", words };
+  } catch (error) {
+    throw error instanceof ReplicaError ? new Problem("invalid_parameter", error.message, { cause: error }) : error;
   }
 };

@@ -14,7 +14,8 @@ export const filterWhere = (filter: Filter, schema: Schema): Readonly<Record<str
   const name = COMPARISONS[operator];
   const rules = !path.includes(".") && Object.hasOwn(schema, path) ? schema[path] : undefined;
   const isEqual = name === "eq" && (rules?.index === true || rules?.reference === true);
-  const isIndexed = rules?.ordered === true || isEqual;
+  const isIndexed =
+    rules !== undefined && (rules.ordered === true || isEqual || (name === "eq" && isInCompound(path, schema)));
   if (name === undefined || !isIndexed || !isStorable(operand)) return {};
   if (typeof operand === "string" && (name === "eq" || name === "startsWith") && spellingsOf(operand).length > 1)
     return {};
@@ -22,6 +23,9 @@ export const filterWhere = (filter: Filter, schema: Schema): Readonly<Record<str
   if (typeof operand === "string" && name !== "eq" && /[\ud800-\uffff]/.test(operand)) return {};
   return { [path]: { [name]: operand } };
 };
+
+const isInCompound = (attribute: string, schema: Schema): boolean =>
+  Object.entries(schema).some(([name, { indexWith }]) => indexWith && [name, ...indexWith].includes(attribute));
 
 const COMPARISONS: Readonly<Partial<Record<Comparison, keyof ValueComparison>>> = {
   eq: "eq",

@@ -17,7 +17,7 @@ values. An array matches if any element matches. \`ne\` is the negation of \`eq\
 is used if the filter is an \`eq\` on an indexed attribute, or an \`and\` that contains one. Otherwise all entries are scanned.`;
 
 const SEARCH =
-  "Words to search for in any value of an entry, ignoring case and accents. This scans the entries, so a page may end early with `searched` and `next`.";
+  "Words to search for in the strings, numbers and dates of an entry, ignoring case and accents. At most 100 different words are accepted. This scans the entries, so a page may end early with `searched` and `next`.";
 
 const LATE =
   "For clients that read the entry on another node. If the entry has not arrived here yet, this node keeps the deletion pending for at least 30 days.";
@@ -43,10 +43,10 @@ export const entryPaths = {
       summary: "List entries, in UUID order or sorted by an attribute",
       parameters: [
         inQuery("filter", FILTER, { type: "string", maxLength: 8192 }),
-        inQuery("search", SEARCH, { type: "string", maxLength: 1024 }),
+        inQuery("search", SEARCH, { type: "string", maxLength: 8192 }),
         inQuery(
           "kind",
-          "Return only entries whose `kind` attribute has this value. For a declared kind, its own indexes are used, and `sort` accepts its `ordered` attributes.",
+          "Return only entries whose `kind` attribute has this value. For a declared kind, its own indexes are used.",
         ),
         inQuery(
           "limit",
@@ -60,7 +60,7 @@ export const entryPaths = {
         ),
         inQuery(
           "sort",
-          "The `ordered` attribute to sort by. Prefix it with `-` for descending order. Entries without the attribute are omitted. Comparisons on ordered attributes in `filter` then use their indexes.",
+          "The attribute to sort by. Unless it is `ordered`, each page scans all matching entries. Prefix it with `-` for descending order. Entries without the attribute are omitted. Comparisons on ordered attributes in `filter` then use their indexes.",
         ),
         inQuery("cursor", "The `next` value of the previous page, for pagination."),
         inQuery(

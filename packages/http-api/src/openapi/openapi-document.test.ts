@@ -38,6 +38,21 @@ describe("the OpenAPI document", () => {
     expect([...new Set(referred)].sort()).toEqual(Object.keys(document.components.schemas).sort());
   });
 
+  // Client generators turn such a schema into a type alias that refers to itself, which does not compile.
+  it("the OpenAPI document has no schema that contains itself through arrays and unions alone", () => {
+    const { schemas } = document.components;
+    const needs = (schema: unknown): string[] => {
+      const { $ref, items, prefixItems, anyOf, oneOf, allOf } = schema as Record<string, unknown>;
+      if (typeof $ref === "string") return $ref.split("/").slice(-1);
+      return [items, prefixItems, anyOf, oneOf, allOf].flat().filter(Boolean).flatMap(needs);
+    };
+    for (const [name, schema] of Object.entries(schemas)) {
+      const reached = new Set(needs(schema));
+      for (const other of reached) for (const next of needs(schemas[other] ?? {})) reached.add(next);
+      expect([...reached]).not.toContain(name);
+    }
+  });
+
   it("the OpenAPI document lists every problem type, and gives each operation a unique ID", () => {
     for (const code of Object.keys(PROBLEMS)) expect(text).toContain(`urn:concordat:error:${code}`);
     const ids = Object.values(document.paths).flatMap((methods) =>

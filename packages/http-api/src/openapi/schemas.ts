@@ -110,14 +110,16 @@ const VALUES = { type: "array", items: ref("Value") };
 
 export const schemas: OpenapiObject = {
   Value: {
-    description: "Any JSON value except null. A `set` is an array, a `map` is an object, and a `counter` is a number.",
+    description:
+      "Any JSON value except null. A `set` is an array, a `map` is an object, and a `counter` is a number. The elements of an array and the properties of an object are values again.",
+    // Client generators cannot express a schema that refers to itself here.
     type: ["string", "number", "boolean", "array", "object"],
-    items: ref("Value"),
-    additionalProperties: ref("Value"),
+    items: {},
+    additionalProperties: true,
   },
   Patch: {
     description: "A new value, null to remove the value, or an object whose properties are merged recursively.",
-    anyOf: [{ type: "null" }, ref("Value"), { type: "object", additionalProperties: ref("Patch") }],
+    anyOf: [{ type: "null" }, ref("Value"), { type: "object", additionalProperties: true }],
   },
   Change: {
     description:

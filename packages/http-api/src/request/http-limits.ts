@@ -1,6 +1,8 @@
 export const HTTP_LIMITS = {
   /** The limit is four times the largest entry, because base64 and escapes make JSON larger than the stored record. */
   bodyBytesMax: 16 * 1024 * 1024,
+  /** Each array or object takes some fifty bytes of memory, and as few as two in the body. One value may have 262,144. */
+  bodyContainersMax: 524_288,
   /** How many seconds a request waits by default for the write named in its consistency token. */
   waitDefaultS: 10,
   waitMaxS: 60,

@@ -4,6 +4,7 @@ import type { Json } from "@concordat/json";
 import { Problem, parseJson, pointerTo } from "@concordat/json";
 import type { Context } from "hono";
 import * as v from "valibot";
+import { HTTP_LIMITS } from "./http-limits.js";
 
 /**
  * Reads the request body as JSON.
@@ -22,7 +23,27 @@ export const readJsonBody = async (
   checkContentEncoding(request);
   const bytes = await readBytes(request, bytesMax);
   if (bytes.length === 0) throw new Problem("malformed_json", "The body is empty. Send a JSON object.");
+  if (hasMoreContainers(bytes, HTTP_LIMITS.bodyContainersMax))
+    throw new Problem(
+      "body_too_large",
+      `The body must not contain more than ${HTTP_LIMITS.bodyContainersMax} arrays and objects. Split it into several requests.`,
+    );
   return parseJson(textOf(bytes));
+};
+
+const [QUOTE, BACKSLASH, OPEN_ARRAY, OPEN_OBJECT] = [0x22, 0x5c, 0x5b, 0x7b];
+
+/** Counts the arrays and objects in JSON without building them. */
+const hasMoreContainers = (json: Uint8Array, most: number): boolean => {
+  if (json.length <= most) return false;
+  let [count, isInString] = [0, false];
+  for (let at = 0; at < json.length && count <= most; at += 1) {
+    const byte = json[at];
+    if (byte === QUOTE) isInString = !isInString;
+    else if (isInString) at += byte === BACKSLASH ? 1 : 0;
+    else if (byte === OPEN_ARRAY || byte === OPEN_OBJECT) count += 1;
+  }
+  return count > most;
 };
 
 const checkMediaType = (request: Request, mediaTypes: readonly string[]): void => {

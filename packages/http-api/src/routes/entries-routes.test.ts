@@ -109,13 +109,20 @@ describe("listing", () => {
     expect(await dues({ sort: "due", filter: "title gt 6" })).toEqual([]);
     expect(all).not.toHaveBeenCalled();
     for (const [query, code] of [
-      ["sort=other", "invalid_parameter"],
+      [`search=${"a".repeat(8_193)}`, "invalid_parameter"],
       ["sort=-", "invalid_parameter"],
       ["sort=due&cursor=AAAA", "invalid_cursor"],
     ])
       expect(await (await api.send("GET", `/v1/entries?${query}`)).json()).toMatchObject({
         type: `urn:concordat:error:${code}`,
       });
+  });
+
+  it("rejects a body with too many arrays and objects before it parses the body", async () => {
+    const api = await openApi();
+    const post = (attributes: object) => api.send("POST", "/v1/entries", { attributes });
+    expect(await (await post({ points: Array(600_000).fill({}) })).json()).toMatchObject({ code: "body_too_large" });
+    expect((await post({ text: `\\"${"[{".repeat(600_000)}` })).status).toBe(201);
   });
 
   it("ends a page early if its entries are large", async () => {

@@ -1,5 +1,6 @@
 import type { EntryJson } from "@concordat/json";
-import { defineKinds, type Schema } from "@concordat/replica";
+import { connect, defineKinds, type KindReplica, openReplica, type Schema } from "@concordat/replica";
+import { memoryStorage } from "@concordat/storage";
 import { describe, expect, it } from "vitest";
 import type { KindPageJson } from "../entry/kind-page.js";
 import { type ApiUnderTest, openApi, problemOf } from "../testing/api-under-test.js";
@@ -145,9 +146,33 @@ describe("kinds that an application declares", () => {
     expect(await list(`kind=order&sort=at&${filtered('at eq "x" or at eq 5')}`)).toEqual([5]);
     expect(await list(`kind=order&${filtered('at eq "x"')}`)).toEqual([]);
     expect(await list("kind=other")).toEqual(["other"]);
-    expect(await problemOf(await api.send("GET", "/v1/entries?kind=order&sort=item"))).toMatchObject({
+    const unindexed = await list(`kind=order&sort=item&${filtered("at gt 2 or at eq 1")}`);
+    expect(unindexed.sort((a, b) => Number(a) - Number(b))).toEqual(Array.from({ length: 20 }, (_, at) => 2 * at + 1));
+    expect(await problemOf(await api.send("GET", "/v1/entries?kind=order&sort=nope"))).toMatchObject({
       code: "invalid_parameter",
     });
+  });
+
+  it("filters as the library does, and never by the placeholder for a missing value", async () => {
+    const rules = { note: { type: "string" }, uses: { type: "integer", required: true } } as const;
+    const api = await openApi({ kinds: defineKinds({ voucher: rules }) });
+    const old = await openReplica({ storage: memoryStorage() });
+    for (const attributes of [{ note: "", uses: 0 }, { note: "a", uses: 1 }, { note: "b" }, { uses: 2 }])
+      await old.create({ kind: "voucher", ...attributes });
+    const link = connect(old, api.replica);
+    await api.replica.waitFor(old.token());
+    link.disconnect();
+    await old.close();
+    const { voucher } = (api.replica as KindReplica<{ voucher: typeof rules }>).kinds;
+    for (const [filter, where, count] of [
+      ["uses eq 0", { uses: 0 }, 1],
+      ["not (note pr)", { note: { present: false } }, 2],
+      ['note ne "a"', { note: { ne: "a" } }, 3],
+      ['note eq "b" or uses lt 1', { or: [{ note: "b" }, { uses: { lt: 1 } }] }, 2],
+    ] as const) {
+      const { entries } = await json<{ entries: EntryJson[] }>(api, `/v1/entries?filter=${encodeURIComponent(filter)}`);
+      expect([entries.length, await voucher.count(where)], filter).toEqual([count, count]);
+    }
   });
 
   it("reports problems in a declared kind using the stored attribute names", async () => {

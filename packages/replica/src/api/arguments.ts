@@ -25,6 +25,21 @@ export const expectKnownOptions = <T extends object>(options: T | undefined, kno
   }
 };
 
+/**
+ * Rejects every option that is not in `known`. Calls that read or write entries use it, because ignoring one of their
+ * options would give a wrong result.
+ *
+ * @throws ReplicaError `invalid_argument`.
+ */
+export const expectOnlyOptions = <T extends object>(options: T | undefined, known: KnownOptions<T>): void => {
+  expectKnownOptions(options, known);
+  for (const name in options) {
+    if (Object.hasOwn(known, name) || options[name] === undefined) continue;
+    const message = `Unknown option ${JSON.stringify(name)}. This call takes: ${Object.keys(known).join(", ")}.`;
+    throw new ReplicaError("invalid_argument", message);
+  }
+};
+
 /** Refuses what a call would take for an object without members. @throws ReplicaError `invalid_argument`. */
 export const expectMembers = (given: unknown, what: string): void => {
   if (isRecord(given)) return;

@@ -15,8 +15,19 @@ export interface StandardSchema {
 
 export interface StandardResult {
   readonly value?: unknown;
-  readonly issues?: readonly { readonly message: string }[] | undefined;
+  readonly issues?: readonly StandardIssue[] | undefined;
 }
+
+interface StandardIssue {
+  readonly message: string;
+  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
+}
+
+/** Prefixes the message with the path of the offending value, such as `lines.0.postcode`. */
+const describeIssue = ({ message, path = [] }: StandardIssue): string => {
+  const keys = Array.from(path, (part) => String(typeof part === "object" ? part.key : part));
+  return keys.length === 0 ? message : `${keys.join(".")}: ${message}`;
+};
 
 /** Empty if `value` is accepted. A validator that throws or is asynchronous refuses every value. */
 export const issuesOf = (schema: StandardSchema, value: unknown): readonly string[] =>
@@ -56,7 +67,7 @@ const verdictOn = (schema: StandardSchema, value: unknown): { output?: unknown; 
       return { issues: ["the validator is asynchronous: it cannot be asked while entries merge"] };
     }
     if (result.issues === undefined) return { output: "value" in result ? result.value : value };
-    return { issues: result.issues.length === 0 ? ["is not accepted"] : result.issues.map(({ message }) => message) };
+    return { issues: result.issues.length === 0 ? ["is not accepted"] : result.issues.map(describeIssue) };
   } catch (error) {
     return { issues: [messageOf(error)] };
   }

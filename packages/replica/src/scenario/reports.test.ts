@@ -3,7 +3,15 @@ import { memoryStorage, type Snapshot, type Storage } from "@concordat/storage";
 import { afterEach, describe, expect, expectTypeOf, test } from "vitest";
 import { z } from "zod";
 import { SPACES } from "../database/key-space.js";
-import { defineKinds, type KindReplica, type Kinds, type KnownKindRules, openReplica, type Replica, storedSchema } from "../index.js";
+import {
+  defineKinds,
+  type KindReplica,
+  type Kinds,
+  type KnownKindRules,
+  openReplica,
+  type Replica,
+  storedSchema,
+} from "../index.js";
 import { eventually } from "../testing/links.js";
 
 const opened: Pick<Replica, "close" | "verify">[] = [];
@@ -116,7 +124,9 @@ describe("search", () => {
     await replica.kinds.order.create({ number: 1_234.5, on: hour(0), paid: false, product });
     for (const source of [replica, replica.kinds.order]) {
       const hits = async (search: string) => (await source.query({ search })).entries.length;
-      expect(await Promise.all(["1,234.50", "2026-01", "abcdef42", "false", "order"].map(hits))).toEqual([1, 1, 0, 0, 0]);
+      expect(await Promise.all(["1,234.50", "2026-01", "abcdef42", "false", "order"].map(hits))).toEqual([
+        1, 1, 0, 0, 0,
+      ]);
     }
   });
 

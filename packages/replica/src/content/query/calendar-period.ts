@@ -22,7 +22,9 @@ export const periodNamer = (period: Period, timeZone: string): ((stored: string)
   const nameAt = (ms: number, offsetMs = offsetAt(ms)): string => {
     const local = dateAt(ms + offsetMs);
     const daysBack = period === "week" ? (local.getUTCDay() + 6) % 7 : 0;
-    const [day = ""] = dateAt(local.getTime() - daysBack * DAY_MS).toISOString().split("T");
+    const [day = ""] = dateAt(local.getTime() - daysBack * DAY_MS)
+      .toISOString()
+      .split("T");
     return period === "month" ? day.slice(0, -3) : day;
   };
   // Asking for an offset is slow. Most hours lie within one period, and nearly all have one offset.

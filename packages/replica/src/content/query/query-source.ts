@@ -6,7 +6,8 @@ import type { Constraints } from "../../database/constraint-index.js";
 import type { Database } from "../../database/database.js";
 import { kindView } from "../../schema/view/kind-view.js";
 import type { Group } from "./group-totals.js";
-import { nextOf } from "./order-place.js";
+import { placeInResult } from "./matching.js";
+import { nextOf, type OrderPlace } from "./order-place.js";
 import { type KindQueryOptions, type ParsedQuery, parseQuery, secondReading } from "./parsed-query.js";
 import { type IncludingEntry, includedOf, type MatchPage } from "./run-query.js";
 import type { MatchSink } from "./scan-matches.js";
@@ -86,3 +87,10 @@ export abstract class QuerySource {
     return all;
   }
 }
+
+/** Returns the cursor with which a query of a kind continues after one entry of its result. */
+export const cursorAfter = (entry: Entry, options: KindQueryOptions, of: EntryKind): string => {
+  const query = parseQuery(options, of.schema, of);
+  const place = placeInResult(entry, query) ?? placeInResult(entry, secondReading(query, of.schema) ?? query);
+  return nextOf(place as OrderPlace, query.orderBy, query.reverse);
+};

@@ -1,5 +1,5 @@
 import type { Value } from "@concordat/crdt";
-import { expectKnownOptions } from "../../api/arguments.js";
+import { expectKnownOptions, expectOnlyOptions } from "../../api/arguments.js";
 import type { EntryKind } from "../../api/entry-kinds.js";
 import { withDates } from "../../api/given-value.js";
 import { isRecord } from "../../api/is-record.js";
@@ -89,7 +89,7 @@ const parseGrouping = (given: GivenGrouping, kind: EntryKind): Grouping => {
   if (typeof given === "string") return { attribute: given };
   if (!isRecord(given) || typeof given.attribute !== "string")
     throw invalid('"by" takes attribute names, and periods such as { attribute: "placedAt", per: "day" }.');
-  expectKnownOptions(given, { attribute: true, per: true, timeZone: true });
+  expectOnlyOptions(given, { attribute: true, per: true, timeZone: true });
   const { attribute, per, timeZone = "UTC" } = given;
   expectAttributes(kind, [attribute]);
   if (!PERIODS.includes(per)) throw invalid(`"per" must be "day", "week" or "month", but got ${JSON.stringify(per)}.`);
