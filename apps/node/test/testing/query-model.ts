@@ -54,28 +54,28 @@ const VALUES: Readonly<Record<Name, readonly Scalar[]>> = {
 };
 
 const NAMES = Object.keys(ORDER) as Name[];
-const valueOf = (name: Name) => fc.constantFrom(...VALUES[name]);
+const sampleOf = (name: Name) => fc.constantFrom(...VALUES[name]);
 
 /** @param isFromPeer whether required values may be missing, and values may have the wrong type. */
 export const orders = (isFromPeer: boolean): fc.Arbitrary<ModelEntry> => {
   const mostly = <T>(usual: fc.Arbitrary<T>, rare: fc.Arbitrary<T>) => fc.oneof({ arbitrary: usual, weight: 15 }, rare);
-  const typed = (name: Name, wrong: Scalar) => (isFromPeer ? mostly(valueOf(name), fc.constant(wrong)) : valueOf(name));
+  const typed = (name: Name, wrong: Scalar) => (isFromPeer ? mostly(sampleOf(name), fc.constant(wrong)) : sampleOf(name));
   return fc.record(
     {
       shop: typed("shop", 5),
       status: typed("status", true),
       cents: typed("cents", "free"),
-      at: valueOf("at"),
-      paid: valueOf("paid"),
+      at: sampleOf("at"),
+      paid: sampleOf("paid"),
       tags: fc.subarray([...VALUES.tags], { minLength: 1 }),
-      extra: mostly<Scalar | Scalar[]>(valueOf("extra"), fc.subarray([...VALUES.extra], { minLength: 1 })),
+      extra: mostly<Scalar | Scalar[]>(sampleOf("extra"), fc.subarray([...VALUES.extra], { minLength: 1 })),
     },
     { requiredKeys: isFromPeer ? [] : ["cents"], noNullPrototype: true },
   );
 };
 
 const comparisonsOf = (name: Name): fc.Arbitrary<Comparisons> => {
-  const value = valueOf(name);
+  const value = sampleOf(name);
   const one = (...operators: string[]) =>
     fc.tuple(fc.constantFrom(...operators), value).map(([operator, operand]) => ({ [operator]: operand }));
   const both = (...parts: fc.Arbitrary<Comparisons>[]) => fc.tuple(...parts).map((all) => Object.assign({}, ...all));

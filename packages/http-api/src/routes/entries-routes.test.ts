@@ -121,7 +121,10 @@ describe("listing", () => {
   it("rejects a body with too many arrays and objects before it parses the body", async () => {
     const api = await openApi();
     const post = (attributes: object) => api.send("POST", "/v1/entries", { attributes });
-    expect(await (await post({ points: Array(600_000).fill({}) })).json()).toMatchObject({ code: "body_too_large" });
+    expect(await (await post({ points: Array(600_000).fill({}) })).json()).toMatchObject({
+      status: 413,
+      detail: expect.stringContaining("524288 arrays and objects"),
+    });
     expect((await post({ text: `\\"${"[{".repeat(600_000)}` })).status).toBe(201);
   });
 

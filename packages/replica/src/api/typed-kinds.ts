@@ -1,4 +1,5 @@
 import type { Uuid } from "@concordat/crdt";
+import type { GivenDate } from "./date-value.js";
 import type { Entry } from "./entry.js";
 import type { LiveResult, QueryOptions, QueryPage, QueryPlan } from "./query.js";
 import type { Replica } from "./replica.js";
@@ -88,7 +89,7 @@ export interface PeriodGrouping<N = string> {
   readonly timeZone?: string | undefined;
 }
 
-type GroupingOf<K> = keyof K | PeriodGrouping<NamesOf<K, Date | readonly Date[]>>;
+type GroupingOf<K> = keyof K | PeriodGrouping<NamesOf<K, GivenDate | readonly GivenDate[]>>;
 
 export interface TotalsOptions<K, N, B> extends Pick<QueryOptions, "search"> {
   readonly where?: KindWhere<K> | undefined;

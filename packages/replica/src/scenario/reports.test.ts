@@ -3,15 +3,7 @@ import { memoryStorage, type Snapshot, type Storage } from "@concordat/storage";
 import { afterEach, describe, expect, expectTypeOf, test } from "vitest";
 import { z } from "zod";
 import { SPACES } from "../database/key-space.js";
-import {
-  defineKinds,
-  type KindReplica,
-  type Kinds,
-  type KnownKindRules,
-  openReplica,
-  type Replica,
-  storedSchema,
-} from "../index.js";
+import { defineKinds, type KindReplica, type Kinds, openReplica, type Replica, storedSchema } from "../index.js";
 import { eventually } from "../testing/links.js";
 
 const opened: Pick<Replica, "close" | "verify">[] = [];
@@ -57,8 +49,8 @@ const readsOf = async (work: () => Promise<unknown>): Promise<typeof reads> => {
   return { ...reads };
 };
 
-const open = async <const All extends Kinds>(kinds: All & KnownKindRules<All>, storage = countingStorage()) => {
-  const replica = await openReplica({ storage, kinds: defineKinds<All>(kinds) as Kinds });
+const open = async <const All extends Kinds>(kinds: All, storage = countingStorage()) => {
+  const replica = await openReplica({ storage, kinds: kinds as Kinds });
   opened.push(replica);
   return replica as unknown as KindReplica<All>;
 };

@@ -371,7 +371,7 @@ describe("a misspelt option", () => {
       await expect(call()).rejects.toMatchObject({ code: expect.stringMatching(/invalid_(argument|schema)/) });
   });
 
-  test("of a call is refused, and unknown names without a similar option are ignored", async () => {
+  test("of a call is rejected, and so is an unknown option of a read", async () => {
     const calls = [
       // @ts-expect-error
       () => replica.list({ limt: 5 }),
@@ -394,6 +394,6 @@ describe("a misspelt option", () => {
         message: expect.stringContaining("did you mean"),
       });
     const ours = { limit: 1, page: "of another library" };
-    expect((await replica.list(ours)).entries).toHaveLength(1);
+    await expect(replica.list(ours)).rejects.toThrow('Unknown option "page"');
   });
 });
