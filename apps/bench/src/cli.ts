@@ -5,7 +5,7 @@ import { measureGrowth } from "./growth/measure-growth.js";
 import type { Measurement } from "./report/measurement.js";
 import { tableHead } from "./report/table.js";
 import { compareSites } from "./sites/compare-sites.js";
-import { compareSqlite } from "./sqlite/compare-sqlite.js";
+import { compareReports, compareSqlite } from "./sqlite/compare-sqlite.js";
 import { compareStorages } from "./storage/compare-storages.js";
 import { runWorkload } from "./workload/run-workload.js";
 import type { Workload } from "./workload/workload.js";
@@ -73,8 +73,11 @@ bench
 bench
   .command("sqlite")
   .description("Compare the CPU time of typed collections with better-sqlite3, which is installed on the first run.")
-  .action(async () => {
-    process.stdout.write(`${await compareSqlite()}\n`);
+  .option("--orders <numbers>", "The numbers of orders for the reports, in ascending order.", "100000,1000000")
+  .option("--only <part>", 'Measure only the "operations" or only the "reports".')
+  .action(async ({ orders, only }: { readonly orders: string; readonly only?: string }) => {
+    if (only !== "reports") process.stdout.write(`${await compareSqlite()}\n\n`);
+    if (only !== "operations") process.stdout.write(`${await compareReports(orders.split(",").map(Number))}\n`);
   });
 
 bench

@@ -35,6 +35,22 @@ export const compareSqlite = async (): Promise<string> => {
   return ["| | warm | after 1,000 calls | Concordat, warm | goal |", "|---|---|---|---|---|", ...rows].join("\n");
 };
 
+/** Compares the reports of a retail chain with better-sqlite3, for each number of orders. Returns a Markdown table. */
+export const compareReports = async (sizes: readonly number[]): Promise<string> => {
+  const figures = await startSubject("reports").measureReports(installed(), sizes);
+  await endSubjects();
+  const header = ["Report", "Goal", ...sizes.map((size) => `${size.toLocaleString("en-US")} orders`)];
+  const rows = (figures[0] ?? []).map(({ what, goal }, at) => [
+    what,
+    `${goal} ×`,
+    ...figures.map((ofSize) => {
+      const { ours = 0, sqlite = 1, unit = "" } = ofSize[at] ?? {};
+      return `${(ours / sqlite).toFixed(1)} × (${Number(ours.toPrecision(3)).toLocaleString("en-US")} ${unit})`;
+    }),
+  ]);
+  return [header, header.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
+};
+
 /**
  * Returns the folder that contains better-sqlite3. It is installed on the first run, so that installing this repository
  * does not have to compile it.

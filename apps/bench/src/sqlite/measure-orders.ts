@@ -55,7 +55,7 @@ const JOBS: readonly Job[] = [
   { what: "read all", calls: 1, warmUp: 5, run: one((orders) => orders.all()) },
 ];
 
-const cpuMs = async (work: () => unknown): Promise<number> => {
+export const cpuMs = async (work: () => unknown): Promise<number> => {
   const before = process.cpuUsage();
   await work();
   const { user, system } = process.cpuUsage(before);

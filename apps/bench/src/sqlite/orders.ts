@@ -65,7 +65,7 @@ export const ordersHere = async (): Promise<Orders> => {
   };
 };
 
-interface Sqlite {
+export interface Sqlite {
   pragma(text: string): unknown;
   exec(text: string): unknown;
   prepare(text: string): {
@@ -79,11 +79,7 @@ interface Sqlite {
 
 /** Opens the SQLite implementation. `folder` is where better-sqlite3 is installed. */
 export const ordersInSqlite = (folder: string): Orders => {
-  const SqliteDatabase: new (file: string) => Sqlite = createRequire(join(folder, "package.json"))("better-sqlite3");
-  const database = new SqliteDatabase(join(temporaryDirectory("sqlite"), "orders.db"));
-  database.pragma("journal_mode = WAL");
-  // Sync on every commit, as Concordat does.
-  database.pragma("synchronous = FULL");
+  const database = openSqlite(folder, temporaryDirectory("sqlite"));
   database.exec(
     `create table orders (id text primary key, number text unique not null, status text, quantity int, placedAt text not null, total real);
      create index byStatus on orders (status, placedAt); create index byTime on orders (placedAt)`,
@@ -115,4 +111,14 @@ export const ordersInSqlite = (folder: string): Orders => {
     all: () => all.all(),
     close: () => database.close(),
   };
+};
+
+/** Creates a database in `directory`, using the better-sqlite3 that is installed in `folder`. */
+export const openSqlite = (folder: string, directory: string): Sqlite => {
+  const SqliteDatabase: new (file: string) => Sqlite = createRequire(join(folder, "package.json"))("better-sqlite3");
+  const database = new SqliteDatabase(join(directory, "orders.db"));
+  database.pragma("journal_mode = WAL");
+  // Sync on every commit, as Concordat does.
+  database.pragma("synchronous = FULL");
+  return database;
 };

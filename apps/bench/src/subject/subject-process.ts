@@ -21,6 +21,7 @@ const SUBJECTS = {
   peer: () => import("../peer/peer-replica.js"),
   "raw-lmdb": () => import("./raw-lmdb.js"),
   "raw-tls": () => import("./raw-tls.js"),
+  reports: () => import("../sqlite/measure-reports.js"),
 };
 
 export type Subjects = { readonly [Kind in keyof typeof SUBJECTS]: Awaited<ReturnType<(typeof SUBJECTS)[Kind]>> };

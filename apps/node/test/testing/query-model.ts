@@ -59,7 +59,8 @@ const sampleOf = (name: Name) => fc.constantFrom(...VALUES[name]);
 /** @param isFromPeer whether required values may be missing, and values may have the wrong type. */
 export const orders = (isFromPeer: boolean): fc.Arbitrary<ModelEntry> => {
   const mostly = <T>(usual: fc.Arbitrary<T>, rare: fc.Arbitrary<T>) => fc.oneof({ arbitrary: usual, weight: 15 }, rare);
-  const typed = (name: Name, wrong: Scalar) => (isFromPeer ? mostly(sampleOf(name), fc.constant(wrong)) : sampleOf(name));
+  const typed = (name: Name, wrong: Scalar) =>
+    isFromPeer ? mostly(sampleOf(name), fc.constant(wrong)) : sampleOf(name);
   return fc.record(
     {
       shop: typed("shop", 5),

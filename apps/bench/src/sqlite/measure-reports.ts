@@ -1,0 +1,80 @@
+import { median } from "../report/measurement.js";
+import { type Chain, chainHere, chainInSqlite, DAY_MS, orderMaker, placedAtOf } from "./chain.js";
+import { cpuMs } from "./measure-orders.js";
+
+export interface ReportFigure {
+  readonly what: string;
+  /** The target, as a maximum multiple of SQLite's figure. */
+  readonly goal: number;
+  readonly ours: number;
+  readonly sqlite: number;
+  readonly unit: string;
+}
+
+interface Report {
+  readonly what: string;
+  readonly goal: number;
+  /** @param now the time of the last order */
+  run(chain: Chain, now: number): number | Promise<number>;
+}
+
+const REPORTS: readonly Report[] = [
+  { what: "A shop's newest 20 open orders", goal: 3, run: (chain) => chain.newestOpen() },
+  { what: "A shop's sum over 30 days", goal: 5, run: (chain, now) => chain.sumOfShop(now - 30 * DAY_MS) },
+  { what: "Sum by shop for one day", goal: 5, run: (chain, now) => chain.sumByShop(now - DAY_MS) },
+  { what: "Sum by shop for all orders", goal: 5, run: (chain) => chain.sumByShop() },
+  { what: "Count by status", goal: 3, run: (chain) => chain.countByStatus() },
+  { what: "Text search, all hits", goal: 8, run: (chain) => chain.search("zeppelin") },
+];
+
+const ORDERS_TOGETHER = 1_000;
+const ROUNDS = 5;
+const ROUND_MS = 100;
+const WARM_UP_MS = 1_000;
+
+/** Returns the CPU time of one call in milliseconds, from as many calls as take `totalMs`. */
+const msPerCall = async (call: () => unknown, totalMs: number): Promise<number> => {
+  let [calls, ms] = [0, 0];
+  for (let batch = 1; ms < totalMs; batch *= 2) {
+    ms += await cpuMs(async () => {
+      for (let at = 0; at < batch; at += 1) await call();
+    });
+    calls += batch;
+  }
+  return ms / calls;
+};
+
+const measure = async ({ what, goal, run }: Report, chains: readonly Chain[], now: number): Promise<ReportFigure> => {
+  const results = await Promise.all(chains.map((chain) => run(chain, now)));
+  if (new Set(results).size > 1) throw new Error(`The results of "${what}" differ: ${results.join(" and ")}.`);
+  for (const chain of chains) await msPerCall(() => run(chain, now), WARM_UP_MS);
+  // The databases take turns, so that other load on the machine affects both alike.
+  const times = chains.map((): number[] => []);
+  for (let round = 0; round < ROUNDS; round += 1)
+    for (const [at, chain] of chains.entries()) times[at]?.push(await msPerCall(() => run(chain, now), ROUND_MS));
+  const [ours = 0, sqlite = 1] = times.map(median);
+  return { what, goal, ours, sqlite, unit: "ms" };
+};
+
+/** Fills both databases up to each of `sizes` in turn, and returns the figures for each size. */
+export const measureReports = async (
+  sqliteFolder: string,
+  sizes: readonly number[],
+): Promise<readonly (readonly ReportFigure[])[]> => {
+  const chains = [await chainHere(), chainInSqlite(sqliteFolder)];
+  const orderAt = orderMaker();
+  const all: ReportFigure[][] = [];
+  let written = 0;
+  for (const size of sizes) {
+    for (; written < size; written += ORDERS_TOGETHER) {
+      const orders = Array.from({ length: ORDERS_TOGETHER }, (_, at) => orderAt(written + at));
+      for (const chain of chains) await chain.add(orders);
+    }
+    const [ours = 0, sqlite = 1] = chains.map((chain) => chain.settle() / written);
+    const figures: ReportFigure[] = [];
+    for (const report of REPORTS) figures.push(await measure(report, chains, placedAtOf(written)));
+    all.push([...figures, { what: "Disk space per order", goal: 3, ours, sqlite, unit: "bytes" }]);
+  }
+  for (const chain of chains) await chain.close();
+  return all;
+};
