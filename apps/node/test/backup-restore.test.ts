@@ -220,7 +220,7 @@ describe("concordat backup", () => {
     const file = join(node.directory, "a.backup");
     const { exitCode, stdout, stderr } = await node.run("backup", file);
     expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: "" });
-    expect(stderr).toMatch(/backed up 50 entries \(.*\) to .*a\.backup, digest [0-9a-f]{64}/);
+    expect(stderr).toMatch(/Backed up 50 entries \(.*\) to .*a\.backup, digest [0-9a-f]{64}/);
     expect((await stat(file)).mode & 0o777).toBe(0o600);
 
     await writeFile(file, "precious");

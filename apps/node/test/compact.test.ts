@@ -76,7 +76,7 @@ describe("concordat compact", () => {
     expect(await filesWith(node, "Otto")).toEqual([expect.stringMatching(/^discarded-/)]);
     expect(await node.run("compact")).toMatchObject({
       exitCode: 0,
-      stderr: expect.stringContaining("still has 1 entry"),
+      stderr: expect.stringContaining("still contains 1 entry"),
     });
   });
 });

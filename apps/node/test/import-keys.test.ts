@@ -59,7 +59,7 @@ describe("matching rows to entries by key", () => {
     const desk = await ImportingNode.start();
     await desk.import(JANUARY);
     await desk.import(FEBRUARY, ...BY_NUMBER);
-    expect(await desk.import(JANUARY.replace("Chur", "Sion"))).toMatch(/with its number.*1 changed/s);
+    expect(await desk.import(JANUARY.replace("Chur", "Sion"))).toMatch(/matched to entries by number.*1 changed/s);
     for (const _ of ["March", "February"]) await desk.undo();
     expect(await desk.refusal(FEBRUARY)).toContain("--key number");
   });

@@ -14,7 +14,7 @@ it("pauses replication with a partner, reports the pause everywhere, keeps it ac
   await a.linkIs(b, "in-sync");
 
   const paused = await a.run("pause", b.origin);
-  expect(paused).toMatchObject({ exitCode: 0, stdout: "", stderr: `${b.origin} is paused\n` });
+  expect(paused).toMatchObject({ exitCode: 0, stdout: "", stderr: `Replication with ${b.origin} is paused.\n` });
   expect(await a.daemon.logged("partner_paused")).toMatchObject({ level: "info", origin: b.origin });
   await b.linkIs(a, "unwilling");
   expect(await a.run("status")).toMatchObject({
