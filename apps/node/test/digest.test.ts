@@ -37,7 +37,7 @@ describe("concordat digest --with", () => {
     );
     const same = await a.run("digest", "--with", b.origin);
     expect(same).toMatchObject({ exitCode: 0, stdout: "" });
-    expect(same.stderr).toContain(`the same as ${b.origin}; 2 here, 2 there`);
+    expect(same.stderr).toContain(`the same as on ${b.origin} (2 entries on this node, 2 on the partner`);
 
     // From here on, B does not pull.
     await b.stop();
@@ -48,7 +48,10 @@ describe("concordat digest --with", () => {
     await a.linkIs(b, "in-sync");
     const created = await a.put({ title: "new on A" });
     const explained = await a.run("digest", "--with", b.origin);
-    expect(explained).toMatchObject({ exitCode: 0, stdout: `${created}  only here (not yet pulled by the partner)\n` });
+    expect(explained).toMatchObject({
+      exitCode: 0,
+      stdout: `${created}  only on this node (not yet pulled by the partner)\n`,
+    });
 
     await b.stop();
     await loseEntry(b, lost);

@@ -71,7 +71,7 @@ test("an operator can set a schema rule, see which entries violate it, and remov
   await b.addPartner(a, { automaticRefresh: true });
   await Promise.all([a.start(), b.start()]);
   await b.linkIs(a, "in-sync");
-  expect(await b.run("rules")).toMatchObject({ exitCode: 0, stderr: expect.stringContaining("no rules") });
+  expect(await b.run("rules")).toMatchObject({ exitCode: 0, stderr: expect.stringContaining("schema is empty") });
   await a.put({ kind: "product", price: "12" });
   await converge(a, b);
   const set = (...words: string[]) => b.run("rules", "set", "product.price", "type=number", "required", ...words);

@@ -216,7 +216,10 @@ describe("concordat verify", () => {
     const sha256 = await node.digest();
     expect(await node.json("verify")).toEqual({ entriesChecked: 1, problems: [], sha256 });
     await node.stop();
-    expect(await node.run("verify")).toMatchObject({ exitCode: 0, stdout: "sound: checked 1 entry\n" });
+    expect(await node.run("verify")).toMatchObject({
+      exitCode: 0,
+      stdout: "The database is intact. Checked 1 entry.\n",
+    });
     expect(await node.json("verify")).toEqual({ entriesChecked: 1, problems: [], sha256 });
   });
 

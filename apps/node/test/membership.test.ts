@@ -356,7 +356,7 @@ describe("a rejected join", () => {
     const token = await invite(a);
     expect(await b.run("join", token)).toMatchObject({
       exitCode: 5,
-      stderr: expect.stringMatching(/this node has 1 entry already.*--keep-local-changes/s),
+      stderr: expect.stringMatching(/This node already has 1 entry.*--keep-local-changes/s),
     });
     expect((await members(a)).members).toHaveLength(1);
     const outcome = await b.json<JoinOutcome>("join", token, "--keep-local-changes");

@@ -58,7 +58,7 @@ it.runIf(canMount)("a node's data can be read from a read-only snapshot of its d
     return stdout;
   };
   expect(run("export")).toContain("worth saving");
-  expect(run("verify")).toContain("sound");
+  expect(run("verify")).toContain("intact");
   run("backup", saved);
   expect((await readFile(saved)).length).toBeGreaterThan(100);
   spawnSync("rm", [saved]);

@@ -52,7 +52,7 @@ describe.runIf(server !== undefined)("a node on PostgreSQL", () => {
     await node.start();
     const { stdout } = await node.run("entry", "list", "--json", "--limit", "10000");
     expect([...acknowledged].filter((uuid) => !stdout.includes(uuid))).toEqual([]);
-    expect(await node.run("verify")).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^sound/) });
+    expect(await node.run("verify")).toMatchObject({ exitCode: 0, stdout: expect.stringContaining("intact") });
   });
 
   it("refreshes from a node on LMDB, replicates both ways, and resumes after the PostgreSQL server restarts", async () => {

@@ -138,7 +138,10 @@ describe("concordat server", () => {
     await node.restart();
     expect(await node.digest()).toBe(before);
     expect(await node.json("entry", "get", uuid)).toMatchObject({ uuid, attributes: { title: "kept" } });
-    expect(await node.run("verify")).toMatchObject({ exitCode: 0, stdout: "sound: checked 1 entry\n" });
+    expect(await node.run("verify")).toMatchObject({
+      exitCode: 0,
+      stdout: "The database is intact. Checked 1 entry.\n",
+    });
   });
 
   it("refuses to start if a daemon with the same configuration is already running", async () => {

@@ -49,8 +49,8 @@ const comparisonAnswer = (comparison: Comparison): Answer => {
   const verdict =
     differences.length === 0
       ? `The data is the same as on ${origin}`
-      : `${formatEntries(differences.length)} differ from ${origin}, ${formatCount(unexplained)} of them unexplained`;
-  const counts = `${formatCount(entriesHere)} here, ${formatCount(entriesThere)} there`;
+      : `${formatEntries(differences.length)} ${differences.length === 1 ? "differs" : "differ"} from ${origin}, ${formatCount(unexplained)} of them unexplained`;
+  const counts = `${formatEntries(entriesHere)} on this node, ${formatCount(entriesThere)} on the partner`;
   return {
     json: [comparison],
     lines: differences.map(differenceLine),
@@ -62,7 +62,11 @@ const comparisonAnswer = (comparison: Comparison): Answer => {
   };
 };
 
-const WHERE = { "only-here": "only here", "only-there": "only there", different: "different" } as const;
+const WHERE = {
+  "only-here": "only on this node",
+  "only-there": "only on the partner",
+  different: "different",
+} as const;
 
 const EXPLAINED = {
   "not-pulled-here": "not yet pulled from the partner",

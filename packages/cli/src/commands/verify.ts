@@ -17,14 +17,15 @@ export const addVerify = (program: Command): void => {
     );
     const { kind: _, ...report } = done(outcome);
     const { entriesChecked, problems } = report;
-    const isSound = problems.length === 0;
-    const verdict = isSound
-      ? `sound: checked ${formatEntries(entriesChecked)}`
-      : `damaged: ${problems.length} problems in ${formatEntries(entriesChecked)}`;
+    const isIntact = problems.length === 0;
+    const found = problems.length === 1 ? "1 problem" : `${problems.length} problems`;
+    const verdict = isIntact
+      ? `The database is intact. Checked ${formatEntries(entriesChecked)}.`
+      : `The database is damaged. Found ${found} in ${formatEntries(entriesChecked)}:`;
     return {
       json: [report],
       lines: [verdict, ...problems.map((problem) => `  ${problem}`)],
-      exitCode: isSound ? EXIT_CODE.ok : EXIT_CODE.failed,
+      exitCode: isIntact ? EXIT_CODE.ok : EXIT_CODE.failed,
     };
   });
 };
