@@ -5,14 +5,11 @@ import * as replica from "@concordat/replica";
 import * as storage from "@concordat/storage";
 import fc from "fast-check";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { RELEASES } from "./released/releases.js";
+import { EARLY_RELEASES, RELEASES } from "./released/releases.js";
 import { dialBetween } from "./testing/dial-between.js";
 import { libraryOf, type ReleasedLibrary, unpackProgram } from "./testing/released-program.js";
 
 const CURRENT: ReleasedLibrary = { protocol, replica, storage };
-
-/** Releases that cannot open a database of a later version. */
-const BEFORE_CURRENT_FORMAT: readonly string[] = ["06b3216", "8a97856", "bba23fc"];
 
 const attributes: replica.Schema = { total: { merge: "counter" }, amounts: { merge: "set" } };
 
@@ -170,7 +167,7 @@ describe.each(RELEASES)("next to nodes of release %s", (release) => {
     expect(current.replica.status().serverLimit).toMatchObject({ serversMax: 1_000, isReached: false });
   });
 
-  it.skipIf(BEFORE_CURRENT_FORMAT.includes(release))("the release opens a database with several writers", async () => {
+  it.skipIf(EARLY_RELEASES.includes(release))("the release opens a database with several writers", async () => {
     const { current, witness, uuid } = await cluster();
     const snapshot = await reboot(current);
     await count(current, uuid, 10);

@@ -1,6 +1,6 @@
 import type { Way } from "../network/way.js";
 import type { SeededRandom } from "../seeded-random.js";
-import type { Action, ActionKind } from "./action.js";
+import type { Action, ActionKind, ActionOf } from "./action.js";
 import { drawAct } from "./draw-acts.js";
 import { type ActKind, ALL_ACTS, ALL_KINDS, type FaultKind, type TroubleKind } from "./fault-profile.js";
 import { isPurging, type Plan } from "./plan.js";
@@ -81,6 +81,7 @@ const drawGapMs = (random: SeededRandom): number => {
 const drawFaultActions = (kind: TroubleKind | undefined, plan: Plan, random: SeededRandom): readonly TimedAction[] => {
   if (kind === undefined) return [atOnce(drawWork(plan, random))];
   const action = drawFault(kind, plan, random);
+  if (action.kind === "roll-back" && random.chance(0.7)) return drawRollbacks(action, plan, random);
   return isOfLoss(action) && random.chance(0.5) ? drawPartTold(action, plan, random) : [atOnce(action)];
 };
 
@@ -107,6 +108,27 @@ const drawPartTold = (loss: Loss, { edges, latencyMs }: Plan, random: SeededRand
   const pause: TimedAction = { afterMs: waitMs, action: { kind: "pull-now", node } };
   if (loss.kind === "refresh") return [...cuts, atOnce(loss), pause, ...writes];
   return [atOnce({ kind: "photograph", node }), ...cuts, ...writes, { afterMs: waitMs, action: loss }];
+};
+
+/**
+ * A node writes after a snapshot, is rolled back, and writes again, up to three times in a row. A partition often keeps
+ * it from the partners that have its lost writes.
+ */
+const drawRollbacks = (rollback: ActionOf<"roll-back">, plan: Plan, random: SeededRandom): readonly TimedAction[] => {
+  const { downMs, node } = rollback;
+  const writesAfter = (afterMs: number): TimedAction[] =>
+    Array.from({ length: random.between(2, 4) }, (_, index) => ({
+      afterMs: index === 0 ? afterMs : 30,
+      action: { kind: "write", node, seed: random.word() },
+    }));
+  const actions = [atOnce({ kind: "photograph", node }), ...writesAfter(0)];
+  for (let rounds = random.between(1, 3); rounds > 0; rounds -= 1) {
+    actions.push({ afterMs: random.between(20, 600), action: { ...rollback, age: 0 } });
+    if (random.chance(0.6))
+      actions.push(atOnce({ kind: "partition", side: drawSide(plan, random), ms: downMs + 4_000, way: "both" }));
+    actions.push(...writesAfter(downMs + 100));
+  }
+  return actions;
 };
 
 const drawWork = (plan: Plan, random: SeededRandom): ActionKind => {
