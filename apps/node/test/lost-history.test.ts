@@ -25,6 +25,8 @@ describe("a data directory that was rolled back", () => {
     await a.stop();
     await cp(data, copy, { recursive: true });
     await a.start();
+    // A restart without a rollback keeps the writer, and so adds no row to the version vector.
+    expect((await a.status()).writerUuid).toBe(before);
     const forgotten = await a.put({ title: "forgotten" });
     await converge(a, b);
     await b.stop();

@@ -165,6 +165,7 @@ export {
   domainRules,
   entryRowReader,
   hasReplica,
+  isWriterOf,
   MergeKindLawError,
   openReplica,
   parseUuid,
