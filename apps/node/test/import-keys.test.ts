@@ -357,6 +357,10 @@ describe("imports on disconnected nodes", () => {
     await shopToken(hq.node, "shop-1");
     for (const area of ["shop-1", "shop-2"]) await hq.import(`number,name,area\n1,tea,${area}\n`, ...BY_NUMBER);
     expect((await hq.content()).map(({ area }) => area).sort()).toEqual(["shop-1", "shop-2"]);
+    // The deletion in one area says nothing about the same key in a third one.
+    await hq.node.remove((await hq.node.export()).match(/"uuid":"([^"]+)"[^\n]*"shop-2"/)?.[1] as string);
+    await hq.import("number,name,area\n1,tea,shop-3\n", ...BY_NUMBER);
+    expect((await hq.content()).map(({ area }) => area).sort()).toEqual(["shop-1", "shop-3"]);
   });
 });
 

@@ -74,6 +74,11 @@ test.each([
   60_000,
 );
 
+// In these seeds, an import wrote to the entry of another area, or the copy of a site hid a write from the original.
+test.each([4, 39, 216])("imports and copied sites keep all guarantees, for seed %i", async (seed) => {
+  expect(await simulate({ seed, sites: true })).toMatchObject({ kind: "converged" });
+});
+
 // In these seeds, a full node or a site was rolled back, and the two nodes then diverged or lost a write.
 test.each([979, 9_529, 11_369, 14_019])("all guarantees hold for a cluster with sites, for seed %i", async (seed) => {
   expect(await simulate({ seed, memorySnapshots: true })).toMatchObject({

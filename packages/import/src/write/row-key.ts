@@ -68,7 +68,10 @@ export class RowKey {
    */
   nameOf(row: ImportRow): Uuid {
     const value = this.valueIn(row);
-    return value === undefined ? row.uuid : uuidOfText(`${this.column}\n${textOf(value)}\n0`);
+    if (value === undefined) return row.uuid;
+    // The same key in another area means another entry, even if that entry has been deleted.
+    const area = this.#area === undefined || this.isUnique ? undefined : this.#areaOf(row);
+    return uuidOfText(`${this.column}\n${textOf(value)}\n0${area === undefined ? "" : `\n${textOf(area)}`}`);
   }
 
   /**
