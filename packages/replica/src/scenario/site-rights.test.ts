@@ -101,6 +101,24 @@ describe("a waiting write", () => {
     });
   });
 
+  test("is applied as soon as the move arrives from another full node", async () => {
+    const { hq, hq2, south, sync } = await openShops({ attributes: SCHEMA });
+    const uuid = await hq.replica.create({ area: "north" });
+    await sync();
+    await hq.replica.modify(uuid, { area: "south" });
+    await follow(south, hq);
+    await earnPoints(south, uuid);
+    await follow(south, hq2);
+    for (const _ of [1, 2]) await give(south, hq2);
+    await pullOnce(hq2, hq);
+    const startMicros = hq2.clock.micros;
+    await eventually(async () => {
+      if (hq2.clock.micros < startMicros + 10_000_000) hq2.clock.advance(1_000);
+      await give(south, hq2);
+      expect((await attributesAt(hq2, uuid))?.hits).toBe(10);
+    });
+  });
+
   test("does not hold up other writes of the site, and is not sent at every pull", async () => {
     const { hq, south } = await afterLostMove(earnPoints);
     const next = await south.replica.create({});
