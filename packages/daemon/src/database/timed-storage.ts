@@ -6,6 +6,7 @@ export type ObserveCommit = (seconds: number, error?: unknown) => void;
 export const timedStorage = (storage: Storage, observe: ObserveCommit): Storage => ({
   open: () => storage.open(),
   names: () => storage.names(),
+  marker: storage.marker,
   openStore: async (name) => timedStore(await storage.openStore(name), observe),
   makeCurrent: (name) => storage.makeCurrent(name),
   drop: (name) => storage.drop(name),
