@@ -118,13 +118,17 @@ export class MemberMeetings {
     { as: state = this.#kept.state, asksForChange }: { as?: MembershipState | undefined; asksForChange?: boolean },
   ): Promise<ChangeId | undefined> {
     if (state === undefined) return undefined;
+    const noteAnswer = (hasAnswered: boolean): void => {
+      // If this node has joined again meanwhile, a rejection of its previous key says nothing about the member.
+      if (state.secret.key === this.#kept.key) this.#answers.set(key, hasAnswered);
+    };
     try {
       const meeting = await this.#host.connect(origin);
       try {
         const process = this.#ownProcess();
         const outcome = await meetMember(meeting, state, this.#notes, { asksForChange, process });
         const isOfNoUse = process && outcome.kind === "equal" && !outcome.takesCalls;
-        this.#answers.set(key, outcome.kind !== "refused" && !isOfNoUse);
+        noteAnswer(outcome.kind !== "refused" && !isOfNoUse);
         this.#saidCopied[outcome.kind === "copied" ? "add" : "delete"](key);
         this.#removals.delete(key);
         if (outcome.kind === "refused" && outcome.removedAtMs !== undefined)
@@ -135,7 +139,7 @@ export class MemberMeetings {
         await meeting.close();
       }
     } catch (error) {
-      this.#answers.set(key, false);
+      noteAnswer(false);
       this.#host.onFailure(origin, error);
       return undefined;
     }

@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { describeMember } from "../describe-member.js";
 import { announcedStatements } from "../exchange.js";
 import { introduce } from "../introduction.js";
@@ -153,6 +153,29 @@ describe("setAreas", () => {
     ] as const)
       await expect(a.service.setAreas(name, areas)).rejects.toMatchObject({ code: "areas_invalid" });
   });
+});
+
+test("a removed site pulls from its new inviter, even if an exchange under its old key fails during the join", async () => {
+  const { network, a, b, one } = await chain();
+  await b.service.remove("shop-1");
+  await meet(a, b, one);
+  // Hold back all connections of the next rounds until the join is over.
+  let release = (): void => undefined;
+  const held = new Promise<void>((resolve) => {
+    release = resolve;
+  });
+  let holding = 0;
+  network.delay = () => {
+    holding += 1;
+    return held;
+  };
+  const exchanges = Promise.all([1, 2, 3].map(() => one.service.exchange()));
+  await vi.waitFor(() => expect(holding).toBeGreaterThan(0));
+  network.delay = async () => undefined;
+  await one.service.join((await b.service.invite(shop("shop-1"))).token);
+  release();
+  await exchanges;
+  expect(namesAt(one)).toContain(b.origin);
 });
 
 test("a name that is invited again keeps its past", async () => {

@@ -93,8 +93,8 @@ export class TopologyJoin {
     }
     this.#waitingSecret = undefined;
     await renaming?.keep();
-    this.#meetings.forgetAnswers();
     await this.#kept.replace({ secret, membership: answer.membership });
+    this.#meetings.forgetAnswers();
     if (answer.isCertificateTaken || this.#hasCertificateOfAnother) await this.#host.renewCertificate?.();
     return this.#pullFromInviter(this.#inviterBy(read));
   }
