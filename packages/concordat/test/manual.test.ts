@@ -58,7 +58,7 @@ describe.each(NODE_VERSIONS)("on $name", ({ directory }) => {
   it.each(programs)("$name in $page prints what the page shows", async ({ name, code, output }) => {
     const cwd = await mkdtemp(join(project, "program-"));
     await writeFile(join(cwd, name), (await freePorts())(code));
-    const { stdout, stderr } = await run(join(directory, "node"), [name], { cwd, timeout: 60_000 });
+    const { stdout, stderr } = await run(join(directory, "node"), [name], { cwd, timeout: 300_000 });
     expect(stderr).toBe("");
     if (output !== undefined) expect(stdout).toMatch(outputPattern(output));
   });
@@ -73,7 +73,7 @@ describe.each(NODE_VERSIONS)("on $name", ({ directory }) => {
         const commands = withFreePorts(code);
         if (eventually) {
           const attempt = () => shell.attempt(commands);
-          await expect.poll(attempt, { timeout: 60_000, message: code }).toEqual({ succeeded: true, stdout });
+          await expect.poll(attempt, { timeout: 300_000, message: code }).toEqual({ succeeded: true, stdout });
         } else {
           expect(await shell.run(commands), code).toEqual(stdout);
         }

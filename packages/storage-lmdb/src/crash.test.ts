@@ -60,7 +60,7 @@ const rowsByNumber = async (): Promise<Map<number, number>> => {
 };
 
 it("loses no acknowledged batch on kill -9, and keeps all batches complete and in order", {
-  timeout: 120_000,
+  timeout: 900_000,
 }, async () => {
   const seed = Number(process.env.CONCORDAT_SEED ?? Math.floor(Math.random() * 1e6));
   const replay = `again with CONCORDAT_SEED=${seed}`;

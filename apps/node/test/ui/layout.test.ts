@@ -100,9 +100,7 @@ describe.runIf(hasChromium)("the layout of the Node page", () => {
         await dialog.waitFor({ state: "detached" });
         // The focus returns shortly after the dialog closes.
         await expect
-          .poll(() => button.evaluate((element) => element === element.ownerDocument.activeElement), {
-            timeout: 5_000,
-          })
+          .poll(() => button.evaluate((element) => element === element.ownerDocument.activeElement))
           .toBe(true);
       }
     });

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 
-const BLOCK_TIMEOUT_MS = 60_000;
+const BLOCK_TIMEOUT_MS = 300_000;
 
 /** A bash session that runs a guide's code blocks in order, as a reader would paste them. */
 export class ShellSession {

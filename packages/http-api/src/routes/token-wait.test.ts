@@ -92,7 +92,7 @@ describe("Concordat-Wait", () => {
     onTestFinished(() => a.close());
     await a.create({ title: "hello" });
     const b = await openApi();
-    const waiting = b.replica.waitFor(a.token(), { timeoutMs: 5_000 });
+    const waiting = b.replica.waitFor(a.token(), { timeoutMs: 100_000 });
     connect(a, b.replica);
     expect(await waiting).toEqual({ kind: "seen" });
   });

@@ -53,7 +53,7 @@ test("a live query shows what the query finds, and its changes add up to the sam
         const all = { ...options, limit: options.limit ?? 10_000 };
         const expectShown = async () => {
           const found = (await replica.query(all)).entries;
-          await vi.waitFor(() => expect(shown).toEqual(found), { interval: 1, timeout: 5_000 });
+          await vi.waitFor(() => expect(shown).toEqual(found), { interval: 1 });
           expect(new Set(followed.values())).toEqual(new Set(shown));
         };
         await expectShown();

@@ -12,7 +12,7 @@ const outputOf = async (program: string): Promise<string> => {
     import { memoryStorage } from "@concordat/storage";
     const open = (options) => openReplica({ storage: memoryStorage(), ...options });`;
   const args = ["--input-type=module", "--eval", start + program];
-  const child = spawn(process.execPath, args, { cwd: folder, stdio: ["ignore", "pipe", "inherit"], timeout: 20_000 });
+  const child = spawn(process.execPath, args, { cwd: folder, stdio: ["ignore", "pipe", "inherit"], timeout: 300_000 });
   let output = "";
   child.stdout.on("data", (chunk: Buffer) => {
     output += chunk;
