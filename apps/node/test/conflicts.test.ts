@@ -250,7 +250,7 @@ describe("concordat conflicts", () => {
     expect(listedInvalid).toMatchObject([{ kind: "invalid", losers: [{ uuid, attributes: { title: "of no kind" } }] }]);
     expect(await listed(b)).toEqual(await listed(a));
     for (const node of pair) expect(await listedOverHttp(node)).toEqual(await listed(node));
-    expect(await succeeds(b, "conflicts", "show", `invalid.${uuid}`)).toContain("write what is missing");
+    expect(await succeeds(b, "conflicts", "show", `invalid.${uuid}`)).toContain("Correct the entry");
     for (const { uuid: other } of await listed(a)) await a.patch(other, { kind: "here" });
     await goneOnBoth();
   });

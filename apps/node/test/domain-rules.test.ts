@@ -13,7 +13,7 @@ const refusesAnn = async (node: TestNode): Promise<void> => {
     () => node.run("entry", "put", '{"name":"ann"}'),
     ({ exitCode }) => exitCode !== 0,
   );
-  expect(stderr).toContain("to be unique");
+  expect(stderr).toContain("must be unique");
 };
 
 test("schema rules in one node's configuration reach the other node, including after a reload", async () => {

@@ -121,8 +121,8 @@ it("reports each link state in status --json, /readyz, /metrics, the web UI and 
       ...alwaysThere,
       [throttled.origin]: { state: "catching-up" },
       [pausing.origin]: { state: "in-sync" },
-      [other.origin]: { state: "paused", says: ["paused since"], mends: `concordat resume ${other.origin}` },
-      [silent]: { state: "never-connected", says: ["not tried yet"] },
+      [other.origin]: { state: "paused", says: ["Paused since"], mends: `concordat resume ${other.origin}` },
+      [silent]: { state: "never-connected", says: ["No connection has been attempted"] },
     },
     addSilent,
   );
@@ -168,7 +168,7 @@ it("a node is not ready before its first pull, and gives the reason for each par
   const { status, reasons } = await readReadiness(a);
   expect(status).toBe(503);
   expect(reasons[0]).toBe("This node has not pulled any data yet.");
-  expect(reasons[1]).toBe(`${silent} is never-connected: not tried yet`);
+  expect(reasons[1]).toBe(`${silent} is never-connected: No connection has been attempted yet.`);
   expect(reasons[2]).toContain(`${NOBODY} is unreachable: `);
 });
 

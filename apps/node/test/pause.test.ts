@@ -20,7 +20,7 @@ it("pauses replication with a partner, reports the pause everywhere, keeps it ac
   expect(await a.run("status")).toMatchObject({
     exitCode: 6,
     stdout: expect.stringMatching(
-      new RegExp(`${b.origin} is paused[^]*paused since [^]*→ concordat resume ${b.origin}`),
+      new RegExp(`${b.origin} is paused[^]*Paused since [^]*→ concordat resume ${b.origin}`),
     ),
   });
   expect(await readyz(a)).toMatchObject({ status: 200 });
@@ -46,5 +46,5 @@ it("pause and resume require a configured partner", async () => {
   await a.start();
   expect(await a.run("pause")).toMatchObject({ exitCode: 2 });
   expect(await a.run("pause", "b:1")).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("repl://") });
-  expect(await a.run("resume", b.origin)).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("no partner") });
+  expect(await a.run("resume", b.origin)).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("is not a partner") });
 });

@@ -198,9 +198,9 @@ describe("concordat server", () => {
     await node.put({ name: "taken" });
     const twice = await node.run("entry", "put", randomUUID(), '{"name": "taken"}');
     expect(twice.exitCode).toBe(1);
-    expect(twice.stderr).toContain("has that value already");
+    expect(twice.stderr).toContain("must be unique");
     const without = await node.run("entry", "put", randomUUID(), '{"title": "no name"}');
-    expect(without.stderr).toContain("the schema does not accept it");
+    expect(without.stderr).toContain("is required");
     const file = join(node.directory, "people.ndjson");
     const lines = ["free", "free too"].map((name) => JSON.stringify({ attributes: { name } }));
     const importWith = async (row: object) => {

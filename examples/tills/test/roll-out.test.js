@@ -69,7 +69,7 @@ test("upgrades three tills to version 2 one at a time while all of them take ord
       for (let isTaken = false; !isTaken && isOpen; ) {
         isTaken = await ask(name, "/orders", order).then(
           () => true,
-          (error) => /to be unique/.test(error.message),
+          (error) => /must be unique/.test(error.message),
         );
         if (isTaken) sold.add(order.number);
         else await sleep(20);

@@ -80,7 +80,7 @@ test("joins empty replicas, and ends one connection alone", async () => {
   expect(await b.waitFor(a.token())).toEqual({ kind: "seen" });
   expect(await d.waitFor(a.token())).toEqual({ kind: "seen" });
   expect((await c.waitFor(a.token(), { timeoutMs: 0 })).kind).toBe("timeout");
-  expect(() => connect(a, a)).toThrow(/takes two replicas/);
+  expect(() => connect(a, a)).toThrow(/to itself/);
   await c.close();
   connection.disconnect();
 });
@@ -105,7 +105,7 @@ test.each([
   }
 });
 
-test("does not wait for the next poll when the partner is being refreshed itself, and that fails", async () => {
+test("does not wait for the next poll when the partner is itself being refreshed, and that fails", async () => {
   const [empty] = replicas as [Replica];
   const filled = await openReplica({ storage: memoryStorage() });
   replicas.push(filled);
@@ -119,7 +119,7 @@ test("does not wait for the next poll when the partner is being refreshed itself
   filled.addPartner({ origin, type: "pull", automaticRefresh: false, connect: failing });
   const refreshed = filled.refresh({ from: origin }).catch(() => undefined);
   connect(empty, filled);
-  await expect.poll(() => empty.status().partners[0]?.message).toMatch(/being refreshed itself/);
+  await expect.poll(() => empty.status().partners[0]?.message).toMatch(/itself being refreshed/);
   gate.open();
   await refreshed;
   expect(await empty.waitFor(filled.token(), { timeoutMs: 5_000 })).toEqual({ kind: "seen" });

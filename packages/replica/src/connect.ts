@@ -17,7 +17,11 @@ export interface Connection {
  * A replica can have any number of such connections, beside its other partners.
  */
 export const connect = (left: Replica, right: Replica): Connection => {
-  if (left === right) throw new ReplicaError("invalid_argument", "connect takes two replicas, and this is one twice");
+  if (left === right)
+    throw new ReplicaError(
+      "invalid_argument",
+      "Cannot connect a replica to itself. Pass two different replicas to connect().",
+    );
   const names = { left: freeOrigin(right, "repl://left"), right: freeOrigin(left, "repl://right") };
   ageOf(left);
   ageOf(right);

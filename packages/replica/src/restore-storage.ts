@@ -32,7 +32,9 @@ export const restoreStorage = async (options: RestoreStorageOptions): Promise<Re
   const entryLimits = storedEntryLimits(settings.limits);
   const restoreOver = async (name: string | undefined): Promise<RestoreOutcome> => {
     const current =
-      name === undefined ? undefined : ((await openedOrReason(storage, name, entryLimits)) ?? "it has no description");
+      name === undefined
+        ? undefined
+        : ((await openedOrReason(storage, name, entryLimits)) ?? "The database metadata is missing.");
     const isUnreadable = typeof current === "string";
     if (isUnreadable && !options.discardLocalChanges) return { kind: "unreadable", reason: current };
     const unreadable = isUnreadable && name ? await unreadableIn(storage, name, entryLimits) : [];

@@ -32,7 +32,7 @@ const away = (name: string): NodePartnerJson => ({
 const PRESENT: NodePartnerJson = {
   ...away("node-of-the-branch-office-in-berlin"),
   state: "in-sync",
-  message: "has everything that it had at the last pull",
+  message: "In sync as of the last pull.",
   connected: true,
   lag: { seconds: 0, secondsMax: 0, changes: 0 },
   behindBy: { seconds: 0, changes: 0 },

@@ -25,7 +25,7 @@ export const partnerAnswer = (origin: string, more: Partial<NodePartnerJson> = {
   type: "mutual-pull",
   direction: "both",
   state: "in-sync",
-  message: `has everything that ${origin} had at the last pull`,
+  message: `In sync with ${origin} as of the last pull.`,
   connected: true,
   certificates: [],
   entriesApplied: 0,

@@ -136,7 +136,7 @@ describe("/v1/conflicts", () => {
       kind: "overwrite",
       uuid,
       attribute: "title",
-      message: expect.stringContaining("the latest is shown"),
+      message: expect.stringContaining("written concurrently"),
       winner: { uuid, writtenAt: expect.stringMatching(/Z$/), server: b.replica.serverUuid, value: "by b" },
       losers: [{ uuid, writtenAt: expect.stringMatching(/Z$/), server: a.replica.serverUuid, value: "by a" }],
       resolutions: ["keep-winner", "keep-loser", "restore"],

@@ -18,10 +18,10 @@ export const expectKnownOptions = <T extends object>(options: T | undefined, kno
   for (const name in options) {
     if (Object.hasOwn(known, name)) continue;
     const meant = misspelt(name, Object.keys(known));
-    const likely = meant === undefined ? "" : ` did you mean ${meant}?`;
-    const instead = Object.hasOwn(known, "where") ? ` a condition is given as \`where: { ${name}: … }\`` : "";
+    const likely = meant === undefined ? "" : ` Did you mean ${JSON.stringify(meant)}?`;
+    const instead = Object.hasOwn(known, "where") ? ` To filter by an attribute, use \`where: { ${name}: … }\`.` : "";
     if (likely || instead)
-      throw new ReplicaError("invalid_argument", `there is no option ${JSON.stringify(name)}:${likely}${instead}`);
+      throw new ReplicaError("invalid_argument", `Unknown option ${JSON.stringify(name)}.${likely}${instead}`);
   }
 };
 
@@ -43,8 +43,8 @@ export const expectOnlyOptions = <T extends object>(options: T | undefined, know
 /** Refuses what a call would take for an object without members. @throws ReplicaError `invalid_argument`. */
 export const expectMembers = (given: unknown, what: string): void => {
   if (isRecord(given)) return;
-  const is = typeof given === "string" ? "a text" : Array.isArray(given) ? "an array" : String(given);
-  throw new ReplicaError("invalid_argument", `${what} are given as an object, and this is ${is}`);
+  const is = typeof given === "string" ? "a string" : Array.isArray(given) ? "an array" : String(given);
+  throw new ReplicaError("invalid_argument", `The ${what} must be an object, but got ${is}.`);
 };
 
 /**
@@ -58,7 +58,7 @@ export const uuidArgument = (given: unknown): Uuid => {
   const shown = typeof given === "string" ? JSON.stringify(given.slice(0, 60)) : typeof given;
   throw new ReplicaError(
     "invalid_argument",
-    `${shown} is no uuid: take one that create gave, or 32 hexadecimal digits as in 3f2504e0-4f89-41d3-9a0c-0305e82c3301`,
+    `Invalid UUID: ${shown}. Pass a UUID that create() returned, or one in the form 3f2504e0-4f89-41d3-9a0c-0305e82c3301.`,
   );
 };
 
@@ -68,7 +68,7 @@ export const pageLimit = (requested: number | undefined): number => {
   if (requested >= 1 && (Number.isInteger(requested) || requested === Number.POSITIVE_INFINITY)) return requested;
   throw new ReplicaError(
     "invalid_argument",
-    `limit is ${typeof requested === "number" ? requested : JSON.stringify(requested)}: it takes a whole number from 1 on, or is left out for everything`,
+    `limit must be a positive integer, but got ${typeof requested === "number" ? requested : JSON.stringify(requested)}. Omit it to get all results.`,
   );
 };
 
@@ -78,7 +78,11 @@ export const ofAttribute = <T>(name: string, write: () => T): T => {
     return write();
   } catch (cause) {
     if (cause instanceof ReplicaError && cause.code !== "invalid_change") throw cause;
-    throw new ReplicaError("invalid_change", `attribute ${JSON.stringify(name)}: ${messageOf(cause)}`, { cause });
+    throw new ReplicaError(
+      "invalid_change",
+      `Invalid value for attribute ${JSON.stringify(name)}: ${messageOf(cause)}`,
+      { cause },
+    );
   }
 };
 
@@ -88,16 +92,19 @@ const METHODS = ["open", "names", "openStore", "makeCurrent", "drop", "close"] a
 export const expectStorage = (given: unknown): void => {
   const methods = Object(given) as Partial<Record<string, unknown>>;
   if (METHODS.every((name) => typeof methods[name] === "function")) return;
-  throw new ReplicaError("invalid_argument", `storage is ${described(given)}, and has to be one: ${storageFor(given)}`);
+  throw new ReplicaError(
+    "invalid_argument",
+    `The storage option must be a storage adapter, but it is ${described(given)}. ${storageFor(given)}`,
+  );
 };
 
 const described = (given: unknown): string => {
-  if (typeof given === "string") return `the text ${JSON.stringify(given.slice(0, 200))}`;
-  return given === undefined || given === null ? "missing" : `of the type ${typeof given}`;
+  if (typeof given === "string") return `the string ${JSON.stringify(given.slice(0, 200))}`;
+  return given === undefined || given === null ? "missing" : `of type ${typeof given}`;
 };
 
 const storageFor = (given: unknown): string => {
-  if (typeof given === "function") return "call the function, as in lmdbStorage(folder)";
+  if (typeof given === "function") return "Call the function, as in lmdbStorage(folder).";
   const folder = JSON.stringify(typeof given === "string" ? given.slice(0, 200) : "./data");
-  return `lmdbStorage(${folder}) keeps a folder, memoryStorage() keeps nothing`;
+  return `Use lmdbStorage(${folder}) to store data in a folder, or memoryStorage() to keep it in memory.`;
 };

@@ -39,7 +39,7 @@ export const defineMergeKind = <T>(definition: MergeKindDefinition<T>): DefinedK
   if (!isNamedKind(name)) {
     throw new ReplicaError(
       "invalid_schema",
-      `${JSON.stringify(name)} cannot name a merge kind: take a domain of your own, a slash and a name, in lower case and ${KIND_NAME_BYTES_MAX} bytes at the most, such as example.com/max`,
+      `Invalid name for a merge type: ${JSON.stringify(name)}. Use your own domain, a slash and a name, such as example.com/max. The name must be lower case and at most ${KIND_NAME_BYTES_MAX} bytes long.`,
     );
   }
   return Object.freeze<DefinedKind<T>>({

@@ -14,7 +14,7 @@ export const misspelt = (name: string, known: readonly string[]): string | undef
 /** What to do about an unknown `name`, after a colon. */
 export const remedyFor = (name: string, known: readonly string[]): string => {
   const meant = misspelt(name, known);
-  return meant === undefined ? `it has ${known.join(", ")}` : `did you mean ${JSON.stringify(meant)}?`;
+  return meant === undefined ? `The attributes are: ${known.join(", ")}.` : `Did you mean ${JSON.stringify(meant)}?`;
 };
 
 /** The number of insertions, deletions, replacements and swaps; `most + 1` if there are more. */

@@ -184,7 +184,7 @@ describe("a call of the replica inside a transaction, which would wait for that 
 
 test.each([
   ["./data", 'lmdbStorage("./data")'],
-  [memoryStorage, "call the function"],
+  [memoryStorage, "Call the function"],
   [undefined, "missing"],
   [{}, "lmdbStorage"],
 ])("an invalid storage is refused with the remedy: %s", async (storage, remedy) => {
@@ -200,13 +200,13 @@ test.each(["./backup", new Uint8Array(8), undefined])("a backup that is no strea
 });
 
 test("a partner that this node does not pull from is refused in a sentence that stands alone", async () => {
-  const message = "repl://x is no supplier of this node: this node pulls from no partner";
+  const message = "repl://x is not a supplier of this node. This node pulls from no partner.";
   await expect(node.replica.refresh({ from: "repl://x" })).rejects.toMatchObject({ code: "unknown_partner", message });
 });
 
 test("a misspelt option of a partner is refused at the start as it is later", async () => {
   const partners = [{ origin: "repl://x", type: "allow-pull", automaticRefesh: true }] as never;
-  const refused = expect.objectContaining({ message: expect.stringContaining("did you mean automaticRefresh") });
+  const refused = expect.objectContaining({ message: expect.stringContaining('Did you mean "automaticRefresh"') });
   expect(() => node.replica.setPartners(partners)).toThrow(refused);
   await expect(openReplica({ storage: memoryStorage(), partners })).rejects.toEqual(refused);
 });

@@ -64,10 +64,12 @@ const verdictOn = (schema: StandardSchema, value: unknown): { output?: unknown; 
     if ("then" in result) {
       // Prevents an unhandled rejection.
       result.then(undefined, () => undefined);
-      return { issues: ["the validator is asynchronous: it cannot be asked while entries merge"] };
+      return {
+        issues: ["must have a synchronous validator, because entries are also validated while they are merged"],
+      };
     }
     if (result.issues === undefined) return { output: "value" in result ? result.value : value };
-    return { issues: result.issues.length === 0 ? ["is not accepted"] : result.issues.map(describeIssue) };
+    return { issues: result.issues.length === 0 ? ["is rejected by its validator"] : result.issues.map(describeIssue) };
   } catch (error) {
     return { issues: [messageOf(error)] };
   }

@@ -27,7 +27,7 @@ export const storedChange = (
   if (stored === null || ((merge === "set" || merge === "map") && holdsNull(stored)))
     throw new ReplicaError(
       "invalid_change",
-      'null is not a value: leave it out, remove what holds it by undefined, or give the attribute `type: "json"`',
+      'null is not allowed. Omit the value, write undefined to remove it, or give the attribute `type: "json"`.',
     );
   if (type !== "date" && type !== "uuid") return stored;
   const textOf = type === "date" ? storedDateText : uuidText;

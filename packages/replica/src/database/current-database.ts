@@ -19,7 +19,7 @@ export const openedOrReason = async (
     store = await storage.openStore(name);
     const database = await Database.open(name, store, limits, random);
     if (database) return database;
-    if (await lastEntryOf(store)) reason = "it has no description";
+    if (await lastEntryOf(store)) reason = "The database metadata is missing.";
   } catch (error) {
     reason = messageOf(error);
   }
@@ -40,7 +40,7 @@ export const contentOf = async (storage: Storage, name: string, limits: EntryLim
   return isFilled ? `entries: ${storedEntries}` : undefined;
 };
 
-export const UNREADABLE = "does not read";
+export const UNREADABLE = "unreadable";
 
 /**
  * Finds the replica's database, normally the one that the storage names as current. Without a name, the storage is new,
@@ -63,7 +63,7 @@ export const findCurrent = async (
   const databases = found.map(({ name, content }) => `${name} (${content})`).join(", ");
   throw new ReplicaError(
     "current_unknown",
-    `the storage does not say which of its databases is current: ${databases}; name the right one, in the file CURRENT where they are files`,
+    `Cannot tell which of these databases is current: ${databases}. If the storage is a directory, write the correct name into its CURRENT file.`,
   );
 };
 

@@ -25,7 +25,7 @@ export class LentSnapshot {
     if (!this.#isOver) return;
     throw new ReplicaError(
       "read_expired",
-      `nothing was read for ${REPLICA_LIMITS.readerIdleMsMax / 60_000} minutes, during which the database would only grow: begin anew, and read on without a long break`,
+      `The read expired after ${REPLICA_LIMITS.readerIdleMsMax / 60_000} minutes of inactivity, because an open snapshot makes the database grow. Start again, and read without long pauses.`,
     );
   }
 

@@ -8,7 +8,7 @@ test("a database of another format is refused, and one without is new", async ()
   const store = await storage.openStore("main");
   expect(await hasFormat(store)).toBe(false);
   const refusals = [
-    [FORMAT_VERSION + 1, true, /run the version that wrote it/],
+    [FORMAT_VERSION + 1, true, /Run the version that wrote it/],
     [FORMAT_VERSION - 1, undefined, /too old/],
   ] as const;
   for (const [format, isNewer, message] of refusals) {

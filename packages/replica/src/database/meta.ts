@@ -61,12 +61,14 @@ export const FORMAT = numberRow("format");
 export const hasFormat = async (source: Pick<Snapshot, "getMany">): Promise<boolean> => {
   const found = await FORMAT.read(source);
   if (found === undefined || found === FORMAT_VERSION) return found !== undefined;
-  const formats = `it has format ${found}, and this version reads ${FORMAT_VERSION}; run the version that wrote it`;
+  const formats = `It has format ${found}, but this version reads format ${FORMAT_VERSION}. Run the version that wrote it`;
   throw found > FORMAT_VERSION
-    ? new ReplicaError("database_corrupt", `a newer version has written the database: ${formats}`, { isNewer: true })
+    ? new ReplicaError("database_corrupt", `The database was written by a newer version. ${formats}.`, {
+        isNewer: true,
+      })
     : new ReplicaError(
         "database_corrupt",
-        `the database is too old: ${formats}, export the entries, and import them here`,
+        `The database is too old. ${formats}, export the entries, and import them here.`,
       );
 };
 
@@ -124,7 +126,7 @@ export const readMeta = async (snapshot: Snapshot): Promise<Meta | undefined> =>
   if (!whole) {
     throw new ReplicaError(
       "database_corrupt",
-      "the database's own description is missing or damaged: restore it, or refresh it from a partner",
+      "The database metadata is missing or damaged. Restore a backup, or refresh from a partner.",
     );
   }
   const [liveEntries = 0, tombstones = 0, recordBytes = 0] = numbersOf(totals);

@@ -41,7 +41,7 @@ export const rulesToSend = (rules: RuleList): Uint8Array | undefined =>
 export const lengthProblem = (rules: RuleList, before: RuleList): string | undefined => {
   const { length } = RULES.encode(rules);
   if (length <= DOMAIN_RULES_BYTES_MAX || length <= RULES.encode(before).length) return undefined;
-  return `the rules of the domain take ${length} bytes, and partners get none above ${DOMAIN_RULES_BYTES_MAX}: take back rules that are not needed, or shorten defaults`;
+  return `The cluster's schema takes ${length} bytes, but at most ${DOMAIN_RULES_BYTES_MAX} bytes can be replicated. Remove rules that you do not need, or use shorter defaults.`;
 };
 
 /** Leaves out what is no statement. */

@@ -140,7 +140,7 @@ export const readRuvRows = async (snapshot: Snapshot): Promise<ServerRow[]> =>
     if (numberOfKey(key) === index && value.length === RUV_ROW_BYTES) return ruvRowOf(value);
     throw new ReplicaError(
       "database_corrupt",
-      `row ${index} of the update vector is missing or damaged: restore a backup, or refresh from a partner`,
+      `Row ${index} of the version vector is missing or damaged. Restore a backup, or refresh from a partner.`,
     );
   });
 

@@ -39,7 +39,11 @@ export const reading = <T>(read: () => T): T => {
   try {
     return read();
   } catch (cause) {
-    throw new ReplicaError("database_corrupt", "a stored entry does not read: run verify, which names it", { cause });
+    throw new ReplicaError(
+      "database_corrupt",
+      "A stored entry cannot be decoded. Run verify to find out which entry is damaged.",
+      { cause },
+    );
   }
 };
 

@@ -53,38 +53,38 @@ const DAY_MICROS = 86_400_000_000;
 export const describeStampsAhead = (ahead: Exclude<StampsAhead, { kind: "none" }>, nowMicros: number): StampedAhead => {
   const { untilMicros } = ahead;
   const until = localTimeText(untilMicros);
-  const stamped = `this node has changes that are stamped up to ${until}, and its clock shows ${localTimeText(nowMicros)}`;
-  const refused = "partners take nothing from it before then";
+  const stamped = `This node has changes with timestamps up to ${until}, but its clock shows ${localTimeText(nowMicros)}.`;
+  const refused = "Partners reject its changes until then.";
   switch (ahead.kind) {
     case "restampable":
       return {
         untilMicros,
         mendedBy: "itself",
-        message: `${stamped}: ${refused}`,
-        remedy: "nothing: this node gives them the right time by itself, with the next connection",
+        message: `${stamped} ${refused}`,
+        remedy: "No action is needed. This node corrects the timestamps automatically at the next connection.",
       };
     case "unconfirmed":
       return {
         untilMicros,
         mendedBy: "clocks",
-        message: `${stamped}: ${refused}, and no partner that may write here has confirmed this clock`,
+        message: `${stamped} ${refused} No partner that this node pulls from has confirmed its clock.`,
         remedy:
-          "check this node's clock; it gives the changes the right time by itself once a partner of type mutual-pull or pull is connected whose clock agrees",
+          "Check this node's clock. The timestamps are corrected automatically once a mutual-pull or pull partner with a matching clock is connected.",
       };
     case "clock-behind":
       return {
         untilMicros,
         mendedBy: "clocks",
-        message: `${stamped}, while that of a partner shows ${localTimeText(ahead.partnerMicros)}`,
-        remedy: "set the clock that is wrong: no change gets another time before they agree",
+        message: `${stamped} A partner's clock shows ${localTimeText(ahead.partnerMicros)}.`,
+        remedy: "Correct the clock that is wrong. No timestamps are changed until the clocks agree.",
       };
     case "shared": {
       const days = Math.ceil((untilMicros - nowMicros) / DAY_MICROS);
       return {
         untilMicros,
         mendedBy: "time",
-        message: `${stamped}; other nodes have such changes, too, so that this one cannot give them another time: a node without them takes nothing from here before then`,
-        remedy: `check this node's clock; if it is right, wait until ${until}, or let every node that does not have them accept clocks that are ${days} days ahead until then (max_clock_skew = "${days}d", in a program clockSkewMaxMs); nothing is lost meanwhile`,
+        message: `${stamped} The timestamps cannot be corrected, because other nodes already have such changes. Nodes that do not have them reject this node's changes until then.`,
+        remedy: `Check this node's clock. If it is correct, wait until ${until}. Alternatively, set max_clock_skew = "${days}d" (clockSkewMaxMs in the library) until then on every node that lacks these changes. No data is lost in the meantime.`,
       };
     }
   }

@@ -82,7 +82,7 @@ test("a primary that returns with another database does not replace its secondar
   follow(secondary, successor, true);
   await becomes(secondary, successor, "domain-mismatch");
   const status = () => secondary.replica.status().partners[0];
-  await eventually(() => expect(status()?.message).toContain("another database now"));
+  await eventually(() => expect(status()?.message).toContain("a different database"));
   expect(status()?.remedy).toContain('refresh({ from: "repl://a", keepLocalChanges: true })');
   expect(await secondary.replica.digest()).toEqual(before);
   expect(discarded).toEqual([]);
@@ -108,7 +108,7 @@ test("a secondary that is lost before its first contact, and returns with anothe
   const [again, successor] = [await testNode("a", { storage: disk }), await testNode("b")];
   await createEntries(successor, 2, "on a new disk");
   follow(again, successor, true);
-  await eventually(() => expect(again.replica.status().partners[0]?.message).toContain("another database now"));
+  await eventually(() => expect(again.replica.status().partners[0]?.message).toContain("a different database"));
   expect(await again.replica.digest()).toEqual(before);
   await closeAll([successor, again]);
 });

@@ -85,7 +85,8 @@ export class RefreshCopy {
     const isSamePurged = begin.rows.every(({ server, purged }) => purged === (state.ruv.get(server)?.purged ?? 0));
     if (!isSamePurged || table.servers.some((server, index) => begin.servers[index] !== server)) {
       await context.staging.discard();
-      const message = "the partner is not as it was when the copy was begun: the copy begins anew with the next try";
+      const message =
+        "The partner's database has changed since the interrupted copy began. The next attempt starts a new copy.";
       throw new ProtocolError("stream_digest", message, { blame: "peer", retryable: true });
     }
     for (const server of begin.servers) table.indexOf(server);
@@ -256,12 +257,12 @@ export class RefreshCopy {
 }
 
 export const cancelled = (): ProtocolError =>
-  new ProtocolError("closed", "the refresh was cancelled", { blame: "caller" });
+  new ProtocolError("closed", "The refresh was cancelled.", { blame: "caller" });
 
 const chunksMax = ({ isRead }: PauseForReaders): number =>
   isRead ? REPLICA_LIMITS.chunksCopiedWhileReadMax : REPLICA_LIMITS.chunksCopiedMax;
 
 const tooLarge = ({ uuid, bytes }: TooLargeEntry): ProtocolError =>
-  new ProtocolError("shape", `the partner sent entry ${uuid} with ${bytes} bytes, more than a node holds`, {
+  new ProtocolError("shape", `The partner sent entry ${uuid} with ${bytes} bytes, which exceeds the size limit.`, {
     blame: "peer",
   });

@@ -46,7 +46,11 @@ export class RefreshService {
   ): Promise<(RefusedRefresh & { isBusy: boolean }) | undefined> {
     const { log, replacing } = this.context;
     if (replacing.isRunning) return { ...BUSY, origin, isBusy: true };
-    log.info("refresh_started", `replacing the content by that of ${origin}, as automatic_refresh says`, { origin });
+    log.info(
+      "refresh_started",
+      `Replacing this node's data with a copy from ${origin}, because automatic_refresh is set.`,
+      { origin },
+    );
     const scope = new AbortScope([signal]);
     this.#attempt = { scope, hasAsked: false };
     const outcome = await this.#begin({ from: origin, isAutomatic: true, signal: scope.signal })
@@ -92,7 +96,7 @@ export class RefreshService {
       this.#failed = outcome.kind === "refused" ? { origin, entries: Number.POSITIVE_INFINITY } : undefined;
       if (outcome.kind !== "refreshed") return outcome;
       const { kind: _, ...fields } = outcome;
-      log.info("refresh_done", `took over ${entriesText(outcome.entries)} from ${origin}`, fields);
+      log.info("refresh_done", `Copied ${entriesText(outcome.entries)} from ${origin}.`, fields);
       await replacing.finish("stays");
       return outcome;
     } catch (error) {

@@ -12,8 +12,8 @@ export interface ReplacingContext extends ReplicaContext {
 /** When another replacement is running. */
 export const BUSY = {
   kind: "refused",
-  reason: "this node's content is being replaced already, by a refresh, a restore or a compact",
-  remedy: "wait until that is done: status shows the progress of a refresh",
+  reason: "A refresh, restore or compaction is already running on this node.",
+  remedy: "Wait until it has finished. The status shows the progress of a refresh.",
 } as const;
 
 /** Allows one replacement of the content at a time, and removes old databases. */
@@ -58,7 +58,7 @@ export class ReplacementLock {
     try {
       await this.staging.dropAllBut(served.names);
     } catch (error) {
-      log.warn("old_database_kept", `a database that is not needed any more could not be dropped: ${messageOf(error)}`);
+      log.warn("old_database_kept", `Could not delete an old database that is no longer needed: ${messageOf(error)}`);
     }
   }
 }

@@ -2,7 +2,7 @@ import type { Clock } from "../api/ports.js";
 import { onAbort } from "./on-abort.js";
 
 /** Shared, since an abort without a reason creates an error each time. */
-const ENDED = new DOMException("it is over, or was given up", "AbortError");
+const ENDED = new DOMException("The operation has finished or was cancelled.", "AbortError");
 
 /** A signal that aborts with any of its sources, until it is released. */
 export class AbortScope {

@@ -19,7 +19,7 @@ export class Turn {
     if (!this.isTransacting || !isCalledInTransaction()) return undefined;
     return new ReplicaError(
       "invalid_change",
-      "a call of the replica inside a transaction would wait for that transaction to end: use the one that transact gives, as in transact((tx) => tx.create(…)), or call the replica after it",
+      "Cannot call the replica inside a transaction, because the call would wait for that transaction forever. Use the transaction object, as in transact((tx) => tx.create(…)), or make the call after the transaction.",
     );
   }
 }

@@ -75,7 +75,7 @@ test("a pulled change is checked against the whole schema, whichever attribute i
   const target = await a.replica.create({ one: 1, two: 2 });
   const uuid = await a.replica.create({ two: 2, left: target, right: target });
   await heal(nodes);
-  expect(only(await conflictsOf(b)).message).toContain('"one" is required, and missing');
+  expect(only(await conflictsOf(b)).message).toContain('"one" is required');
   await a.replica.modify(uuid, { one: 1 });
   await pullOnce(b, a);
   expect(await conflictsOf(b)).toEqual([]);
@@ -99,7 +99,7 @@ describe("two valid writes that are invalid together", () => {
       kind: "invalid",
       uuid,
       attribute: undefined,
-      message: expect.stringContaining('"tags" is required, and missing'),
+      message: expect.stringContaining('"tags" is required'),
       winner: undefined,
       losers: [{ uuid, attributes: { title: "one" } }],
       resolutions: [],
@@ -107,7 +107,7 @@ describe("two valid writes that are invalid together", () => {
     expect(await c.replica.conflict(conflict.id)).toEqual(conflict);
     await expect(c.replica.resolveConflict(conflict.id, { action: "keep-winner" })).rejects.toMatchObject({
       code: "invalid_change",
-      message: expect.stringContaining("settled by writing"),
+      message: expect.stringContaining("resolved by writing"),
     });
     await c.replica.modify(uuid, { tags: ["z"] });
     await heal(nodes);
@@ -160,7 +160,7 @@ describe("an entry that breaks the schema of the node that pulls it", () => {
     expect(await pullOnce(a, b)).toEqual({ kind: "applied", entries: 7 });
     expect(await shown(a, bad)).toEqual({ email: "nobody" });
     const conflict = await a.replica.conflict(`invalid.${bad}`);
-    expect(conflict?.message).toContain('"tags" is required, and missing; "email" is no address');
+    expect(conflict?.message).toContain('"tags" is required; "email" is no address');
     for (const uuid of uuids) expect(await a.replica.conflict(`invalid.${uuid}`)).toBeDefined();
     expect(await conflictsOf(b)).toEqual([]);
     await pullOnce(c, a);
@@ -246,9 +246,9 @@ describe("a validator that gives no result", () => {
         throw new Error("out of order");
       }),
     ],
-    ["is asynchronous", "is asynchronous", standard(() => Promise.resolve(accepted))],
-    ["is asynchronous, and rejects", "is asynchronous", standard(() => Promise.reject(new Error("too late")))],
-    ["has issues and names none", "is not accepted", standard(() => ({ issues: [] }))],
+    ["is asynchronous", "synchronous validator", standard(() => Promise.resolve(accepted))],
+    ["is asynchronous, and rejects", "synchronous validator", standard(() => Promise.reject(new Error("too late")))],
+    ["has issues and names none", "rejected by its validator", standard(() => ({ issues: [] }))],
   ])("because it %s refuses every value, and replication goes on", async (_, message, validate) => {
     await a.replica.setSchema({ email: { validate } });
     const expected = expect.stringContaining(message);
@@ -350,7 +350,7 @@ describe("the list of conflicts", () => {
   });
 });
 
-test("a unique value that both entries require is settled by writing another one", async () => {
+test("a unique value that both entries require is resolved by writing another one", async () => {
   await begin({ email: { unique: true, required: true } });
   const [, second] = await apart([a, created({ email: "x" })], [b, created({ email: "x" })]);
   await heal(nodes);

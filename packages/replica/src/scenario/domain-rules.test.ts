@@ -177,7 +177,7 @@ test("a rule is refused that would make the list too long to be passed on", asyn
   await state("first");
   await expect(state("second")).rejects.toMatchObject({
     code: "invalid_schema",
-    message: expect.stringMatching(/take back/),
+    message: expect.stringMatching(/Remove rules/),
   });
   await pullOnce(b, a);
   expect(Object.keys(schemaOf(b).page ?? {})).toEqual(["first"]);
@@ -190,7 +190,7 @@ test("a program whose kinds make the list too long opens, and says that it is no
   const warn = vi.fn();
   const kinds = { page: { text: { default: "x".repeat(1_100_000) } } };
   const replica = await openReplica({ storage: memoryStorage(), kinds, log: { ...SILENT_LOG, warn } });
-  expect(warn).toHaveBeenCalledWith("rules_too_long", expect.stringContaining("take back"));
+  expect(warn).toHaveBeenCalledWith("rules_too_long", expect.stringContaining("Remove rules"));
   await replica.close();
 });
 

@@ -110,7 +110,7 @@ describe("kinds of entries", () => {
     // @ts-expect-error a product needs a price
     await expect(product.create({ sku: "x", name: "x" })).rejects.toMatchObject({ code: "entry_invalid" });
     // @ts-expect-error there is no such attribute
-    await expect(product.modify(tea, { prise: 1 })).rejects.toThrow('did you mean "price"');
+    await expect(product.modify(tea, { prise: 1 })).rejects.toThrow('Did you mean "price"');
     // @ts-expect-error a text is no increment
     await expect(product.modify(tea, { stock: { increment: "1" } })).rejects.toMatchObject({ code: "invalid_change" });
     await expect(product.create({ sku: "T1", name: "x", price: 1 })).rejects.toMatchObject({

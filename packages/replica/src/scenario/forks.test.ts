@@ -320,7 +320,7 @@ describe("a disk that went back in time", () => {
     expect(await pullOnce(c, a)).toMatchObject({ kind: "refresh-required", lags: [{ server: former }] });
     c.replica.setPartners([partner(c, a)]);
     await becomes(c, a, "refresh-required");
-    expect(statusOf(c).message).toContain("whose disk had gone back in time");
+    expect(statusOf(c).message).toContain("whose disk had been rolled back");
     await refreshFrom(c, a, { discardLocalChanges: true });
     for (const node of [a, c]) expect(await node.replica.getMany([...forgotten, ...again])).not.toContain(undefined);
   });
@@ -817,8 +817,8 @@ describe("a disk that was copied", () => {
     await eventually(() => expect(a.replica.serverUuid).not.toBe(former));
     const { serverUuid } = a.replica;
     await becomes(a, a, "duplicate-server-uuid");
-    expect(statusOf(a).message).toContain("runs under this node's own server uuid");
-    expect(statusOf(a).remedy).toContain("is this very node");
+    expect(statusOf(a).message).toContain("has the same server UUID");
+    expect(statusOf(a).remedy).toContain("this node's own address");
     a.replica.pullNow();
     await becomes(a, a, "duplicate-server-uuid");
     expect(a.replica.serverUuid).toBe(serverUuid);

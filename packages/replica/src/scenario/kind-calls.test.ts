@@ -125,7 +125,7 @@ test("totals refuse what is no number or no attribute", async () => {
   // @ts-expect-error it is a text
   await expect(product.sum("name")).rejects.toMatchObject({ code: "invalid_argument" });
   // @ts-expect-error there is no such attribute
-  await expect(product.sum("price", { by: "nme" })).rejects.toThrow('did you mean "name"');
+  await expect(product.sum("price", { by: "nme" })).rejects.toThrow('Did you mean "name"');
   // @ts-expect-error a condition belongs into `where`
   await expect(product.max("price", { name: "Tea" })).rejects.toThrow("`where: { name: … }`");
 });

@@ -292,14 +292,14 @@ describe("a node that was away for too long", () => {
     await expectConverged([a, b, c]);
   });
 
-  test("supplies only once it has pulled what it missed, and its partner waits for that", async () => {
+  test("supplies only once it to pull the changes that it missed, and its partner waits for that", async () => {
     const [uuid] = (await createEntries(a, 1)) as [Uuid];
     await heal([a, b, c]);
     await without(() => a.replica.delete(uuid));
     const [own] = (await createEntries(c, 1, "from the one that lags")) as [Uuid];
     expect(await pullOnce(a, c)).toMatchObject({ kind: "unwilling", reason: "supplier-lags" });
     a.replica.setPartners([partner(a, c)]);
-    await eventually(() => expect(statusOf(a).message).toContain("has pulled what it missed"));
+    await eventually(() => expect(statusOf(a).message).toContain("to pull the changes that it missed"));
     expect(statusOf(a)).toMatchObject({ state: "catching-up", remedy: undefined });
     c.replica.setPartners([partner(c, a)]);
     await becomes(a, c, "in-sync");
@@ -316,7 +316,7 @@ describe("a node that was away for too long", () => {
     await eventually(() => expect(a.clock.sleepsMs).toContain(15_000));
     a.clock.advance(15_000);
     await becomes(a, c, "unwilling");
-    expect(statusOf(a).message).toContain("repl://c was away");
+    expect(statusOf(a).message).toContain("repl://c was offline");
     expect(statusOf(a).remedy).toContain("refresh repl://c from this node");
   });
 
@@ -355,8 +355,8 @@ describe("a node that was away for too long", () => {
     expect(await pullOnce(one, two)).toMatchObject({ kind: "unwilling", reason: "no-overlap" });
     one.replica.setPartners([partner(one, two, { automaticRefresh: true })]);
     await becomes(one, two, "no-overlap");
-    expect(statusOf(one).message).toContain("hold one domain but no change in common");
-    expect(statusOf(one).remedy).toContain("to replace the content of this node, call refresh(");
+    expect(statusOf(one).message).toContain("no changes in common");
+    expect(statusOf(one).remedy).toContain("To replace this node's data, call refresh(");
     await closeAll([one, two]);
   });
 });

@@ -74,8 +74,8 @@ describe("a condition", () => {
     await replica.setSchema({ number: { type: "integer", index: true } });
     expect((await replica.query({ where: { number: "7" } })).entries).toHaveLength(1);
     await replica.modify(uuid, { number: 7 });
-    await expect(replica.query({ where: { number: "7" } })).rejects.toMatchObject(invalid(/"number".*whole number/));
-    await expect(replica.count({ number: "7" })).rejects.toMatchObject(invalid(/"number".*whole number/));
+    await expect(replica.query({ where: { number: "7" } })).rejects.toMatchObject(invalid(/"number".*an integer/));
+    await expect(replica.count({ number: "7" })).rejects.toMatchObject(invalid(/"number".*an integer/));
     await replica.close();
   });
 

@@ -264,7 +264,7 @@ describe("two nodes whose clocks were ahead together", () => {
     await becomes(c, a, "clock-skew");
     for (const node of [a, c]) expect(statusOf(node).message).toContain(localTimeText(untilMicros).slice(0, 10));
     expect(statusOf(a).remedy).toContain("max_clock_skew");
-    expect(statusOf(c).remedy).toContain("look at the status of repl://a");
+    expect(statusOf(c).remedy).toContain("Check the status of repl://a");
     // The remedy that the status names.
     c.replica.adjust({ clockSkewMaxMs: YEAR_MS + 86_400_000 });
     await becomes(c, a, "in-sync");
@@ -316,7 +316,7 @@ describe("a partner that only pulls", () => {
     expect(a.replica.serverUuid).toBe(server);
     expect(statusOf(a)).toMatchObject({
       state: "clock-skew",
-      message: expect.stringContaining("has confirmed this clock"),
+      message: expect.stringContaining("has confirmed its clock"),
     });
     a.replica.setPartners([partner(a, b, { type: "allow-pull" }), partner(a, c)]);
     await eventually(() => expect(a.replica.serverUuid).not.toBe(server));
@@ -343,7 +343,7 @@ describe("a partner that only pulls", () => {
     expect(a.replica.serverUuid).toBe(server);
     expect(statusOf(a)).toMatchObject({
       state: "clock-skew",
-      remedy: expect.stringContaining("check this node's clock"),
+      remedy: expect.stringContaining("Check this node's clock"),
     });
     for (const { clock } of [a, b]) clock.micros += 3 * YEAR_MICROS;
   });

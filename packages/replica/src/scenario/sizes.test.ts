@@ -183,7 +183,7 @@ describe("the marks of removed values", () => {
     };
     await expect(write()).rejects.toMatchObject({
       code: "entry_too_large",
-      message: expect.stringMatching(/removed from it.*purge.*changelog_max_age/),
+      message: expect.stringMatching(/Removed values.*purge.*changelog_max_age/),
     });
     a.clock.advance(8 * DAY_MS);
     expect(await a.replica.purge()).toMatchObject({ kind: "purged" });

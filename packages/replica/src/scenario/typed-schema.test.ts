@@ -92,7 +92,7 @@ describe("a schema with types", () => {
   });
 
   test("refuses an unknown attribute, and suggests the closest name", async () => {
-    const refused = { code: "invalid_change", message: expect.stringContaining('did you mean "title"?') };
+    const refused = { code: "invalid_change", message: expect.stringContaining('Did you mean "title"?') };
     // @ts-expect-error
     await expect(replica.create({ title: "x", titel: "x" })).rejects.toMatchObject(refused);
     // @ts-expect-error
@@ -287,7 +287,7 @@ describe("a JSON document", () => {
 
   test("alone takes null: elsewhere it is a mistake for no value", async () => {
     const typed = await openReplica({ storage: memoryStorage(), attributes: documents });
-    const refused = { code: "invalid_change", message: expect.stringContaining("null is not a value") };
+    const refused = { code: "invalid_change", message: expect.stringContaining("null is not allowed") };
     await expect((typed as Replica).create({ name: null })).rejects.toMatchObject(refused);
     await expect((typed as Replica).find({ attribute: "name", value: null })).rejects.toMatchObject(refused);
     await typed.setSchema({ tags: { merge: "set" } });
@@ -314,7 +314,7 @@ test("values of another realm count like any others, as test runners have them",
   expect((await replica.get(uuid))?.attributes).toEqual({ ...shown, days: { first: day }, tags: ["b"] });
   const later = runInNewContext("({ '~standard': { version: 1, vendor: 'x', validate: async () => ({}) } })");
   await replica.setSchema({ title: { validate: later } });
-  await expect((replica as Replica).create({ title: "x" })).rejects.toThrow(/asynchronous/);
+  await expect((replica as Replica).create({ title: "x" })).rejects.toThrow(/synchronous validator/);
   await replica.setSchema(attributes);
 });
 
@@ -391,7 +391,7 @@ describe("a misspelt option", () => {
     for (const [at, call] of calls.entries())
       await expect(call(), `${at}`).rejects.toMatchObject({
         code: "invalid_argument",
-        message: expect.stringContaining("did you mean"),
+        message: expect.stringContaining("Did you mean"),
       });
     const ours = { limit: 1, page: "of another library" };
     await expect(replica.list(ours)).rejects.toThrow('Unknown option "page"');

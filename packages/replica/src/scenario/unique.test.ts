@@ -297,7 +297,7 @@ describe("with the policy that no claimant keeps a contested value", () => {
       resolutions: ["keep-loser"],
       losers: [second, first],
     });
-    expect(message).toContain("none of them shows it");
+    expect(message).toContain("hidden in all of them");
   });
 
   test.each([0, 1])("resolving for claimant %i shows the value there", async (loser) => {

@@ -36,7 +36,7 @@ export class FollowingCopy {
       this.#position = change.position;
       if (change.uuid === last || change.kind === "reset") return true;
     }
-    throw new Error("the feed has ended");
+    throw new Error("The change feed ended unexpectedly.");
   }
 
   /** Expects the copy to equal what readers see. */

@@ -29,7 +29,7 @@ export const exposedStorage = (): ExposedStorage => {
     close: () => inner.close(),
     get store() {
       const store = opened.get(current ?? "");
-      if (store === undefined) throw new Error("no store was opened");
+      if (store === undefined) throw new Error("No store has been opened.");
       return store;
     },
   };
@@ -50,7 +50,7 @@ export const rawRows = async (store: Store): Promise<RawRows> => {
 
 export const pick = (rows: readonly Row[], index = 0): Row => {
   const row = rows.at(index);
-  if (row === undefined) throw new Error(`there is no row ${index}`);
+  if (row === undefined) throw new Error(`Row ${index} does not exist.`);
   return row;
 };
 

@@ -21,4 +21,4 @@ export const diskFailed = (what: string): StorageError =>
   new StorageError("store_io", `The simulated disk could not ${what}. Reopen the storage.`);
 
 /** Returns whether a problem reported by `verify` is that rows could not be built for lack of disk space. */
-export const isForRoom = (problem: string): boolean => problem.includes("free space");
+export const isForRoom = (problem: string): boolean => problem.includes("free up space");

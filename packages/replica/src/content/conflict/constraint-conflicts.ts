@@ -14,7 +14,7 @@ import { readStates } from "../../database/stored-state.js";
 import { ruledAttribute } from "../../schema/constraint/constraints.js";
 import { readTargets, referencesOf, uniqueValuesOf, valueKeyOfBytes } from "../../schema/constraint/ruled-values.js";
 import { readUniqueRows } from "../../schema/constraint/unique-index.js";
-import { violationsOf } from "../../schema/constraint/violations.js";
+import { violationsOf, violationText } from "../../schema/constraint/violations.js";
 import { standingsOf } from "../../schema/kind/shown-state.js";
 import { contentView } from "../../schema/view/entry-view.js";
 import { type ConflictsAt, conflictNames, deletedEntryOf } from "./entry-conflicts.js";
@@ -34,15 +34,17 @@ export const uniqueConflicts: ConflictsAt = async ({ database, shown }, rows) =>
     const value = readValue(claim.bytes);
     const side = ({ uuid, changeId }: UniqueClaim): ConflictSide => ({ uuid, changeId, value });
     const { name, isHidden, isKept } = ruledAttribute(claim.attribute, constraints);
-    const place = holder ? `entry ${holder.uuid} had it first and shows it` : "none of them shows it";
-    const all = `all show it, and ${holder?.uuid ?? first.uuid} had it first: write another one to the others`;
+    const place = holder
+      ? `Entry ${holder.uuid} had the value first, so it is hidden in the others.`
+      : "The value is hidden in all of them.";
+    const all = `Entry ${holder?.uuid ?? first.uuid} had the value first. Give the others a different value.`;
     const count = masked.length + (holder ? 1 : 0);
     return {
       ...conflictNames("unique", [key], [key]),
       uuid: first.uuid,
       attribute: name,
       key: undefined,
-      message: `${count} entries have one value of ${JSON.stringify(name)}, which is to be unique; ${isHidden ? place : all}`,
+      message: `${count} entries have the same value for the unique attribute ${JSON.stringify(name)}. ${isHidden ? place : all}`,
       winner: holder && side(holder),
       losers: masked.map(side),
       resolutions: isKept ? [] : holder ? (["keep-winner", "keep-loser"] as const) : (["keep-loser"] as const),
@@ -69,13 +71,15 @@ export const referenceConflicts: ConflictsAt = async ({ database, stored, shown 
       .flatMap(({ attribute, bytes, changeId, target: named }): Conflict | [] => {
         const { name, isHidden } = ruledAttribute(attribute, constraints);
         if (named !== target || isAccepted(states[at]?.attributes.get(name), target)) return [];
-        const remedy = isHidden ? "the reference is hidden until it is there" : "write another one, or wait for it";
+        const remedy = isHidden
+          ? "The reference is hidden until that entry exists."
+          : "Change the reference, or wait for that entry to arrive.";
         return {
           ...conflictNames("reference", [target, referrer, name], [target]),
           uuid: referrer,
           attribute: name,
           key: undefined,
-          message: `${JSON.stringify(name)} of entry ${referrer} refers to ${target}, which is deleted or not here yet; ${remedy}`,
+          message: `${JSON.stringify(name)} of entry ${referrer} refers to ${target}, which was deleted or has not been replicated yet. ${remedy}`,
           winner: undefined,
           losers: [{ uuid: referrer, changeId, value: readValue(bytes) }],
           ...deleted.get(target),
@@ -100,7 +104,7 @@ export const invalidEntries: ConflictsAt = async ({ database, shown }, keys) => 
     const violations = violationsOf(state, constraints);
     if (state === undefined || violations.length === 0) return [];
     const attributes = violations.map(({ attribute }) => attribute);
-    const what = violations.map(({ attribute, message }) => `${JSON.stringify(attribute)} ${message}`).join("; ");
+    const what = violations.map(violationText).join("; ");
     const loser = { uuid, changeId: newestChangeOfEntry(state), ...contentView(state.attributes, constraints.merges) };
     return {
       ...conflictNames("invalid", [uuid], attributes),
@@ -108,7 +112,7 @@ export const invalidEntries: ConflictsAt = async ({ database, shown }, keys) => 
       attribute: undefined,
       key: undefined,
       violations,
-      message: `the schema does not accept entry ${uuid}: ${what}; write what is missing or wrong to settle it`,
+      message: `Entry ${uuid} violates the schema: ${what}. Correct the entry to resolve this conflict.`,
       winner: undefined,
       losers: [loser],
       resolutions: [],

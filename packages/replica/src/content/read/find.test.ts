@@ -236,7 +236,7 @@ describe("a new index", () => {
     isFull = true;
     await expect(full.replica.setSchema(attributes)).rejects.toMatchObject({ code: "store_full" });
     await expect(found("name", "x", full)).rejects.toMatchObject({ code: "not_indexed" });
-    expect((await full.replica.verify()).problems).toEqual([expect.stringContaining("free space")]);
+    expect((await full.replica.verify()).problems).toEqual([expect.stringContaining("free up space")]);
     const { clock } = full;
     await eventually(() => expect(clock.sleepsMs).toContainEqual(expect.toSatisfy((ms: number) => ms <= 250)));
     clock.advance(250);

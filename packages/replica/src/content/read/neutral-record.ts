@@ -59,13 +59,13 @@ export const portableState = (state: EntryState): string => {
 export const stateOfText = (text: string, limits: EntryLimits): EntryState => {
   try {
     const bytes = new Uint8Array(Buffer.from(text, "base64"));
-    if (bytes[0] !== FORMAT) throw new Error(`it has the format ${bytes[0]}, and this version reads ${FORMAT}`);
+    if (bytes[0] !== FORMAT) throw new Error(`It has format ${bytes[0]}, but this version reads format ${FORMAT}.`);
     const end = HEADER_BYTES + (((bytes[1] ?? 0) << 8) | (bytes[2] ?? 0)) * UUID_BYTES;
     const [servers, record] = [uuidsIn<ServerUuid>(bytes.subarray(HEADER_BYTES, end)), bytes.subarray(end)];
     validateEntry(record, servers, limits);
     return readEntry(record, servers);
   } catch (cause) {
-    throw new ReplicaError("invalid_change", `the state of a discarded entry does not read: ${messageOf(cause)}`, {
+    throw new ReplicaError("invalid_change", `Cannot read the state of a discarded entry: ${messageOf(cause)}`, {
       cause,
     });
   }

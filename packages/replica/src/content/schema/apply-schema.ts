@@ -88,14 +88,14 @@ export const expectRoomForRows = async (database: Database, index = database.ind
   for await (const states of shownStates(database, index.constraints.named)) {
     const ofEntry = bytesOf(states.flatMap((one) => allRowsOf(one, index))) / states.length;
     const neededBytes = WRITTEN_SHARE * ofEntry * state.totals.liveEntries;
-    const isKnownToFit = await expectRoom(store, neededBytes, "the indexes", true).then(
+    const isKnownToFit = await expectRoom(store, neededBytes, "building the indexes", true).then(
       () => true,
       () => false,
     );
     if (isKnownToFit) return;
     let presentBytes = 0;
     for (const range of ROWS_OF_SCHEMA) for await (const rows of pagesIn(store, range)) presentBytes += bytesOf(rows);
-    return expectRoom(store, Math.max(0, neededBytes - presentBytes), "what the indexes take in addition", true);
+    return expectRoom(store, Math.max(0, neededBytes - presentBytes), "building the additional indexes", true);
   }
 };
 

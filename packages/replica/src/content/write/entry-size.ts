@@ -25,7 +25,7 @@ export const sizeProblem = (
   // A value cannot be sent in parts. Only one of a program's own kind can become this large, by joining several.
   const largest = largestNamedBytes(after);
   if (largest > recordsBytesMax(limits) - entryBytesMax / SMALL_PART)
-    return `would hold a value of ${largest} bytes, which no partner takes: remove the attribute, or write less to it`;
+    return `would have a value of ${largest} bytes, which is too large to replicate. Remove the attribute, or write less data to it.`;
   const before = batch.shown(after.uuid);
   const growth = valueBytes(after) - (before ? valueBytes(before) : 0);
   if (growth <= 0) return undefined;
@@ -33,11 +33,11 @@ export const sizeProblem = (
   const heldBytes = bytesOf(after);
   const isMerged = isTakenOver || (before && growth <= entryBytesMax / SMALL_PART && bytesOf(before) > entryBytesMax);
   if (heldBytes > entryBytesMax && !isMerged)
-    return `would take ${heldBytes} bytes, the limit is ${entryBytesMax}: split it`;
+    return `would be ${heldBytes} bytes, but the limit is ${entryBytesMax} bytes. Split it into several entries.`;
   // Half of what merging may reach, since another node may fill the entry, too.
   const storedBytesMax = mergedEntryBytesMax(limits) / 2;
   if (recordBytes <= storedBytesMax) return undefined;
-  return `would take ${recordBytes} bytes, of which ${recordBytes - heldBytes} are of what was removed from it and is kept until the purge, and the limit is ${storedBytesMax}: write to another entry until then, or keep deletions for a shorter time (changelog_max_age, in a program changelogMaxAgeMs)`;
+  return `would be ${recordBytes} bytes, but the limit is ${storedBytesMax} bytes. Removed values take up ${recordBytes - heldBytes} bytes until they are purged. Write to another entry until then, or keep deletions for a shorter time (changelog_max_age, or changelogMaxAgeMs in the library).`;
 };
 
 /** The merge kind and change id of an attribute in a record. */
@@ -58,8 +58,8 @@ export const isSurelyOver = (attributes: AttributeChanges, schema: Schema, bytes
 export const expectFitting = (uuid: Uuid, attributes: AttributeChanges, schema: Schema, bytesMax: number): void => {
   if (!isSurelyOver(attributes, schema, bytesMax)) return;
   const count = Object.keys(attributes).length;
-  const message = `entry ${uuid} would have ${count} attributes, which take more than the limit of ${bytesMax} bytes`;
-  throw new ReplicaError("entry_too_large", `${message}: split it`);
+  const message = `Entry ${uuid} would have ${count} attributes, which exceed the size limit of ${bytesMax} bytes.`;
+  throw new ReplicaError("entry_too_large", `${message} Split it into several entries.`);
 };
 
 /** Other values may store nothing, such as an empty set. `sizeProblem` does not count counters. */

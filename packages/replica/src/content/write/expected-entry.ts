@@ -24,7 +24,7 @@ export const expectLive = (
 ): LiveEntry => {
   if (state?.kind !== "live") {
     if (kind) throw otherKind(uuid, kind, undefined);
-    throw state ? entryDeleted(uuid) : new ReplicaError("entry_not_found", `there is no entry ${uuid}`);
+    throw state ? entryDeleted(uuid) : new ReplicaError("entry_not_found", `Entry ${uuid} does not exist.`);
   }
   const name = kind && visibleValue(state.attributes.get(KIND) ?? {}, merges.get(KIND));
   if (kind && !isNamed(kind, name)) throw otherKind(uuid, kind, String(name));
@@ -33,12 +33,15 @@ export const expectLive = (
 
 /** @param found the kind of the entry that is there. */
 export const otherKind = (uuid: Uuid, { name }: EntryKind, found: string | undefined): ReplicaError => {
-  const instead = found === undefined ? "" : `, but one of the kind ${found}`;
-  return new ReplicaError("entry_not_found", `there is no ${name} ${uuid}${instead}`);
+  const instead = found === undefined ? "" : ` The entry with this UUID is of the kind ${found}.`;
+  return new ReplicaError("entry_not_found", `There is no ${name} with the UUID ${uuid}.${instead}`);
 };
 
 export const entryDeleted = (uuid: Uuid): ReplicaError =>
-  new ReplicaError("entry_deleted", `entry ${uuid} was deleted: create or put it with "again: true" to bring it back`);
+  new ReplicaError(
+    "entry_deleted",
+    `Entry ${uuid} was deleted. To bring it back, create or put it with "again: true".`,
+  );
 
 /** Whether a reader of `version` has seen the entry, and what `mask` hides of it. */
 export const isSeen = (entry: LiveEntry, version: string, mask: Mask, merges: DeclaredMerges): boolean =>
@@ -54,7 +57,10 @@ export const expectVersion = (
 ): void => {
   if (version === undefined || (entry && isSeen(entry, version, mask, merges))) return;
   const found = entry ? `is at version ${entryVersion(entry, withheldOf(entry, merges, mask))}` : "does not exist";
-  throw new ReplicaError("version_mismatch", `entry ${uuid} ${found}, not at ${version}: read it again`);
+  throw new ReplicaError(
+    "version_mismatch",
+    `Expected entry ${uuid} at version ${version}, but it ${found}. Read the entry again.`,
+  );
 };
 
 /**
@@ -78,7 +84,7 @@ export const meantChanges = (
     if (part) return [[name, part]];
     if (isSame(now, whole)) return [];
     if (isSame(now, had)) return [[name, whole]];
-    const message = `attribute ${JSON.stringify(name)} of entry ${uuid} has changed since it was read: read it again`;
+    const message = `Attribute ${JSON.stringify(name)} of entry ${uuid} has changed since it was read. Read the entry again.`;
     throw new ReplicaError("version_mismatch", message);
   };
   return Object.fromEntries(Object.entries(given).flatMap(([name, one]) => ofAttribute(name, () => meant(name, one))));

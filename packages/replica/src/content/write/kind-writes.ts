@@ -107,7 +107,10 @@ export const withCounted = (state: AttributeState | undefined, amount: number, c
   const sum = sumOf(shownState(state ?? {}, "counter")) + amount;
   const total = countedTotal(state?.counter?.totals.get(server), amount, ts);
   if (![sum, total.increments, total.decrements].every(Number.isSafeInteger))
-    throw new ReplicaError("invalid_change", "the counter would pass 2^53 - 1, beyond which a sum is not exact");
+    throw new ReplicaError(
+      "invalid_change",
+      "The counter would exceed 2^53 - 1, the largest integer that can be represented exactly.",
+    );
   return { ...state, counter: { totals: new Map(state?.counter?.totals).set(server, total) } };
 };
 

@@ -15,7 +15,7 @@ describe("a transaction that waits for something outside", () => {
   const never = new Promise(() => undefined);
   const waits = expect.objectContaining({
     code: "invalid_change",
-    message: expect.stringContaining("has waited for 0.1 s"),
+    message: expect.stringContaining("waited 0.1 s"),
   });
 
   test("ends with an error, and the others go on without anything of it", () =>
@@ -30,7 +30,7 @@ describe("a transaction that waits for something outside", () => {
       await expect(stuck).rejects.toEqual(waits);
       await next;
       expect((await replica.list()).entries.map(({ attributes }) => attributes.title)).toEqual(["another order"]);
-      await expect(outer?.create({})).rejects.toMatchObject({ message: expect.stringContaining("has ended") });
+      await expect(outer?.create({})).rejects.toMatchObject({ message: expect.stringContaining("already ended") });
     }));
 
   test("does not keep the replica open", () =>
@@ -61,5 +61,5 @@ test("a transaction whose work has thrown takes no more calls", async () => {
     throw new Error("out of stock");
   });
   await expect(failed).rejects.toThrow("out of stock");
-  await expect(outer?.create({})).rejects.toMatchObject({ message: expect.stringContaining("has ended") });
+  await expect(outer?.create({})).rejects.toMatchObject({ message: expect.stringContaining("already ended") });
 });

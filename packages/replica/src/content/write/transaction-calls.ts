@@ -13,7 +13,8 @@ export class TransactionCalls {
 
   /** @throws ReplicaError `invalid_change` after the end. */
   async run<T>(work: () => T | Promise<T>): Promise<T> {
-    if (this.hasEnded) throw new ReplicaError("invalid_change", "the transaction has ended: begin another");
+    if (this.hasEnded)
+      throw new ReplicaError("invalid_change", "The transaction has already ended. Start a new transaction.");
     this.#running += 1;
     try {
       return await work();
@@ -27,7 +28,10 @@ export class TransactionCalls {
   end(): void {
     this.hasEnded = true;
     if (this.#running > 0)
-      throw new ReplicaError("invalid_change", "the transaction ended before its operations had: await each of them");
+      throw new ReplicaError(
+        "invalid_change",
+        "The transaction callback returned before its operations had finished. Await every operation.",
+      );
   }
 
   /**
@@ -39,7 +43,7 @@ export class TransactionCalls {
     this.#idleLooks += 1;
     if (this.#idleLooks <= LOOKS) return;
     this.hasEnded = true;
-    const message = `a transaction has waited for ${REPLICA_LIMITS.idleTransactionMsMax / 1_000} s for something else than its own calls, while all other writes wait for it; nothing of it was written: ask other services before transact, and use their answers in it`;
+    const message = `Transaction rolled back: it waited ${REPLICA_LIMITS.idleTransactionMsMax / 1_000} s on something outside the database while holding the write lock. Do network calls and other slow work before calling transact().`;
     giveUp(new ReplicaError("invalid_change", message));
   }
 }

@@ -65,12 +65,12 @@ export const replacedAttribute: WriteAttribute = (state, value, write) => {
   if (value === undefined) return state && removeShown(state, write);
   if (isDefinedKind(merge)) return writeUsers(state, merge, value as Value, changeId, true);
   if (merge === "set" && !Array.isArray(value))
-    throw invalid("is a set, which takes an array; modify takes { add: […], remove: […] } as well");
+    throw invalid("A set must be written as an array. modify also accepts { add: […], remove: […] }.");
   if (merge === "map" && !isRecord(value))
-    throw invalid("is a map, which takes an object; modify takes { set: {…}, remove: […] } as well");
+    throw invalid("A map must be written as an object. modify also accepts { set: {…}, remove: […] }.");
   if (merge === "counter" && isOnly(value, "by", "step", "total")) return writeCount(state, countOf(value), changeId);
   if (merge === "counter" && !Number.isSafeInteger(value))
-    throw invalid("is a counter, which takes a whole number; modify takes { increment: n } as well");
+    throw invalid("A counter must be written as an integer. modify also accepts { increment: n }.");
   const keys = merge === "map" && Object.entries(value).filter(([, one]) => one !== undefined);
   return writeWhole(state, merge, (keys ? Object.fromEntries(keys) : value) as Value, changeId, hidden);
 };
@@ -81,24 +81,24 @@ export const changedAttribute: WriteAttribute = (state, change, write) => {
   if (isDefinedKind(merge) && change !== undefined) return writeUsers(state, merge, change as Value, changeId, false);
   if (held === "set" && isOnly(change, "add", "remove")) {
     const { add = [], remove = [] }: Members = change;
-    if (!Array.isArray(add) || !Array.isArray(remove)) throw invalid("takes arrays for add and remove");
+    if (!Array.isArray(add) || !Array.isArray(remove)) throw invalid("`add` and `remove` must be arrays.");
     return changeElements(state, keysOf(remove), keysOf(add), changeId);
   }
   if (held === "map" && isOnly(change, "set", "remove")) {
     const { set = {}, remove = [] }: Members = change;
     const areKeys = Array.isArray(remove) && remove.every((key) => typeof key === "string");
-    if (!isRecord(set) || !areKeys) throw invalid("takes an object for set and an array of keys for remove");
+    if (!isRecord(set) || !areKeys) throw invalid("`set` must be an object, and `remove` must be an array of keys.");
     return writeKeys(state, remove, set as Attributes, changeId);
   }
   if (held === "counter" && isOnly(change, "increment")) {
     const { increment }: Members = change;
-    if (!Number.isSafeInteger(increment)) throw invalid("is a counter, which takes a whole number to increment by");
+    if (!Number.isSafeInteger(increment)) throw invalid("The increment of a counter must be an integer.");
     return addToCounter(state, increment as number, changeId);
   }
   if (held === "counter" && isOnly(change, "by", "step", "total")) return writeCount(state, countOf(change), changeId);
   if (merge === "register" && (isOnly(change, "add", "remove") || isOnly(change, "increment")))
     throw invalid(
-      "is a register, which takes a plain value: declare its merge kind in the schema to add, remove or increment",
+      "The attribute is a register, so it needs a plain value. To use add, remove or increment, declare its merge type in the schema.",
     );
   return replacedAttribute(state, change, write);
 };
@@ -108,7 +108,7 @@ type Members = Readonly<Record<string, unknown>>;
 const countOf = ({ by, step, total }: Members): ClientCount => {
   const isCount = typeof by === "string" && by !== "" && Number.isSafeInteger(total);
   if (isCount && Number.isSafeInteger(step) && (step as number) >= 0) return { by, step, total } as ClientCount;
-  throw invalid("takes a text for `by`, a whole number from 0 on for `step`, and a whole number for `total`");
+  throw invalid("`by` must be a non-empty string, `step` a non-negative integer, and `total` an integer.");
 };
 
 /** Whether `value` is a non-empty object with no members but `names`. */
@@ -117,7 +117,7 @@ const isOnly = (value: unknown, ...names: string[]): value is Members => {
   return own.length > 0 && own.every((name) => names.includes(name));
 };
 
-const invalid = (message: string): ReplicaError => new ReplicaError("invalid_change", `it ${message}`);
+const invalid = (message: string): ReplicaError => new ReplicaError("invalid_change", message);
 
 /**
  * What shows already is no write, whatever the conflicts: only settling one writes it again. Beside other merge kinds,
@@ -281,6 +281,6 @@ const oneValue = (attribute: string, { kind, values }: ShownNamed, known: Declar
   if (typeof known === "object" && known.name === kind) return encodedValue(known, joinedValue(known, values));
   throw new ReplicaError(
     "unknown_merge_kind",
-    `attribute ${JSON.stringify(attribute)} holds ${values.length} values of the merge kind ${kind}, which is not known here, so that they cannot be joined into one: settle the conflict where it is known, or keep the winner`,
+    `Attribute ${JSON.stringify(attribute)} has ${values.length} values that cannot be merged, because this node does not know the merge type ${kind}. Resolve the conflict on a node that has this merge type, or keep the winner.`,
   );
 };

@@ -166,7 +166,7 @@ describe("create and put store values that look like changes", () => {
   test.each([
     ["tags", { add: ["a"] }, "an array"],
     ["settings", [1], "an object"],
-    ["hits", { increment: 1 }, "a whole number"],
+    ["hits", { increment: 1 }, "an integer"],
   ])("but refuse a change in place of a value for %s", async (name, value, expected) => {
     const created = node.replica.create({ [name]: value });
     await expect(created).rejects.toMatchObject({ code: "invalid_change", message: expect.stringContaining(expected) });

@@ -54,7 +54,7 @@ export async function* writeBackup(
   const blockOf = (kind: number, contentBytes: number, write: (content: Uint8Array) => void): Uint8Array => {
     const length = 1 + contentBytes;
     if (length > BLOCK_BYTES_MAX)
-      throw new RangeError(`a block of ${length} bytes, and a backup may have ${BLOCK_BYTES_MAX}`);
+      throw new RangeError(`A backup block would have ${length} bytes, but the limit is ${BLOCK_BYTES_MAX} bytes.`);
     const block = new Uint8Array(LENGTH_BYTES + length + CHECKSUM_BYTES);
     new DataView(block.buffer).setUint32(0, length);
     block[LENGTH_BYTES] = kind;
@@ -98,10 +98,10 @@ export const rowsOfContent = (content: Uint8Array): Row[] => {
   const view = new DataView(content.buffer, content.byteOffset, content.length);
   let at = 0;
   while (at < content.length) {
-    if (at + ROW_HEADER_BYTES > content.length) throw backupDamaged("a row is cut off");
+    if (at + ROW_HEADER_BYTES > content.length) throw backupDamaged("a row is truncated");
     const keyEnd = at + ROW_HEADER_BYTES + view.getUint16(at);
     const end = keyEnd + view.getUint32(at + 2);
-    if (end > content.length) throw backupDamaged("a row is cut off");
+    if (end > content.length) throw backupDamaged("a row is truncated");
     rows.push({ key: content.subarray(at + ROW_HEADER_BYTES, keyEnd), value: content.subarray(keyEnd, end) });
     at = end;
   }
@@ -109,7 +109,4 @@ export const rowsOfContent = (content: Uint8Array): Row[] => {
 };
 
 export const backupDamaged = (what: string): ReplicaError =>
-  new ReplicaError(
-    "backup_damaged",
-    `the backup is incomplete or damaged: ${what}; nothing of it may be used: take another one`,
-  );
+  new ReplicaError("backup_damaged", `The backup is incomplete or damaged: ${what}. Use another backup.`);

@@ -40,9 +40,9 @@ export const encodeHeader = ({ seen, ...header }: BackupHeader): Uint8Array => {
 /** @throws ReplicaError `backup_damaged`; `backup_unsupported` for another version. */
 export const decodeHeader = (bytes: Uint8Array): BackupHeader => {
   const json = parsed(bytes);
-  if (json.version !== BACKUP_VERSION) throw backupUnsupported("it has version", json.version, BACKUP_VERSION);
+  if (json.version !== BACKUP_VERSION) throw backupUnsupported("It has backup version", json.version, BACKUP_VERSION);
   if (json.databaseFormat !== FORMAT_VERSION)
-    throw backupUnsupported("its rows have format", json.databaseFormat, FORMAT_VERSION);
+    throw backupUnsupported("It has database format", json.databaseFormat, FORMAT_VERSION);
   if (!isWhole(json)) throw backupDamaged("its header is incomplete");
   const { createdAtMicros, software, domainUuid, serverUuid, origin, identity, totals, seen } = json;
   const servers = Object.entries(seen) as [ServerUuid, number][];
@@ -82,12 +82,12 @@ const isWhole = (json: Partial<HeaderJson>): json is HeaderJson => {
 
 const backupUnsupported = (what: string, format: unknown, readable: number): ReplicaError => {
   const isNewer = Number(format) > readable;
-  const whose = isNewer ? "a newer version has made the backup" : "the backup is older than the first release";
+  const whose = isNewer ? "The backup was made by a newer version" : "The backup is older than the first release";
   const remedy = isNewer
-    ? "restore it with the version that made it, or a later one"
-    : "restore it with its own version";
+    ? "Restore it with the version that made it, or a later one"
+    : "Restore it with the version that made it";
   return new ReplicaError(
     "backup_unsupported",
-    `${whose}: ${what} ${format}, and this version reads ${readable}; ${remedy}`,
+    `${whose}. ${what} ${format}, but this version reads ${readable}. ${remedy}.`,
   );
 };

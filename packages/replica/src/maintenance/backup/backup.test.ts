@@ -114,7 +114,7 @@ test("a backup of another version is refused as such", async () => {
   );
   const decoded = (changed: string) => () => decodeHeader(new TextEncoder().encode(changed));
   for (const newer of [text.replace('"version":1', '"version":2'), text.replace(/Format":\d+/, 'Format":99')])
-    expect(decoded(newer)).toThrow(/a newer version has made the backup/);
+    expect(decoded(newer)).toThrow(/made by a newer version/);
   expect(decoded(text.replace(/Format":\d+/, 'Format":2'))).toThrow(/older than the first release/);
 });
 

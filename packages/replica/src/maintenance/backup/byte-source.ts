@@ -9,7 +9,10 @@ export class ByteSource {
   /** @throws ReplicaError `invalid_argument` for a path or the bytes themselves. */
   constructor(pieces: AsyncIterable<Uint8Array>) {
     if (typeof Object(pieces)[Symbol.asyncIterator] !== "function")
-      throw new ReplicaError("invalid_argument", "a backup is read as a stream: give createReadStream(path)");
+      throw new ReplicaError(
+        "invalid_argument",
+        "A backup must be passed as a stream, such as createReadStream(path).",
+      );
     this.#pieces = pieces[Symbol.asyncIterator]();
   }
 

@@ -37,9 +37,9 @@ export const readBackup = async <T>(
   const checksums = new ChecksumChain(createHash);
   try {
     if (!sameBytes(await source.take(BACKUP_MAGIC.length), BACKUP_MAGIC))
-      throw backupDamaged("it does not start like a backup");
+      throw backupDamaged("it does not start with the signature of a Concordat backup");
     const first = await nextPayload(source, checksums);
-    if (first[0] !== BLOCK_KINDS.header) throw backupDamaged("it has a block of an unexpected kind");
+    if (first[0] !== BLOCK_KINDS.header) throw backupDamaged("its first block is not a header");
     return await read({ header: decodeHeader(first.subarray(1)), pages: pagesFrom(source, checksums), checksums });
   } finally {
     await source.end();
@@ -61,7 +61,7 @@ async function* pagesFrom(source: ByteSource, checksums: ChecksumChain): AsyncGe
     bytes += bytesOfRows(rows);
     yield rows;
   }
-  if (payload[0] !== BLOCK_KINDS.end) throw backupDamaged("it has a block of an unknown kind");
+  if (payload[0] !== BLOCK_KINDS.end) throw backupDamaged("it has a block of an unknown type");
   if (!sameBytes(payload.subarray(1), numberBytes(rowCount, bytes)))
     throw backupDamaged("the size of its rows differs from the total at its end");
   await expectPadding(source);
@@ -70,7 +70,8 @@ async function* pagesFrom(source: ByteSource, checksums: ChecksumChain): AsyncGe
 /** Accepts zeros, which tapes and disks append, and a newline from an editor. */
 const expectPadding = async (source: ByteSource): Promise<void> => {
   for (let rest = await source.take(PADDING_BYTES); rest.length > 0; rest = await source.take(PADDING_BYTES))
-    if (rest.some((byte) => byte !== 0 && byte !== 0x0a && byte !== 0x0d)) throw backupDamaged("data follows its end");
+    if (rest.some((byte) => byte !== 0 && byte !== 0x0a && byte !== 0x0d))
+      throw backupDamaged("it has extra data after its end");
 };
 
 const PADDING_BYTES = 64 * 1024;
@@ -78,16 +79,15 @@ const PADDING_BYTES = 64 * 1024;
 const nextPayload = async (source: ByteSource, checksums: ChecksumChain): Promise<Uint8Array> => {
   const lengthBytes = await wholePart(source, LENGTH_BYTES);
   const length = new DataView(lengthBytes.buffer, lengthBytes.byteOffset).getUint32(0);
-  if (length < 1 || length > BLOCK_BYTES_MAX) throw backupDamaged(`a block claims ${length} bytes`);
+  if (length < 1 || length > BLOCK_BYTES_MAX) throw backupDamaged(`a block has the invalid length ${length}`);
   const payload = await wholePart(source, length);
   const expected = checksums.next(lengthBytes, payload);
-  if (!sameBytes(await wholePart(source, CHECKSUM_BYTES), expected))
-    throw backupDamaged("its bytes have changed since it was made");
+  if (!sameBytes(await wholePart(source, CHECKSUM_BYTES), expected)) throw backupDamaged("a checksum does not match");
   return payload;
 };
 
 const wholePart = async (source: ByteSource, length: number): Promise<Uint8Array> => {
   const part = await source.take(length);
-  if (part.length < length) throw backupDamaged("it is cut off");
+  if (part.length < length) throw backupDamaged("it is truncated");
   return part;
 };

@@ -40,7 +40,7 @@ export class Purging {
     const entries = await purge(this.context, current, scope, closing);
     await this.#forget(throughMicros, true);
     if (entries > 0)
-      log.info("purged", `purged ${entriesText(entries)} of deletions that are old enough`, { entries, throughMicros });
+      log.info("purged", `Purged old deletions from ${entriesText(entries)}.`, { entries, throughMicros });
     return { kind: "purged", entries, throughMicros };
   }
 
@@ -121,7 +121,7 @@ export class Purging {
         await this.run();
       } catch (error) {
         const reason = messageOf(error);
-        log.warn("purge_failed", `old deletions could not be purged, which is tried again by itself: ${reason}`);
+        log.warn("purge_failed", `Could not purge old deletions, and will retry automatically: ${reason}`);
       }
     }
   }

@@ -67,26 +67,26 @@ const ownRowAt = (rows: RawRows, at: (seen: number) => number): Operation => {
 const found: readonly (readonly [name: string, problem: RegExp, damage: Damage])[] = [
   [
     "an entry that is gone",
-    /the feed rows name entry \S+, which does not match/,
+    /feed key space refers to entry \S+, which does not match/,
     ({ e }) => [removed(pick(e.filter(hasChanged)))],
   ],
   [
     "an entry that is gone and that no feed row names",
-    /found \d+ \+ 1,/,
+    /found \d+ entries, 1 tombstones/,
     ({ e }) => [removed(pick(e.filter(isCopied)))],
   ],
-  ["a feed row that is gone", /entry \S+ lacks its feed row/, ({ f }) => [removed(pick(f))]],
-  ["a feed row of another entry", /lacks its feed row/, ({ f }) => [{ ...pick(f), value: pick(f, 1).value }]],
-  ["a feed row of nothing", /malformed feed row/, ({ f }) => [{ ...pick(f), value: new Uint8Array(3) }]],
-  ["two feed rows of one entry", /the feed rows name entry/, ({ f }) => [{ key: feedKey(99), value: pick(f).value }]],
+  ["a feed row that is gone", /feed row of entry \S+ is missing/, ({ f }) => [removed(pick(f))]],
+  ["a feed row of another entry", /feed row of entry \S+ is missing/, ({ f }) => [{ ...pick(f), value: pick(f, 1).value }]],
+  ["a feed row of nothing", /Malformed feed row/, ({ f }) => [{ ...pick(f), value: new Uint8Array(3) }]],
+  ["two feed rows of one entry", /feed key space refers to entry/, ({ f }) => [{ key: feedKey(99), value: pick(f).value }]],
   ["a feed beyond the newest commit", /is beyond the newest commit/, ({ c }) => [removed(pick(c, -1))]],
   ["a record cut short", /cannot be decoded/, ({ e }) => [{ ...pick(e), value: pick(e).value.slice(0, -2) }]],
-  ["a row that is no entry", /malformed entry row/, ({ e }) => [{ ...pick(e), value: new Uint8Array(2) }]],
-  ["a key that is no entry's", /malformed entry row/, ({ e }) => [{ ...pick(e), key: pick(e).key.slice(0, 9) }]],
+  ["a row that is no entry", /Malformed entry row/, ({ e }) => [{ ...pick(e), value: new Uint8Array(2) }]],
+  ["a key that is no entry's", /Malformed entry row/, ({ e }) => [{ ...pick(e), key: pick(e).key.slice(0, 9) }]],
   ["a bit in a value", /totals|cannot be decoded/, ({ e }) => [changed(pick(e), (value) => value.fill(0xff, -1))]],
   [
     "a record under another uuid",
-    /is stored under another uuid/,
+    /contains the record of another entry/,
     ({ e }) => {
       const uuid = randomUuid<Uuid>(new Uint8Array(16).fill(7));
       const { sequence } = storedEntryOf(pick(e).value);
@@ -99,7 +99,7 @@ const found: readonly (readonly [name: string, problem: RegExp, damage: Damage])
   ],
   [
     "a conflict entry where none is derived",
-    /is marked as a conflict of/,
+    /is marked as a later creation of/,
     ({ e, r }) => {
       const stored = storedEntryOf(pick(e).value);
       const servers = r.map(({ value }) => ruvRowOf(value).server);
@@ -109,44 +109,44 @@ const found: readonly (readonly [name: string, problem: RegExp, damage: Damage])
       return [{ ...pick(e), value: Buffer.concat([numberBytes(stored.sequence), record]) }];
     },
   ],
-  ["a server row that is gone", /row 0 of the update vector is missing/, ({ r }) => [removed(pick(r))]],
+  ["a server row that is gone", /Row 0 of the version vector is missing/, ({ r }) => [removed(pick(r))]],
   ["the last server row that is gone", /cannot be decoded/, (rows) => [removed(ownRow(rows))]],
-  ["a server row cut short", /row 0 of the update/, ({ r }) => [{ ...pick(r), value: pick(r).value.slice(1) }]],
-  ["a server twice", /names a server twice/, ({ r }) => [{ ...pick(r), value: pick(r, 1).value }]],
+  ["a server row cut short", /Row 0 of the version/, ({ r }) => [{ ...pick(r), value: pick(r).value.slice(1) }]],
+  ["a server twice", /lists a server twice/, ({ r }) => [{ ...pick(r), value: pick(r, 1).value }]],
   [
     "a vector ahead of the clock",
-    /claims this server up to .* the clock/,
+    /covers this server up to .* the stored clock/,
     (rows) => [ownRowAt(rows, (at) => at + 1e9)],
   ],
   ["a vector behind its own changes", /one of its changes is at/, (rows) => [ownRowAt(rows, (at) => at - 1)]],
   [
     "a lineage that ends elsewhere",
-    /the lineage of this server ends at 1,/,
+    /lineage of this server ends at 1,/,
     (rows) => {
       const { server, row } = ruvRowOf(ownRow(rows).value);
       return [{ ...ownRow(rows), value: ruvRowBytes(server, { ...row, lineage: { ...row.lineage, at: 1 } }) }];
     },
   ],
-  ["a clock that went back", /the clock is at 0/, () => [{ key: metaKey("clock"), value: new Uint8Array(8) }]],
+  ["a clock that went back", /stored clock \(0\)/, () => [{ key: metaKey("clock"), value: new Uint8Array(8) }]],
   [
     "totals of one entry less",
-    /the totals are 1 \+ 1/,
+    /totals are 1 entries, 1 tombstones/,
     ({ m }) => [changed(pick(m.filter(({ value }) => value.length === 24)), (value) => writeNumber(1, value, 0))],
   ],
-  ["totals that are none", /description is missing/, () => [{ key: metaKey("totals"), value: new Uint8Array(1) }]],
-  ["no description at all", /lacks its own description/, ({ m }) => m.map(removed)],
+  ["totals that are none", /metadata is missing or damaged/, () => [{ key: metaKey("totals"), value: new Uint8Array(1) }]],
+  ["no description at all", /metadata is missing\./, ({ m }) => m.map(removed)],
   [
     "a format of the future",
     /has format 16777217/,
     () => [{ key: metaKey("format"), value: Uint8Array.of(0, 0, 0, 0, 1, 0, 0, 1) }],
   ],
-  ["a commit without a name", /malformed commit row/, ({ c }) => [{ ...pick(c), value: new Uint8Array(0) }]],
+  ["a commit without a name", /Malformed commit row/, ({ c }) => [{ ...pick(c), value: new Uint8Array(0) }]],
   [
     "a row of nobody's",
-    /an unknown kind of key, which begins with the byte 122/,
+    /unknown key prefix: the byte 122/,
     () => [{ key: Uint8Array.of(122, 1), value: new Uint8Array(1) }],
   ],
-  ["a row before all others", /begins with the byte 3/, () => [{ key: Uint8Array.of(3), value: new Uint8Array(1) }]],
+  ["a row before all others", /prefix: the byte 3/, () => [{ key: Uint8Array.of(3), value: new Uint8Array(1) }]],
   [
     "a vector that has purged what it has not seen",
     /has purged .* up to/,
@@ -157,14 +157,14 @@ const found: readonly (readonly [name: string, problem: RegExp, damage: Damage])
   ],
   [
     "a commit of its own with another lineage",
-    /has another lineage of this server/,
+    /different lineages for this server/,
     (rows) => {
       const { server, row } = ruvRowOf(ownRow(rows).value);
       const lineage = { ...row.lineage, hash: row.lineage.hash ^ 1n };
       return [{ ...ownRow(rows), value: ruvRowBytes(server, { ...row, lineage }) }];
     },
   ],
-  ["a cursor cut short", /malformed cursor row/, ({ k }) => [{ ...pick(k), value: new Uint8Array(3) }]],
+  ["a cursor cut short", /Malformed cursor row/, ({ k }) => [{ ...pick(k), value: new Uint8Array(3) }]],
 ];
 
 describe("verify finds", () => {

@@ -127,7 +127,7 @@ export class EntryComparison {
         after = run.through;
       }
       if (!more) break;
-      if (ranges.length === 0) throw malformedAnswer("announces more ranges, but has none");
+      if (ranges.length === 0) throw malformedAnswer("announces more ranges, but contains none");
     }
     const isAtEnd = range.through !== undefined && after === range.through;
     if (!isAtEnd) yield { after, through: range.through, count: 0, digest: new Uint8Array(0) };
@@ -138,7 +138,7 @@ export class EntryComparison {
     await conversation.send({ type: "digest", ...request });
     const reply = await conversation.receive();
     if (reply?.type === "digests") return reply;
-    throw unexpectedReply(reply?.type, "a digest");
+    throw unexpectedReply(reply?.type, "a digest request");
   }
 }
 
@@ -146,12 +146,13 @@ export class EntryComparison {
 const expectWithin = ({ through, count }: DigestRange, range: UuidRange, entriesPerRange: number): void => {
   const isWithin =
     (range.after === undefined || through > range.after) && (range.through === undefined || through <= range.through);
-  if (!isWithin) throw malformedAnswer("has entries out of order, or outside the request");
-  if (count < 1 || count > entriesPerRange) throw malformedAnswer(`has a run of ${count} entries`);
+  if (!isWithin) throw malformedAnswer("contains entries that are out of order or outside the requested range");
+  if (count < 1 || count > entriesPerRange)
+    throw malformedAnswer(`contains a range with an invalid count of ${count} entries`);
 };
 
 const malformedAnswer = (what: string): ProtocolError =>
-  new ProtocolError("shape", `the partner's answer to a digest ${what}`, { blame: "peer" });
+  new ProtocolError("shape", `The partner's reply to a digest request ${what}.`, { blame: "peer" });
 
 /** The greatest uuid before `uuid`. */
 const uuidBefore = (uuid: Uuid): Uuid | undefined => {

@@ -18,7 +18,7 @@ describe("a node whose clock is a month ahead", () => {
     const before = { digest: await b.replica.digest(), ruv: b.replica.ruv() };
     b.replica.setPartners([partner(b, a)]);
     await becomes(b, a, "clock-skew");
-    expect(statusOf(b).remedy).toContain("set the clocks");
+    expect(statusOf(b).remedy).toContain("Synchronize the clocks");
     expect({ digest: await b.replica.digest(), ruv: b.replica.ruv() }).toEqual(before);
     const { changeId } = await b.replica.transact((transaction) => transaction.create({ title: "now" }));
     expect(changeId?.ts).toBeLessThan(b.clock.micros + 1_000);

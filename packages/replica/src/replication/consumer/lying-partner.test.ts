@@ -266,7 +266,7 @@ describe("changes in this node's own name", () => {
     const waits = (): boolean => victim.clock.sleepsMs.includes(15_000);
     await eventually(() => expect(waits()).toBe(true));
     expect(statusOf(victim)).toMatchObject({ state: "duplicate-server-uuid", entriesApplied: 0 });
-    expect(statusOf(victim).remedy).toContain("what it says is not true");
+    expect(statusOf(victim).remedy).toContain("trustworthy");
     const uuid = victim.replica.serverUuid;
     // Each healing compares the histories over a connection of its own.
     const bound = 2 * (REPLICA_LIMITS.forksHealedPerPartnerMax + 1);

@@ -63,7 +63,7 @@ const TROUBLES: Partial<Record<LinkState, readonly (() => Promise<Troubled>)[]>>
       const other = await opened("successor");
       await createEntries(other, 5);
       const cure = () => refreshFrom(other, node, { keepLocalChanges: true });
-      const sentence = "repl://successor holds another database now, and this node keeps the one that it has";
+      const sentence = "repl://successor now holds a different database, so this node keeps its own.";
       return { node, other, options: { automaticRefresh: true }, cure, sentence };
     },
     // An automatic refresh is refused after the copy has arrived.

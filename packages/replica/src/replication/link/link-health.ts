@@ -47,7 +47,7 @@ export class LinkHealth {
   /** Logs the end of a problem. */
   recover(report: LinkReport): void {
     const origin = this.origin;
-    if (this.#logged.size > 0) this.log.info("partner_recovered", `is in sync with ${origin} again`, { origin });
+    if (this.#logged.size > 0) this.log.info("partner_recovered", `Back in sync with ${origin}.`, { origin });
     this.forget(report);
   }
 

@@ -124,7 +124,7 @@ test("a state that is fine or recovers by itself needs no remedy", () => {
 test("differing clocks are reported with both times, the difference and its direction", () => {
   const [early, late] = [1_700_000_000_000_000, 1_700_000_420_000_000];
   const ahead = reportOfSkew({ oursMicros: late, theirsMicros: early }, ORIGIN);
-  expect(ahead).toMatchObject({ state: "clock-skew", remedy: "set the clocks of both machines" });
+  expect(ahead).toMatchObject({ state: "clock-skew", remedy: expect.stringContaining("Synchronize the clocks") });
   expect(ahead.message).toContain(
     `7 minutes ahead of that of ${ORIGIN} (${localTimeText(late)} here, ${localTimeText(early)} there)`,
   );

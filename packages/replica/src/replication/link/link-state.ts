@@ -24,7 +24,7 @@ export const wellReport = (state: LinkState, message: string): LinkReport => ({ 
 /** Stays until `resume`. */
 export const pausedReport = (origin: string, pausedSinceMicros: number) => ({
   state: "paused" as const,
-  message: `paused since ${localTimeText(pausedSinceMicros)}: nothing is pulled from ${origin}, and nothing supplied to it`,
+  message: `Paused since ${localTimeText(pausedSinceMicros)}. No changes are exchanged with ${origin}.`,
   remedy: CALLS.resume(origin),
   pausedSinceMicros,
 });
@@ -35,8 +35,8 @@ export const reportOfSkew = ({ oursMicros, theirsMicros }: MetClocks, origin: st
   const direction = aheadMicros > 0 ? "ahead of" : "behind";
   return {
     state: "clock-skew",
-    message: `this node's clock is ${durationText(aheadMicros)} ${direction} that of ${origin} (${localTimeText(oursMicros)} here, ${localTimeText(theirsMicros)} there): changes of the one that is ahead are refused elsewhere`,
-    remedy: "set the clocks of both machines",
+    message: `This node's clock is ${durationText(aheadMicros)} ${direction} the clock of ${origin} (${localTimeText(oursMicros)} here, ${localTimeText(theirsMicros)} there). Other nodes reject changes from the node whose clock is ahead.`,
+    remedy: "Synchronize the clocks of both machines.",
   };
 };
 
@@ -44,34 +44,34 @@ export const reportOfOutcome = (outcome: PullOutcome, origin: string, isSite = f
   switch (outcome.kind) {
     case "up-to-date":
     case "applied":
-      return wellReport("in-sync", `has everything that ${origin} had at the last pull`);
+      return wellReport("in-sync", `In sync with ${origin} as of the last pull.`);
     case "superseded":
-      return wellReport("catching-up", "another pull went ahead");
+      return wellReport("catching-up", "Another pull applied these changes first.");
     case "domain-mismatch":
       return {
         state: "domain-mismatch",
-        message: `${origin} holds another database: its domain is ${outcome.domainUuid}`,
+        message: `${origin} belongs to a different cluster. Its domain is ${outcome.domainUuid}.`,
         remedy: uniteCall(origin),
       };
     case "refresh-required":
       if (isSite)
         return {
           state: "refresh-required",
-          message: `this site needs a new copy of its part from ${origin}`,
-          remedy: "it takes one by itself",
+          message: `This site needs a new copy of its areas from ${origin}.`,
+          remedy: "No action is needed. The site fetches the copy automatically.",
         };
       return {
         state: "refresh-required",
-        message: `this node took over changes of a server whose disk had gone back in time; ${origin} announced them anew under another server uuid, and some of what that server did before may be missing here`,
-        remedy: `call ${refreshCall(origin)}`,
+        message: `This node needs a refresh, because it may be missing some changes. It pulled from a node whose disk had been rolled back, and ${origin} has since republished those changes under a new server UUID.`,
+        remedy: `Call ${refreshCall(origin)}.`,
       };
     case "forked":
       return {
         state: "duplicate-server-uuid",
         message: forkMessage(outcome.evidence, origin),
         remedy:
-          "this node gives itself another server uuid as soon as it can compare its history with the partner's: if this stays, " +
-          `${origin} is this very node, and does not belong among its partners, or what it says is not true: look at it; otherwise call ${refreshCall(origin)}`,
+          "This node takes a new server UUID as soon as it can compare its history with the partner's. If the problem persists, check that " +
+          `${origin} is not this node's own address, and that the partner is trustworthy. Then call ${refreshCall(origin)}.`,
       };
     case "unwilling":
       return unwillingReport(outcome, origin);
@@ -81,16 +81,16 @@ export const reportOfOutcome = (outcome: PullOutcome, origin: string, isSite = f
 /** For a link that only supplies, when its partner has shown a fork. Pure. */
 export const reportOfShownFork = (evidence: ForkEvidence, origin: string): LinkReport => ({
   state: "duplicate-server-uuid",
-  message: `${forkMessage(evidence, origin)}; that is not believed of a partner that may only read, and nothing is supplied to it`,
+  message: `${forkMessage(evidence, origin)} This node does not act on such a report from a read-only partner, and has stopped sending changes to it.`,
   remedy:
-    `if this node's disk did go back in time, make the link mutual-pull on both sides: this node compares its history with that of ${origin}, ` +
-    `and gives itself another server uuid; from then on the link may be as it was. If not, refresh ${origin} from this node`,
+    `If this node's disk was rolled back, temporarily make the link mutual-pull on both sides. This node then compares its history with ${origin} ` +
+    `and takes a new server UUID. Otherwise, refresh ${origin} from this node.`,
 });
 
 const forkMessage = ({ kind, server, oursMicros, theirsMicros }: ForkEvidence, origin: string): string =>
   kind === "same-server"
-    ? `${origin} runs under this node's own server uuid, ${server}: one of the two is a copy`
-    : `${origin} has changes of this very server up to ${localTimeText(theirsMicros)} that are none of this database's, which ends at ${localTimeText(oursMicros)}: it went back in time, or its disk was copied`;
+    ? `${origin} has the same server UUID as this node (${server}), so one database is a copy of the other.`
+    : `This node's disk was rolled back or copied. ${origin} has changes that this node made up to ${localTimeText(theirsMicros)}, but they are not in this database, whose own changes end at ${localTimeText(oursMicros)}.`;
 
 const unwillingReport = (outcome: Extract<PullOutcome, { kind: "unwilling" }>, origin: string): LinkReport => {
   switch (outcome.reason) {
@@ -99,28 +99,28 @@ const unwillingReport = (outcome: Extract<PullOutcome, { kind: "unwilling" }>, o
       return {
         state: "unwilling",
         reason: "partner-lags",
-        message: `${origin} was away, and has not pulled yet what it missed`,
-        remedy: `it does so by itself; if it stays, it runs an older version: refresh ${origin} from this node`,
+        message: `${origin} was offline, and has not yet pulled the changes that it missed.`,
+        remedy: `The partner catches up automatically. If it does not, it runs an older version, and you must refresh ${origin} from this node.`,
       };
     case "no-overlap":
       return {
         state: "no-overlap",
-        message: `this node and ${origin} hold one domain but no change in common: they are not of one topology`,
-        remedy: `to replace the content of this node, call ${refreshCall(origin)}; to replace the partner's, refresh ${origin} from this node`,
+        message: `This node and ${origin} have the same domain but no changes in common, so they are not in the same cluster.`,
+        remedy: `To replace this node's data, call ${refreshCall(origin)}. To replace the partner's data, refresh ${origin} from this node.`,
       };
     case "refreshing":
       return {
         state: "unwilling",
         reason: "partner-refreshing",
-        message: `${origin} is being refreshed itself`,
-        remedy: "it is tried again by itself",
+        message: `${origin} is itself being refreshed.`,
+        remedy: "No action is needed. This node retries automatically.",
       };
     case "empty":
       return {
         state: "unwilling",
         reason: "partner-empty",
-        message: `${origin} is empty`,
-        remedy: "refresh from a partner that has the content",
+        message: `${origin} is empty.`,
+        remedy: "Refresh from a partner that has the data.",
       };
   }
 };
@@ -135,8 +135,8 @@ export const reportOfError = (
     return {
       state: "unwilling",
       reason: "paused-there",
-      message: `${origin} has paused replication with this node`,
-      remedy: `resume this node on ${origin} when it is to go on`,
+      message: `${origin} has paused replication with this node.`,
+      remedy: `To continue, resume replication with this node on ${origin}.`,
     };
   }
   if (error instanceof ProtocolError && error.code === "clock_skew" && clocks) {
@@ -144,8 +144,8 @@ export const reportOfError = (
     return {
       state: "clock-skew",
       reason: "stamped-ahead",
-      message: `${withLocalTimes(error.message)}; both clocks agree now`,
-      remedy: `look at the status of ${origin}: it gives its own changes the right time by itself, or says what to do; nothing was applied here, and it is tried again by itself`,
+      message: `${withLocalTimes(error.message)} Both clocks agree now.`,
+      remedy: `Check the status of ${origin}, which either corrects its timestamps automatically or says what to do. Nothing was applied here, and this node retries automatically.`,
     };
   }
   if (error instanceof ProtocolError) {
@@ -157,17 +157,17 @@ export const reportOfError = (
   if (error instanceof DuplicateChangeError) {
     return {
       state: "duplicate-server-uuid",
-      message: `a change of ${localTimeText(error.changeId.ts)} by server ${error.changeId.server} comes with two different values`,
-      remedy: `find the two replicas that run as server ${error.changeId.server} (a copied disk?) and refresh one of them`,
+      message: `The change that server ${error.changeId.server} made at ${localTimeText(error.changeId.ts)} was received with two different values.`,
+      remedy: `Two replicas use the server UUID ${error.changeId.server}, probably because a disk was copied. Find them, and refresh one of them.`,
     };
   }
   const message = messageOf(error);
   if (error instanceof StorageError && error.code === "store_full") {
     return {
       state: "storage-full",
-      message: `this node has no room for what ${origin} has: ${message}`,
+      message: `This node does not have enough disk space for the changes from ${origin}. ${message}`,
       remedy:
-        "free or add disk space on this node; it is tried again by itself, and what was taken over before is kept",
+        "Free up or add disk space on this node. The pull is retried automatically, and changes that were already applied are kept.",
     };
   }
   if (error instanceof ReplicaError && error.code === "entry_too_large") {
@@ -175,10 +175,10 @@ export const reportOfError = (
       state: "protocol-error",
       message,
       remedy:
-        "take out of that entry what is not needed, on both nodes, and wait until the purge has forgotten it; it is tried again by itself",
+        "Remove unneeded values from that entry on both nodes, and wait until they are purged. The pull is retried automatically.",
     };
   }
-  return { state: "protocol-error", message, remedy: "it is tried again by itself; the log has the details" };
+  return { state: "protocol-error", message, remedy: "See the log for details. This node retries automatically." };
 };
 
 /** Converts times in microseconds within error messages. */
@@ -190,42 +190,51 @@ const isPausedThere = (error: unknown): boolean =>
   error.code === "peer_error" &&
   (error.cause as ErrorMessage | undefined)?.code === "paused";
 
-const AGAIN = "it is tried again by itself";
-const VERSIONS = "run the same version on both nodes; if it stays, report it with both logs";
+const AGAIN = "This node retries automatically.";
+const VERSIONS = "Run the same version on both nodes. If the problem persists, report it with the logs of both nodes.";
 
-const RENEW_OWN = "renew this program's certificate, and put the new one into the pins of its partners";
+const RENEW_OWN = "Renew this node's certificate, and pin the new one on its partners.";
 
 const PROTOCOL_REPORTS: Readonly<Record<ProtocolErrorCode, readonly [LinkState, string, LinkReason?]>> = {
   frame: ["protocol-error", VERSIONS],
   frame_too_large: ["protocol-error", VERSIONS],
   shape: ["protocol-error", VERSIONS],
   unexpected_message: ["protocol-error", VERSIONS],
-  clock_skew: ["clock-skew", "set the clocks of both machines; nothing was applied, and it is tried again by itself"],
+  clock_skew: [
+    "clock-skew",
+    "Synchronize the clocks of both machines. Nothing was applied, and this node retries automatically.",
+  ],
   stream_digest: ["protocol-error", AGAIN],
   false_claim: [
     "protocol-error",
-    "nothing of it was applied: look at ORIGIN, which is broken or in foreign hands, and until it is mended leave it out of setPartners",
+    "Inspect ORIGIN, which is faulty or compromised, and remove it from setPartners() until it is fixed. The invalid data was not applied.",
   ],
-  peer_error: ["protocol-error", "see the log of ORIGIN"],
+  peer_error: ["protocol-error", "See the log of ORIGIN."],
   connection_lost: ["unreachable", AGAIN],
-  timeout: ["unreachable", "check the network between the nodes; it is tried again by itself"],
+  timeout: ["unreachable", "Check the network between the nodes. This node retries automatically."],
   closed: ["unreachable", AGAIN],
-  name_not_resolved: ["name-not-resolved", "check the host that the partner's connect opens, and the name service"],
-  connection_refused: ["unreachable", "check that ORIGIN runs and listens, and that the firewall lets this node in"],
-  version: ["protocol-error", "run a version that speaks concordat/1 on ORIGIN"],
+  name_not_resolved: ["name-not-resolved", "Check the partner's host name and the DNS configuration."],
+  connection_refused: [
+    "unreachable",
+    "Check that ORIGIN is running and listening, and that the firewall allows connections from this node.",
+  ],
+  version: ["protocol-error", "Run a version that supports the concordat/1 protocol on ORIGIN."],
   certificate_not_pinned: [
     "certificate-not-pinned",
-    "get the certificate of ORIGIN from whoever runs it, and put it into the pins of the partner's connect",
+    "Get the certificate of ORIGIN from its operator, and pin it for this partner.",
   ],
   certificate_expired: [
     "certificate-expired",
-    "renew the certificate of ORIGIN, and put the new one into the pins of the partner's connect",
+    "Renew the certificate of ORIGIN, and pin the new one for this partner.",
   ],
-  certificate_missing: ["certificate-missing", "check what listens at ORIGIN: a node always shows a certificate"],
-  certificate_refused: ["certificate-refused", "give this node's certificate to ORIGIN, which has to pin it"],
+  certificate_missing: [
+    "certificate-missing",
+    "Check what is listening at ORIGIN. A Concordat node always presents a certificate.",
+  ],
+  certificate_refused: ["certificate-refused", "Pin this node's certificate on ORIGIN."],
   left_out: [
     "protocol-error",
-    "it ends by itself once this node hears of the move of those entries; if it stays for more than a day, ORIGIN runs a changed program: remove it",
+    "This resolves itself once this node learns that those entries have moved. If it persists for more than a day, ORIGIN runs modified software and should be removed.",
     "left-out",
   ],
   too_many_connections: ["unreachable", AGAIN],

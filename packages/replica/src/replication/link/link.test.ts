@@ -145,7 +145,7 @@ describe("a partner of another domain", () => {
     b.replica.setPartners([partner(b, stranger)]);
     await becomes(b, stranger, "domain-mismatch");
     expect(statusOf(b)).toMatchObject({
-      message: `repl://stranger holds another database: its domain is ${stranger.replica.domainUuid}`,
+      message: `repl://stranger belongs to a different cluster. Its domain is ${stranger.replica.domainUuid}.`,
       remedy: expect.stringContaining('refresh({ from: "repl://stranger", keepLocalChanges: true })'),
       connected: false,
     });

@@ -91,7 +91,7 @@ export class PartnerLinks {
       if (this.isPaused(origin)) return;
       await this.#setPaused(new Map([...this.#paused, [origin, clock.wallMicros()]]));
       await Promise.all([this.get(origin)?.stop(), endSupply(origin)]);
-      log.info("partner_paused", `replication with ${origin} is paused`, { origin });
+      log.info("partner_paused", `Paused replication with ${origin}.`, { origin });
     });
   }
 
@@ -102,7 +102,7 @@ export class PartnerLinks {
       if (sinceMicros === undefined) return this.#expectPartner(origin);
       const names = this.#namesOf(origin);
       await this.#setPaused(new Map([...this.#paused].filter(([one]) => !names.includes(one))));
-      this.context.log.info("partner_resumed", `replication with ${origin} goes on`, { origin, sinceMicros });
+      this.context.log.info("partner_resumed", `Resumed replication with ${origin}.`, { origin, sinceMicros });
       this.get(origin)?.start();
     });
   }
@@ -119,7 +119,7 @@ export class PartnerLinks {
   #expectPartner(origin: string): void {
     if (this.get(origin)) return;
     const known = [...this.#links.keys()].join(", ") || "none";
-    throw new ReplicaError("unknown_partner", `${origin} is no partner of this node, whose partners are: ${known}`);
+    throw new ReplicaError("unknown_partner", `${origin} is not a partner of this node. Its partners are: ${known}.`);
   }
 
   get partners(): PartnerOptions[] {
@@ -163,8 +163,8 @@ export class PartnerLinks {
     const partner = this.pullPartner(origin);
     if (partner) return partner;
     const origins = this.#all.filter(isWriter).map(({ options }) => options.origin);
-    const which = origin === undefined ? "say which partner" : `${origin} is no supplier of this node`;
-    throw new ReplicaError("unknown_partner", `${which}: this node pulls from ${origins.join(", ") || "no partner"}`);
+    const which = origin === undefined ? "Specify which partner to use" : `${origin} is not a supplier of this node`;
+    throw new ReplicaError("unknown_partner", `${which}. This node pulls from ${origins.join(", ") || "no partner"}.`);
   }
 
   async tried(): Promise<void> {

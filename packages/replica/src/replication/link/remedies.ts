@@ -10,23 +10,22 @@ export interface Remedies {
 /** For operators of the daemon. */
 export const COMMANDS: Remedies = {
   replaceLost: (origin) =>
-    `if ${origin} has lost its database, run refresh-replication-consumer there, to take over this node's; ` +
-    `to take over its content here, run refresh-replication-consumer --from ${origin} with --keep-local-changes or --discard-local-changes`,
-  resume: (origin) => `concordat resume ${origin}`,
-  takeWrites: "end read_only here",
+    `If ${origin} has lost its database, run refresh-replication-consumer there to copy this node's data. ` +
+    `To copy its data to this node instead, run refresh-replication-consumer --from ${origin} with --keep-local-changes or --discard-local-changes.`,
+  resume: (origin) => `To resume replication, run: concordat resume ${origin}`,
+  takeWrites: "set read_only = false",
 };
 
 /** For programs that embed a replica. */
 export const CALLS: Remedies = {
-  replaceLost: (origin) =>
-    `if ${origin} has lost its database, refresh it from this node; otherwise, ${uniteCall(origin)}`,
-  resume: (origin) => `call resumePartner(${JSON.stringify(origin)})`,
-  takeWrites: "call adjust({ readOnly: false }) here",
+  replaceLost: (origin) => `If ${origin} has lost its database, refresh it from this node. ${uniteCall(origin)}`,
+  resume: (origin) => `To resume replication, call resumePartner(${JSON.stringify(origin)}).`,
+  takeWrites: "call adjust({ readOnly: false })",
 };
 
 /** Merges two unrelated databases. */
 export const uniteCall = (origin: string): string =>
-  `to merge both databases, call ${refreshCall(origin, "keepLocalChanges: true")}; to take over its content alone, say discardLocalChanges: true instead`;
+  `To merge both databases, call ${refreshCall(origin, "keepLocalChanges: true")}. To replace this node's data instead, pass discardLocalChanges: true.`;
 
 export const refreshCall = (origin: string, ...options: string[]): string =>
   `refresh({ ${[`from: ${JSON.stringify(origin)}`, ...options].join(", ")} })`;

@@ -128,7 +128,9 @@ export class Supplying {
         // Partners restart and connections break, which needs no warning.
         const isNews = !(reason instanceof ProtocolError && (reason.blame === "network" || reason.code === PAUSED));
         const isWarning = isNews && this.#complains(partner);
-        log[isWarning ? "warn" : "debug"]("supply_ended", `supplying ${partner} ended: ${reason.message}`, { partner });
+        log[isWarning ? "warn" : "debug"]("supply_ended", `Stopped sending changes to ${partner}: ${reason.message}`, {
+          partner,
+        });
         await conversation.close(reason);
       }
     } finally {
@@ -142,4 +144,4 @@ export class Supplying {
 const PAUSED = "paused";
 
 const paused = (): ProtocolError =>
-  new ProtocolError(PAUSED, "an operator has paused replication with this node", { blame: "us", retryable: true });
+  new ProtocolError(PAUSED, "An operator has paused replication with this node.", { blame: "us", retryable: true });

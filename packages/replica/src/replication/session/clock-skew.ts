@@ -25,7 +25,7 @@ export const refuseFutureRows = (
   const clock = partnerMicros === undefined ? "" : `, whose clock showed ${localTimeText(partnerMicros)},`;
   throw new ProtocolError(
     "clock_skew",
-    `the partner${clock} has changes of server ${ahead.server} stamped ${localTimeText(ahead.seen)}, when the latest that this node's clock allows is ${localTimeText(changeMicrosMax)}`,
+    `The partner${clock} has changes from server ${ahead.server} with the timestamp ${localTimeText(ahead.seen)}, but this node accepts timestamps only up to ${localTimeText(changeMicrosMax)}.`,
     { blame: "peer", retryable: true },
   );
 };

@@ -95,4 +95,4 @@ export const converse = async <T>(
 };
 
 const givenUp = (origin: string): ProtocolError =>
-  new ProtocolError("closed", `the connection to ${origin} is not wanted any more`, { blame: "caller" });
+  new ProtocolError("closed", `The connection to ${origin} was cancelled.`, { blame: "caller" });

@@ -137,7 +137,10 @@ const recordToSend = (
   select: Selection | undefined,
 ): Uint8Array | undefined => {
   if (value === undefined) {
-    throw new ReplicaError("database_corrupt", "the feed names an entry that is not stored: run verify");
+    throw new ReplicaError(
+      "database_corrupt",
+      "The change feed refers to an entry that is not stored. Run verify to check the database.",
+    );
   }
   const { record } = storedEntryOf(value);
   const selected = select ? select(record) : "as usual";

@@ -126,7 +126,7 @@ describe("a kind that breaks a law gets an error with the law and a counterexamp
   test("in plain text", () => {
     const kind = lists({ join: (left, right) => (left.length > 0 ? left : right) });
     expect(lawOf(kind, [[1], [2]]).message).toBe(
-      "test.example/lists is not commutative: join(a, b) is not join(b, a): one is [1], the other [2]; a = [1], b = [2] (seed 7)",
+      'The merge type test.example/lists violates the "commutative" law: join(a, b) does not equal join(b, a) ([1] versus [2]). Counterexample: a = [1], b = [2] (seed 7).',
     );
   });
 });

@@ -77,20 +77,20 @@ class LawTrial<T> {
 
   value(a: T): void {
     const { empty, decode, show } = this.kind;
-    this.#expectSame("deterministic", a, a, "encode(a) and encode(a) differ", [a]);
+    this.#expectSame("deterministic", a, a, "encode(a) returns different results for the same value", [a]);
     const decoded = this.#call("decoded", "decode(encode(a))", [a], () => decode(decodeValue(this.#bytes(a, [a]))));
-    this.#expectSame("decoded", decoded, a, "decode(encode(a)) is not a", [a]);
+    this.#expectSame("decoded", decoded, a, "decode(encode(a)) does not equal a", [a]);
     this.#call("encoded", "show(a)", [a], () => encodeValue(show(a)));
-    this.#expectSame("neutral", this.#join(empty, a), a, "join(empty, a) is not a", [a]);
-    this.#expectSame("idempotent", this.#join(a, a), a, "join(a, a) is not a", [a]);
+    this.#expectSame("neutral", this.#join(empty, a), a, "join(empty, a) does not equal a", [a]);
+    this.#expectSame("idempotent", this.#join(a, a), a, "join(a, a) does not equal a", [a]);
   }
 
   joins(a: T, b: T, c: T): void {
     const ab = this.#join(a, b);
-    this.#expectSame("commutative", ab, this.#join(b, a), "join(a, b) is not join(b, a)", [a, b]);
+    this.#expectSame("commutative", ab, this.#join(b, a), "join(a, b) does not equal join(b, a)", [a, b]);
     const [left, right] = [this.#join(ab, c), this.#join(a, this.#join(b, c))];
-    this.#expectSame("associative", left, right, "join(join(a, b), c) is not join(a, join(b, c))", [a, b, c]);
-    this.#expectSame("idempotent", this.#join(ab, a), ab, "join(join(a, b), a) is not join(a, b)", [a, b]);
+    this.#expectSame("associative", left, right, "join(join(a, b), c) does not equal join(a, join(b, c))", [a, b, c]);
+    this.#expectSame("idempotent", this.#join(ab, a), ab, "join(join(a, b), a) does not equal join(a, b)", [a, b]);
     this.value(ab);
   }
 
@@ -103,7 +103,7 @@ class LawTrial<T> {
     } catch {
       return;
     }
-    this.#expect("pure", this.#bytes(a, [a]), before, "change(a, written) changes a", [a, written]);
+    this.#expect("pure", this.#bytes(a, [a]), before, "change(a, written) modifies a", [a, written]);
     this.value(this.#join(a, changed));
   }
 
@@ -116,14 +116,14 @@ class LawTrial<T> {
     const before = given.map((one) => this.#bytes(one, given));
     const result = this.#run(law, what, given, run);
     for (const [at, one] of given.entries())
-      this.#expect("pure", this.#bytes(one, given), before[at] as ValueBytes, `${what} changes ${"abc"[at]}`, given);
+      this.#expect("pure", this.#bytes(one, given), before[at] as ValueBytes, `${what} modifies ${"abc"[at]}`, given);
     return result;
   }
 
   #bytes(value: T, shown: readonly unknown[]): ValueBytes {
-    const bytes = this.#run("encoded", "encode of a value", shown, () => encodeValue(this.kind.encode(value)));
+    const bytes = this.#run("encoded", "encode(value)", shown, () => encodeValue(this.kind.encode(value)));
     if (bytes.length <= DEFAULT_LIMITS.entryBytesMax) return bytes;
-    const problem = `encoded to ${bytes.length} bytes, an entry has ${DEFAULT_LIMITS.entryBytesMax}`;
+    const problem = `a value encodes to ${bytes.length} bytes, but an entry is limited to ${DEFAULT_LIMITS.entryBytesMax} bytes`;
     throw this.#error("encoded", problem, shown);
   }
 
@@ -134,7 +134,7 @@ class LawTrial<T> {
   #expect(law: MergeKindLaw, actual: ValueBytes, expected: ValueBytes, message: string, shown: readonly unknown[]) {
     if (sameBytes(actual, expected)) return;
     const [is, not] = [actual, expected].map((bytes) => textOf(decodeValue(bytes)));
-    throw this.#error(law, `${message}: one is ${is}, the other ${not}`, shown);
+    throw this.#error(law, `${message} (${is} versus ${not})`, shown);
   }
 
   #run<R>(law: MergeKindLaw, what: string, shown: readonly unknown[], run: () => R): R {
@@ -147,7 +147,7 @@ class LawTrial<T> {
 
   #error(law: MergeKindLaw, message: string, shown: readonly unknown[], options?: ErrorOptions): MergeKindLawError {
     const values = shown.map((value, index) => `${"abc"[index]} = ${textOf(value)}`).join(", ");
-    const text = `${this.kind.name} is not ${law}: ${message}; ${values} (seed ${this.seed})`;
+    const text = `The merge type ${this.kind.name} violates the "${law}" law: ${message}. Counterexample: ${values} (seed ${this.seed}).`;
     return new MergeKindLawError(law, text, shown, options);
   }
 }
