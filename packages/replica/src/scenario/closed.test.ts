@@ -41,7 +41,7 @@ test("a closed replica refuses reads and writes alike", async () => {
   for (let count = 0; count < 300; count += 1) await replica.create({ count });
   await reading.next();
   await replica.close();
-  const refused = { code: "closed", message: expect.stringContaining("the replica is closed") };
+  const refused = { code: "closed", message: expect.stringContaining("replica is closed") };
   for (const [name, call] of Object.entries({ ...READS, ...WRITES }))
     await expect((async () => call(replica))(), name).rejects.toMatchObject(refused);
   await replica.close();

@@ -374,7 +374,7 @@ test("a value that the kind cannot hold is a conflict, which a whole value or a 
   expect([await everywhere(uuid, "hits"), await everywhere(uuid, "settings")]).toEqual([1, { k: 1 }]);
   expect((await conflictsOf(b)).map(({ losers }) => losers.map(({ value }) => value))).toEqual([["many"], [[1]]]);
   const place = `overwrite.${uuid}.hits`;
-  const refusal = { code: "invalid_change", message: expect.stringContaining("there are keep-winner") };
+  const refusal = { code: "invalid_change", message: expect.stringContaining("Use one of: keep-winner") };
   await expect(b.replica.resolveConflict(place, { action: "keep-loser" })).rejects.toMatchObject(refusal);
   await b.replica.resolveConflict(place, { action: "keep-winner" });
   await b.replica.modify(uuid, { settings: { k: 2 } });

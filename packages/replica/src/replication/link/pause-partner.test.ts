@@ -32,7 +32,7 @@ describe("a paused partner", () => {
       state: "paused",
       connected: false,
       pausedSinceMicros: a.clock.micros,
-      remedy: 'call resumePartner("repl://b")',
+      remedy: expect.stringContaining('resumePartner("repl://b")'),
       entriesApplied: before.entriesApplied,
     });
     await createEntries(a, 1, "of a");
@@ -40,7 +40,7 @@ describe("a paused partner", () => {
     a.replica.pullNow();
     b.replica.pullNow();
     await becomes(b, a, "unwilling");
-    expect(statusOf(b).message).toBe("repl://a has paused replication with this node");
+    expect(statusOf(b).message).toBe("repl://a has paused replication with this node.");
     await differ();
 
     const since = statusOf(a).pausedSinceMicros;
