@@ -6,7 +6,9 @@ import { isBusy } from "./replacement/refresh-service.js";
 import { REPLICA_LIMITS } from "./runtime/replica-limits.js";
 import { systemClock } from "./runtime/system-ports.js";
 
+/** An in-process link between two replicas, as returned by `connect`. */
 export interface Connection {
+  /** Stops replication between the two replicas. */
   disconnect(): void;
 }
 

@@ -13,8 +13,10 @@ import type { DiscardedEntry } from "./replacement/lost-changes.js";
 import { type ChunkLimits, DEFAULT_CHUNK } from "./replication/session/chunk-limits.js";
 import { systemClock, systemHash, systemRandom } from "./runtime/system-ports.js";
 
+/** The options of `openReplica`. */
 export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | undefined = Kinds | undefined>
   extends LiveChanges {
+  /** Where the data is stored, such as `lmdbStorage(folder)` or `memoryStorage()`. Closing the replica closes it. */
   readonly storage: Storage;
   /** The rules for attributes, in entries of every kind. */
   readonly attributes?: S & KnownRules<S>;
@@ -32,9 +34,11 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
    * Must be the same on all nodes.
    */
   readonly uniqueConflict?: UniquePolicy | undefined;
+  /** The nodes to replicate with. `Replica.setPartners` changes them later. */
   readonly partners?: readonly PartnerOptions[] | undefined;
   /** Exchanges certificates with partners. */
   readonly certificates?: CertificateExchange | undefined;
+  /** The size limits of entries and protocol messages. */
   readonly limits?: ProtocolLimits | undefined;
   /** The size of a chunk when supplying; defaults to 512 entries or 256 KiB. */
   readonly chunk?: ChunkLimits | undefined;
@@ -59,9 +63,13 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
    * status has remedies of its own.
    */
   readonly remedies?: "calls" | "commands" | undefined;
+  /** The source of time. The default is the system clock. */
   readonly clock?: Clock | undefined;
+  /** The source of randomness. The default is the system's secure generator. */
   readonly random?: Random | undefined;
+  /** Receives log events. By default, they are discarded. */
   readonly log?: Log | undefined;
+  /** The SHA-256 implementation. The default uses `node:crypto`. */
   readonly createHash?: CreateHash | undefined;
 }
 

@@ -1,49 +1,61 @@
 import type { DomainUuid, Uuid } from "@concordat/crdt";
 import type { TaskOptions } from "./maintenance.js";
 
+/** The result of `Replica.compareWith`. */
 export type ComparisonOutcome =
   | ({ readonly kind: "compared" } & Comparison)
   /** The partner's version does not support comparisons. */
   | { readonly kind: "unsupported"; readonly origin: string; readonly software: string }
   | { readonly kind: "domain-mismatch"; readonly origin: string; readonly domainUuid: DomainUuid };
 
+/** The result of a completed comparison with a partner. */
 export interface Comparison {
   readonly origin: string;
-  /** Without the tombstones that a purge will remove, unless a partner of an earlier version counts them. */
+  /**
+   * The number of entries on this node. Tombstones are excluded, unless the partner is an earlier version that counts
+   * them.
+   */
   readonly entriesHere: number;
   readonly entriesThere: number;
-  /** Sorted by uuid. */
+  /** The entries that differ, sorted by UUID. */
   readonly differences: readonly Difference[];
-  /** Whether `differences` has all of them. */
+  /** Whether `differences` lists every difference. It is false if the comparison stopped at `differencesMax`. */
   readonly complete: boolean;
   readonly bytesSent: number;
   readonly bytesReceived: number;
 }
 
+/** An entry that differs between this replica and the partner. */
 export interface Difference {
   readonly uuid: Uuid;
   readonly where: "only-here" | "only-there" | "different";
-  /** Differing attributes; `undefined` if unknown, empty if only the entry itself differs. */
+  /**
+   * The attributes that differ, or `undefined` if they are unknown. The list is empty if only the entry's metadata
+   * differs.
+   */
   readonly attributes: readonly string[] | undefined;
-  /** A harmless cause; `undefined` if there is none. */
+  /** The harmless cause of the difference, or `undefined` if none was found. */
   readonly explained: Explanation | undefined;
 }
 
+/** A harmless reason why an entry differs between two replicas. */
 export type Explanation =
-  /** The partner has a change of the entry that this replica has yet to pull. */
+  /** The partner has a change to the entry that this replica has not pulled yet. */
   | "not-pulled-here"
   | "not-pulled-there"
-  /** One side has purged what the other has yet to purge. */
+  /** One side has purged data that the other side has not purged yet. */
   | "purged";
 
+/** The options of `Replica.compareWith`. */
 export interface CompareOptions extends TaskOptions<CompareProgress> {
-  /** Stops after this many differences; defaults to 1,000. */
+  /** The comparison stops after this many differences. The default is 1,000. */
   readonly differencesMax?: number | undefined;
 }
 
+/** The progress of a comparison with a partner. */
 export interface CompareProgress {
-  /** The partner's entries so far. */
+  /** The number of the partner's entries that have been compared so far. */
   readonly entries: number;
-  /** An estimate: this replica's number of entries. */
+  /** The estimated total, which is the number of entries on this replica. */
   readonly entriesTotal: number;
 }

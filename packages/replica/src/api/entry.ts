@@ -1,57 +1,73 @@
 import type { ChangeId, NamedKind, Uuid, Value } from "@concordat/crdt";
 import type { GivenValue } from "./given-value.js";
 
+/** The values of an entry, by attribute name. */
 export type Attributes = Readonly<Record<string, Value>>;
 
-/** `undefined` leaves an attribute out. Null is a value of an attribute of `type: "json"` alone. */
+/** The attributes of a write. `undefined` omits an attribute. Only an attribute with `type: "json"` accepts `null`. */
 export type GivenAttributes = Readonly<Record<string, GivenValue | null | undefined>>;
 
+/** The values of an entry, without its metadata. */
 export interface EntryContent<A = Attributes> {
-  /** A `set` is an array sorted by its elements' encoded bytes, a `map` an object, a `counter` a number. */
+  /**
+   * The entry's values. A set is an array sorted by its encoded elements, a map is an object, and a counter is a
+   * number.
+   */
   readonly attributes: A;
   /**
-   * Attributes with merge kinds that the schema does not have; in an entry of a kind, all that the kind does not name
-   * or accept. They are stored and replicated.
+   * The attributes that this node stores and replicates, but cannot read because its schema lacks their merge type. For
+   * an entry that is read through a kind, it also has every value that the kind does not declare or accept.
    */
   readonly unread: Readonly<Record<string, UnreadAttribute>>;
 }
 
-/** The versions of an attribute as they were written. Only a node with the merge kind can join them. */
+/** The raw versions of an attribute. Only a node that has the attribute's merge type can merge them. */
 export interface UnreadAttribute {
-  /** `x.concordat/value` for a value that only the kind of the entry does not name or accept. */
+  /**
+   * The name of the merge type. It is `x.concordat/value` for an ordinary value that the entry's kind does not declare
+   * or accept.
+   */
   readonly merge: NamedKind;
-  /** The newest first; several if they were written concurrently. */
+  /** The written values, newest first. There are several if they were written concurrently. */
   readonly versions: readonly Value[];
-  /** Why the merge kind failed to decode them, if the schema has it. */
+  /** The error from decoding the versions, if the schema has the merge type but decoding failed. */
   readonly problem?: string;
 }
 
+/** A record with a UUID and named attributes, as reads return it. */
 export interface Entry<A = Attributes> extends EntryContent<A> {
   readonly uuid: Uuid;
   readonly createdAt: ChangeId;
-  /** The newest change that is left in the entry. A removal leaves nothing, and does not count. */
+  /** The newest change that is still in the entry. Removing a value does not count as a change here. */
   readonly modifiedAt: ChangeId;
-  /** Always `undefined`: one uuid has one entry, whoever created it. @deprecated */
+  /** @deprecated Always `undefined`. A UUID identifies one entry, even if several nodes created it. */
   readonly conflictOf: Uuid | undefined;
-  /** Attributes with values that a constraint hides; see the conflicts. */
+  /** The names of the attributes with values that a constraint hides. The list of conflicts explains why. */
   readonly hidden: readonly string[];
   /**
-   * The hidden values: that of a register, or the elements of a set. Absent if nothing is hidden. Writes that do not
-   * name them keep them.
+   * The hidden value of each register, or the hidden elements of each set. It is absent if nothing is hidden. A write
+   * keeps the hidden values that it does not mention.
    */
   readonly hiddenValues?: Attributes;
-  /** An opaque entity tag. Equal on two nodes exactly if the merged states and the views are equal. */
+  /**
+   * An opaque entity tag, for use with `ifVersion`. It is equal on two nodes exactly if they have the same merged state
+   * and return the same view of it.
+   */
   readonly version: string;
-  /** By attribute: the change that made its value, when and on which server. Only `Replica.lookup` returns it. */
+  /**
+   * For each attribute, the change that wrote its value, with its time and server. Only `Replica.lookup` returns this
+   * field.
+   */
   readonly written?: Readonly<Record<string, ChangeId>>;
 }
 
+/** The result of `lookup`: the entry is live, was deleted, or is unknown. */
 export type Lookup<A = Attributes> =
   | { readonly kind: "live"; readonly entry: Entry<A> }
   | { readonly kind: "tombstone"; readonly deletedAt: ChangeId }
   | { readonly kind: "absent" };
 
-/** A value replaces, `undefined` removes. */
+/** A change to one attribute. A plain value replaces the current value, and `undefined` removes it. */
 export type AttributeChange =
   | Value
   | GivenValue
@@ -61,35 +77,37 @@ export type AttributeChange =
   | CounterChange
   | ClientCount;
 
-/** For a `set`; removes first, then adds. */
+/** Adds and removes elements of a set. Removals are applied before additions. */
 export interface ElementsChange {
   readonly add?: readonly GivenValue[] | undefined;
   readonly remove?: readonly GivenValue[] | undefined;
 }
 
-/** For a `map`. */
+/** Sets and removes keys of a map. */
 export interface KeysChange {
   readonly set?: Readonly<Record<string, GivenValue>> | undefined;
   readonly remove?: readonly string[] | undefined;
 }
 
-/** For a `counter`; may be negative. */
+/** Adds to a counter. The increment may be negative. */
 export interface CounterChange {
   readonly increment: number;
 }
 
 /**
- * For a `counter`: what `by`, who alone uses that name, has counted in all. It may come twice, late, and to any node:
- * of each `by`, the highest step counts.
+ * An idempotent update of a counter, which carries the running total of one client. It is safe to deliver the update
+ * twice, late, or to any node, because only the highest `step` of each client counts. The client ID `by` must be used
+ * by only one client.
  */
 export interface ClientCount {
   readonly by: string;
-  /** Rises with each change of `total`. */
+  /** A sequence number that the client increases whenever `total` changes. */
   readonly step: number;
   readonly total: number;
 }
 
+/** The changes of a `modify`, by attribute name. */
 export type AttributeChanges = Readonly<Record<string, AttributeChange>>;
 
-/** By any schema: null is a value of an attribute of `type: "json"`. */
+/** Changes under any schema. `null` is allowed for attributes with `type: "json"`. */
 export type AnyChanges = Readonly<Record<string, AttributeChange | null>>;

@@ -3,8 +3,8 @@ import { dateOf, type GivenDate, isDate, textOfDate } from "./date-value.js";
 import { isRecord } from "./is-record.js";
 
 /**
- * A value in a write. Dates are stored as texts. Arrays and objects may hold null, as JSON does; what is `undefined` in
- * an object is left out.
+ * A value that can be written. Dates are stored as strings. Arrays and objects may contain `null`, as in JSON. Object
+ * members that are `undefined` are omitted.
  */
 export type GivenValue =
   | Value
@@ -13,7 +13,8 @@ export type GivenValue =
   | { readonly [key: string]: GivenValue | null | undefined };
 
 /**
- * Replaces dates by texts, and bytes of another realm by some of this one; returns `given` itself if there are none.
+ * Converts dates to strings, and copies byte arrays from another realm into this one. Returns `given` itself if nothing
+ * needs converting.
  *
  * @throws ReplicaError `invalid_change` for an invalid date.
  */
@@ -31,7 +32,7 @@ const isConverted = (value: unknown): boolean => {
   return isDate(value) || (Array.isArray(value) ? value : Object.values(value)).some(isConverted);
 };
 
-/** Converts the texts of an attribute of type `date`; keeps other values. */
+/** Converts the stored strings of a `date` attribute to `Date` objects. Other values are returned unchanged. */
 export const withDates = (shown: Value): Value => {
   if (typeof shown === "string") return (dateOf(shown) as unknown as Value | undefined) ?? shown;
   if (Array.isArray(shown)) return shown.map(withDates);

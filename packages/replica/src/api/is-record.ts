@@ -1,11 +1,11 @@
-/** Whether `value` is an object with members by name: no array, bytes, `Map`, promise, … */
+/** Returns whether `value` is an object with named members, and not an array, bytes, a `Map` or a promise. */
 export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   RECORDS.has(Object.prototype.toString.call(value)) || isTagged(value);
 
-/** A module may list the attributes of a kind. */
+/** A module namespace counts as a record, because a module may export the attributes of a kind. */
 const RECORDS: ReadonlySet<string> = new Set(["[object Object]", "[object Module]"]);
 
-/** Whether it is of a class that names itself, and has members. */
+/** Accepts an object with a custom `Symbol.toStringTag`, provided that it has members. */
 const isTagged = (value: unknown): boolean =>
   typeof value === "object" &&
   value !== null &&

@@ -1,19 +1,22 @@
-/** Settings that `Replica.adjust` changes at run time; durations in milliseconds. */
+/** The settings that `Replica.adjust` can change at run time. Durations are in milliseconds. */
 export interface LiveSettings {
-  /** The interval of pulls in addition to notifications; defaults to 15,000. */
+  /** How often to poll partners, in addition to pulling when they announce changes. The default is 15,000. */
   readonly pollIntervalMs: number;
-  /** Refuses changes further ahead of the local clock; defaults to 300,000. */
+  /** Changes that are further ahead of the local clock than this are rejected. The default is 300,000. */
   readonly clockSkewMaxMs: number;
   /**
-   * How long deletions and removal marks are kept. A partner that returns later pulls everything once. Defaults to
-   * 604,800,000 (7 days).
+   * How long tombstones of entries and elements are kept. A partner that was offline for longer has to pull everything
+   * once. The default is 604,800,000 (7 days).
    */
   readonly changelogMaxAgeMs: number;
-  /** Refuses local writes with `read_only`; replication continues. Defaults to false. */
+  /** Rejects local writes with the error `read_only`. Replication continues. The default is false. */
   readonly readOnly: boolean;
-  /** Where there are sites that are no partners: the attribute with the area of an entry, which `put` then keeps. */
+  /**
+   * The attribute that holds an entry's area, so that `put` preserves it. Set it if the cluster has sites that are not
+   * partners of this node.
+   */
   readonly area?: string | undefined;
-  /** How long a site waits for its whole node before it takes a copy from another partner; defaults to 600,000. */
+  /** How long a site waits for its full node before it takes a copy from another partner. The default is 600,000. */
   readonly switchAfterMs?: number | undefined;
 }
 
@@ -26,9 +29,10 @@ export const LIVE_DEFAULTS = {
   switchAfterMs: 600_000,
 };
 
+/** The settings to change with `Replica.adjust`. Omitted settings keep their value. */
 export type LiveChanges = { readonly [Name in keyof LiveSettings]?: LiveSettings[Name] | undefined };
 
-/** Settings that are left out or undefined stay. Pure. */
+/** Returns the settings with `changes` applied. Settings that are omitted or `undefined` keep their value. */
 export const adjusted = (before: LiveSettings, changes: LiveChanges): LiveSettings => ({
   ...before,
   ...Object.fromEntries(Object.entries(changes).filter(([, value]) => value !== undefined)),

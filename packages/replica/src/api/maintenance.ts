@@ -1,26 +1,33 @@
-/** Of a call that may take long. */
+/** The options of a long-running operation. */
 export interface TaskOptions<Progress> {
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
+/** The options of `Replica.verify`. */
 export interface VerifyOptions extends TaskOptions<VerifyProgress> {}
 
+/** The progress of `Replica.verify`. */
 export interface VerifyProgress {
   readonly entries: number;
   readonly entriesTotal: number;
 }
 
+/** The result of `Replica.verify`. */
 export interface VerifyReport {
   readonly entriesChecked: number;
-  /** As from `digest`, hexadecimal; `undefined` if an entry is unreadable. */
+  /** The same hexadecimal hash that `Replica.digest` returns. It is `undefined` if an entry is unreadable. */
   readonly sha256: string | undefined;
-  /** At most 100; empty if the database is sound. */
+  /** The problems that were found, at most 100. The list is empty if the database is intact. */
   readonly problems: readonly string[];
 }
 
+/** The options of `Replica.backup`. */
 export interface BackupOptions {
-  /** Of the node that makes it, by which it knows its backups again: it stands in their header. */
+  /**
+   * The origin of the node that makes the backup. It is stored in the header, so that the node can recognize its own
+   * backups.
+   */
   readonly origin?: string | undefined;
   /**
    * Text files that make up the node's identity, by name. They are stored unencrypted in the backup's header, and
@@ -30,30 +37,37 @@ export interface BackupOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** The progress of checking or restoring a backup, or of a compaction. */
 export interface BackupProgress {
-  /** Including tombstones. */
+  /** The number of entries processed so far, including tombstones. */
   readonly entries: number;
   readonly entriesTotal: number;
-  /** Of keys and values. */
+  /** The size of the keys and values processed so far. */
   readonly bytes: number;
 }
 
+/** The options of `Replica.compact`. */
 export interface CompactOptions extends TaskOptions<BackupProgress> {}
 
+/** The result of `Replica.compact`. */
 export type CompactOutcome =
   | {
       readonly kind: "compacted";
-      /** Including tombstones. */
+      /** The number of entries, including tombstones. */
       readonly entries: number;
-      /** Of keys and values. */
+      /** The size of all keys and values. */
       readonly bytes: number;
-      /** Databases beside the current one that stay, since their content is unknown. */
+      /** The other databases in the storage that were kept because they cannot be read. */
       readonly unreadable: readonly string[];
     }
   | { readonly kind: "refused"; readonly reason: string; readonly remedy: string };
 
+/** The result of `Replica.purge`. */
 export type PurgeOutcome =
-  /** `entries` were removed or lost old marks, up to `throughMicros` (since the Unix epoch). */
+  /**
+   * Tombstones up to `throughMicros` (since the Unix epoch) were purged. `entries` counts the entries that were removed
+   * or rewritten.
+   */
   | { readonly kind: "purged"; readonly entries: number; readonly throughMicros: number }
   /** No partner has sent its clock yet, and the local clock alone does not justify a purge. */
   | { readonly kind: "no-clock-heard" };

@@ -1,4 +1,4 @@
-/** The name in `known` that `name` probably misspells. */
+/** Returns the name in `known` that `name` is probably a misspelling of, if there is one. */
 export const misspelt = (name: string, known: readonly string[]): string | undefined => {
   const lower = name.toLowerCase();
   const editsMax = name.length < 4 ? 1 : 2;
@@ -11,13 +11,13 @@ export const misspelt = (name: string, known: readonly string[]): string | undef
   return meant ?? known.find((one) => name.length >= 4 && one.startsWith(name));
 };
 
-/** What to do about an unknown `name`, after a colon. */
+/** Returns a sentence that suggests the likely attribute for an unknown `name`, or else lists all known attributes. */
 export const remedyFor = (name: string, known: readonly string[]): string => {
   const meant = misspelt(name, known);
   return meant === undefined ? `The attributes are: ${known.join(", ")}.` : `Did you mean ${JSON.stringify(meant)}?`;
 };
 
-/** The number of insertions, deletions, replacements and swaps; `most + 1` if there are more. */
+/** Returns the edit distance, counting insertions, deletions, replacements and swaps. It is capped at `most + 1`. */
 const editsBetween = (left: string, right: string, most: number): number => {
   let same = 0;
   while (same < left.length && left[same] === right[same]) same += 1;

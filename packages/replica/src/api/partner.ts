@@ -1,24 +1,34 @@
 import type { Channel } from "@concordat/protocol";
 import type { SiteOptions } from "./site.js";
 
-/** `mutual-pull`: each side pulls from the other; `pull`: this node only pulls; `allow-pull`: it only supplies. */
+/**
+ * The direction of a link. With `mutual-pull`, each node pulls from the other. With `pull`, this node only pulls. With
+ * `allow-pull`, this node only supplies changes.
+ */
 export type PartnerType = "mutual-pull" | "pull" | "allow-pull";
 
+/** Configures replication with one other node. */
 export interface PartnerOptions {
-  /** `repl://host:port`, or the name of a partner that calls; identifies it. */
+  /** Identifies the partner. It is `repl://host:port`, or the name of an outbound-only partner. */
   readonly origin: string;
   readonly type: PartnerType;
-  /** Opens a connection with mutual authentication; rejects with a `ProtocolError`. Unused for `allow-pull`. */
+  /** Opens a mutually authenticated connection, or rejects with a `ProtocolError`. It is not used for `allow-pull`. */
   readonly connect: (signal: AbortSignal) => Promise<Channel>;
   /**
-   * Refreshes from this partner when only that restores replication. Changes that only this node has are exported
-   * first.
+   * Whether to refresh from this partner automatically when replication cannot continue otherwise. Changes that the
+   * refresh would discard are passed to `onDiscard` first.
    */
   readonly automaticRefresh: boolean;
-  /** Nobody can connect to this partner: it opens the connections, and `connect` waits for the next one. */
+  /**
+   * Whether the partner is outbound-only, for example behind NAT. The partner opens all connections, and `connect`
+   * waits for the next one.
+   */
   readonly calls?: boolean | undefined;
-  /** The partner holds only a part of the data. It learns that from this node, and needs no option itself. */
+  /**
+   * Makes the partner a site (a partial replica). The partner learns this from this node, and needs no option of its
+   * own.
+   */
   readonly site?: SiteOptions | undefined;
-  /** Earlier origins of a partner that has moved: it stays paused. */
+  /** The previous origins of a partner that has moved. If one of them was paused, the partner stays paused. */
   readonly formerOrigins?: readonly string[] | undefined;
 }

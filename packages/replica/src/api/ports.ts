@@ -1,4 +1,4 @@
-/** What varies between runs, for a simulation to replace. */
+/** The sources of non-determinism and the platform functions that a replica uses. A simulation replaces them. */
 export interface Ports {
   readonly clock: Clock;
   readonly random: Random;
@@ -7,28 +7,35 @@ export interface Ports {
   readonly crc32: Crc32;
 }
 
+/** The source of time for a replica. */
 export interface Clock {
-  /** Integer microseconds since the Unix epoch; may stand still or jump. */
+  /** Returns whole microseconds since the Unix epoch. The wall clock may stand still or jump. */
   wallMicros(): number;
-  /** Milliseconds from an arbitrary start; never decreases. */
+  /** Returns milliseconds since an arbitrary start. The value never decreases. */
   monotonicMs(): number;
   /**
-   * Resolves after `ms` milliseconds, or at once when `signal` aborts. Never rejects.
+   * Resolves after `ms` milliseconds, or immediately when `signal` aborts. It never rejects.
    *
    * @param isIdle whether the process may exit during the sleep.
    */
   sleep(ms: number, signal?: AbortSignal, isIdle?: boolean): Promise<void>;
 }
 
+/** The source of randomness for a replica. */
 export interface Random {
-  /** Unpredictable bytes, for uuids and commit names. */
+  /** Returns unpredictable bytes, for UUIDs and commit names. */
   bytes(length: number): Uint8Array;
+  /** Returns a number that is at least 0 and less than 1. */
   fraction(): number;
 }
 
+/** The machine-readable fields of a log event. */
 export type LogFields = Readonly<Record<string, unknown>>;
 
-/** Events have stable names (`refresh_done`) and fields for machines, and a message for people. */
+/**
+ * Receives log events. Each event has a stable name such as `refresh_done`, a human-readable message, and
+ * machine-readable fields.
+ */
 export interface Log {
   debug(event: string, message: string, fields?: LogFields): void;
   info(event: string, message: string, fields?: LogFields): void;
@@ -38,24 +45,31 @@ export interface Log {
 
 const nothing = (): void => {};
 
+/** A `Log` that discards all events. It is the default. */
 export const SILENT_LOG: Log = { debug: nothing, info: nothing, warn: nothing, error: nothing };
 
-/** A running SHA-256 (FIPS 180-4). */
+/** An incremental SHA-256 hash (FIPS 180-4). */
 export interface Hash {
+  /** Adds bytes to the hash. */
   update(bytes: Uint8Array): void;
-  /** 32 bytes; ends the hash. */
+  /** Finishes the hash, and returns its 32 bytes. */
   digest(): Uint8Array;
 }
 
+/** Creates an incremental SHA-256 hash. The optional members are faster ways to hash a short input. */
 export interface CreateHash {
   (): Hash;
   /**
-   * The SHA-256 of `bytes` in lower-case hexadecimal. For many short texts, a running hash costs several times more.
+   * Returns the SHA-256 of `bytes` in lower-case hexadecimal. For short inputs, this is several times as fast as an
+   * incremental hash.
    */
   readonly hexadecimalOf?: (bytes: Uint8Array) => string;
-  /** The same with a character for each byte, U+0000 to U+00FF. */
+  /** Returns the SHA-256 of `bytes` as a string with one character from U+0000 to U+00FF for each byte. */
   readonly latin1Of?: (bytes: Uint8Array) => string;
 }
 
-/** The CRC-32 of gzip and PNG (RFC 1952, 8), continued from `before`, which is 0 at first. */
+/**
+ * Computes the CRC-32 that gzip and PNG use (RFC 1952, section 8). `before` is the checksum of the preceding bytes, or
+ * 0.
+ */
 export type Crc32 = (bytes: Uint8Array, before: number) => number;

@@ -1,33 +1,40 @@
 import type { DomainUuid, ServerLag, ServerUuid } from "@concordat/crdt";
 import type { UnwillingReason } from "@concordat/protocol";
 
-/** The result of a pull whose connection did not fail. */
+/** The result of a pull. Connection failures are thrown instead. */
 export type PullOutcome =
   | { readonly kind: "up-to-date" }
   | { readonly kind: "applied"; readonly entries: number }
   | { readonly kind: "domain-mismatch"; readonly domainUuid: DomainUuid }
   | { readonly kind: "refresh-required"; readonly lags: readonly ServerLag[] }
   | { readonly kind: "unwilling"; readonly reason: UnwillingReason; readonly lags: readonly ServerLag[] }
-  /** This database went back in time, or was copied. It applies nothing before it has a new server uuid. */
+  /** This database was rolled back or copied. It applies no changes until it has a new server UUID. */
   | { readonly kind: "forked"; readonly evidence: ForkEvidence }
   /**
-   * The database was replaced, another pull from this supplier was faster, or changes since the request were purged.
+   * The pull became obsolete: the database was replaced, another pull from this supplier finished first, or a purge ran
+   * after the request.
    */
   | { readonly kind: "superseded" };
 
-/** Shows that this replica's history has forked under one server uuid. Model, section 6. */
+/**
+ * Evidence that this replica's history has forked, so that one server UUID has two histories. See section 6 of the data
+ * model.
+ */
 export interface ForkEvidence {
   /**
-   * `other-history`: the partner has changes by this server that this database lacks. `same-server`: the partner has
-   * this server uuid.
+   * With `other-history`, the partner has changes by this server that this database lacks. With `same-server`, the
+   * partner has the same server UUID as this node.
    */
   readonly kind: "other-history" | "same-server";
-  /** This replica's server uuid at that time. */
+  /** The server UUID or writer UUID whose history has forked. */
   readonly server: ServerUuid;
   readonly partner: ServerUuid;
-  /** Up to when each side has changes by `server`, in microseconds. */
+  /**
+   * The time of the newest change by `server` on this node, in microseconds. `theirsMicros` is the same for the
+   * partner.
+   */
   readonly oursMicros: number;
   readonly theirsMicros: number;
-  /** The histories parted before this time, in microseconds. */
+  /** The fork point lies before this time, in microseconds. */
   readonly partedBeforeMicros: number;
 }

@@ -2,44 +2,56 @@ import type { ServerUuid, Uuid } from "@concordat/crdt";
 import type { Attributes, Entry } from "./entry.js";
 import type { GivenValue } from "./given-value.js";
 
+/** The options of `Replica.list`. */
 export interface ListOptions<A = Attributes> {
   readonly after?: Uuid | undefined;
-  /** The entries of a page, from 1 on. Defaults to all. Throws `invalid_argument` for an invalid number. */
+  /** The maximum number of entries on a page. It must be a positive integer. By default, all entries are returned. */
   readonly limit?: number | undefined;
-  /** Keeps only entries that it accepts. With a `limit`, a page may then end before it is full, with `next` set. */
+  /**
+   * Keeps only the entries for which this function returns true. With a `limit`, a page may then be short and still
+   * have a `next` cursor.
+   */
   readonly filter?: EntryFilter<A> | undefined;
 }
 
-/** As a method, so that a replica with types is also a `Replica` without. */
+/**
+ * A predicate on entries. It is declared as a method so that a typed replica is assignable to the untyped `Replica`.
+ */
 export type EntryFilter<A = Attributes> = { accepts(entry: Entry<A>): boolean }["accepts"];
 
+/** The options of `Replica.find`. */
 export interface FindOptions extends ListOptions {
   readonly attribute: string;
   readonly value: GivenValue | null;
 }
 
+/** One page of entries, sorted by UUID. */
 export interface EntryPage<A = Attributes> {
   readonly entries: readonly Entry<A>[];
-  /** For `after`; `undefined` on the last page. */
+  /** Pass this as `after` to get the next page. It is `undefined` on the last page. */
   readonly next: Uuid | undefined;
 }
 
 /**
- * To maintain a copy: store `position`, read all entries, then apply the changes. Resume with `after` at the last
- * position.
+ * A stream of changes to entries. To maintain a copy of the data, store `position`, read all entries, and then apply
+ * the changes. To resume later, pass the last position as `after`.
  */
 export interface ChangeFeed<A = Attributes> extends AsyncIterable<Change<A>> {
-  /** The position of the last change, or the start of the feed. */
+  /** The position of the last change that was yielded, or the start of the feed if there has been none. */
   readonly position: string;
 }
 
+/** The options of `Replica.changes`. */
 export interface ChangesOptions {
-  /** The `position` of the last change that was handled, or of a feed without changes. */
+  /** Resumes after this position, which comes from the last handled change or from `ChangeFeed.position`. */
   readonly after?: string | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** `reset`: the content was replaced, or `after` is too old. Read everything again, then continue. */
+/**
+ * An event of the change feed. A `reset` means that the database was replaced or that `after` is too old. Read all
+ * entries again, and then continue.
+ */
 export type Change<A = Attributes> =
   | {
       readonly kind: "put";
@@ -51,19 +63,25 @@ export type Change<A = Attributes> =
   | { readonly kind: "delete"; readonly position: string; readonly uuid: Uuid; readonly attributes?: undefined }
   | { readonly kind: "reset"; readonly position: string; readonly uuid?: undefined; readonly attributes?: undefined };
 
+/** The options of `Replica.waitFor`. */
 export interface WaitOptions {
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
+/** The result of `Replica.waitFor`. */
 export type WaitOutcome =
   | { readonly kind: "seen" }
-  /** By server: the time, in microseconds, up to which changes are missing. */
+  /**
+   * The wait timed out. For each server in `missing`, this replica lacks changes up to the time `seen`, in
+   * microseconds.
+   */
   | { readonly kind: "timeout"; readonly missing: readonly { readonly server: ServerUuid; readonly seen: number }[] };
 
+/** A summary of all data in a replica. See `Replica.digest`. */
 export interface ContentDigest {
   readonly liveEntries: number;
   readonly tombstones: number;
-  /** Hexadecimal. */
+  /** The hash of all entries, in hexadecimal. */
   readonly sha256: string;
 }

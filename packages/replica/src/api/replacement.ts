@@ -2,22 +2,28 @@ import type { DomainUuid, ServerUuid, Uuid } from "@concordat/crdt";
 import type { BackupProgress, TaskOptions } from "./maintenance.js";
 import type { RefreshProgress } from "./replica-status.js";
 
+/** The options of `Replica.refresh`. */
 export interface RefreshOptions extends TaskOptions<RefreshProgress> {
-  /** The partner's origin; optional if this node pulls from only one. */
+  /** The origin of the partner to copy. It is optional if this node pulls from only one partner. */
   readonly from?: string | undefined;
-  /** Takes only the partner's content, and passes what only this node has to `onDiscard`. */
+  /** Keeps only the partner's data. Changes that only this node has are passed to `onDiscard`. */
   readonly discardLocalChanges?: boolean | undefined;
-  /** Merges a partner's database of another domain with this one. Within a domain, local changes are always kept. */
+  /**
+   * Merges this node's data with the partner's, even though their domains differ. Within one domain, local changes are
+   * kept by default.
+   */
   readonly keepLocalChanges?: boolean | undefined;
   /**
-   * Whether entries that were deleted here, and that the partner has, are deleted there too or come back. Without a
-   * decision, the outcome is `would-discard`.
+   * What to do with entries that were deleted here but still exist on the partner. `keep` deletes them on the partner
+   * too, and `undo` brings them back. If there are such entries and this option is not set, the outcome is
+   * `would-discard`.
    */
   readonly localDeletions?: "keep" | "undo" | undefined;
-  /** Allows a refresh to discard changes without `onDiscard`. */
+  /** Allows the refresh to discard changes even though `onDiscard` is not set. */
   readonly mayDiscard?: boolean | undefined;
 }
 
+/** The result of `Replica.refresh`. */
 export type RefreshOutcome =
   | {
       readonly kind: "refreshed";
@@ -27,26 +33,36 @@ export type RefreshOutcome =
       /** The number of entries with discarded changes. */
       readonly discarded: number;
     }
-  /** Only this node has changes of these entries, and the options do not decide about them. Nothing has changed. */
+  /**
+   * These entries have changes that exist only on this node, and the options do not say what to do with them. Nothing
+   * was changed.
+   */
   | {
       readonly kind: "would-discard";
       readonly origin: string;
       readonly entries: number;
       readonly sample: readonly Uuid[];
-      /** Set if the entries were deleted here and the partner has them: decide with `localDeletions`. */
+      /**
+       * The number of entries that were deleted here but exist on the partner. Set `localDeletions` to decide about
+       * them.
+       */
       readonly deletions?: number;
     }
-  /** The partner cannot supply a refresh now. */
+  /** The refresh is not possible at the moment. `reason` says why, and `remedy` says what to do. */
   | { readonly kind: "refused"; readonly origin: string; readonly reason: string; readonly remedy: string };
 
 export type RefusedRefresh = Extract<RefreshOutcome, { kind: "refused" }>;
 
+/** The options of `Replica.restore`. */
 export interface RestoreOptions extends TaskOptions<BackupProgress> {
   readonly backup: AsyncIterable<Uint8Array>;
-  /** Discards changes that the backup does not have, unless a partner has them. */
+  /**
+   * Allows the restore to discard changes that the backup lacks. Changes that a partner has come back by replication.
+   */
   readonly discardLocalChanges?: boolean | undefined;
 }
 
+/** The result of `Replica.restore` and `restoreStorage`. */
 export type RestoreOutcome =
   | {
       readonly kind: "restored";
@@ -61,8 +77,8 @@ export type RestoreOutcome =
       /** Where the unreadable previous database was moved, and how to restore it. */
       readonly setAside?: string;
     }
-  /** The backup lacks changes of these entries. Nothing has changed. */
+  /** These entries have changes that the backup lacks. Nothing was changed. */
   | { readonly kind: "would-discard"; readonly entries: number; readonly sample: readonly Uuid[] }
-  /** The current database is unreadable, so that the loss is unknown. Nothing has changed. */
+  /** The current database is unreadable, so it is unknown what the restore would discard. Nothing was changed. */
   | { readonly kind: "unreadable"; readonly reason: string }
   | { readonly kind: "refused"; readonly reason: string; readonly remedy: string };

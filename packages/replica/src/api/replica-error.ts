@@ -1,67 +1,87 @@
 import type { Uuid } from "@concordat/crdt";
 
+/** The stable code of a `ReplicaError`. */
 export type ReplicaErrorCode =
-  /** No live entry has this uuid. */
+  /** No live entry has this UUID. */
   | "entry_not_found"
-  /** The entry was deleted. `again: true` brings it back. */
+  /** The entry was deleted. Write it with `again: true` to bring it back. */
   | "entry_deleted"
-  /** A live entry has this uuid already. */
+  /** A live entry already has this UUID. */
   | "entry_exists"
   /** The entry is not at the version that the caller expected. */
   | "version_mismatch"
   /**
-   * The entry would exceed the size limit, or has too many removed values until the next purge. Writes that make it
-   * smaller, and deletions, always work.
+   * The entry would exceed the size limit, possibly because of removed values that are kept until the next purge.
+   * Deletions, and writes that make the entry smaller, always succeed.
    */
   | "entry_too_large"
-  /** Another entry has the value of a unique attribute already. */
+  /** Another entry already has this value for a unique attribute. */
   | "unique_violation"
-  /** The schema does not accept the entry: a required attribute is missing, or a validator refuses a value. */
+  /** The entry violates the schema. For example, a required attribute is missing, or a validator rejects a value. */
   | "entry_invalid"
-  /** An invalid schema, or an invalid merge kind. */
+  /** The schema or a custom merge type is invalid. */
   | "invalid_schema"
-  /** This replica refuses local writes: `readOnly`. */
+  /** This replica rejects local writes, because `readOnly` is set. */
   | "read_only"
-  /** This replica is a site, and the entry is not in an area that it writes. */
+  /** This replica is a site, and may not write to the entry's area. */
   | "area_not_writable"
-  /** The model or the schema does not allow this value, attribute name or change. */
+  /** The data model or the schema does not allow this value, attribute name or change. */
   | "invalid_change"
-  /** An invalid argument, such as a malformed uuid or a page limit below 1. */
+  /** An argument is invalid, such as a malformed UUID or a page limit below 1. */
   | "invalid_argument"
   /**
-   * This replica lacks the attribute's merge kind: remove the attribute here, or write it on a node that has the kind.
+   * This replica does not know the attribute's merge type. Remove the attribute, or write it on a node that has the
+   * merge type.
    */
   | "unknown_merge_kind"
-  /** The schema has no index on the attribute of the query. */
+  /** The query needs an index that the schema does not have. */
   | "not_indexed"
-  /** A reader of all entries, or of a backup, paused for ten minutes: start again. */
+  /** A reader of all entries or of a backup was inactive for ten minutes, and has to start again. */
   | "read_expired"
-  /** No conflict has this id; it may be settled. */
+  /** No conflict has this ID. It may already have been resolved. */
   | "conflict_not_found"
-  /** The token does not come from `token`. */
+  /** The token was not returned by `Replica.token`. */
   | "invalid_token"
-  /** This node pulls from no partner with this origin. */
+  /** This node has no suitable partner with this origin. */
   | "unknown_partner"
   /** The backup is incomplete or damaged, or not a backup at all. */
   | "backup_damaged"
-  /** A backup of another version. */
+  /** The backup has an unsupported format, or was made by a node with a different role. */
   | "backup_unsupported"
-  /** The partner is paused: `resumePartner` first. */
+  /** The partner is paused. Call `resumePartner` first. */
   | "partner_paused"
   /** The replica was closed. */
   | "closed"
-  /** The stored data is damaged, or from a newer version if the error `isNewer`. */
+  /**
+   * The stored data is damaged. If the error has `isNewer` set, the data is intact but was written by a newer version.
+   */
   | "database_corrupt"
-  /** The storage has several databases, and does not name the current one. */
+  /** The storage has several databases, and does not say which one is current. */
   | "current_unknown";
 
-/** The message names the entry or attribute, and the remedy. */
+/**
+ * The error that a replica throws. Branch on its `code`, because the wording of the message may change.
+ *
+ * @example
+ * ```ts
+ * import { memoryStorage, openReplica, ReplicaError } from "concordat";
+ *
+ * const replica = await openReplica({ storage: memoryStorage(), attributes: { email: { unique: true } } });
+ * await replica.create({ email: "ada@example.com" });
+ * try {
+ *   await replica.create({ email: "ada@example.com" });
+ * } catch (error) {
+ *   if (!(error instanceof ReplicaError && error.code === "unique_violation")) throw error;
+ *   console.log("This address is already registered.");
+ * }
+ * ```
+ */
 export class ReplicaError extends Error {
   override readonly name = "ReplicaError";
 
-  /** The entry that a constraint refuses. */
+  /** The UUID of the entry that violates a constraint. */
   readonly entry: Uuid | undefined;
-  /** A newer version has written the database, which is undamaged. */
+  /** Whether the database is intact, but was written by a newer version. */
   readonly isNewer?: boolean | undefined;
 
   constructor(
@@ -75,5 +95,5 @@ export class ReplicaError extends Error {
   }
 }
 
-/** Of whatever was thrown. */
+/** Returns the message of any thrown value. */
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

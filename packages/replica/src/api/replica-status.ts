@@ -3,7 +3,7 @@ import type { AttributeRules } from "@concordat/protocol";
 import type { PartnerType } from "./partner.js";
 import type { SiteOptions, SiteStatus } from "./site.js";
 
-/** The state of one moment, from memory. */
+/** A snapshot of a replica's state. It is built from memory, without reading the storage. */
 export interface ReplicaStatus {
   readonly domainUuid: DomainUuid;
   readonly serverUuid: ServerUuid;
@@ -12,19 +12,19 @@ export interface ReplicaStatus {
    * rule out that its disk was rolled back or copied, as after a reboot.
    */
   readonly writerUuid?: ServerUuid;
-  /** Whether local writes are refused. */
+  /** Whether local writes are rejected. */
   readonly readOnly: boolean;
   readonly ruv: Ruv;
   readonly totals: Totals;
-  /** @deprecated Always absent: the rules of a domain are one list. */
+  /** @deprecated Always absent, because all nodes of a domain now share one list of rules. */
   readonly rules?: AttributeRules | undefined;
   readonly partners: readonly PartnerStatus[];
   readonly refresh: RefreshProgress | undefined;
-  /** Set while this node has changes too far in the future for partners. */
+  /** Set while this node has changes whose timestamps are too far in the future for its partners. */
   readonly stampedAhead?: StampedAhead;
-  /** Why there are no indexes at the moment, as on a full disk: they are made as soon as that ends. */
+  /** Why the indexes are missing, for example because the disk is full. They are built as soon as the cause is gone. */
   readonly indexProblem?: string;
-  /** Set if this replica holds only a part of the data. */
+  /** Set if this replica is a site, which holds only part of the data. */
   readonly site?: SiteStatus;
   /** Set while this node lists conflicts of the kind `waiting`. It follows a change after a short delay. */
   readonly waitingWrites?: WaitingWrites;
@@ -58,34 +58,36 @@ export interface ServerLimit {
   readonly remedy: string;
 }
 
-/** Changes that partners refuse until their time has come. */
+/** Describes changes with timestamps in the future. Partners reject such changes until their time has come. */
 export interface StampedAhead {
-  /** The latest of them, in microseconds since the Unix epoch. */
+  /** The latest of these timestamps, in microseconds since the Unix epoch. */
   readonly untilMicros: number;
-  /** What happened, in one sentence. */
+  /** A human-readable description of the problem. */
   readonly message: string;
   readonly remedy: string;
-  /** What resolves it: this node, setting a clock, or time. */
+  /** What resolves the problem: the node itself, correcting a clock, or waiting. */
   readonly mendedBy: "itself" | "clocks" | "time";
 }
 
+/** The number of entries and tombstones in a database, and the size of their records. */
 export interface Totals {
   readonly liveEntries: number;
   readonly tombstones: number;
   readonly recordBytes: number;
 }
 
+/** The state of the link to one partner. */
 export type LinkState =
   | "never-connected"
-  /** The partner opens the connections itself, and does not at the moment. */
+  /** No connection is needed or possible at the moment. For example, an outbound-only partner is offline. */
   | "away"
   /** This node has everything that the partner had at the last pull. */
   | "in-sync"
   | "catching-up"
   | "refreshing"
-  /** `allow-pull`: this node pulls nothing from the partner. */
+  /** The link has the type `allow-pull`, so this node pulls nothing from the partner. */
   | "supply-only"
-  /** From `pausePartner` until `resumePartner`. */
+  /** The link was paused with `pausePartner`, and stays paused until `resumePartner` is called. */
   | "paused"
   | "unreachable"
   | "certificate-refused"
@@ -100,27 +102,28 @@ export type LinkState =
   | "no-overlap"
   | "clock-skew"
   | "duplicate-server-uuid"
-  /** This node has no room for the partner's changes. */
+  /** This node does not have enough disk space for the partner's changes. */
   | "storage-full"
   | "protocol-error";
 
-/** Details of a `LinkState`. */
+/** The more specific reason for a `LinkState`. */
 export type LinkReason =
-  /** `unwilling`: the partner has not seen deletions that this node has purged. */
+  /** With `unwilling`: the partner has not seen deletions that this node has already purged. */
   | "partner-lags"
-  /** `unwilling`: the partner's own content is being replaced. */
+  /** With `unwilling`: the partner's own database is being replaced. */
   | "partner-refreshing"
-  /** `unwilling`: the partner is empty. */
+  /** With `unwilling`: the partner is empty. */
   | "partner-empty"
-  /** `unwilling`: the partner's operator has paused replication with this node. */
+  /** With `unwilling`: the partner's operator has paused replication with this node. */
   | "paused-there"
-  /** `certificate-expired`: this node's own certificate is not valid now. */
+  /** With `certificate-expired`: this node's own certificate is not currently valid. */
   | "own-certificate"
-  /** `clock-skew`: some changes are in the future although the clocks agree. */
+  /** With `clock-skew`: the clocks agree, but some changes have timestamps in the future. */
   | "stamped-ahead"
-  /** `protocol-error`: the partner is a site, and gives changes that it may not make. */
+  /** With `protocol-error`: the partner is a site, and sent changes that it cannot have made. */
   | "left-out";
 
+/** The state and statistics of the link to one partner. */
 export interface PartnerStatus {
   readonly origin: string;
   readonly type: PartnerType;
@@ -128,97 +131,107 @@ export interface PartnerStatus {
   readonly site?: SiteOptions;
   readonly state: LinkState;
   readonly reason?: LinkReason;
-  /** What happened, in one sentence. */
+  /** A human-readable description of the state. */
   readonly message: string;
-  /** `undefined` if there is nothing to do. */
+  /** What to do about the state, or `undefined` if no action is needed. */
   readonly remedy: string | undefined;
   readonly connected: boolean;
-  /** Wall clock, in microseconds since the Unix epoch. */
+  /** The time of the last connection attempt, in microseconds since the Unix epoch. */
   readonly lastAttemptAtMicros: number | undefined;
   readonly lastPullAtMicros: number | undefined;
-  /** Changed entries since the replica was opened. */
+  /** The number of entries that pulls from this partner have changed since the replica was opened. */
   readonly entriesApplied: number;
   readonly bytesReceived: number;
-  /** Attempts since the last success. */
+  /** The number of failed attempts since the last success. */
   readonly failures: number;
-  /** Complete pulls, and failed or refused attempts, since the link began. */
+  /**
+   * The number of completed pulls since the link was created. `failuresTotal` counts the failed or rejected attempts.
+   */
   readonly pulls: number;
   readonly failuresTotal: number;
   /** When an operator paused the partner. */
   readonly pausedSinceMicros?: number;
-  /**
-   * The beginning of this link: the start of the node, or the last change of the partner's settings or certificates.
-   */
+  /** When this link was created: at the node's start, or when the partner's settings or certificates last changed. */
   readonly linkedAtMicros?: number;
-  /** The partner's last request to this node. */
+  /** The time of the partner's last request to this node. */
   readonly lastSuppliedAtMicros: number | undefined;
-  /** `undefined` if nothing is pulled, or nothing is known yet. */
+  /**
+   * How far this node is behind the partner. It is `undefined` if this node does not pull, or if nothing is known yet.
+   */
   readonly lag: Lag | undefined;
   /**
-   * `undefined` if nothing is supplied, or before the partner's first request. The value survives a restart, unless the
-   * partner is a site.
+   * How far the partner is behind this node. It is `undefined` if the partner does not pull, or before its first
+   * request. The value survives a restart, unless the partner is a site.
    */
   readonly behindBy: BehindBy | undefined;
   /** The version vector in the partner's last request since the replica was opened. Do not modify it. */
   readonly acknowledgedRuv: Ruv | undefined;
-  /** Whether the partner has all changes by this node, from whichever source; absent if unknown. */
+  /** Whether the partner has all of this node's own changes, from any source. It is absent if that is unknown. */
   readonly hasOwnChanges?: boolean;
-  /** @deprecated Always left out. */
+  /** @deprecated Always absent. */
   readonly lagServers?: readonly ServerUuid[];
-  /** The running pull. */
+  /** The progress of the pull that is running, if there is one. */
   readonly catchingUp: CatchingUp | undefined;
   /**
-   * When a refresh will become necessary unless this node pulls again: `changelogMaxAgeMs` after the last pull. Wall
-   * clock, in microseconds; `undefined` without a pull.
+   * When this node will need a full copy unless it pulls again, in microseconds since the Unix epoch. This is
+   * `changelogMaxAgeMs` after the last pull, or `undefined` if there has been no pull.
    */
   readonly forcedRefreshAtMicros: number | undefined;
-  /** `undefined` before the partner's first hello. */
+  /** What the partner reported about itself. It is `undefined` before the partner's first hello. */
   readonly peer: Peer | undefined;
 }
 
-/** What a partner has and this node lacks. */
+/** The changes that a partner has and this node lacks. */
 export interface Lag {
-  /** The age of the oldest change known to be missing, by its author's clock; 0 if there is none. */
+  /** The age of the oldest change that is known to be missing, by its author's clock. It is 0 if there is none. */
   readonly seconds: number;
   /**
-   * The maximum age of unknown missing changes. Equals `seconds` while a connection waits for changes; `undefined` if
-   * this node never had everything.
+   * An upper bound for the age of missing changes, including unknown ones. It equals `seconds` while a connection is
+   * waiting for changes. It is `undefined` if this node has never been in sync with the partner.
    */
   readonly secondsMax: number | undefined;
-  /** The maximum number of missing entries; `undefined` if unknown. */
+  /** An upper bound for the number of missing entries, or `undefined` if it is unknown. */
   readonly changes: number | undefined;
 }
 
-/** What this node has and a partner has not acknowledged. The partner may have it from another node. */
+/**
+ * The changes that this node has and a partner has not acknowledged. The partner may already have them from another
+ * node.
+ */
 export interface BehindBy {
-  /** The age of the oldest such change, by its author's clock; 0 if there is none. */
+  /** The age of the oldest unacknowledged change, by its author's clock. It is 0 if there is none. */
   readonly seconds: number;
-  /** The maximum number of such entries. */
+  /** An upper bound for the number of entries with unacknowledged changes. */
   readonly changes: number;
 }
 
+/** The progress of a running pull. */
 export interface CatchingUp extends Omit<RefreshProgress, "origin"> {
-  /** `undefined` before the first entry. */
+  /** The estimated remaining time. It is `undefined` until the first entry has arrived. */
   readonly secondsLeft: number | undefined;
 }
 
-/** From the partner's last hello, on a connection of either direction. */
+/** What a partner reported in its last hello, whichever side opened the connection. */
 export interface Peer {
   readonly serverUuid: ServerUuid;
   readonly domainUuid: DomainUuid;
-  /** The name and version of its program, as the partner sent it. */
+  /** The name and version of the partner's software. */
   readonly software: string;
-  /** Negative if the partner's clock was behind. */
+  /** How far the partner's clock was ahead of this node's clock. The value is negative if it was behind. */
   readonly clockAheadMicros: number;
-  /** The same at present, if this node's clock was set since. */
+  /**
+   * How far the partner's clock is ahead now. It differs from `clockAheadMicros` if this node's clock has been set
+   * since.
+   */
   readonly clockAheadNowMicros?: number;
   readonly saidAtMicros: number;
   /** The largest number of servers that the partner supports in a domain. */
   readonly serversMax?: number;
-  /** By attribute, its rules. Only some earlier versions say them. */
+  /** The partner's rules for each attribute. Only some earlier versions send them. */
   readonly rules?: AttributeRules;
 }
 
+/** The progress of copying a partner's database. */
 export interface RefreshProgress {
   readonly origin: string;
   readonly entries: number;

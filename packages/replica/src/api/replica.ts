@@ -33,8 +33,8 @@ import type { Committed, CreateOptions, ModifyOptions, Transaction, WriteOptions
 import type { SentOutcome, UnsentWrites, WaitUntilSentOptions } from "./unsent-writes.js";
 
 /**
- * A replica of a database, from `openReplica`. Its type parameters follow from the schema: `ReplicaOf<typeof
- * attributes>`.
+ * One replica of a database, as returned by `openReplica`. The type parameters are inferred from the schema. To name
+ * the type, write `ReplicaOf<typeof attributes>`.
  */
 export interface Replica<
   A = Attributes,
@@ -43,101 +43,299 @@ export interface Replica<
   F = FindOptions,
   Q extends { readonly where?: unknown } = QueryOptions,
 > {
+  /** Identifies the cluster. Replicas exchange changes only within one domain. */
   readonly domainUuid: DomainUuid;
-  /** This incarnation; a refresh changes it. */
+  /** Identifies this incarnation of the database. A refresh or a restore changes it. */
   readonly serverUuid: ServerUuid;
-  /** The schema in force, from `openReplica` or `setSchema`. */
+  /** The current schema, as set by `openReplica` or `setSchema`. */
   readonly schema: Schema;
 
-  /** Durable when it resolves. Errors as `Transaction.create`. */
+  /**
+   * Creates an entry, and returns its UUID. The write is durable when the promise resolves, and replicates in the
+   * background.
+   *
+   * @throws ReplicaError with the same codes as `Transaction.create`.
+   *
+   * @example
+   * ```ts
+   * import { memoryStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: memoryStorage() });
+   * const id = await replica.create({ title: "Buy tea", done: false });
+   * console.log(id);
+   * ```
+   */
   create(attributes: N, options?: CreateOptions): Promise<Uuid>;
+  /**
+   * Changes the given attributes of an entry, and leaves the others unchanged. `undefined` removes an attribute. The
+   * write is durable when the promise resolves.
+   *
+   * @throws ReplicaError with the same codes as `Transaction.modify`.
+   *
+   * @example
+   * ```ts
+   * import { memoryStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: memoryStorage(), attributes: { tags: { merge: "set" } } });
+   * const id = await replica.create({ title: "Draft", note: "Check the figures" });
+   *
+   * await replica.modify(id, { title: "Final", tags: { add: ["reviewed"] }, note: undefined });
+   * ```
+   */
   modify(uuid: Uuid, changes: C, options?: ModifyOptions): Promise<void>;
+  /**
+   * Deletes an entry. The deletion is durable when the promise resolves. If another node modifies the entry
+   * concurrently, the deletion wins, and the modification is listed as a conflict.
+   *
+   * @throws ReplicaError `entry_not_found`, `entry_deleted`, `version_mismatch`.
+   *
+   * @example
+   * ```ts
+   * import { memoryStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: memoryStorage() });
+   * const id = await replica.create({ title: "Draft" });
+   *
+   * await replica.delete(id);
+   * console.log(await replica.get(id)); // undefined
+   * ```
+   */
   delete(uuid: Uuid, options?: WriteOptions): Promise<void>;
 
   /**
-   * Runs `work` as one atomic transaction with one change id. Durable when it resolves; undone if `work` throws.
-   * Transactions run one after the other, so `work` should await only the transaction.
+   * Runs `work` as one atomic transaction with a single change ID. The writes are durable when the promise resolves. If
+   * `work` throws, nothing is written.
+   *
+   * Transactions run one at a time on each node, and do not lock other nodes. Inside `work`, use only the transaction
+   * object. A transaction that waits five seconds on anything else is rolled back.
+   *
+   * @example
+   * ```ts
+   * import { memoryStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: memoryStorage(), attributes: { stock: { merge: "counter" } } });
+   * const tea = await replica.create({ name: "Tea", stock: 3 });
+   *
+   * const { result: order } = await replica.transact(async (tx) => {
+   *   await tx.modify(tea, { stock: { increment: -2 } });
+   *   return tx.create({ product: tea, quantity: 2 });
+   * });
+   * console.log(order);
+   * ```
    */
   transact<T>(work: (transaction: Transaction<A, N, C, Q>) => T | Promise<T>): Promise<Committed<T>>;
 
   /**
-   * Makes a change without an entry, even with `readOnly`. A node that has it has everything that was written here
-   * before. Durable when it resolves.
+   * Commits a change that modifies no entry, even if the replica is read-only. A node that has received this change
+   * also has everything that was written here before it. The change is durable when the promise resolves.
    */
   announce(): Promise<ChangeId>;
 
+  /**
+   * Reads an entry from this node. Returns `undefined` if the entry does not exist or was deleted.
+   *
+   * @example
+   * ```ts
+   * import { memoryStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: memoryStorage() });
+   * const id = await replica.create({ title: "Hello" });
+   *
+   * const entry = await replica.get(id);
+   * console.log(entry?.attributes.title); // Hello
+   * ```
+   */
   get(uuid: Uuid): Promise<Entry<A> | undefined>;
-  /** Distinguishes deleted entries from unknown ones. */
+  /** Reads an entry like `get`, but distinguishes a deleted entry from one that is unknown. */
   lookup(uuid: Uuid): Promise<Lookup<A>>;
-  /** In the order of `uuids`, with `undefined` for absent and deleted entries. One read for all. */
+  /**
+   * Reads several entries at once. The result has the order of `uuids`, with `undefined` for missing and deleted
+   * entries.
+   */
   getMany(uuids: readonly Uuid[]): Promise<(Entry<A> | undefined)[]>;
-  /** Live entries, sorted by uuid. */
+  /**
+   * Returns a page of live entries, sorted by UUID.
+   *
+   * @example
+   * ```ts
+   * import { memoryStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: memoryStorage() });
+   * const first = await replica.list({ limit: 100 });
+   * if (first.next) console.log(await replica.list({ limit: 100, after: first.next }));
+   * ```
+   */
   list(options?: ListOptions<A>): Promise<EntryPage<A>>;
   /**
-   * Live entries that show `value` in an indexed attribute, sorted by uuid. An array is found by each element, numbers
-   * by value, and hidden values not at all. O(entries found).
+   * Returns the live entries that have `value` in an indexed attribute, sorted by UUID. An array matches if any element
+   * does, numbers are compared by value, and hidden values never match. The cost is proportional to the number of
+   * matches.
    *
-   * Throws `not_indexed`, and `invalid_change` for a value that no attribute can hold (null, half of a surrogate pair,
-   * …).
+   * @throws ReplicaError `not_indexed`, or `invalid_change` for a value that no attribute can hold, such as an unpaired
+   * surrogate.
+   *
+   * @example
+   * ```ts
+   * import { memoryStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: memoryStorage(), attributes: { city: { index: true } } });
+   * await replica.create({ name: "Ada", city: "London" });
+   *
+   * const { entries } = await replica.find({ attribute: "city", value: "London" });
+   * console.log(entries.length); // 1
+   * ```
    */
   find(options: F): Promise<EntryPage<A>>;
   /**
-   * Entries that satisfy conditions, sorted. Needs an index: `ordered` for ranges and sorting, `index` for equality.
-   * Throws `not_indexed`, `invalid_argument`.
+   * Returns a sorted page of the entries that match all conditions. The query needs an index: `index` for equality, or
+   * `ordered` for ranges and sorting.
+   *
+   * @throws ReplicaError `not_indexed`, `invalid_argument`.
+   *
+   * @example
+   * ```ts
+   * import { memoryStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: memoryStorage(), attributes: { price: { ordered: true } } });
+   * await replica.create({ name: "Tea", price: 480 });
+   *
+   * const { entries } = await replica.query({ where: { price: { lt: 500 } }, orderBy: "price", limit: 20 });
+   * console.log(entries[0]?.attributes.name); // Tea
+   * ```
    */
   query(options?: Q): Promise<QueryPage<A>>;
-  /** The number of matching entries. Reads none if an index has the answer. Throws as `query`. */
+  /**
+   * Counts the entries that match. It reads no entries if an index has the answer. It throws the same errors as
+   * `query`.
+   */
   count(where?: Q["where"]): Promise<number>;
-  /** The plan by which `query` would run now. Throws as `query`. */
+  /** Returns the plan that `query` would use now. It throws the same errors as `query`. */
   explain(options?: Q): Promise<QueryPlan>;
   /**
-   * The result of `query`, without a default limit, and then its changes. A slow reader gets several changes at once.
-   * Ends when `signal` aborts or the replica closes. Throws as `query`.
+   * Yields the result of a query, and then a new result whenever a local or replicated write changes it. A slow reader
+   * gets several changes in one result. The iteration ends when `signal` aborts or the replica closes. It throws the
+   * same errors as `query`.
+   *
+   * @example
+   * ```ts
+   * import { memoryStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: memoryStorage(), attributes: { done: { index: true } } });
+   *
+   * for await (const { entries } of replica.live({ where: { done: false } }, AbortSignal.timeout(1_000))) {
+   *   console.log(`${entries.length} open tasks`);
+   * }
+   * ```
    */
   live(options?: Q, signal?: AbortSignal): AsyncIterable<LiveResult<A>>;
   /**
-   * All live entries of one moment, sorted by uuid, in bounded memory. Throws `read_expired` after a break of ten
-   * minutes, since the store keeps all overwritten rows meanwhile.
+   * Iterates over a snapshot of all live entries, sorted by UUID, in bounded memory.
+   *
+   * @throws ReplicaError `read_expired` if the reader pauses for ten minutes. The store has to keep every overwritten
+   * row while the snapshot is open.
    */
   entries(): AsyncIterable<Entry<A>>;
 
   /**
-   * Entries that change here, by local writes or replication, each in its newest state: several changes before a read
-   * come as one. Starts now, or at `after`. Ends when `signal` aborts or the replica closes.
+   * Follows the entries that change on this node, through local writes or replication. Each event has the entry's
+   * newest state, so several changes between two reads arrive as one event. The feed starts now, or at the position
+   * `after`. It ends when `signal` aborts or the replica closes.
+   *
+   * @example
+   * ```ts
+   * import { memoryStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: memoryStorage() });
+   * const feed = replica.changes({ signal: AbortSignal.timeout(1_000) });
+   * await replica.create({ title: "Hello" });
+   *
+   * for await (const change of feed) {
+   *   if (change.kind === "put") console.log("written", change.uuid, change.attributes);
+   *   else if (change.kind === "delete") console.log("deleted", change.uuid);
+   *   else console.log("Read all entries again.");
+   * }
+   * ```
    */
   changes(options?: ChangesOptions): ChangeFeed<A>;
 
-  /** Unsettled conflicts of merges and of the schema; equal on nodes with equal state and schema. */
+  /**
+   * Lists the unresolved conflicts, which come from concurrent writes and from schema violations. Nodes with the same
+   * data and schema list the same conflicts.
+   *
+   * @example
+   * ```ts
+   * import { memoryStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: memoryStorage() });
+   * const { conflicts } = await replica.conflicts({ limit: 50 });
+   * for (const { message, winner, losers } of conflicts) console.log(message, winner?.value, losers[0]?.value);
+   * ```
+   */
   conflicts(options?: ConflictsOptions): Promise<ConflictPage>;
+  /** Returns the conflict with this ID, or `undefined` if it does not exist or has been resolved. */
   conflict(id: string): Promise<Conflict | undefined>;
   /**
-   * Settles a conflict, or all of one cause, by a transaction. Resolves to the entry that holds what was kept, or
-   * `undefined` for a deletion, and for several conflicts. Throws `conflict_not_found`, `invalid_change`.
+   * Resolves one conflict, or all conflicts with one `cause`, in a transaction. The decision replicates like any other
+   * write.
+   *
+   * @returns the UUID of the entry that holds the kept value. It is `undefined` if a deletion was kept, or if several
+   * conflicts were resolved.
+   * @throws ReplicaError `conflict_not_found`, `invalid_change`.
+   *
+   * @example
+   * ```ts
+   * import { memoryStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: memoryStorage() });
+   * for (const { id, resolutions } of (await replica.conflicts()).conflicts) {
+   *   if (resolutions.includes("keep-winner")) await replica.resolveConflict(id, { action: "keep-winner" });
+   * }
+   * ```
    */
   resolveConflict(id: string, resolution: ConflictResolution): Promise<Committed<Uuid | undefined>>;
 
   /**
-   * The number and SHA-256 of all merged states, tombstones included; equal exactly if two replicas have equal content.
-   * O(entries).
+   * Counts and hashes all entries, including tombstones. Two replicas have the same digest exactly if they have the
+   * same data. It reads every entry.
    */
   digest(): Promise<ContentDigest>;
   /**
-   * Finds the entries that differ from a partner's, over a connection of its own. O(entries) of reading on both sides,
-   * and a few KiB on the wire for each difference. Writes continue, so entries are compared at different moments.
-   * Throws `unknown_partner`, and a `ProtocolError` like a pull.
+   * Finds the entries that differ between this replica and a partner, over a separate connection. Both sides read all
+   * their entries, and each difference costs a few KiB on the wire. Writes continue meanwhile, so entries are compared
+   * at different moments.
+   *
+   * @throws ReplicaError `unknown_partner`, or a `ProtocolError` if the connection fails.
    */
   compareWith(origin: string, options?: CompareOptions): Promise<ComparisonOutcome>;
-  /** Checks every invariant of the stored database. O(entries). */
+  /** Checks every invariant of the stored database, and reports the problems that it finds. It reads every entry. */
   verify(options?: VerifyOptions): Promise<VerifyReport>;
+  /**
+   * Returns the replica update vector (RUV), a version vector that says up to when this node has each server's changes.
+   */
   ruv(): Ruv;
   /**
-   * What this replica has seen, as an opaque text. Pass it to `waitFor` of another replica, to read there what was
-   * written here.
+   * Returns an opaque token for everything that this replica has seen. Pass it to `waitFor` on another replica to read
+   * your own writes there.
    */
   token(): string;
   /**
-   * Waits until this replica has everything that `token` covers, until the timeout (default 10,000 ms; 0 only checks),
-   * or until the signal aborts. Throws `invalid_token`, and `closed` if the replica closes first.
+   * Waits until this replica has every write that `token` covers. The outcome is `timeout` if the timeout expires or
+   * the signal aborts first. The default timeout is 10,000 ms, and a timeout of 0 only checks.
+   *
+   * @throws ReplicaError `invalid_token`, or `closed` if the replica closes first.
+   *
+   * @example
+   * ```ts
+   * import { connect, memoryStorage, openReplica } from "concordat";
+   *
+   * const a = await openReplica({ storage: memoryStorage() });
+   * const b = await openReplica({ storage: memoryStorage() });
+   * const id = await a.create({ title: "Hello" });
+   * connect(a, b);
+   *
+   * const { kind } = await b.waitFor(a.token(), { timeoutMs: 2_000 });
+   * if (kind === "seen") console.log(await b.get(id));
+   * ```
    */
   waitFor(token: string, options?: WaitOptions): Promise<WaitOutcome>;
   /**
@@ -169,99 +367,150 @@ export interface Replica<
    * ```
    */
   waitUntilSent(options?: WaitUntilSentOptions): Promise<SentOutcome>;
+  /** Returns the current state of the replica and of its links. It does not read the storage. */
   status(): ReplicaStatus;
 
-  /** Replaces all partners. Keeps the links of unchanged option objects. */
+  /** Replaces the list of partners. A link stays open if its options are the same object as before. */
   setPartners(partners: readonly PartnerOptions[]): void;
-  /** Adds a partner to the others. Returns a function that removes it. */
+  /** Adds a partner, and returns a function that removes it again. */
   addPartner(partner: PartnerOptions): () => void;
   /**
-   * Stops replication with the partner in both directions until `resumePartner`, also after a restart. Resolves when it
-   * has stopped. Throws `unknown_partner`.
+   * Stops replication with a partner in both directions until `resumePartner` is called. The pause survives a restart.
+   * The promise resolves when replication has stopped.
+   *
+   * @throws ReplicaError `unknown_partner`.
    */
   pausePartner(origin: string): Promise<void>;
-  /** Does nothing for a partner that is not paused. Throws `unknown_partner`. */
+  /**
+   * Resumes replication with a paused partner. It does nothing if the partner is not paused.
+   *
+   * @throws ReplicaError `unknown_partner`.
+   */
   resumePartner(origin: string): Promise<void>;
   /**
-   * Makes both sides send a new hello: replaces this node's connection to the partner, or ends the partner's if there
-   * is none.
+   * Makes both sides send a new hello. It replaces this node's connection to the partner. If there is none, it closes
+   * the connection that the partner opened.
    */
   reconnectPartner(origin: string, options?: ReconnectOptions): void;
-  /** Changes settings at run time; those that are left out stay. Running waits follow the new ones. */
+  /**
+   * Changes settings at run time. Omitted settings keep their value, and timers that are running adopt the new values.
+   */
   adjust(changes: LiveChanges): void;
   /**
-   * Replaces the schema. Resolves once it applies to existing entries, in O(entries) if constraints or merge kinds
-   * change; writes wait meanwhile. Throws `invalid_schema`, with nothing changed, also if existing values do not suit a
-   * new merge kind. Rejects with a `StorageError` if the storage fails; the work is retried, and `find` throws
-   * `not_indexed` until it succeeds.
+   * Replaces the schema. The promise resolves once the schema applies to the existing entries. If constraints or merge
+   * types change, this reads every entry, and writes wait meanwhile. An existing value that does not fit a new merge
+   * type is listed as a conflict.
+   *
+   * @throws ReplicaError `invalid_schema`, in which case nothing is changed.
+   * @throws StorageError if the storage fails. Building the indexes is then retried, and queries throw `not_indexed`
+   * until it succeeds.
    */
   setSchema(schema: Schema): Promise<void>;
-  /** Uses `network` to exchange certificates, instead of any earlier one, and closes it with the replica. */
+  /**
+   * Makes the replica exchange certificates through `network`, replacing any earlier network. Closing the replica
+   * closes it.
+   */
   attach(network: ReplicaNetwork): void;
-  /** Supplies the partner on `channel` until that ends. Never rejects. */
+  /** Serves a partner's requests on `channel` until the connection ends. It never rejects. */
   accept(channel: Channel): Promise<void>;
   /**
-   * Pulls once over `channel`, and closes it; for programs with their own schedule or transport. Rejects like a link's
-   * pull, with a `ProtocolError`; what was applied stays, and the next pull continues.
+   * Pulls once over `channel`, and then closes it. This is for applications with their own schedule or transport.
+   *
+   * @throws ProtocolError if the pull fails. Changes that were already applied are kept, and the next pull continues
+   * from there.
    */
   pullFrom(channel: Channel, options?: PullOptions): Promise<PullOutcome>;
-  /** Pulls from all partners at once. */
+  /** Makes all links pull immediately, without waiting for their next poll or retry. */
   pullNow(): void;
 
   /**
-   * Replaces the content by a partner's. Reads and writes continue on the old content until an atomic swap. Rejects
-   * with a `ProtocolError`, a `StorageError`, `unknown_partner` or `partner_paused`, with nothing changed; the next
-   * attempt continues where this one stopped.
+   * Replaces this replica's database with a copy of a partner's. Reads and writes continue on the old database until
+   * the copy is swapped in atomically.
+   *
+   * If the refresh fails, nothing is changed, and the next attempt continues where this one stopped.
+   *
+   * @throws ProtocolError, StorageError, or ReplicaError `unknown_partner` or `partner_paused`.
    */
   refresh(options?: RefreshOptions): Promise<RefreshOutcome>;
 
   /**
-   * A consistent backup of the moment when its first bytes are read, in bounded memory, while writes continue:
-   * `docs/internals/design/refresh-and-backup.md`. Incomplete if the reader stops early. Throws `read_expired` like `entries`.
+   * Streams a consistent backup in bounded memory, while writes continue. The backup shows the moment at which its
+   * first bytes are read, and is incomplete if the reader stops early. The format is described in
+   * `docs/internals/design/refresh-and-backup.md`.
+   *
+   * @throws ReplicaError `read_expired` if the reader pauses for ten minutes.
+   *
+   * @example
+   * ```ts
+   * import { createWriteStream } from "node:fs";
+   * import { pipeline } from "node:stream/promises";
+   * import { memoryStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: memoryStorage() });
+   * await pipeline(replica.backup(), createWriteStream("concordat.backup"));
+   * ```
    */
   backup(options?: BackupOptions): AsyncIterable<Uint8Array>;
 
   /**
-   * Replaces the content by a backup's, under a new server uuid; partners supply what is newer. Reads and writes
-   * continue on the old content until an atomic swap, after the whole backup was checked. The old database is kept
-   * until the next refresh or restore. Rejects with `backup_damaged`, `backup_unsupported`, a `StorageError`, or the
-   * reason of `signal`, with nothing changed.
+   * Replaces this replica's database with a backup, under a new server UUID. Partners then supply the changes that are
+   * newer than the backup.
+   *
+   * Reads and writes continue on the old database until the whole backup has been checked and is swapped in atomically.
+   * The old database is kept until the next refresh or restore. If the restore fails or is aborted, nothing is changed.
+   *
+   * @throws ReplicaError `backup_damaged` or `backup_unsupported`, a StorageError, or the reason of `signal`.
+   *
+   * @example
+   * ```ts
+   * import { createReadStream } from "node:fs";
+   * import { memoryStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: memoryStorage() });
+   * const outcome = await replica.restore({ backup: createReadStream("concordat.backup") });
+   * if (outcome.kind === "would-discard") console.log(`The backup lacks changes to ${outcome.entries} entries.`);
+   * ```
    */
   restore(options: RestoreOptions): Promise<RestoreOutcome>;
 
   /**
-   * Takes a new server uuid, and resolves to it. For a database that was restored by other means, before its first
-   * write: partners then supply what is newer than the backup.
+   * Gives the replica a new server UUID, and returns it. Call it before the first write to a database that was restored
+   * by other means. Partners then supply the changes that are newer than the backup.
    */
   renewServerUuid(): Promise<ServerUuid>;
 
   /**
-   * Purges deletions and removal marks older than `changelogMaxAgeMs`, as the replica does about every hour. Other
-   * writers run between its steps.
+   * Purges the tombstones of entries and elements that are older than `changelogMaxAgeMs`. The replica also does this
+   * automatically about once an hour. Other writes can run between its steps.
    */
   purge(): Promise<PurgeOutcome>;
 
   /**
-   * Writes the database anew and removes all others of the storage: this frees their space, and erases what was deleted
-   * and purged, of which a store keeps the text. Reads and writes continue until an atomic swap; an export or a backup
-   * that still reads the old database then ends with an error. Rejects with a `StorageError` or the reason of `signal`,
-   * with nothing changed.
+   * Rewrites the database, and deletes all other databases in the storage. This frees disk space, and erases purged
+   * data that the store still has in its free pages.
+   *
+   * Reads and writes continue until the new database is swapped in atomically. An export or a backup that is still
+   * reading the old database then fails. If the compaction fails or is aborted, nothing is changed.
+   *
+   * @throws StorageError, or the reason of `signal`.
    */
   compact(options?: CompactOptions): Promise<CompactOutcome>;
 
-  /** Ends links and connections, waits for the running transaction, closes the storage. */
+  /** Closes all links and connections, waits for the running transaction, and then closes the storage. */
   close(): Promise<void>;
 }
 
+/** The options of `Replica.reconnectPartner`. */
 export interface ReconnectOptions {
-  /** Also end connections that the partner has opened. */
+  /** Also closes the connections that the partner has opened. */
   readonly both?: boolean | undefined;
 }
 
+/** The options of `Replica.pullFrom`. */
 export interface PullOptions {
   /**
-   * Opens a second connection to compare histories, if the partner reveals a fork of this replica's. Defaults to a link
-   * with the partner.
+   * Opens a second connection, which is used to compare histories if the partner reveals that this replica's history
+   * has forked. By default, the link to that partner is used.
    */
   readonly connect?: ((signal: AbortSignal) => Promise<Channel>) | undefined;
 }

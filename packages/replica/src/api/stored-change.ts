@@ -11,15 +11,17 @@ import { answered, type StandardSchema } from "./standard-schema.js";
 export type ConvertPart = (type: StandardSchema, part: unknown, key?: string) => unknown;
 
 /**
- * Converts values to their stored form: dates to texts, dates and uuids to their normal form, and what a validator
- * answers. @throws ReplicaError `invalid_change` for a null that is no part of a JSON document.
+ * Converts a change to its stored form. Dates become strings, dates and UUIDs are normalized, and a validator's output
+ * replaces its input.
+ *
+ * @throws ReplicaError `invalid_change` for a `null` outside a JSON attribute.
  */
 export const storedChange = (
   change: AttributeChange | null,
   { type, merge }: AttributeSchema = {},
   convert: ConvertPart = answered,
 ): AttributeChange => {
-  // The type of what is stored names no null.
+  // The cast is needed because the type of stored values does not include null.
   const stored = storedValue(change) as AttributeChange;
   if (type === "json") return stored;
   if (typeof type === "object" || typeof type === "function")
@@ -39,8 +41,8 @@ const holdsNull = (value: unknown): boolean =>
   (Array.isArray(value) ? value.some(holdsNull) : isRecord(value) && Object.values(value).some(holdsNull));
 
 /**
- * Maps a register's value, the elements of a set, or the values of a map; in a change of these, too. The arrays in a
- * change of a map hold keys.
+ * Applies `convert` to a register's value, each element of a set, or each value of a map. It also handles changes such
+ * as `{ add, remove }`. Arrays in a change to a map are left alone, because they list keys.
  */
 const ofParts = <T>(
   change: T,

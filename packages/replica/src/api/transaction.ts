@@ -2,82 +2,115 @@ import type { ChangeId, Uuid } from "@concordat/crdt";
 import type { AnyChanges, Attributes, Entry, GivenAttributes, Lookup } from "./entry.js";
 import type { QueryOptions, QueryPage } from "./query.js";
 
-/** The type parameters follow from the schema. */
+/**
+ * The transaction object that `Replica.transact` passes to its callback. The type parameters are inferred from the
+ * schema.
+ */
 export interface Transaction<
   A = Attributes,
   N = GivenAttributes,
   C = AnyChanges,
   Q extends { readonly where?: unknown } = QueryOptions,
 > {
-  /** Known from the start, but used only if the transaction writes. */
+  /** The transaction's change ID. It is known from the start, but is used only if the transaction writes. */
   readonly changeId: ChangeId;
-  /** Includes this transaction's writes. */
+  /** Reads an entry, including this transaction's own writes. */
   get(uuid: Uuid): Promise<Entry<A> | undefined>;
+  /** Reads an entry like `get`, but distinguishes a deleted entry from one that is unknown. */
   lookup(uuid: Uuid): Promise<Lookup<A>>;
   /**
-   * Whether a write with `ifVersion` would succeed: the entry shows nothing that a reader of `version` has not seen.
+   * Returns whether a write with `ifVersion` would succeed, which means that the entry has nothing that a reader of
+   * `version` has not seen.
    */
   isAt(uuid: Uuid, version: string): Promise<boolean>;
-  /** Like `Replica.query`, including this transaction's writes. */
+  /** Runs a query like `Replica.query`, including this transaction's own writes. */
   query(options?: Q): Promise<QueryPage<A>>;
+  /** Counts the entries that match, including this transaction's own writes. */
   count(where?: Q["where"]): Promise<number>;
-  /** Throws `entry_exists`, `entry_deleted` (unless `again`), `invalid_change`, `entry_too_large`. */
+  /**
+   * Creates an entry, and returns its UUID.
+   *
+   * @throws ReplicaError `entry_exists`, `entry_deleted` (unless `again` is set), `invalid_change`, `entry_too_large`.
+   */
   create(attributes: N, options?: CreateOptions): Promise<Uuid>;
   /**
-   * Makes the entry's attributes equal to `attributes`, or creates it. What a schema with types does not name stays,
-   * and so do hidden values, except those of registers that are given. What an entry shows can be written back. Throws
-   * `entry_deleted`, `version_mismatch`, …
+   * Replaces the attributes of an entry with `attributes`, or creates the entry. It is always safe to write back the
+   * attributes that a read returned.
+   *
+   * Attributes that a typed schema does not declare are kept. Hidden values are kept too, except in registers that are
+   * given a new value.
+   *
+   * @throws ReplicaError `entry_deleted`, `version_mismatch`, `invalid_change`, `entry_too_large`.
    */
   put(uuid: Uuid, attributes: N, options?: PutOptions): Promise<"created" | "replaced">;
   /**
-   * An array for a set keeps hidden elements; `undefined` removes them, too. Throws `entry_not_found`, `entry_deleted`,
-   * `version_mismatch`, `invalid_change`, `entry_too_large`.
+   * Changes the given attributes, and leaves the others unchanged. Writing an array to a set keeps its hidden elements,
+   * whereas `undefined` removes them too.
+   *
+   * @throws ReplicaError `entry_not_found`, `entry_deleted`, `version_mismatch`, `invalid_change`, `entry_too_large`.
    */
   modify(uuid: Uuid, changes: C, options?: ModifyOptions): Promise<void>;
+  /**
+   * Deletes an entry.
+   *
+   * @throws ReplicaError `entry_not_found`, `entry_deleted`, `version_mismatch`.
+   */
   delete(uuid: Uuid, options?: WriteOptions): Promise<void>;
 }
 
+/** The options of `create`. */
 export interface CreateOptions extends HiddenOptions, ReturnOptions {
+  /** The UUID of the new entry. By default, a random UUID is generated. */
   readonly uuid?: Uuid | undefined;
   /**
-   * What other nodes have written under `uuid` counts in place of these values, however old it is. For the settings
-   * that each node makes at its first start.
+   * Writes the values as defaults, so that anything that other nodes have written under `uuid` wins, however old it is.
+   * Use it for settings that every node creates at its first start.
    */
   readonly defaults?: boolean | undefined;
 }
 
+/** The options of `Transaction.put`. */
 export interface PutOptions extends WriteOptions, HiddenOptions, ReturnOptions {}
 
+/** The option for bringing back a deleted entry. */
 export interface ReturnOptions {
-  /** An entry that was deleted returns under its uuid, so that references to it hold. */
+  /** Brings a deleted entry back under the same UUID, so that references to it are valid again. */
   readonly again?: boolean | undefined;
 }
 
+/** The options for writing an entry that comes from an export. */
 export interface HiddenOptions {
   /**
-   * `Entry.hiddenValues` from an export. They are written, too, and stay hidden if the schema hides them; a unique
-   * value that another entry has is accepted and hidden.
+   * The `Entry.hiddenValues` from an export. They are written too, and stay hidden if the schema hides them. A unique
+   * value that another entry already has is accepted and hidden.
    */
   readonly hiddenValues?: Attributes | undefined;
-  /** The entry comes from an export: it may be as large as merging makes entries. */
+  /** Marks the entry as coming from an export. It may then exceed the size limit for writes, as merged entries can. */
   readonly exported?: boolean | undefined;
 }
 
+/** The options of a write to an existing entry. */
 export interface WriteOptions {
-  /** Throws `version_mismatch` unless `Transaction.isAt` holds for this version. */
+  /**
+   * Makes the write conditional (optimistic locking). It throws `version_mismatch` unless the entry is still at this
+   * `Entry.version`.
+   */
   readonly ifVersion?: string | undefined;
 }
 
+/** The options of `modify`. */
 export interface ModifyOptions extends WriteOptions {
   /**
-   * What the writer had read of the attributes, for a write that may come late, or twice: only what differs from that
-   * is written, and what others have changed meanwhile stays. Throws `version_mismatch` if both have changed one value.
+   * The values that the client last read, for a write that may arrive late or twice. Only the differences from them are
+   * written, so changes that others made in the meantime are kept. The write throws `version_mismatch` if both have
+   * changed the same value.
    */
   readonly seen?: GivenAttributes | undefined;
 }
 
+/** The outcome of a transaction, with the value that its callback returned. */
 export interface Committed<T> {
   readonly result: T;
-  /** `undefined` if nothing was written. */
+  /** The transaction's change ID, or `undefined` if it wrote nothing. */
   readonly changeId: ChangeId | undefined;
 }

@@ -40,11 +40,13 @@ const fromPool = (length: number): Uint8Array => {
   return pool.slice(unused, unused + length);
 };
 
+/** The default source of randomness, which is cryptographically secure. */
 export const systemRandom: Random = {
   bytes: (length) => (length > POOL_BYTES / 4 ? getRandomValues(new Uint8Array(length)) : fromPool(length)),
   fraction: () => randomInt(2 ** 32) / 2 ** 32,
 };
 
+/** The default SHA-256 implementation, which uses `node:crypto`. */
 export const systemHash: CreateHash = Object.assign(
   () => {
     const running = createHash("sha256");

@@ -4,6 +4,7 @@ import type { Totals } from "../../api/replica-status.js";
 import { FORMAT_VERSION } from "../../database/meta.js";
 import { backupDamaged } from "./backup-blocks.js";
 
+/** The metadata at the start of a backup. */
 export interface BackupHeader {
   /** In microseconds since the Unix epoch. */
   readonly createdAtMicros: number;

@@ -8,11 +8,13 @@ import { bytesOfRows } from "./backup-blocks.js";
 import type { BackupHeader } from "./backup-header.js";
 import { readBackup } from "./read-backup.js";
 
+/** The options of `checkBackup`. */
 export interface CheckBackupOptions {
   readonly onProgress?: (progress: BackupProgress) => void;
   readonly createHash?: CreateHash;
 }
 
+/** The metadata, size and checksum of a backup that `checkBackup` has verified. */
 export interface BackupSummary extends Omit<BackupHeader, "seen" | "identity"> {
   /** Set if the backup includes the node's identity. The summary never contains the secret files themselves. */
   readonly hasIdentity?: true;

@@ -24,6 +24,7 @@ export type MergeKindLaw =
   /** `encode` and `show` return values within the limits of one. */
   | "encoded";
 
+/** The error that `checkMergeKind` throws when a merge type violates a law. */
 export class MergeKindLawError extends Error {
   override readonly name = "MergeKindLawError";
 
@@ -38,6 +39,7 @@ export class MergeKindLawError extends Error {
   }
 }
 
+/** The options of `checkMergeKind`. */
 export interface CheckMergeKindOptions {
   /** Determines all generated values; defaults to 1. */
   readonly seed?: number | undefined;
