@@ -13,10 +13,25 @@ export interface Connection {
 }
 
 /**
- * Connects two replicas in one process, through in-memory channels with the messages of the wire. Each pulls the
- * other's changes at once. An empty side first gets the other's content, and two empty ones merge what both write.
+ * Connects two replicas in one process, through in-memory channels that carry the real wire protocol. Each replica
+ * pulls the other's changes immediately.
  *
- * A replica can have any number of such connections, beside its other partners.
+ * An empty replica first copies the other's data. If both are empty, they merge whatever is written to them. A replica
+ * can have any number of these connections, in addition to its other partners.
+ *
+ * @example
+ * ```ts
+ * import { connect, memoryStorage, openReplica } from "concordat";
+ *
+ * const a = await openReplica({ storage: memoryStorage() });
+ * const b = await openReplica({ storage: memoryStorage() });
+ * const id = await a.create({ title: "Hello" });
+ *
+ * const link = connect(a, b);
+ * await b.waitFor(a.token());
+ * console.log((await b.get(id))?.attributes); // { title: 'Hello' }
+ * link.disconnect();
+ * ```
  */
 export const connect = (left: Replica, right: Replica): Connection => {
   if (left === right)
@@ -36,7 +51,10 @@ export const connect = (left: Replica, right: Replica): Connection => {
   };
 };
 
-/** Merges the domains of two replicas that were empty. Keeps what was written since, and tokens from before. */
+/**
+ * Merges the domains of two replicas that were empty when they were connected. Writes made since then are kept, and
+ * earlier tokens stay valid.
+ */
 const join = async (left: Replica, right: Replica, names: Record<"left" | "right", string>): Promise<void> => {
   while (left.domainUuid !== right.domainUuid) {
     const [yielding, from] = yieldsTo(left, right) ? [left, names.right] : [right, names.left];
@@ -45,7 +63,9 @@ const join = async (left: Replica, right: Replica, names: Record<"left" | "right
   }
 };
 
-/** One after the other, since a replica that is joining gives no copy. */
+/**
+ * The queue of domain merges. They run one at a time, because a replica that is being refreshed cannot supply a copy.
+ */
 let joined: Promise<unknown> = Promise.resolve();
 
 const link = (from: Replica, to: Replica, fromName: string, toName: string): (() => void) =>
@@ -57,19 +77,21 @@ const link = (from: Replica, to: Replica, fromName: string, toName: string): (()
       void to.accept(far);
       return near;
     },
-    // Asked when it matters: by then, others may have given either side their content.
+    // This is a getter because another connection may give either replica data before the link needs the answer.
     get automaticRefresh() {
       return isEmpty(from) && yieldsTo(from, to);
     },
   });
 
-/** Whether `one` is to take over the domain of `other`. */
+/** Returns whether `one` should adopt the domain of `other`. */
 const yieldsTo = (one: Replica, other: Replica): boolean =>
   isEmpty(one) === isEmpty(other) ? ageOf(other) < ageOf(one) : isEmpty(one);
 
 const isEmpty = (replica: Replica): boolean => replica.status().totals.liveEntries === 0;
 
-/** Of empty replicas, however many are connected, all take over the domain that was connected first. */
+/**
+ * Returns the order in which a domain was first connected. Any number of empty replicas all adopt the earliest domain.
+ */
 const ageOf = ({ domainUuid }: Replica): number => {
   const age = ages.get(domainUuid) ?? ages.size;
   ages.set(domainUuid, age);

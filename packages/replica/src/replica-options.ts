@@ -18,20 +18,24 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
   extends LiveChanges {
   /** Where the data is stored, such as `lmdbStorage(folder)` or `memoryStorage()`. Closing the replica closes it. */
   readonly storage: Storage;
-  /** The rules for attributes, in entries of every kind. */
+  /** The rules for attributes, which apply to entries of every kind. */
   readonly attributes?: S & KnownRules<S>;
-  /** The kinds of entries, from `defineKinds`. */
+  /** The kinds (collections) of entries, from `defineKinds`. */
   readonly kinds?: All | undefined;
   /**
-   * Whose rules count: the `own` ones (default), or as in the daemon, which has no code, those that the nodes of the
-   * `domain` have stated. There, it states its `attributes`, and keeps to them itself.
+   * Which rules this replica enforces. With `own` (the default), it uses only the options given here. With `domain`, it
+   * also uses the rules that other nodes have published, as the daemon does. It then publishes its own `attributes`,
+   * which take precedence locally.
    */
   readonly rules?: "own" | "domain" | undefined;
-  /** The kind of entries whose attribute `kind` is not set, as those of an earlier program. */
+  /**
+   * The kind of the entries that have no `kind` attribute, such as those that were written before kinds were declared.
+   */
   readonly unnamed?: string | undefined;
   /**
-   * Which entry shows a unique value that several have after a merge: the `earliest` (default), or with `all`, none.
-   * Must be the same on all nodes.
+   * Which entry keeps a unique value that several entries have after a merge. With `earliest` (the default), the entry
+   * that had it first keeps it. With `all`, the value is hidden in all of them. The option must be the same on every
+   * node.
    */
   readonly uniqueConflict?: UniquePolicy | undefined;
   /** The nodes to replicate with. `Replica.setPartners` changes them later. */
@@ -40,28 +44,26 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
   readonly certificates?: CertificateExchange | undefined;
   /** The size limits of entries and protocol messages. */
   readonly limits?: ProtocolLimits | undefined;
-  /** The size of a chunk when supplying; defaults to 512 entries or 256 KiB. */
+  /** The size of the chunks in which changes are sent to partners. The default is 512 entries or 256 KiB. */
   readonly chunk?: ChunkLimits | undefined;
   /**
-   * Whether to keep a replaced database until the next refresh succeeds (default), or only until the replica is opened
-   * again.
+   * Whether a replaced database is kept until the next refresh succeeds (the default). If false, it is deleted the next
+   * time that the replica is opened.
    */
   readonly keepReplacedDatabase?: boolean | undefined;
   /**
-   * Receives what a refresh or restore discards, deletions included, before it happens. If it rejects, nothing is
-   * discarded. With the cause `removed`: entries that others deleted while this node was away.
+   * Receives the entries and deletions that a refresh or restore is about to discard. If the promise rejects, nothing
+   * is discarded. With the cause `removed`, it receives entries that other nodes deleted while this node was offline.
    */
   readonly onDiscard?: ((entries: AsyncIterable<DiscardedEntry>, cause?: "removed") => Promise<void>) | undefined;
   /**
-   * Allows automatic refreshes to discard changes without `onDiscard`. Defaults to false, which refuses such a refresh.
+   * Allows automatic refreshes to discard changes even though `onDiscard` is not set. By default, such a refresh is
+   * rejected.
    */
   readonly mayDiscard?: boolean | undefined;
-  /** The program's name in `Hello`. */
+  /** The software name that is sent to partners in `Hello`. */
   readonly software?: string | undefined;
-  /**
-   * Whether errors and refused refreshes name `calls` of this library (default), or `commands` of the daemon, whose
-   * status has remedies of its own.
-   */
+  /** Whether error messages recommend library `calls` (the default) or the daemon's `commands`. */
   readonly remedies?: "calls" | "commands" | undefined;
   /** The source of time. The default is the system clock. */
   readonly clock?: Clock | undefined;
@@ -73,7 +75,7 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
   readonly createHash?: CreateHash | undefined;
 }
 
-/** All options, so that a misspelt one is refused. */
+/** The default of every option. It also serves as the list of known options, so that misspelled ones are rejected. */
 const DEFAULTS = {
   storage: undefined,
   attributes: {},
@@ -97,14 +99,18 @@ const DEFAULTS = {
   createHash: systemHash,
 } satisfies Readonly<Record<keyof ReplicaOptions, unknown>>;
 
-/** The options of a replica, with the defaults of those that were left out. */
+/** The options of a replica, with defaults filled in. */
 export type ReplicaSettings = {
   readonly [Name in keyof ReplicaOptions]-?: (typeof DEFAULTS)[Name] extends undefined
     ? ReplicaOptions[Name]
     : NonNullable<ReplicaOptions[Name]>;
 };
 
-/** @throws ReplicaError `invalid_argument` for a misspelt option. */
+/**
+ * Fills in the defaults of omitted options.
+ *
+ * @throws ReplicaError `invalid_argument` for a misspelled option.
+ */
 export const settingsOf = (options: ReplicaOptions): ReplicaSettings => {
   expectKnownOptions(options, DEFAULTS);
   const names = Object.keys(DEFAULTS) as (keyof ReplicaOptions)[];

@@ -10,7 +10,7 @@ import { StagingDatabases } from "./replacement/staging-databases.js";
 import { type ReplicaOptions, settingsOf } from "./replica-options.js";
 import { Turn } from "./runtime/turn.js";
 
-/** Those of `openReplica` that matter here, too. */
+/** The options of `restoreStorage`: those of `Replica.restore`, and the relevant ones of `openReplica`. */
 export interface RestoreStorageOptions
   extends RestoreOptions,
     Pick<
@@ -19,11 +19,20 @@ export interface RestoreStorageOptions
     > {}
 
 /**
- * Restores a backup into a storage that is not open: an empty one, one with a replica, whose database is kept until the
- * next refresh or restore, or one with an unreadable database. Closes the storage.
+ * Restores a backup into a storage that is not open, and closes the storage afterwards. The storage may be empty, or
+ * have an unreadable database. If it has a replica, that database is kept until the next refresh or restore. If the
+ * restore fails, nothing is changed.
  *
- * @throws ReplicaError `backup_damaged`, `backup_unsupported`; StorageError, `storage_locked` if the storage is in use;
- * with nothing changed.
+ * @throws ReplicaError `backup_damaged` or `backup_unsupported`, or a StorageError such as `storage_locked`.
+ *
+ * @example
+ * ```ts
+ * import { createReadStream } from "node:fs";
+ * import { lmdbStorage, restoreStorage } from "concordat";
+ *
+ * const outcome = await restoreStorage({ storage: lmdbStorage("./data"), backup: createReadStream("concordat.backup") });
+ * console.log(outcome.kind); // restored
+ * ```
  */
 export const restoreStorage = async (options: RestoreStorageOptions): Promise<RestoreOutcome> => {
   const settings = settingsOf(options);
@@ -48,7 +57,8 @@ export const restoreStorage = async (options: RestoreStorageOptions): Promise<Re
       storedLimits: entryLimits,
       live: () => settings,
       replaced: () => (isUnreadable ? undefined : current),
-      // Must precede the swap, after which the storage could drop them as old databases.
+      // Unreadable databases must be set aside before the swap. After it, the storage could delete them as old
+      // databases.
       prepare: async (restored: Database) => {
         kept.push(restored.name);
         for (const one of unreadable) {
@@ -65,7 +75,10 @@ export const restoreStorage = async (options: RestoreStorageOptions): Promise<Re
   return withCurrent(storage, restoreOver, entryLimits);
 };
 
-/** Databases whose loss cannot be determined: the current one, or if it is missing, all that may have been current. */
+/**
+ * Returns the databases whose contents may be lost without anyone knowing. That is the current one, or every candidate
+ * if the current one is missing.
+ */
 const unreadableIn = async (storage: Storage, current: string, limits: EntryLimits): Promise<string[]> => {
   const names = await storage.names();
   if (names.includes(current)) return [current];

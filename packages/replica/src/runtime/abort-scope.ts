@@ -1,10 +1,10 @@
 import type { Clock } from "../api/ports.js";
 import { onAbort } from "./on-abort.js";
 
-/** Shared, since an abort without a reason creates an error each time. */
+/** A shared abort reason. Aborting without a reason would create a new error each time. */
 const ENDED = new DOMException("The operation has finished or was cancelled.", "AbortError");
 
-/** A signal that aborts with any of its sources, until it is released. */
+/** Provides a signal that aborts when any of its source signals does, until the scope is released. */
 export class AbortScope {
   readonly #controller = new AbortController();
   readonly signal: AbortSignal = this.#controller.signal;
@@ -14,19 +14,21 @@ export class AbortScope {
     for (const source of sources) if (source) this.#releases.push(onAbort(source, () => this.abort()));
   }
 
-  /** Releases it, too. */
+  /** Aborts the signal, and releases the scope. */
   abort(): void {
     this.#controller.abort(ENDED);
     this.release();
   }
 
-  /** Removes the listeners on its sources. */
+  /** Removes the listeners from the source signals. */
   release(): void {
     for (const release of this.#releases.splice(0)) release();
   }
 }
 
-/** Resolves when `waiting` does, after `ms` milliseconds, or when `signal` aborts. */
+/**
+ * Resolves when `waiting` resolves, when `ms` milliseconds have passed, or when `signal` aborts, whichever comes first.
+ */
 export const within = async (
   clock: Clock,
   ms: number,
@@ -39,8 +41,8 @@ export const within = async (
 };
 
 /**
- * A generator that `return` ends also while a reader waits for its next value. By itself, a generator finishes that
- * `next` first, and there may never be another value.
+ * Creates a generator whose `return` takes effect even while a reader is waiting for the next value. A plain generator
+ * would finish the pending `next` first, which may never happen.
  */
 export const endedByReturn = <T>(follow: (returned: AbortSignal) => AsyncGenerator<T>): AsyncGenerator<T> => {
   const scope = new AbortScope([]);

@@ -1,6 +1,6 @@
 import { onAbort } from "./on-abort.js";
 
-/** Notifies of commits and other changes of a database. */
+/** Notifies listeners of commits and other changes to a database. */
 export class CommitSignal {
   readonly #listeners = new Set<() => void>();
 

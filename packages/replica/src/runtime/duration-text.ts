@@ -5,7 +5,7 @@ const UNITS = [
   ["second", 1],
 ] as const;
 
-/** The largest unit with a count of two or more, rounded: `90 minutes`, `30 days`. Pure. */
+/** Formats a duration in the largest unit of which it has at least two, rounded, such as `90 minutes` or `30 days`. */
 export const durationText = (micros: number): string => {
   const seconds = Math.round(Math.abs(micros) / 1_000_000);
   const [name, size] = UNITS.find(([, unitSeconds]) => seconds >= 2 * unitSeconds) ?? (["second", 1] as const);

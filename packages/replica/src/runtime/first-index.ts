@@ -1,4 +1,4 @@
-/** The index of the first of sorted `items` that `isBefore` refuses, or their number. */
+/** Binary search: returns the index of the first item for which `isBefore` is false, or the length if there is none. */
 export const firstIndex = <T>(items: ArrayLike<T>, isBefore: (item: T) => boolean): number => {
   let [from, to] = [0, items.length];
   while (from < to) {

@@ -2,6 +2,6 @@ export const hexadecimal = (bytes: Uint8Array): string => bufferOf(bytes).toStri
 
 export const hexadecimalBytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, "hex"));
 
-/** The same bytes. */
+/** Returns a `Buffer` view of the same memory, without copying. */
 export const bufferOf = ({ buffer, byteOffset, byteLength }: Uint8Array): Buffer =>
   Buffer.from(buffer, byteOffset, byteLength);

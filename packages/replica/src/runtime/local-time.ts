@@ -1,7 +1,7 @@
 /**
- * `2026-12-20 04:55:31 UTC+01:00`, in the machine's time zone.
+ * Formats a time in the machine's time zone, such as `2026-12-20 04:55:31 UTC+01:00`.
  *
- * @param micros since the Unix epoch.
+ * @param micros microseconds since the Unix epoch.
  */
 export const localTimeText = (micros: number): string => {
   const time = new Date(Math.floor(micros / 1_000));

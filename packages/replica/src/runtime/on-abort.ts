@@ -1,16 +1,17 @@
-/** One listener for each signal: Node.js warns of a leak from the eleventh on. */
+/** All callbacks of a signal share one listener, because Node.js warns of a leak when a signal has more than ten. */
 const followers = new WeakMap<AbortSignal, { readonly callbacks: Set<() => void>; readonly listener: () => void }>();
 
 /**
- * Calls `callback` when `signal` aborts, or now if it has. @returns a function that removes the callback, since a
- * signal may live as long as the replica.
+ * Calls `callback` when `signal` aborts, or immediately if it already has.
+ *
+ * @returns a function that removes the callback. Callers must use it, because a signal may live as long as the replica.
  */
 export const onAbort = (signal: AbortSignal, callback: () => void): (() => void) => {
   if (signal.aborted) {
     callback();
     return () => undefined;
   }
-  // A new function, since a callback may be added twice.
+  // Wrap the callback, because the same function may be registered twice.
   const mine = (): void => callback();
   const { callbacks, listener } = followers.get(signal) ?? follow(signal);
   callbacks.add(mine);

@@ -1,7 +1,7 @@
 import type { Clock } from "../api/ports.js";
 import { REPLICA_LIMITS } from "./replica-limits.js";
 
-/** Counts reads, for long tasks that pause for readers. */
+/** Counts reads, so that long tasks can tell whether to pause for readers. */
 export interface Readers {
   reads: number;
 }
@@ -11,7 +11,7 @@ export class PauseForReaders {
   /** Whether there were recent reads at the last pause. */
   isRead = false;
   #reads: number;
-  /** Until when, on the monotonic clock, another read is expected. */
+  /** Until this monotonic time, readers are assumed to be active. */
   #untilMs = 0;
 
   constructor(private readonly readers: Readers) {

@@ -1,6 +1,6 @@
 const NAMES_MAX = 1_000;
 
-/** Makes the bytes for a name once: each row names its attribute, and a schema has few. */
+/** Memoizes the encoding of names. Every index row contains an attribute name, and a schema has only a few. */
 export const remembered = (make: (name: string) => Uint8Array): ((name: string) => Uint8Array) => {
   const known = new Map<string, Uint8Array>();
   return (name) => {

@@ -8,8 +8,8 @@ interface RetryContext {
 }
 
 /**
- * Doubles with each failure up to the poll interval, and returns between half and all of that at random, so that
- * partners do not retry in step.
+ * Returns an exponential backoff delay, capped at the poll interval. Random jitter between 50 and 100 percent keeps
+ * partners from retrying in step.
  */
 export const retryDelayMs = (failures: number, { live, random }: RetryContext): number => {
   const doubledMs = REPLICA_LIMITS.retryBaseMs * 2 ** Math.min(failures - 1, 30);

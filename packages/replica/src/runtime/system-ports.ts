@@ -4,11 +4,11 @@ import zlib from "node:zlib";
 import type { Clock, Crc32, CreateHash, Random } from "../api/ports.js";
 import { onAbort } from "./on-abort.js";
 
-/** The wall clock follows the system's, including jumps. */
+/** The default clock. Its wall time follows the system clock, including jumps. */
 export const systemClock: Clock = {
   wallMicros: () => Date.now() * 1_000,
   monotonicMs: () => performance.now(),
-  // Avoids `timers/promises`, whose promises create an error with a stack at each abort.
+  // This avoids `timers/promises`, which creates an error with a stack trace at each abort.
   sleep: (ms, signal, isIdle) =>
     new Promise((resolve) => {
       const timer = setTimeout(() => {
@@ -25,12 +25,12 @@ export const systemClock: Clock = {
     }),
 };
 
-/** A system call for 16 bytes takes longer than creating an entry. */
+/** Random bytes are fetched in bulk, because a system call for 16 bytes takes longer than creating an entry. */
 const POOL_BYTES = 4_096;
 const pool = new Uint8Array(POOL_BYTES);
 let unused = 0;
 
-/** Each byte is used once. */
+/** Takes bytes from the pool. No byte is handed out twice. */
 const fromPool = (length: number): Uint8Array => {
   if (unused < length) {
     getRandomValues(pool);

@@ -1,11 +1,14 @@
 import { ReplicaError } from "../api/replica-error.js";
 
-/** The writer's turn: one writer at a time, in the order of the calls. Reads need no turn. */
+/** A first-in, first-out mutex. Its main use is the replica's write lock, which reads never need. */
 export class Turn {
   isTransacting = false;
   #last: Promise<unknown> = Promise.resolve();
 
-  /** Runs `work` after all earlier calls. Errors reach only its own caller. Rejects with a `deadlock`. */
+  /**
+   * Runs `work` after all earlier calls have finished. An error reaches only this call's caller. It rejects immediately
+   * if waiting would deadlock.
+   */
   run<T>(work: () => Promise<T>): Promise<T> {
     const deadlock = this.deadlock();
     if (deadlock) return Promise.reject(deadlock);
@@ -14,7 +17,7 @@ export class Turn {
     return mine;
   }
 
-  /** The error for a call inside a transaction that would wait for that transaction. */
+  /** Returns an error if the caller is inside the transaction that holds the lock, and would therefore wait forever. */
   deadlock(): ReplicaError | undefined {
     if (!this.isTransacting || !isCalledInTransaction()) return undefined;
     return new ReplicaError(
@@ -25,14 +28,14 @@ export class Turn {
 }
 
 /**
- * The name of the function that awaits a program's transaction. Every call within the transaction has it in its stack,
- * even after an `await`. As a property name it survives minifiers.
+ * The name of the function that awaits an application's transaction callback. Every call inside the transaction has
+ * this name in its stack trace, even after an `await`. It is a property name so that minifiers keep it.
  */
 export const TRANSACTION_FRAME = "concordat transaction";
 
 /**
- * Takes some microseconds. `AsyncLocalStorage` would slow down every promise of the process threefold on Node.js 20 and
- * 22.
+ * Inspects the stack trace, which takes a few microseconds. `AsyncLocalStorage` would make every promise in the process
+ * three times slower on Node.js 20 and 22.
  */
 const isCalledInTransaction = (): boolean => {
   const { stackTraceLimit } = Error;

@@ -19,9 +19,9 @@ import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { cutDigest, digestEntryOf, entryDigest } from "./entry-digest.js";
 
 /**
- * Answers `Digest` from one moment, with bounded work. Protocol, section 13.6.
+ * Answers a `Digest` request from one snapshot, with a bounded amount of work. See section 13.6 of the protocol.
  *
- * @param isLasting digests what a purge would leave.
+ * @param isLasting whether to hash only the data that a purge would leave.
  */
 export const answerDigest = (
   database: Database,
@@ -53,7 +53,7 @@ const BOUND = {
   bytesMax: REPLICA_LIMITS.digestedBytesMax,
 };
 
-/** Digests runs of `entriesPerRange` states: hashes the digests of their entries. The last run may be shorter. */
+/** Hashes consecutive ranges of `entriesPerRange` entries. The last range may be shorter. */
 export const digestRanges = async (
   states: AsyncIterable<SizedState>,
   entriesPerRange: number,
@@ -89,16 +89,16 @@ interface SizedState {
   readonly bytes: number;
 }
 
-/** Exclusive `after`, inclusive `through`; `undefined` for no limit. */
+/** A range of UUIDs that excludes `after` and includes `through`. An `undefined` bound means no limit. */
 export interface UuidRange {
   readonly after: Uuid | undefined;
   readonly through: Uuid | undefined;
 }
 
 /**
- * Ordered by uuid. Reads small pages, since callers hash each state.
+ * Yields the entries in a range, sorted by UUID. It reads small pages, because callers hash each entry.
  *
- * @param isLasting leaves out what a purge removes.
+ * @param isLasting whether to omit the data that a purge would remove.
  */
 export async function* statesBetween(
   database: Database,

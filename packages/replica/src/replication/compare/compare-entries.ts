@@ -19,21 +19,24 @@ import { explainDifference, sameDigest } from "./explain-difference.js";
 
 interface CompareContext extends ReplicaContext {
   readonly conversation: Conversation<"consumer">;
-  /** Whether both sides digest what a purge would leave. */
+  /** Whether both sides hash only the data that a purge would leave. */
   readonly isLasting: boolean;
   readonly differencesMax: number;
   readonly onProgress: CompareOptions["onProgress"];
 }
 
-/** The approximate numbers of digests for the whole database, and for a run that differs. */
+/**
+ * The approximate number of ranges into which the whole database is split, and into which a differing range is split
+ * again.
+ */
 const RANGES_FIRST = 256;
 const RANGES_WITHIN = 16;
-/** Smaller runs are compared entry by entry. */
+/** A range with at most this many entries is compared entry by entry. */
 const LEAF_ENTRIES = 32;
 
 /**
- * Finds entries with different states on both sides, by digests of ever shorter runs. Reads the latest entries each
- * time, so that one which has become equal is not reported.
+ * Finds the entries that differ between two replicas, by comparing the hashes of smaller and smaller ranges. Each step
+ * reads the current data, so an entry that has converged in the meantime is not reported.
  */
 export class EntryComparison {
   readonly #differences: Difference[] = [];
@@ -57,7 +60,7 @@ export class EntryComparison {
     return this.#differences.length >= this.context.differencesMax;
   }
 
-  /** Compares the partner's runs of `range`, and descends into those that differ. */
+  /** Compares the partner's subranges of `range`, and recurses into those that differ. */
   async #compareRuns(
     range: UuidRange,
     entriesPerRange: number,
@@ -68,7 +71,7 @@ export class EntryComparison {
       const [ours] = await this.#runsHere(part, Infinity, 1);
       onRun?.(ours?.count ?? 0, count);
       const isSame = ours ? ours.count === count && sameBytes(ours.digest, digest) : count === 0;
-      // Terminates: each step at least halves the number of the partner's entries.
+      // The recursion terminates, because each step at least halves the number of the partner's entries.
       if (!isSame && count > LEAF_ENTRIES) await this.#compareRuns(part, Math.ceil(count / RANGES_WITHIN));
       else if (!isSame) await this.#compareOneByOne(part, count);
       if (this.#isFull) return;
@@ -81,7 +84,7 @@ export class EntryComparison {
       for await (const { through, count, digest } of this.#runsOf(range, 1))
         if (through !== undefined && count > 0) theirs.set(through, digest);
     }
-    // Enough to find `differencesMax` differences.
+    // This many local entries are enough to find `differencesMax` differences.
     const runs = await this.#runsHere(range, 1, this.context.differencesMax + theirs.size + 1);
     const ours = new Map(runs.map(({ through, digest }) => [through, digest]));
     for (const uuid of [...new Set([...ours.keys(), ...theirs.keys()])].sort()) {
@@ -92,7 +95,7 @@ export class EntryComparison {
     }
   }
 
-  /** Runs of this replica's entries, as the partner digests its own. */
+  /** Hashes ranges of this replica's entries in the same way as the partner hashes its own. */
   async #runsHere(range: UuidRange, entriesPerRange: number, rangesMax: number): Promise<readonly DigestRange[]> {
     const { createHash, isLasting } = this.context;
     const database = this.context.database();
@@ -116,7 +119,7 @@ export class EntryComparison {
     });
   }
 
-  /** The partner's runs, without gaps up to the end of `range`; the last may be empty. */
+  /** Yields the partner's ranges, which cover all of `range` without gaps. The last range may be empty. */
   async *#runsOf(range: UuidRange, entriesPerRange: number): AsyncGenerator<Omit<DigestRange, "through"> & UuidRange> {
     let { after } = range;
     for (;;) {
@@ -142,7 +145,10 @@ export class EntryComparison {
   }
 }
 
-/** A partner that repeats ranges could keep the comparison running forever. */
+/**
+ * Rejects a range that lies outside the request. A partner that repeats ranges could keep the comparison running
+ * forever.
+ */
 const expectWithin = ({ through, count }: DigestRange, range: UuidRange, entriesPerRange: number): void => {
   const isWithin =
     (range.after === undefined || through > range.after) && (range.through === undefined || through <= range.through);
@@ -154,7 +160,7 @@ const expectWithin = ({ through, count }: DigestRange, range: UuidRange, entries
 const malformedAnswer = (what: string): ProtocolError =>
   new ProtocolError("shape", `The partner's reply to a digest request ${what}.`, { blame: "peer" });
 
-/** The greatest uuid before `uuid`. */
+/** Returns the UUID that immediately precedes `uuid` in sort order. */
 const uuidBefore = (uuid: Uuid): Uuid | undefined => {
   const before = BigInt(`0x${uuid.replaceAll("-", "")}`) - 1n;
   return before < 0n ? undefined : uuidFromBytes(hexadecimalBytes(before.toString(16).padStart(2 * UUID_BYTES, "0")));

@@ -7,7 +7,11 @@ import { EntryComparison } from "./compare-entries.js";
 
 const DIFFERENCES_MAX_DEFAULT = 1_000;
 
-/** Compares over a connection of its own. @throws ProtocolError. */
+/**
+ * Compares this replica with a partner over a separate connection.
+ *
+ * @throws ProtocolError
+ */
 export const compareWith = (
   context: SessionContext,
   partner: PartnerOptions,

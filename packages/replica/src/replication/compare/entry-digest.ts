@@ -8,13 +8,13 @@ import { sha256Of } from "../../runtime/sha256-of.js";
 const DIGEST_BYTES = 16;
 const ATTRIBUTE_DIGEST_BYTES = 8;
 
-/** 32 bytes, equal for equal states on all replicas. */
+/** Returns a 32-byte hash of an entry, which is the same on every replica that has the same state. */
 export const entryDigest = (state: EntryState, createHash: CreateHash): Uint8Array =>
   sha256Of(createHash, neutralRecord(state));
 
 export const cutDigest = (digest: Uint8Array): Uint8Array => new Uint8Array(digest.subarray(0, DIGEST_BYTES));
 
-/** @param isLasting digests what a purge would leave. */
+/** Summarizes one entry for a comparison. If `isLasting` is set, only the data that a purge would leave is hashed. */
 export const digestEntryOf = (state: EntryState, createHash: CreateHash, isLasting: boolean): DigestEntry => {
   const digested = (isLasting && withoutMarks(state)) || state;
   return {
@@ -26,7 +26,7 @@ export const digestEntryOf = (state: EntryState, createHash: CreateHash, isLasti
   };
 };
 
-/** Digests each attribute as if it were the only one. */
+/** Hashes each attribute separately, as if it were the entry's only attribute. */
 const attributeDigests = (state: EntryState, createHash: CreateHash): DigestEntry["attributes"] => {
   if (state.attributes.size > DIGEST_ATTRIBUTES_MAX) return undefined;
   return [...state.attributes].map(([name, attribute]) => {

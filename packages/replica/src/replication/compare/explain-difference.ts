@@ -2,7 +2,7 @@ import { type EntryState, purgeableSince, type Ruv, sameBytes, seenIn, type Uuid
 import type { DigestEntry } from "@concordat/protocol";
 import type { Difference, Explanation } from "../../api/comparison.js";
 
-/** An entry on one side, and the version vector of the same moment. */
+/** An entry on one side of a comparison, with that side's version vector from the same snapshot. */
 export interface SeenEntry {
   readonly entry: DigestEntry | undefined;
   readonly ruv: Ruv;
@@ -12,7 +12,10 @@ export interface EntryHere extends SeenEntry {
   readonly state: EntryState | undefined;
 }
 
-/** `undefined` if the entry is equal by now. Pure. Protocol, section 13.6. */
+/**
+ * Describes how an entry differs between two replicas, or returns `undefined` if it has converged. See section 13.6 of
+ * the protocol.
+ */
 export const explainDifference = (uuid: Uuid, here: EntryHere, there: SeenEntry): Difference | undefined => {
   if (here.entry === undefined && there.entry === undefined) return undefined;
   if (sameDigest(here.entry?.digest, there.entry?.digest)) return undefined;
@@ -38,7 +41,7 @@ const isPurged = (here: EntryHere, there: SeenEntry): boolean => {
   if (here.entry === undefined) return isPurgedTombstone(there.entry, here.ruv);
   const horizon = Math.max(0, ...[...there.ruv.values()].map(({ purged }) => purged));
   if (here.state && (purgeableSince(here.state) ?? Number.POSITIVE_INFINITY) <= horizon) return true;
-  // This side may have purged a removed attribute completely.
+  // This side may have purged a removed attribute that the partner still stores.
   return purgedHere(here, there);
 };
 

@@ -4,10 +4,10 @@ import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import type { ReceivedEntry } from "./step-group.js";
 
 /**
- * Merges received entries into `batch`, and writes only what changes. @throws DuplicateChangeError; the caller drops
- * the batch.
+ * Merges received entries into `batch`, and writes only the entries that change.
  *
- * @param servers the server table of the records.
+ * @param servers the server table that the records refer to.
+ * @throws DuplicateChangeError, after which the caller must discard the batch.
  */
 export const applyEntries = async (
   batch: WriteBatch,
@@ -27,7 +27,7 @@ export const applyEntries = async (
   }
 };
 
-/** Joins consecutive parts of an entry. */
+/** Decodes received entries, and merges consecutive parts of one large entry into a single state. */
 export const joinedParts = (entries: readonly ReceivedEntry[]): EntryState[] => {
   const states: EntryState[] = [];
   for (const entry of entries) {
@@ -40,7 +40,7 @@ export const joinedParts = (entries: readonly ReceivedEntry[]): EntryState[] => 
   return states;
 };
 
-/** Merges each state where its creation is stored. */
+/** Merges each state into the stored creation that it belongs to, or adds it as a new creation. */
 export const mergeStates = async (batch: WriteBatch, states: readonly EntryState[]): Promise<void> => {
   await batch.loadFor(states);
   for (const state of states) {

@@ -15,17 +15,18 @@ import type { Session } from "../session/session.js";
 
 export interface BegunStream extends Begin {
   readonly ruv: PartedRuv;
-  /** The rows that have not been checked yet. */
+  /** The version vector rows that are new in this stream, and still have to be validated. */
   readonly news: readonly WireRuvRow[];
 }
 
-/** Rows that fit into the frame of a request. */
+/** The number of version vector rows that fit into one request frame. */
 const ROWS_EACH_MAX = 1_000;
 
 /**
- * Requests the changes that `ruv` lacks. @returns the start of the answer. @throws ProtocolError.
+ * Requests the changes that `ruv` does not cover, and returns the start of the reply.
  *
- * @param onReply lets the supplier answer once it has changes; called then.
+ * @param onReply if given, the supplier waits until it has changes, and this function is called when it replies.
+ * @throws ProtocolError
  */
 export const askIncremental = async (
   { conversation, supplier, remembered }: Session,
@@ -56,7 +57,11 @@ export const askIncremental = async (
   return { ...begin, ruv: theirs, news };
 };
 
-/** Requests all that the supplier has behind `cursor`. @returns the start of the answer. @throws ProtocolError. */
+/**
+ * Requests a full copy, or the rest of one after `cursor`, and returns the start of the reply.
+ *
+ * @throws ProtocolError
+ */
 export const askCopy = async ({ conversation }: Session, cursor?: Cursor): Promise<BegunStream | Unwilling> => {
   await conversation.send({ type: "refresh", cursor });
   const reply = await conversation.receive();
@@ -65,5 +70,5 @@ export const askCopy = async ({ conversation }: Session, cursor?: Cursor): Promi
   throw unexpectedReply(reply?.type, "a refresh");
 };
 
-/** A stream whose rows are the whole vector of the supplier. */
+/** Wraps a `Begin` message whose rows are the supplier's complete version vector. */
 const begunStream = (begin: Begin): BegunStream => ({ ...begin, ruv: ruvOfRows(begin.rows), news: begin.rows });

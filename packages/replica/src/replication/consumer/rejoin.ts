@@ -26,36 +26,42 @@ import type { AppliedGroup, ReceivedEntry } from "./step-group.js";
 
 export interface RejoinContext {
   readonly joining: Joining;
-  /** Receives the entries that were deleted elsewhere, before they are removed here. */
+  /** Receives the entries that were deleted elsewhere, before they are removed from this node. */
   readonly keepRemoved: ((states: readonly EntryState[]) => Promise<void>) | undefined;
 }
 
 /**
- * Merges a whole copy of a supplier into the own database, after this node has missed deletions that the supplier has
- * purged. What one side has seen and no longer has was removed there. Knows in memory how far the copy has come, so
- * that it goes on after a lost connection, and begins anew after a start. Model, section 6.
+ * Merges a supplier's full copy into the local database, after this node has missed deletions that the supplier has
+ * already purged. See section 6 of the data model.
+ *
+ * There are no tombstones to compare, so deletions are inferred: if one side's version vector covers a change that it
+ * no longer stores, that side has removed it. Progress is kept in memory. The copy resumes after a lost connection, but
+ * starts over after a restart.
  */
 export class Rejoin {
-  /** Where the supplier is to go on. */
+  /** The position at which the supplier should resume the copy. */
   cursor: Cursor | undefined;
   #isMerging = false;
-  /** Own entries up to here were looked for in the stream. */
+  /** The local entries up to this UUID have been compared with the stream. */
   #scanned: Uuid | undefined = NOTHING_SCANNED;
-  /** Own creations that the supplier has seen, and lacked when the stream passed them. */
+  /** The local creations that the supplier has seen, but no longer had when the stream passed their UUID. */
   readonly #absent = new Map<string, Creation>();
-  /** Creations that came under another uuid than they have here, or may have after their commit. */
+  /**
+   * The creations that arrived under a different UUID from the one that they are stored under here, or may be after the
+   * commit.
+   */
   readonly #met = new Set<string>();
   /**
-   * Removals in entries that one side had deleted: nobody stores them any more. Whoever misses them has to rejoin, like
-   * after a purge.
+   * The removals inside entries that one side had deleted. No node stores them any more, so a node that missed them has
+   * to rejoin, as after a purge.
    */
   readonly removed: Removals = new Map();
   readonly missed: MissedRemovals;
-  /** Where this copy wrote values anew. */
+  /** The change with which this copy rewrote values, if it had to. */
   #lateChange: ChangeId | undefined;
   #moves: number;
 
-  /** @param first the vector of the first stream. */
+  /** @param first the supplier's version vector when the copy began. */
   constructor(
     readonly supplier: ServerUuid,
     readonly first: Ruv,
@@ -70,28 +76,31 @@ export class Rejoin {
   }
 
   /**
-   * Whether the copy may go on in `database`. Another pull may have moved an entry to a uuid that the copy has passed
-   * already, or a commit of the copy may have failed.
+   * Returns whether the copy can continue in `database`. It cannot if one of its commits failed, or if another pull has
+   * moved an entry, possibly to a UUID that the copy has already passed.
    */
   goesOnIn(database: Database): boolean {
     return !this.#isMerging && database === this.database && database.movedCreations === this.#moves;
   }
 
-  /** Everything up to `cursor` is stored. */
+  /** Records that everything up to `cursor` is durable. */
   committed(cursor: Cursor | undefined): void {
     this.#isMerging = false;
     this.#moves = this.database.movedCreations;
     this.cursor = cursor ?? this.cursor;
   }
 
-  /** Adds a group of a stream to `batch`. Call it in the writer's turn, and then `committed`. */
+  /**
+   * Adds one group of the stream to `batch`. The caller must hold the write lock, and call `committed` after the
+   * commit.
+   */
   async merge(batch: WriteBatch, group: AppliedGroup, { ruv, servers }: BegunStream): Promise<void> {
     if (group.cursor === undefined) return;
     this.#isMerging = true;
     const seen = { ours: seenIn(this.database.state.ruv), theirs: seenIn(ruv) };
     await batch.load(group.entries.map(({ uuid }) => uuid));
     const passed = this.#scanned;
-    // One that was absent when the stream passed it may come after all.
+    // An entry that was missing when the stream passed its UUID may still arrive, and always needs a full merge.
     const ahead = passed === undefined ? [] : group.entries.filter(({ uuid }) => uuid > passed);
     const same = sameEntries(batch, ahead, servers);
     const states = joinedParts(group.entries.filter(({ uuid }) => !same.has(uuid)));
@@ -107,13 +116,16 @@ export class Rejoin {
     if (group.isEnd) await this.#removeAbsent(batch, seen.theirs);
   }
 
-  /** Covers what this copy has removed and written, in its last commit. */
+  /** Records the copy's removals and its own change in the version vector. Call it for the last commit. */
   claim(builder: CommitBuilder): void {
     for (const [server, ts] of this.removed) builder.raisePurged(server, ts);
     if (this.#lateChange) builder.addChange(this.#lateChange.server, this.#lateChange.ts);
   }
 
-  /** Removes what the supplier has deleted, in the commit that claims its vector. */
+  /**
+   * Removes the entries that the supplier has deleted. This happens in the commit that adopts the supplier's version
+   * vector.
+   */
   async #removeAbsent(batch: WriteBatch, theirs: Seen): Promise<void> {
     const absent = [...this.#absent.values()];
     const removed: EntryState[] = [];
@@ -131,11 +143,11 @@ export class Rejoin {
     if (removed.length === 0) return;
     await this.context.keepRemoved?.(removed.filter(({ kind }) => kind === "live"));
     for (const { uuid } of removed) batch.remove(uuid);
-    // Nobody who follows the feed was told of these deletions.
+    // These deletions never appeared in the change feed, so its readers have to start over.
     batch.builder.endFeed();
   }
 
-  /** Notes own entries that the stream has passed without bringing them. */
+  /** Records the local entries whose UUIDs the stream has passed without delivering them. */
   async #look(
     batch: WriteBatch,
     same: ReadonlySet<Uuid>,
@@ -157,8 +169,8 @@ export class Rejoin {
 }
 
 /**
- * Entries that are stored here byte by byte as they came, most of them after a short absence. Not those that have lost
- * their uuid, maybe only since the stream passed it.
+ * Returns the received entries that are byte for byte identical to the stored ones, as most are after a short time
+ * offline. Later creations of a UUID are excluded, because they may have moved after the stream passed them.
  */
 const sameEntries = (
   batch: WriteBatch,
@@ -167,7 +179,7 @@ const sameEntries = (
 ): ReadonlySet<Uuid> => {
   const own = batch.database.table.servers;
   if (!servers.every((server, index) => own[index] === server)) return new Set();
-  // A part of an entry may be all that is here.
+  // An entry that arrives in several parts is never skipped, because the stored record could equal just one part.
   const isWhole = ({ uuid }: ReceivedEntry, index: number): boolean =>
     entries[index - 1]?.uuid !== uuid && entries[index + 1]?.uuid !== uuid;
   return new Set(

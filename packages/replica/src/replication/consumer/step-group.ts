@@ -11,7 +11,7 @@ import {
 } from "@concordat/protocol";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 
-/** A validated record. Its state is decoded on demand, since most writes merge without it. */
+/** A validated record from a supplier. It is decoded on demand, because most updates can be merged without decoding. */
 export class ReceivedEntry {
   readonly uuid: Uuid;
 
@@ -23,7 +23,7 @@ export class ReceivedEntry {
     this.uuid = readEntryUuid(record);
   }
 
-  /** Decodes anew at each call, to save memory. */
+  /** Decodes the record. The result is not cached, to save memory. */
   state(): EntryState {
     return readEntry(this.record, this.servers);
   }
@@ -31,20 +31,26 @@ export class ReceivedEntry {
 
 export interface AppliedGroup {
   readonly entries: readonly ReceivedEntry[];
-  /** The position that they reach; `undefined` without a chunk. */
+  /** The position in the supplier's feed after these entries. It is `undefined` if the group has no complete chunk. */
   readonly cursor: Cursor | undefined;
   readonly isEnd: boolean;
-  /** The time of the newest change in them by this very server; 0 if there is none. */
+  /** The time of the newest change in these entries that names this node as its author, or 0 if there is none. */
   readonly newestOwnMicros: number;
-  /** Changes beyond what the stream's end claims: the newest time of each server, in microseconds. */
+  /**
+   * The changes that are newer than the stream's final version vector, as the newest time for each server in
+   * microseconds.
+   */
   readonly early: ReadonlyMap<ServerUuid, number>;
 }
 
-/** Checks and groups the chunks of a stream, since one commit for four costs less than four. */
+/**
+ * Validates the chunks of a stream and collects them in groups, because one large commit is cheaper than several small
+ * ones.
+ */
 export class StepGroup {
   readonly #ownIndex: number;
   #entries: ReceivedEntry[] = [];
-  /** The number of complete entries. The rest are parts of one entry. */
+  /** The number of complete entries at the start of `#entries`. The rest are parts of one large entry. */
   #wholeCount = 0;
   #partedBytes = 0;
   #chunks = 0;
@@ -54,9 +60,9 @@ export class StepGroup {
   #early = new Map<ServerUuid, number>();
 
   /**
-   * @param own the server that pulls.
-   * @param claimedMicros what it will have seen of each of `servers` after the stream.
-   * @param partedBytesMax how much of an entry in parts is held until it is complete.
+   * @param own the writer UUID of the node that pulls.
+   * @param claimedMicros up to when that node will have seen each of `servers` after the stream.
+   * @param partedBytesMax how many bytes of a multi-part entry may be buffered until it is complete.
    */
   constructor(
     private readonly servers: readonly ServerUuid[],
@@ -67,7 +73,11 @@ export class StepGroup {
     this.#ownIndex = servers.indexOf(own);
   }
 
-  /** @throws ProtocolError as `validateEntry`, and `false_claim`; adds nothing then. */
+  /**
+   * Validates one step of the stream, and adds it to the group. Nothing is added if it is invalid.
+   *
+   * @throws ProtocolError `false_claim`, or any error of `validateEntry`.
+   */
   add({ chunk, end, isParted }: StreamStep, limits: EntryLimits): void {
     const held = { ...limits, ownIndex: this.#ownIndex, claimedMicros: this.claimedMicros };
     if (chunk) {
@@ -89,7 +99,7 @@ export class StepGroup {
     return this.#isEnd || (this.hasWhole && this.#chunks >= REPLICA_LIMITS.chunksAppliedMax);
   }
 
-  /** Whether there is anything to apply; incomplete entries never are. */
+  /** Whether the group has anything to apply. An incomplete entry does not count. */
   get hasWhole(): boolean {
     return this.#cursor !== undefined;
   }

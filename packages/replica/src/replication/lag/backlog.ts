@@ -1,14 +1,16 @@
 import { type Ruv, rowsBeside, type ServerUuid } from "@concordat/crdt";
 
-/** By server: the time, in microseconds, of the oldest change that one replica has and another is known to lack. */
+/** For each server, the time in microseconds of the oldest change that one replica has and another is known to lack. */
 export type Backlog = ReadonlyMap<ServerUuid, number>;
 
 export const NO_BACKLOG: Backlog = new Map();
 
 /**
- * What a replica with `has` lacks of `offered`. Version vectors do not show what lies between: a new backlog starts at
- * `seen`, and after partial progress no earlier than the last received change. Pure; O(rows of `offered`), without
- * parts that two `PartedRuv` share.
+ * Updates the backlog of a replica with the version vector `has`, compared with the version vector `offered`.
+ *
+ * A version vector has only the newest time of each server, so the result is an estimate. A new backlog starts at the
+ * offered time. After partial progress, it starts no earlier than the last change received. The cost is linear in the
+ * rows of `offered`, without the parts that both vectors share.
  */
 export const nextBacklog = (before: Backlog, has: Ruv, offered: Ruv): Backlog => {
   const next = new Map<ServerUuid, number>();
@@ -19,10 +21,10 @@ export const nextBacklog = (before: Backlog, has: Ruv, offered: Ruv): Backlog =>
   return next.size === 0 ? NO_BACKLOG : next;
 };
 
-/** With millisecond precision; 0 if `micros` is in the future. */
+/** Returns the seconds since `micros` with millisecond precision, or 0 if that time is in the future. */
 export const secondsSince = (micros: number, nowMicros: number): number =>
   Math.max(0, Math.round((nowMicros - micros) / 1_000)) / 1_000;
 
-/** In microseconds since the Unix epoch. */
+/** Returns the time of the oldest change in a backlog, in microseconds since the Unix epoch. */
 export const oldestOf = (backlog: Backlog): number | undefined =>
   backlog.size === 0 ? undefined : Math.min(...backlog.values());

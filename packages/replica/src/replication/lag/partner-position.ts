@@ -4,22 +4,25 @@ import type { PartnerProgress } from "../../database/acknowledgements.js";
 import type { DatabaseState } from "../../database/database.js";
 import { type Backlog, NO_BACKLOG, nextBacklog, oldestOf, secondsSince } from "./backlog.js";
 
-/** What a partner has confirmed to have. */
+/** The changes that a partner has confirmed receiving. */
 export interface Acknowledgement {
   readonly server: ServerUuid;
   readonly ruv: Ruv;
-  /** It has everything up to this number of this node's feed. */
+  /** The partner has everything up to this number in this node's feed. */
   readonly sequence: number;
 }
 
 const NOTHING: Ruv = PartedRuv.EMPTY;
 
-/** What a partner has that this node lacks, and the reverse, as far as the partner has shown. */
+/**
+ * Tracks what a partner has that this node lacks, and the reverse, based on the version vectors that the partner has
+ * sent.
+ */
 export class PartnerPosition {
-  /** The partner's latest version vector, while it has changes that are missing here. */
+  /** The partner's latest version vector. It is kept only while the partner has changes that this node lacks. */
   #theirs: Ruv = new Map();
   #lastReceived: Ruv | undefined;
-  /** Up to when it has the changes of `server`, known without its version vector. */
+  /** Up to when the partner has the changes of `server`, as inferred without its version vector. */
   #shownToHave: { readonly server: ServerUuid; readonly micros: number } | undefined;
   #missingHere: Backlog = NO_BACKLOG;
   #shown: { readonly server: ServerUuid; readonly ruv: Ruv; readonly isConnected: boolean } | undefined;
@@ -33,7 +36,7 @@ export class PartnerPosition {
     this.#missingHere = nextBacklog(this.#missingHere, ours, theirs);
   }
 
-  /** Whether the partner has this node's changes up to `micros`; `undefined` if nothing is known. */
+  /** Returns whether the partner has the changes of `server` up to `micros`, or `undefined` if nothing is known yet. */
   hasChangesOf(server: ServerUuid, micros: number): boolean | undefined {
     if (this.#lastReceived === undefined) return undefined;
     const shown = this.#shownToHave?.server === server ? this.#shownToHave.micros : 0;
@@ -42,8 +45,9 @@ export class PartnerPosition {
   }
 
   /**
-   * The partner had nothing new for a node with the changes of `server` up to `micros`. If it knew any of them, it has
-   * them all; otherwise it would have sent its version vector (model, section 6).
+   * Records that the partner had nothing new for this node, which has the changes of `server` up to `micros`. If the
+   * partner knew any of those changes, it has all of them, because it would otherwise have sent its version vector. See
+   * section 6 of the data model.
    */
   metWithoutNews(server: ServerUuid, micros: number): void {
     if ((this.#lastReceived?.get(server)?.seen ?? 0) > 0) this.#shownToHave = { server, micros };
@@ -55,12 +59,17 @@ export class PartnerPosition {
     this.#learn(ruv);
   }
 
-  /** The version vector that the partner supplied from on the present connection; empty if it has not. */
+  /**
+   * Returns the version vector that the partner supplied from on the current connection. It is empty if the partner has
+   * not supplied.
+   */
   shownBy(server: ServerUuid): Ruv {
     return this.#shown?.isConnected ? this.#shownAs(server) : NOTHING;
   }
 
-  /** After a new connection, the partner's disk may have gone back: do not rely on what it showed before. */
+  /**
+   * Stops relying on the partner's last version vector, because its disk may be rolled back before the next connection.
+   */
   disconnected(): void {
     if (this.#shown) this.#shown = { ...this.#shown, isConnected: false };
   }
@@ -70,7 +79,7 @@ export class PartnerPosition {
     this.#missingHere = NO_BACKLOG;
   }
 
-  /** The time of the oldest change that the partner has and this node lacks. */
+  /** Returns the time of the oldest change that the partner has and this node lacks. */
   oldestMissingMicros(ours: Ruv): number | undefined {
     this.#missingHere = nextBacklog(this.#missingHere, ours, this.#theirs);
     return oldestOf(this.#missingHere);
@@ -83,7 +92,7 @@ export class PartnerPosition {
     this.#acknowledged = { ...confirmed, sequence };
     this.#learn(ruv);
     this.#received(confirmed.ruv, ruv);
-    // It has everything up to here, possibly from other nodes.
+    // The partner has everything up to the head of the feed, even if it got some of it from other nodes.
     if (this.#missingThere.size === 0) this.#acknowledged = { ...confirmed, sequence: head.sequence };
   }
 
@@ -91,7 +100,7 @@ export class PartnerPosition {
     if (this.#has) this.#missingThere = nextBacklog(this.#missingThere, this.#has, ruv);
   }
 
-  /** `undefined` before the partner's first request. */
+  /** The version vector that the partner has acknowledged, or `undefined` before its first request. */
   get acknowledgedRuv(): Ruv | undefined {
     return this.#has;
   }

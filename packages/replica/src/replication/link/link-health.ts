@@ -2,19 +2,22 @@ import type { Log } from "../../api/ports.js";
 import type { LinkState } from "../../api/replica-status.js";
 import type { LinkReport } from "./link-state.js";
 
-/** Problems with single entries: a pull may fail on them after others have arrived. */
+/** The problems that single entries cause. A pull can still fail with them after it has applied other entries. */
 const OF_CONTENT: ReadonlySet<LinkState> = new Set(["clock-skew", "duplicate-server-uuid", "protocol-error"]);
 
-/** Holds a link's report, and logs each problem once, and its end. */
+/** Holds the current state of a link. It logs each problem once, and logs the recovery. */
 export class LinkHealth {
-  /** Attempts since the last success. */
+  /** The number of failed attempts since the last success. */
   failures = 0;
-  /** Since the node started. */
+  /** The total number of problems since the link was created. */
   complaints = 0;
-  /** Entries that the present attempt has taken over. */
+  /** The number of entries that the current attempt has received. */
   taken = 0;
   #explained: LinkReport | undefined;
-  /** Problems logged since the last recovery. Compares states, since messages contain changing times. */
+  /**
+   * The states that were logged since the last recovery. Messages cannot be compared, because they contain changing
+   * times.
+   */
   readonly #logged = new Set<LinkState>();
   #takenByLast = 0;
 
@@ -24,27 +27,30 @@ export class LinkHealth {
     private readonly log: Log,
   ) {}
 
-  /** Says why the current problem needs a person, until it ends. */
+  /**
+   * Replaces the message of the current problem with the reason why it needs an operator. This lasts until the problem
+   * ends.
+   */
   explain(message: string, remedy: string | undefined): void {
     this.#explained = { state: this.report.state, message, remedy };
     this.report = this.#explained;
   }
 
-  /** Notes that a pull has applied entries. The current problem stays if the pull can still fail on it. */
+  /** Records that a pull is making progress. The current problem is kept if the pull could still fail because of it. */
   advance(report: LinkReport): void {
     const { state } = this.report;
     const isOver = state === "storage-full" ? this.taken > this.#takenByLast : !OF_CONTENT.has(state);
     if (isOver) this.report = report;
   }
 
-  /** Ends the last problem without logging it. */
+  /** Clears the current problem without logging a recovery. */
   forget(report: LinkReport): void {
     this.report = report;
     this.#explained = undefined;
     this.#logged.clear();
   }
 
-  /** Logs the end of a problem. */
+  /** Clears the current problem, and logs the recovery if the problem was logged. */
   recover(report: LinkReport): void {
     const origin = this.origin;
     if (this.#logged.size > 0) this.log.info("partner_recovered", `Back in sync with ${origin}.`, { origin });
@@ -57,7 +63,7 @@ export class LinkHealth {
     this.complain("partner_failed", report);
   }
 
-  /** Logs a new problem as a warning, and its repetitions for debugging. */
+  /** Logs a new problem as a warning, and a repeated problem at debug level. */
   complain(event: string, report: LinkReport): void {
     const { state, message, remedy } = report;
     this.complaints += 1;

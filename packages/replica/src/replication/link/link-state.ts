@@ -12,16 +12,16 @@ import { CALLS, refreshCall, uniteCall } from "./remedies.js";
 export interface LinkReport {
   readonly state: LinkState;
   readonly reason?: LinkReason;
-  /** @deprecated Always left out. */
+  /** @deprecated Always absent. */
   readonly lagServers?: readonly ServerUuid[];
   readonly message: string;
   readonly remedy: string | undefined;
 }
 
-/** There is nothing to do. */
+/** Creates the report for a state that needs no action. */
 export const wellReport = (state: LinkState, message: string): LinkReport => ({ state, message, remedy: undefined });
 
-/** Stays until `resume`. */
+/** Creates the report for a link that is paused until it is resumed. */
 export const pausedReport = (origin: string, pausedSinceMicros: number) => ({
   state: "paused" as const,
   message: `Paused since ${localTimeText(pausedSinceMicros)}. No changes are exchanged with ${origin}.`,
@@ -29,7 +29,10 @@ export const pausedReport = (origin: string, pausedSinceMicros: number) => ({
   pausedSinceMicros,
 });
 
-/** Changes still pass unless they are too far ahead. Model, section 1. */
+/**
+ * Creates the report for clocks that differ too much. Changes still replicate unless they are too far ahead. See
+ * section 1 of the data model.
+ */
 export const reportOfSkew = ({ oursMicros, theirsMicros }: MetClocks, origin: string): LinkReport => {
   const aheadMicros = oursMicros - theirsMicros;
   const direction = aheadMicros > 0 ? "ahead of" : "behind";
@@ -78,7 +81,7 @@ export const reportOfOutcome = (outcome: PullOutcome, origin: string, isSite = f
   }
 };
 
-/** For a link that only supplies, when its partner has shown a fork. Pure. */
+/** Creates the report for a supply-only link whose partner has revealed a fork. */
 export const reportOfShownFork = (evidence: ForkEvidence, origin: string): LinkReport => ({
   state: "duplicate-server-uuid",
   message: `${forkMessage(evidence, origin)} This node does not act on such a report from a read-only partner, and has stopped sending changes to it.`,
@@ -125,7 +128,11 @@ const unwillingReport = (outcome: Extract<PullOutcome, { kind: "unwilling" }>, o
   }
 };
 
-/** Pure. @param clocks both clocks at the partner's last hello, and the allowed difference. */
+/**
+ * Translates the error of a failed attempt into a link state, a message and a remedy.
+ *
+ * @param clocks both nodes' clocks at the partner's last hello, and the allowed difference.
+ */
 export const reportOfError = (
   error: unknown,
   origin: string,
@@ -181,7 +188,7 @@ export const reportOfError = (
   return { state: "protocol-error", message, remedy: "See the log for details. This node retries automatically." };
 };
 
-/** Converts times in microseconds within error messages. */
+/** Replaces the microsecond timestamps in an error message with local times. */
 const withLocalTimes = (text: string): string =>
   text.replace(/(\d+) µs/g, (_, micros: string) => localTimeText(Number(micros)));
 

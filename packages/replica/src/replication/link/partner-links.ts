@@ -11,7 +11,7 @@ import type { PullingContext } from "../consumer/pull.js";
 import { pausedReport } from "./link-state.js";
 import { type LinkContext, PartnerLink } from "./partner-link.js";
 
-/** For services that ask the links, and that links call to repair what they find. */
+/** The context of the services that both use the links and are called by them, such as refresh and fork recovery. */
 export interface LinkedContext extends PullingContext, Pick<LinkContext, "heal" | "restamp"> {
   readonly links: PartnerLinks;
 }
@@ -19,15 +19,18 @@ export interface LinkedContext extends PullingContext, Pick<LinkContext, "heal" 
 const PAUSED = jsonRow<readonly (readonly [origin: string, sinceMicros: number])[]>("paused");
 
 export class PartnerLinks {
-  /** The attribute by which the sites among the partners get their entries. */
+  /** The attribute that holds an entry's area, if any partner is a site. */
   area: string | undefined;
   #links = new Map<string, PartnerLink>();
   /**
-   * By origin, when the partner was paused, in microseconds since the Unix epoch. Stored in the database, also for
-   * partners that are not configured now, and kept through a refresh.
+   * When each paused partner was paused, by origin, in microseconds since the Unix epoch. The map is stored in the
+   * database and survives a refresh. It also keeps partners that are not currently configured.
    */
   #paused: ReadonlyMap<string, number> = new Map();
-  /** Links stop outside of the writer's turn, for which they may be waiting. */
+  /**
+   * Serializes pausing and resuming. This cannot use the write lock, because a link that is stopping may be waiting for
+   * it.
+   */
   readonly #pausing = new Turn();
   #ending: Promise<unknown> = Promise.resolve();
 
@@ -37,7 +40,10 @@ export class PartnerLinks {
     return [...this.#links.values()];
   }
 
-  /** Keeps the links of unchanged option objects, ends all others, and starts new ones. */
+  /**
+   * Replaces the partners. It keeps the links whose options are the same object as before, stops the others, and starts
+   * new ones.
+   */
   set(partners: readonly PartnerOptions[]): void {
     const before = this.#links;
     this.#links = new Map(
@@ -48,7 +54,7 @@ export class PartnerLinks {
     );
     const ended = [...before.values()].filter((link) => this.get(link.options.origin) !== link);
     this.#ending = Promise.all([this.#ending, ...ended.map((link) => link.stop())]);
-    // A connection is supplied by the rights with which it began.
+    // A connection keeps the site rights that it started with, so it must be closed when the rights change.
     for (const origin of new Set([...before.keys(), ...this.#links.keys()]))
       if (!isSameRights(before.get(origin)?.site, this.get(origin)?.site)) void this.context.endSupply(origin);
     this.area = this.#all.find(({ site }) => site)?.site?.attribute;
@@ -59,12 +65,12 @@ export class PartnerLinks {
     }
   }
 
-  /** Call it before `set`. */
+  /** Loads the paused partners from the database. It must be called before `set`. */
   async loadPaused(): Promise<void> {
     this.#paused = new Map(await PAUSED.read(this.context.database().store));
   }
 
-  /** What a database needs before it becomes current. */
+  /** Returns the operations that store the paused partners. A new database needs them before it becomes current. */
   pausedRows(paused = this.#paused): Operation[] {
     return [PAUSED.write([...paused])];
   }
@@ -83,7 +89,11 @@ export class PartnerLinks {
     return [origin, ...(this.get(origin)?.options.formerOrigins ?? [])];
   }
 
-  /** Resolves when replication has stopped. @throws ReplicaError `unknown_partner`. */
+  /**
+   * Pauses a partner, and resolves when replication has stopped.
+   *
+   * @throws ReplicaError `unknown_partner`.
+   */
   pause(origin: string): Promise<void> {
     const { clock, endSupply, log } = this.context;
     return this.#pausing.run(async () => {
@@ -95,7 +105,11 @@ export class PartnerLinks {
     });
   }
 
-  /** Accepts a paused partner that is no longer configured. @throws ReplicaError `unknown_partner`. */
+  /**
+   * Resumes a partner. It also accepts a paused partner that is no longer configured.
+   *
+   * @throws ReplicaError `unknown_partner`.
+   */
   resume(origin: string): Promise<void> {
     return this.#pausing.run(async () => {
       const sinceMicros = this.#pausedSinceMicros(origin);
@@ -107,7 +121,7 @@ export class PartnerLinks {
     });
   }
 
-  /** Takes effect once durable. */
+  /** Stores the paused partners. The change takes effect only once it is durable. */
   #setPaused(paused: ReadonlyMap<string, number>): Promise<void> {
     const { database, turn } = this.context;
     return turn.run(async () => {
@@ -126,12 +140,12 @@ export class PartnerLinks {
     return this.#all.map(({ options }) => options);
   }
 
-  /** Whether this node pulls from any whole node. */
+  /** Whether this node pulls from at least one full node. */
   get hasWriters(): boolean {
     return this.#all.some(isWriter);
   }
 
-  /** Whether a whole node has shown to have a change, or no partner is one. */
+  /** Returns whether a full node is known to have a change. It is also true if no partner is a full node. */
   isShared({ server, ts }: ChangeId): boolean {
     const whole = this.#all.filter(({ site }) => site === undefined);
     return whole.length === 0 || whole.some(({ record }) => record.position.hasChangesOf(server, ts));
@@ -142,14 +156,18 @@ export class PartnerLinks {
   }
 
   /**
-   * Whether the partner is a site or has type `allow-pull`: nothing that it says of clocks or histories is believed.
+   * Returns whether the partner is a site or has the type `allow-pull`. Such a partner's reports about clocks and
+   * histories are not trusted.
    */
   mayOnlyRead(origin: string): boolean {
     const link = this.#links.get(origin);
     return link !== undefined && !isWriter(link);
   }
 
-  /** The partner for a refresh: the named one, or the only one that is there to be called. */
+  /**
+   * Returns the partner to refresh from. Without an origin, that is the node that this site follows, or the only
+   * partner that this node can connect to.
+   */
   pullPartner(origin: string | undefined): PartnerOptions | undefined {
     const pulling = this.#all.filter(isWriter);
     const followed = pulling.find((link) => link.options.origin === this.context.database().site?.follows);
@@ -158,7 +176,7 @@ export class PartnerLinks {
     return pulling.find((link) => link.options.origin === origin)?.options;
   }
 
-  /** As `pullPartner`. @throws ReplicaError `unknown_partner`. */
+  /** Returns the same partner as `pullPartner`, but throws ReplicaError `unknown_partner` if there is none. */
   supplierAt(origin: string | undefined): PartnerOptions {
     const partner = this.pullPartner(origin);
     if (partner) return partner;
@@ -187,12 +205,14 @@ export class PartnerLinks {
     for (const link of this.#links.values()) void link.reconnect();
   }
 
-  /** While this node, which was away, pulls everything that a partner has. */
+  /** The progress of the full copy that this node merges after a long time offline, if one is running. */
   get refresh(): RefreshProgress | undefined {
     return this.#all.map(({ record }) => record.refresh).find(Boolean);
   }
 
-  /** @param refreshingFrom the origin that this node is being refreshed from. */
+  /**
+   * Returns the status of every link. `refreshingFrom` is the partner that this node is being refreshed from, if any.
+   */
   status(refreshingFrom: string | undefined): PartnerStatus[] {
     return this.#all.map((link) => {
       const { origin } = link.options;

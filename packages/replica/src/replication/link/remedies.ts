@@ -1,13 +1,13 @@
-/** Remedies in errors and refused refreshes, which also operators of the daemon read. */
+/** The advice in errors and rejected refreshes. It differs between library users and operators of the daemon. */
 export interface Remedies {
-  /** The partner has another database than before. */
+  /** Returns the advice for a partner whose database has been replaced by an unrelated one. */
   readonly replaceLost: (origin: string) => string;
   readonly resume: (origin: string) => string;
-  /** Lets a read-only node take writes. */
+  /** A clause that says how to make a read-only node accept writes. */
   readonly takeWrites: string;
 }
 
-/** For operators of the daemon. */
+/** The advice for operators of the daemon. */
 export const COMMANDS: Remedies = {
   replaceLost: (origin) =>
     `If ${origin} has lost its database, run refresh-replication-consumer there to copy this node's data. ` +
@@ -16,14 +16,14 @@ export const COMMANDS: Remedies = {
   takeWrites: "set read_only = false",
 };
 
-/** For programs that embed a replica. */
+/** The advice for applications that embed a replica. */
 export const CALLS: Remedies = {
   replaceLost: (origin) => `If ${origin} has lost its database, refresh it from this node. ${uniteCall(origin)}`,
   resume: (origin) => `To resume replication, call resumePartner(${JSON.stringify(origin)}).`,
   takeWrites: "call adjust({ readOnly: false })",
 };
 
-/** Merges two unrelated databases. */
+/** Returns the advice for merging two unrelated databases. */
 export const uniteCall = (origin: string): string =>
   `To merge both databases, call ${refreshCall(origin, "keepLocalChanges: true")}. To replace this node's data instead, pass discardLocalChanges: true.`;
 

@@ -15,7 +15,7 @@ import { type SupplierContext, SupplierSession } from "../supplier/supplier.js";
 import type { LinkedContext } from "./partner-links.js";
 
 export interface SupplyingContext extends LinkedContext, SupplierContext {
-  /** It may change this node's server uuid once it knows a partner's clock. */
+  /** Corrects future timestamps. It may change this node's server UUID once a partner's clock is known. */
   readonly restamping: Restamping;
 }
 
@@ -24,19 +24,19 @@ interface Connection {
   readonly conversation: Conversation<"supplier">;
 }
 
-/** The connections on which partners pull from this node. */
+/** Manages the connections on which partners pull from this node. */
 export class Supplying {
   readonly #open = new Map<Channel, Connection>();
-  /** Connections on which this node has not said hello yet. */
+  /** The connections on which this node has not sent its hello yet. */
   readonly #silent = new Set<Channel>();
   readonly #ended = new Set<Promise<void>>();
   readonly #digestTurn = new Turn();
-  /** The last warning for each partner, in monotonic time: repeated connections must not fill the log. */
+  /** The monotonic time of the last warning about each partner. It keeps repeated connections from flooding the log. */
   readonly #complainedAtMs = new Map<string, number>();
 
   constructor(private readonly context: SupplyingContext) {}
 
-  /** Resolves when the connection has ended. Never rejects. */
+  /** Serves a connection, and resolves when it has ended. It never rejects. */
   accept(channel: Channel): Promise<void> {
     const ended = this.#serve(channel).finally(() => this.#ended.delete(ended));
     this.#ended.add(ended);
@@ -48,12 +48,17 @@ export class Supplying {
     await Promise.all(this.#ended);
   }
 
-  /** Ends connections after this node's hello, so that partners reconnect and meet the current database. */
+  /**
+   * Closes the connections on which this node has sent its hello, so that the partners reconnect and see the current
+   * database.
+   */
   endGreeted(): void {
     void this.end((channel) => !this.#silent.has(channel));
   }
 
-  /** The partners reconnect, and get a new hello. A paused one is told that it is. */
+  /**
+   * Closes the selected connections, after which the partners reconnect. A paused partner is told that it is paused.
+   */
   async end(isMeant: (channel: Channel) => boolean): Promise<void> {
     const connections = [...this.#open].filter(([channel]) => isMeant(channel));
     await Promise.all(
@@ -64,7 +69,10 @@ export class Supplying {
     );
   }
 
-  /** Waits briefly: both sides may say hello first. */
+  /**
+   * Waits for the partner's hello to learn its clock. The wait is short, because the partner may be waiting for this
+   * node's hello.
+   */
   async #receiveClock(channel: Channel, receiving: Promise<Hello | undefined>, signal: AbortSignal): Promise<void> {
     const { clock, partnerClocks, restamping } = this.context;
     this.#silent.add(channel);
@@ -113,7 +121,7 @@ export class Supplying {
         site,
         signal: stop.signal,
         link: () => links.get(partner),
-        // Nothing is believed of a partner that only pulls.
+        // A fork that a read-only partner reports is shown in the status, but never acted on.
         onFork: async (evidence) => {
           if (links.mayOnlyRead(partner) || !(await heal(partner, evidence)))
             links.get(partner)?.noteShownFork(evidence);
@@ -125,7 +133,7 @@ export class Supplying {
     } catch (error) {
       if (!stop.signal.aborted) {
         const reason = error instanceof Error ? error : new Error(String(error));
-        // Partners restart and connections break, which needs no warning.
+        // Broken connections and restarts of partners are routine, and need no warning.
         const isNews = !(reason instanceof ProtocolError && (reason.blame === "network" || reason.code === PAUSED));
         const isWarning = isNews && this.#complains(partner);
         log[isWarning ? "warn" : "debug"]("supply_ended", `Stopped sending changes to ${partner}: ${reason.message}`, {
@@ -140,7 +148,7 @@ export class Supplying {
   }
 }
 
-/** The partner retries by itself. */
+/** The error code that tells a partner that it is paused. The partner keeps retrying. */
 const PAUSED = "paused";
 
 const paused = (): ProtocolError =>

@@ -1,25 +1,27 @@
 import { type Hello, hasFeature, mergedEntryBytesMax, type ProtocolLimits, recordsBytesMax } from "@concordat/protocol";
 
-/** A chunk is sent as one frame. */
+/** The size limits of a chunk, which is the unit of a stream that is sent as one frame. */
 export interface ChunkLimits {
   readonly entriesMax: number;
   /**
-   * A chunk ends with the entry that reaches this size. Counts the stored size of entries, since a consumer must read
-   * the whole entry to merge a small change.
+   * A chunk ends with the entry that reaches this size. The full stored size of each entry counts, because the consumer
+   * must read the whole entry to merge even a small change.
    */
   readonly bytesMax: number;
 }
 
 export interface StreamLimits extends ChunkLimits {
-  /** Larger records are sent in parts. */
+  /** A record that is larger than this is sent in parts. */
   readonly recordBytesMax: number;
-  /** Larger values, which cannot be split, are left out. */
+  /** A single value that is larger than this cannot be split, and is not sent. */
   readonly valueBytesMax: number;
-  /** For all records of a chunk. */
+  /** The maximum total size of the records in a chunk. */
   readonly frameBytesMax: number;
 }
 
-/** A node processes most of a chunk without a pause, so larger ones would delay its readers. */
+/**
+ * The default chunk size. A node processes most of a chunk without yielding, so larger chunks would delay its readers.
+ */
 export const DEFAULT_CHUNK: ChunkLimits = { entriesMax: 512, bytesMax: 256 * 1024 };
 
 export const WHOLE_ENTRIES: StreamLimits = {
@@ -29,7 +31,7 @@ export const WHOLE_ENTRIES: StreamLimits = {
   frameBytesMax: Number.POSITIVE_INFINITY,
 };
 
-/** Reduces `chunk` so that its frames fit the consumer's limits, whatever the size of its last entry. */
+/** Lowers the limits in `chunk` so that every frame fits the consumer's limits, however large its last entry is. */
 export const streamLimitsFor = (chunk: ChunkLimits, hello: Pick<Hello, "limits" | "features">): StreamLimits => {
   const { limits } = hello;
   const frameBytesMax = recordsBytesMax(limits);
@@ -39,7 +41,10 @@ export const streamLimitsFor = (chunk: ChunkLimits, hello: Pick<Hello, "limits" 
   return { ...chunk, bytesMax, recordBytesMax, valueBytesMax, frameBytesMax };
 };
 
-/** Accepts merged entries beyond the limit of a write, which older suppliers send whole. */
+/**
+ * Raises the entry size limit for receiving. Merged entries can exceed the limit for writes, and older suppliers send
+ * them unsplit.
+ */
 export const receivingLimits = <L extends Pick<ProtocolLimits, "entryBytesMax">>(limits: L): L => ({
   ...limits,
   entryBytesMax: mergedEntryBytesMax(limits),

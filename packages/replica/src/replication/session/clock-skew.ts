@@ -1,17 +1,17 @@
 import { type EntryLimits, ProtocolError, type WireRuvRow } from "@concordat/protocol";
 import { localTimeText } from "../../runtime/local-time.js";
 
-/** Both clocks at the time of the hello, in microseconds since the Unix epoch. */
+/** Both nodes' clocks at the time of the hello, in microseconds since the Unix epoch. */
 export interface MetClocks {
   readonly oursMicros: number;
   readonly theirsMicros: number;
 }
 
 /**
- * Refuses a stream whose version vector is too far in the future: this node's partners would refuse the same claim.
- * Model, section 1.
+ * Rejects a stream whose version vector is too far in the future. If this node adopted that vector, its own partners
+ * would reject it. See section 1 of the data model.
  *
- * @param partnerMicros the partner's clock, for the message.
+ * @param partnerMicros the partner's clock, for the error message.
  * @throws ProtocolError `clock_skew`.
  */
 export const refuseFutureRows = (

@@ -19,23 +19,31 @@ import type { WriteBatch } from "../../content/write/write-batch.js";
 import type { Database } from "../../database/database.js";
 import { newServerUuid } from "../../database/site-state.js";
 
-/** By server, the time of the newest one, in microseconds. */
+/** The time of each server's newest removal, in microseconds. */
 export type Removals = Map<ServerUuid, number>;
 
 export interface JoinedCopy {
   readonly missed: MissedRemovals;
-  /** Gets the newest of the removals that go with entries that were deleted here. */
+  /** Collects the newest removals inside entries that are dropped because this node had deleted them. */
   readonly removed: Removals;
 }
 
-/** Merges entries of a supplier that has missed deletions which are purged here. Model, section 6. */
+/**
+ * Merges entries from a supplier that has missed deletions which this node has already purged. See section 6 of the
+ * data model.
+ */
 export class Joining {
-  /** Writes deletions that meet late updates. A server has seen its own changes, so none may have written them. */
+  /**
+   * The temporary server that writes deletions for late updates. It must be new, because a real server's changes imply
+   * that it has seen its own earlier updates.
+   */
   #deleting: { readonly server: ServerUuid; readonly database: Database } | undefined;
 
   /**
-   * @param seen `theirs` counts only if `states` are whole.
-   * @param copy the whole one to which they belong.
+   * Merges `states` into `batch`, without reviving what this node has deleted and purged.
+   *
+   * @param seen both version vectors. `theirs` is meaningful only if `states` are complete entries.
+   * @param copy the full copy that the states belong to, if any.
    */
   async merge(batch: WriteBatch, states: readonly EntryState[], seen: BothSeen, copy?: JoinedCopy): Promise<void> {
     await batch.loadFor(states);
@@ -52,10 +60,12 @@ export class Joining {
   }
 
   /**
-   * Writes deletions anew whose supplier would keep other updates below them than this node, and deletions and removals
-   * of entries that this node has announced anew since, after a fork. Call it once `sent` is merged.
+   * Rewrites deletions on which the two nodes would otherwise not converge. Call it after `sent` has been merged.
    *
-   * @param theirs what the supplier has seen.
+   * There are two cases. The supplier may keep different lost updates under a tombstone than this node does. Or it may
+   * have deleted data in an entry that this node has since republished after a fork.
+   *
+   * @param theirs the supplier's version vector.
    */
   settle(batch: WriteBatch, sent: readonly EntryState[], theirs: Seen): void {
     for (const state of sent) {
@@ -77,7 +87,7 @@ export class Joining {
     }
   }
 
-  /** A change after all of `entry`. */
+  /** Returns a new change ID that is later than every change in `entry`. */
   #nextChange({ builder, database }: WriteBatch, entry: EntryState): ChangeId {
     if (this.#deleting?.database !== database) this.#deleting = { server: newServerUuid(database.random), database };
     const { server } = this.#deleting;
@@ -87,7 +97,10 @@ export class Joining {
     return { ts, server };
   }
 
-  /** What stays of an entry that a side with `seen` has deleted and purged. */
+  /**
+   * Returns what remains of an entry that a node with the version vector `seen` has deleted and purged, or `undefined`
+   * if nothing does.
+   */
   deletedElsewhere(batch: WriteBatch, entry: EntryState, seen: Seen, removed?: Removals): EntryState | undefined {
     const left = deletedElsewhere(entry, seen, () => this.#nextChange(batch, entry));
     if (left || !removed) return left;

@@ -17,17 +17,17 @@ import { sha256Of } from "../../runtime/sha256-of.js";
 import { receivingLimits } from "./chunk-limits.js";
 import type { MetClocks } from "./clock-skew.js";
 
-/** What either end of a conversation needs of its replica. */
+/** What both ends of a replication connection need from their replica. */
 export interface SessionContext extends ClocksContext {
   readonly hello: (origin: string) => Hello;
-  /** @throws ProtocolError `version`. */
+  /** Handles the partner's hello. It throws ProtocolError `version` if the partner lacks a required feature. */
   readonly onHello: (peer: ConnectionPeer, hello: Hello, dialled: boolean) => void;
-  /** Of what a partner sends now. */
+  /** Returns the limits that currently apply to entries from partners. */
   readonly entryLimits: () => EntryLimits;
   readonly rollbacks: Rollbacks;
 }
 
-/** A consumer's conversation, after both hellos. */
+/** A consumer's connection after the hellos have been exchanged. */
 export interface Session {
   readonly conversation: Conversation<"consumer">;
   readonly supplier: Hello;
@@ -38,9 +38,9 @@ export interface Session {
 type Connecting = Pick<PartnerOptions, "connect" | "origin">;
 
 /**
- * Stops waiting when `signal` aborts, and closes a connection that opens later.
+ * Connects to a partner. If `signal` aborts, it stops waiting, and closes the connection if it opens later.
  *
- * @throws ProtocolError `closed`, and what `connect` rejects with.
+ * @throws ProtocolError `closed`, or the error from `connect`.
  */
 export const connectPartner = async ({ connect, origin }: Connecting, signal: AbortSignal): Promise<Channel> => {
   if (signal.aborted) throw givenUp(origin);
@@ -59,7 +59,10 @@ export const connectPartner = async ({ connect, origin }: Connecting, signal: Ab
   }
 };
 
-/** Says hello, runs `work`, and closes `channel`. Sends an error to the partner, whose operator may have to act. */
+/**
+ * Exchanges hellos, runs `work`, and closes `channel`. An error is also sent to the partner, whose operator may have to
+ * act.
+ */
 export const converseOver = async <T>(
   context: SessionContext,
   channel: Channel,
@@ -82,7 +85,7 @@ export const converseOver = async <T>(
   }
 };
 
-/** Runs `work` over a connection of its own, which ends when `signal` aborts. */
+/** Runs `work` over a new connection, which is closed when `signal` aborts. */
 export const converse = async <T>(
   context: SessionContext,
   partner: Connecting,

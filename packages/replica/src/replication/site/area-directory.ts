@@ -8,7 +8,10 @@ import { storedEntryOf } from "../../database/rows.js";
 import { pagesOf, withEntries } from "../../database/snapshot-reads.js";
 import { type StatedSnapshot, withStatedSnapshot } from "../../database/stated-snapshot.js";
 
-/** Which entries were in which area at one place of the feed. The feed says what has changed since. */
+/**
+ * Lists the entries of each area as of one position in the feed. Later changes are found by reading the feed from
+ * there.
+ */
 interface AreaDirectory {
   readonly attribute: string;
   readonly sequence: number;
@@ -16,27 +19,35 @@ interface AreaDirectory {
 }
 
 interface Listed {
-  /** One after the other, with room for more. */
+  /** The UUIDs as packed bytes. The buffer has spare capacity beyond `length`. */
   uuids: Uint8Array;
   length: number;
-  /** Of those that readers see. */
+  /** The number of these entries that readers see. */
   shown: number;
 }
 
-/** In memory, 16 bytes for each entry: twenty sites that take a copy cost one scan. */
+/**
+ * The cached directory of each database. It takes 16 bytes per entry, and lets many sites be copied with a single scan.
+ */
 const DIRECTORIES = new WeakMap<Database, AreaDirectory>();
 
-/** With more changes for each entry, a new scan is faster. */
+/** If the changes since the scan exceed this fraction of the entries, a new scan is faster than reading the feed. */
 const CHANGED_SHARE_MAX = 0.1;
 
-/** How many entries each area has; `undefined` stands for none. Reads all entries, which the next copies need not. */
+/**
+ * Counts the entries in each area, with `undefined` for entries that have none. It reads all entries, and caches the
+ * result for later copies.
+ */
 export const scanAreas = (database: Database, attribute: string): Promise<Map<string | undefined, number>> =>
   withStatedSnapshot(database, async (stated) => {
     const byArea = await scanned(database, stated, attribute).byArea;
     return new Map([...byArea].flatMap(([area, { shown }]) => (shown > 0 ? [[area, shown] as const] : [])));
   });
 
-/** The rows of all entries in the site's areas, and of some others, by uuid. */
+/**
+ * Yields the rows of all entries in a site's areas, sorted by UUID. It also yields recently changed entries of other
+ * areas, which the caller must filter out.
+ */
 export async function* rowsOfPart(
   database: Database,
   stated: StatedSnapshot,

@@ -13,14 +13,20 @@ import type { Database } from "../../database/database.js";
 import { isServerOf } from "../../database/site-state.js";
 import { stateOfRecord } from "../../database/stored-state.js";
 
-/** What travels in place of a stored record, if anything; `as usual` sends what the consumer has not seen of it. */
+/**
+ * Chooses what to send for a stored record. `undefined` sends nothing, and `as usual` sends the part that the consumer
+ * has not seen.
+ */
 export type Selection = (record: Uint8Array) => Uint8Array | "as usual" | undefined;
 
 /**
- * What a whole node sends to a site. An entry whose move is news travels whole to where it is, and says only where it
- * went to all others. So a record has its area attribute only if it is one of those two. Model, section 10.
+ * Selects what a full node sends to a site. See section 10 of the data model.
  *
- * @param seen `undefined` for a copy.
+ * When an entry has moved, a site that reads the new area gets the whole entry. Every other site gets a stub with only
+ * the area attribute, so that it can hide the entry. A record contains the area attribute only if it is a whole entry
+ * or such a stub.
+ *
+ * @param seen the site's version vector, or `undefined` for a full copy.
  */
 export const partForSite = (database: Database, site: SiteRights, seen: Seen | undefined): Selection => {
   const { attribute, reads } = site;
@@ -28,7 +34,7 @@ export const partForSite = (database: Database, site: SiteRights, seen: Seen | u
     const placement = placementOfRecord(record, database.table.servers, attribute);
     const isHere = isIn(reads, placement);
     if (seen === undefined) return isHere ? record : undefined;
-    // A site has seen its own move, but not what came of it.
+    // A site has seen its own move, but not the result of merging it, so its own changes count as new.
     const isNews = (change: ChangeId): boolean => isUnseen(change, seen) || isServerOf(site, change.server);
     if (isHere) {
       const changes = placement.changes;
@@ -42,7 +48,9 @@ export const partForSite = (database: Database, site: SiteRights, seen: Seen | u
   };
 };
 
-/** What a site sends to its whole node: also what it holds of entries that have left. */
+/**
+ * Selects what a site sends to its full node. This includes unsent changes to entries that have left the site's areas.
+ */
 export const givenBySite =
   (database: Database, seen: Seen): Selection =>
   (record) => {

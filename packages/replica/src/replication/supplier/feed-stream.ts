@@ -24,16 +24,16 @@ import type { Selection } from "../site/part-for-site.js";
 import { FillingChunk } from "./filling-chunk.js";
 
 export interface FeedPart {
-  /** From after this position, up to the feed number `head`. */
+  /** The stream starts after this position, and ends at the feed number `head`. */
   readonly after: FeedPlace;
   readonly head: number;
-  /** What the consumer has seen; `undefined` sends all entries without decoding them. */
+  /** What the consumer has seen. If it is `undefined`, all entries are sent without being decoded. */
   readonly seen?: Seen | undefined;
   /** The consumer's version vector, as an alternative to `seen`. */
   readonly ruv?: Ruv | undefined;
-  /** Between a site and a whole node. */
+  /** Filters the records of a stream between a site and a full node. */
   readonly select?: Selection | undefined;
-  /** The rows to scan in place of all. */
+  /** The rows to scan instead of all entries. */
   readonly scan?: AsyncIterable<readonly Row[]> | undefined;
 }
 
@@ -42,11 +42,11 @@ export interface FeedChunk extends NamedPlace {
 }
 
 /**
- * Yields what is lacking: first changes after the position, in feed order, then entries that were not scanned yet, by
- * uuid. Model, section 5.
+ * Yields the data that a consumer lacks. It first yields the changes after the position, in feed order, and then the
+ * entries that have not been scanned yet, by UUID. See section 5 of the data model.
  *
- * @param rowsSilentMax after so many skipped rows an empty chunk reports the position, so that the consumer does not
- * time out, and can resume there.
+ * @param rowsSilentMax the number of skipped rows after which an empty chunk is sent. It keeps the consumer from timing
+ * out, and gives it a position to resume from.
  */
 export async function* feedChunks(
   database: Database,
@@ -67,7 +67,7 @@ export async function* feedChunks(
     places.leaveOut();
     parted.onLeftOut?.(uuid, bytes);
   };
-  /** Each part but the last ends a chunk. */
+  /** Adds a large record in parts. Each part except the last ends a chunk. */
   const addParts = function* (record: Uint8Array, placeBefore: () => NamedPlace): Generator<FeedChunk> {
     for (const [index, part] of partsToSend(database, record, limits, { ...parted, onLeftOut }).entries()) {
       if (index > 0 || !filling.hasRoomFor(part, limits.frameBytesMax))
@@ -75,7 +75,7 @@ export async function* feedChunks(
       filling.add(part, part);
     }
   };
-  /** Of the uuids that several creations have: a stream sends each entry once. */
+  /** The UUIDs with several creations that have been sent, so that the stream sends each creation only once. */
   const sent = new Set<Uuid>();
   const isSent = (bytes: Uint8Array, offset = 0): boolean =>
     sent.size > 0 && sent.has(uuidFromBytes<Uuid>(bytes, offset));
@@ -121,7 +121,8 @@ export async function* feedChunks(
   }
   const records = filling.take();
   if (records.length > 0) yield { ...places.at({ sequence: head, scanned: undefined }), records };
-  // A consumer applies a chunk only when another one follows, and no `End` will.
+  // This stream will have no `End`, and a consumer applies a chunk only when another message follows, so send an empty
+  // chunk.
   if (isLeftOut) yield { ...places.at({ sequence: head, scanned: undefined }), records: filling.take() };
 }
 
@@ -154,13 +155,13 @@ const recordToSend = (
   return unseen === state ? record : encodeEntry(unseen, database.table.indexOf, { state, record });
 };
 
-/** How to send entries beyond the consumer's record limit. */
+/** Controls how entries that exceed the consumer's record limit are sent. */
 export interface PartedEntries {
-  /** Sends only the first part, to a consumer that would replace it by the next one. */
+  /** Sends only the first part, for an old consumer that would overwrite each part with the next. */
   readonly isFirstOnly?: boolean;
-  /** During a scan, sends whole entries, since a refresh may have brought only the first part. */
+  /** Sends large entries in full during a scan, because a refresh may have delivered only their first part. */
   readonly isWholeInScan?: boolean;
-  /** A value was left out, since it exceeds the limit and cannot be split. */
+  /** Called when a value is not sent because it exceeds the limit and cannot be split. */
   readonly onLeftOut?: (uuid: Uuid, bytes: number) => void;
 }
 
@@ -182,8 +183,9 @@ const partsToSend = (
 };
 
 /**
- * For each of `rows`, the entries that were created under the same uuid. They are sent in one chunk: a write may have
- * changed several, and a pull that is cut would bring a part of it. Model, section 3.
+ * Reads, for each of `rows`, the other creations of the same UUID. They must be sent in one chunk, because one write
+ * can change several of them, and an interrupted pull would otherwise deliver only part of that write. See section 3 of
+ * the data model.
  */
 const otherCreations = async (snapshot: Snapshot, rows: readonly StoredRow[]): Promise<OtherCreations> => {
   const uuids = rows.map(({ uuid }) => uuidFromBytes<Uuid>(uuid));
@@ -200,11 +202,11 @@ const otherCreations = async (snapshot: Snapshot, rows: readonly StoredRow[]): P
   );
 };
 
-/** `undefined` for an entry that is alone under its uuid. */
+/** The other creations for each row. An element is `undefined` if the row's UUID was created only once. */
 type OtherCreations = readonly ({ readonly uuid: Uuid; readonly entries: readonly Uint8Array[] } | undefined)[];
 
 interface StoredRow {
-  /** 16 bytes. */
+  /** The entry's UUID, as 16 bytes. */
   readonly uuid: Uint8Array;
   readonly entry: Uint8Array | undefined;
 }

@@ -13,7 +13,7 @@ export class FillingChunk {
     private readonly rowsSilentMax: number,
   ) {}
 
-  /** @param stored the row that `record` came from. */
+  /** Counts a scanned row, and adds its record if there is one. `stored` is the row that the record came from. */
   add(record: Uint8Array | undefined, stored: Uint8Array | undefined): void {
     this.#passed += 1;
     if (record === undefined) return;
@@ -22,7 +22,7 @@ export class FillingChunk {
     this.#storedBytes += stored?.length ?? 0;
   }
 
-  /** Always true for an empty chunk. */
+  /** Returns whether `record` fits into the chunk. An empty chunk accepts any record. */
   hasRoomFor(record: Uint8Array, bytesMax: number): boolean {
     return this.#bytes === 0 || this.#bytes + record.length <= bytesMax;
   }

@@ -12,9 +12,10 @@ import type { DomainMismatch, Incremental, NoChanges, RefreshRequired, Unwilling
 import type { Database } from "../../database/database.js";
 
 /**
- * Decides the answer to `Incremental`: `undefined` for a stream. Pure. Model, section 4.
+ * Chooses the reply to an `Incremental` request. Returns `undefined` if the reply should be a stream. See section 4 of
+ * the data model.
  *
- * @param isOwedStream whether the consumer gets this node's version vector even without changes.
+ * @param isOwedStream whether the consumer must get this node's version vector even if there are no changes.
  */
 export const decideIncremental = (
   request: Pick<Incremental, "domainUuid">,
@@ -37,7 +38,10 @@ export const decideIncremental = (
   }
 };
 
-/** Whether `consumer` lacks changes of servers but `except`, or will once the running commit has ended. */
+/**
+ * Returns whether `consumer` lacks changes from any server other than `except`, including changes in the running
+ * commit.
+ */
 export const hasNews = ({ pendingRuv }: Database, consumer: PartedRuv, except?: ServerUuid): boolean => {
   const seen = seenIn(consumer);
   for (const [server, row] of rowsBeside(pendingRuv, consumer))
@@ -46,10 +50,10 @@ export const hasNews = ({ pendingRuv }: Database, consumer: PartedRuv, except?: 
 };
 
 /**
- * Whether a consumer with `theirs` lacks nothing, by the version vectors alone. `unclaimed` marks changes beyond the
- * own vector.
+ * Returns whether a consumer with the version vector `theirs` has everything in this database. It is false while the
+ * database has changes beyond its own version vector.
  *
- * @param shared a version vector that the consumer covers; equal parts are skipped.
+ * @param shared a version vector that the consumer is known to cover. Parts that equal it are skipped.
  */
 export const hasSeenAll = (theirs: Seen, { state }: Database, shared: Ruv = PartedRuv.EMPTY): boolean => {
   if (state.unclaimed.size > 0) return false;
