@@ -6,7 +6,7 @@ import type { Queries } from "./content/query/queries.js";
 import type { TotalsOptions, TotalsRow } from "./content/query/totals-query.js";
 import type { EntryKindWriter, ProgramTransaction } from "./content/write/kind-writer.js";
 
-/** The calls of a replica for one kind of entries. Each write is a transaction. */
+/** Implements `replica.kinds.NAME`. Each write runs in its own transaction. */
 export class KindCalls extends KindReader<Queries> {
   constructor(
     kind: EntryKind,
@@ -36,7 +36,7 @@ export class KindCalls extends KindReader<Queries> {
     return this.source.liveTotals(options, signal, this.kind);
   }
 
-  /** A call of `KindWriter`, in a transaction of its own. */
+  /** Wraps a method of `EntryKindWriter` so that it runs in its own transaction. */
   #alone<Name extends keyof EntryKindWriter>(name: Name): EntryKindWriter[Name] {
     type Calls = Readonly<Record<Name, (...given: unknown[]) => Promise<unknown>>>;
     const call = (...given: unknown[]) => this.write(({ kinds }) => (kinds[this.kind.name] as Calls)[name](...given));

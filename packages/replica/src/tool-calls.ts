@@ -11,17 +11,17 @@ import type { KindCalls } from "./kind-calls.js";
 import type { DomainRules, ReplicaHandle } from "./replica-handle.js";
 import { isOfKind, kindView, withoutPlaceholders } from "./schema/view/kind-view.js";
 
-/** A kind of entries of any program, for tools. Attributes have the names that they have in entries. */
+/** Gives tools access to one kind of any application. Attributes go by their stored names. */
 export interface DeclaredKind extends Pick<EntryKind, "name" | "isUnnamed"> {
   readonly schema: Schema;
   count(): Promise<number>;
-  /** Its entries, as `Replica.query` pages them. Throws as that does. */
+  /** Returns a page of the kind's entries. It pages and throws like `Replica.query`. */
   page(options: Omit<QueryOptions, "filter">): Promise<DeclaredKindPage>;
 }
 
 export interface DeclaredKindPage {
   readonly uuids: readonly Uuid[];
-  /** For `after`; `undefined` on the last page. */
+  /** Pass this as `after` to get the next page. It is `undefined` on the last page. */
   readonly next: string | undefined;
   /** Returns the value of `after` that continues after the entry at an index of `uuids`. */
   nextAfter(index: number): string;
@@ -31,12 +31,12 @@ export const domainRules = (replica: Replica): DomainRules => (replica as Replic
 
 const kindsOf = (replica: Replica): KindCalls[] => Object.values((replica as Partial<ReplicaHandle>).kinds ?? {});
 
-/** The kinds with which `replica` was opened. */
+/** Returns the kinds that are in force for `replica`. */
 export const declaredKinds = (replica: Replica): readonly DeclaredKind[] => kindsOf(replica).map(declaredKind);
 
 /**
- * For filters over entries of every kind: the attributes of an entry, and beside them what its kind shows where it has
- * no value, and its values under the names of the kind.
+ * Returns a function that gives the attributes of an entry for filters that span all kinds. It adds the defaults of the
+ * entry's kind, and the values under their declared names.
  */
 export const attributesByKind = (replica: Replica): ((entry: Entry) => Attributes) => {
   const calls = kindsOf(replica);
@@ -64,8 +64,8 @@ const declaredKind = (calls: KindCalls): DeclaredKind => ({
 });
 
 /**
- * How many entries each area has; under `undefined`, those that no site gets. Reads all entries, and remembers where
- * they are, so that the copy of a site then reads only its part.
+ * Counts the entries in each area. Entries that no site receives are counted under `undefined`. It reads all entries
+ * and caches their areas, so that a later copy for a site reads only that site's entries.
  */
 export const countAreas = (replica: Replica, attribute = AREA): Promise<Map<string | undefined, number>> =>
   (replica as ReplicaHandle).countAreas(attribute);
@@ -78,8 +78,8 @@ export const countAreas = (replica: Replica, attribute = AREA): Promise<Map<stri
 export const holdsValues = (replica: Replica): Promise<boolean> => (replica as ReplicaHandle).holdsValues();
 
 /**
- * Like `Replica.entries`, but passes each entry to `visitor`, which can take it from its record. Pauses every few
- * hundred entries until the caller asks for more.
+ * Visits all entries like `Replica.entries`, but lets `visitor` read the raw records. It pauses every few hundred
+ * entries until the caller asks for more.
  */
 export const visitEntries = (replica: Replica, visitor: EntryVisitor): AsyncIterable<void> =>
   (replica as Partial<ReplicaHandle>).visitEntries?.(visitor) ?? visitEach(replica, visitor);

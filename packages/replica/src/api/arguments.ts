@@ -4,12 +4,14 @@ import { isRecord } from "./is-record.js";
 import { misspelt } from "./misspelt.js";
 import { messageOf, ReplicaError } from "./replica-error.js";
 
-/** Names all options of a call: the compiler refuses a list that lacks one. */
+/** Lists every option of a call. The compiler rejects a list that omits an option. */
 export type KnownOptions<T> = Readonly<Record<keyof T, unknown>>;
 
 /**
- * Refuses a misspelt option, which the call would ignore. Accepts unknown names that resemble none of `known`, since
- * programs pass objects with other members, but not in a query: there they are conditions without `where`.
+ * Rejects a misspelled option, which the call would otherwise ignore silently.
+ *
+ * Unknown names that resemble nothing in `known` are accepted, because applications pass objects with extra members.
+ * Queries are the exception: an unknown name there is usually a condition that belongs inside `where`.
  *
  * @throws ReplicaError `invalid_argument`.
  */
@@ -40,7 +42,11 @@ export const expectOnlyOptions = <T extends object>(options: T | undefined, know
   }
 };
 
-/** Refuses what a call would take for an object without members. @throws ReplicaError `invalid_argument`. */
+/**
+ * Checks that `given` is an object with named members. An array or a string would be treated as an empty object.
+ *
+ * @throws ReplicaError `invalid_argument`.
+ */
 export const expectMembers = (given: unknown, what: string): void => {
   if (isRecord(given)) return;
   const is = typeof given === "string" ? "a string" : Array.isArray(given) ? "an array" : String(given);
@@ -62,7 +68,11 @@ export const uuidArgument = (given: unknown): Uuid => {
   );
 };
 
-/** Without a limit, a page is everything. @throws ReplicaError `invalid_argument` for an invalid number. */
+/**
+ * Returns the page size for a `limit` option. The size is unlimited if the option is omitted.
+ *
+ * @throws ReplicaError `invalid_argument` if the limit is not a positive integer.
+ */
 export const pageLimit = (requested: number | undefined): number => {
   if (requested === undefined) return Number.POSITIVE_INFINITY;
   if (requested >= 1 && (Number.isInteger(requested) || requested === Number.POSITIVE_INFINITY)) return requested;
@@ -72,7 +82,11 @@ export const pageLimit = (requested: number | undefined): number => {
   );
 };
 
-/** Does `write`, and says of an error which attribute it is about. @throws ReplicaError `invalid_change`. */
+/**
+ * Runs `write`, and adds the attribute's name to any validation error that it throws.
+ *
+ * @throws ReplicaError `invalid_change`.
+ */
 export const ofAttribute = <T>(name: string, write: () => T): T => {
   try {
     return write();
@@ -88,7 +102,11 @@ export const ofAttribute = <T>(name: string, write: () => T): T => {
 
 const METHODS = ["open", "names", "openStore", "makeCurrent", "drop", "close"] as const satisfies (keyof Storage)[];
 
-/** Catches wrong arguments from JavaScript. @throws ReplicaError `invalid_argument`. */
+/**
+ * Checks that `given` is a storage adapter, for JavaScript callers that have no type checking.
+ *
+ * @throws ReplicaError `invalid_argument`.
+ */
 export const expectStorage = (given: unknown): void => {
   const methods = Object(given) as Partial<Record<string, unknown>>;
   if (METHODS.every((name) => typeof methods[name] === "function")) return;

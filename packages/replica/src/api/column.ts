@@ -1,7 +1,7 @@
-/** What the rows of a column are for. */
+/** The purpose of a column. A column is a set of index rows for one attribute of one kind. */
 export type ColumnUse = "member" | "index" | "ordered" | "unique" | "reference" | "compound";
 
-/** No attribute of `attributes` begins like a column. */
+/** Each column name starts with a control character, so that it cannot collide with the name of an attribute. */
 const USES = {
   member: "\u0001",
   index: "\u0002",
@@ -12,8 +12,8 @@ const USES = {
 } as const;
 
 /**
- * Names the rows of an attribute in one kind of entries. All entries of the kind show `true` in its column `member`,
- * which has no attribute.
+ * Returns the name of the column that holds the index rows of `attribute` in one kind. The `member` column has no
+ * attribute: it has the value `true` for every entry of the kind.
  */
 export const columnName = (use: ColumnUse, kind: string, attribute = ""): string =>
   `${USES[use]}${kind}${attribute === "" ? "" : `\0${attribute}`}`;
@@ -22,7 +22,7 @@ export const isColumn = (name: string): boolean => name < "\u0007" && name >= "\
 
 export const isColumnOf = (use: ColumnUse, name: string): boolean => name.startsWith(USES[use]);
 
-/** The kind and the attribute of a column. */
+/** Splits a column name into its kind and its attribute. */
 export const pairOfColumn = (name: string): readonly [kind: string, attribute: string] => {
   const end = name.indexOf("\0");
   return [name.slice(1, end), name.slice(end + 1)];

@@ -2,7 +2,10 @@ import type { Attributes, Entry } from "./entry.js";
 import type { GivenValue } from "./given-value.js";
 import type { ListOptions } from "./reading.js";
 
-/** One value of the attribute must satisfy all comparisons; of a set or array, one element. */
+/**
+ * Comparison operators for one attribute. A single value must satisfy all of them. For a set or an array, at least one
+ * element must.
+ */
 export interface ValueComparison<V = GivenValue> {
   readonly eq?: V;
   /** Matches if no value equals this one. An entry without a value matches as well. */
@@ -13,14 +16,14 @@ export interface ValueComparison<V = GivenValue> {
   readonly gte?: V;
   readonly lt?: V;
   readonly lte?: V;
-  /** Equal to one of these values. */
+  /** Matches a value that equals any of these values. */
   readonly in?: readonly V[];
-  /** For texts. */
+  /** Matches strings that start with this prefix. */
   readonly startsWith?: string;
   readonly contains?: string;
 }
 
-/** An equal value or comparisons. Write an object as `{ eq: … }`. */
+/** A value to match exactly, or comparison operators. To match an object, write it as `{ eq: … }`. */
 export type Condition<V = GivenValue> = V | ValueComparison<V>;
 
 /**
@@ -38,25 +41,25 @@ export interface QueryOptions<A = Attributes, W = Where, O = string> extends Omi
    * query scans all matches. Defaults to the first `ordered` attribute in `where` with a range, or to the order of UUIDs.
    */
   readonly orderBy?: O | undefined;
-  /** Descending. */
+  /** Sorts in descending order. */
   readonly reverse?: boolean | undefined;
-  /** `next` of the previous page. Stays valid when entries change. */
+  /** The `next` cursor of the previous page. The cursor stays valid when entries change. */
   readonly after?: string | undefined;
   /**
-   * Words that an entry has in any of its values, without regard to capitals and accents. Reads entry by entry, so that
-   * a page may end as with `filter`: what is behind its `next` was not searched yet.
+   * Words that must each occur in some value of the entry, ignoring case and accents. The search scans entries, so a
+   * page may end early, as with `filter`. Entries after its `next` cursor have not been searched yet.
    */
   readonly search?: string | undefined;
 }
 
 export interface QueryPage<A = Attributes> {
   readonly entries: readonly Entry<A>[];
-  /** For `after`; `undefined` on the last page. */
+  /** Pass this as `after` to get the next page. It is `undefined` on the last page. */
   readonly next: string | undefined;
 }
 
 export interface QueryPlan {
-  /** The attribute whose index is used; `undefined` for a scan of all entries. */
+  /** The attribute whose index is used, or `undefined` if the query scans all entries. */
   readonly index: string | undefined;
   /** The remaining attributes of the index, if it is a compound index. */
   readonly indexWith?: readonly string[];
@@ -64,7 +67,7 @@ export interface QueryPlan {
   readonly answered: readonly string[];
   /** Attributes in `where` that are checked on each entry found. */
   readonly tried: readonly string[];
-  /** The attribute that sorts the result, or `uuid`. */
+  /** The attribute that the result is sorted by, or `uuid`. */
   readonly orderBy: string;
   /** Whether all matches are read and then sorted, because they are few or because no index has the order. */
   readonly sorts: boolean;
@@ -81,13 +84,13 @@ export interface QueryPlan {
     | undefined;
 }
 
-/** The result of a live query, and its changes since the last one. */
+/** The current result of a live query, and how it differs from the previous result. */
 export interface LiveResult<A = Attributes> {
-  /** The whole result in order. Each access makes a copy. */
+  /** The complete result, in order. Each access returns a new array. */
   readonly entries: readonly Entry<A>[];
-  /** New entries; at first all. */
+  /** The entries that entered the result. In the first result, this is every entry. */
   readonly added: readonly Entry<A>[];
-  /** Entries with new values or positions. */
+  /** The entries whose values or positions changed. */
   readonly changed: readonly Entry<A>[];
   /** The last state of entries that left the result. */
   readonly removed: readonly Entry<A>[];

@@ -1,14 +1,14 @@
 import { messageOf } from "./replica-error.js";
 
 /**
- * A validator by Standard Schema, version 1 (https://standardschema.dev), such as those of zod, valibot and arktype.
+ * A validator that implements Standard Schema version 1 (https://standardschema.dev), as Zod, Valibot and ArkType do.
  */
 export interface StandardSchema {
   readonly "~standard": {
     readonly version: 1;
     readonly vendor: string;
     readonly validate: (value: unknown) => StandardResult | Promise<StandardResult>;
-    /** For the compiler only. */
+    /** Used only for type inference. */
     readonly types?: { readonly input: unknown; readonly output: unknown } | undefined;
   };
 }
@@ -29,20 +29,29 @@ const describeIssue = ({ message, path = [] }: StandardIssue): string => {
   return keys.length === 0 ? message : `${keys.join(".")}: ${message}`;
 };
 
-/** Empty if `value` is accepted. A validator that throws or is asynchronous refuses every value. */
+/**
+ * Returns the validator's messages, or an empty list if `value` is valid. A validator that throws or is asynchronous
+ * rejects the value.
+ */
 export const issuesOf = (schema: StandardSchema, value: unknown): readonly string[] =>
   verdictOn(schema, value).issues ?? [];
 
-/** What `schema` makes of `value`; `undefined` if it refuses it. */
+/** Returns the validator's output for `value`, or `undefined` if it rejects the value. */
 export const outputOf = (schema: StandardSchema, value: unknown): unknown => verdictOn(schema, value).output;
 
-/** What `schema` makes of `given`, if it accepts that as well: entries are checked again when they merge. */
+/**
+ * Returns the validator's output for `given` if the validator also accepts that output, and otherwise `given`. Stored
+ * values must stay valid, because entries are validated again when they merge.
+ */
 export const answered = <T>(schema: StandardSchema, given: T): T => {
   const output = given === undefined || given === null ? undefined : outputOf(schema, given);
   return output === undefined || issuesOf(schema, output).length > 0 ? given : (output as T);
 };
 
-/** The same if it is of another type, such as the number of a form's text. Otherwise `given`. */
+/**
+ * Returns the validator's output if it converts `given` to another primitive type, such as a form's string to a number.
+ * Otherwise it returns `given`.
+ */
 export const coerced = <T>(schema: StandardSchema, given: T): T => {
   if (typeof given === "object" || given === undefined) return given;
   const output = answered(schema, given);
@@ -50,7 +59,9 @@ export const coerced = <T>(schema: StandardSchema, given: T): T => {
 };
 
 /**
- * Why `schema` refuses `given`, if it would accept the same in another type: what it has accepted once may be stored.
+ * Returns the validator's message for `given`, but only if the validator would accept the same value as another type,
+ * such as 7 for "7". Other invalid values are allowed in queries, because they may have been stored under an earlier
+ * validator.
  */
 export const misreadProblem = (schema: StandardSchema, given: unknown): string | undefined => {
   const booleans: Readonly<Record<string, boolean>> = { true: true, false: false };
@@ -62,7 +73,7 @@ const verdictOn = (schema: StandardSchema, value: unknown): { output?: unknown; 
   try {
     const result = schema["~standard"].validate(value);
     if ("then" in result) {
-      // Prevents an unhandled rejection.
+      // This prevents an unhandled rejection.
       result.then(undefined, () => undefined);
       return {
         issues: ["must have a synchronous validator, because entries are also validated while they are merged"],

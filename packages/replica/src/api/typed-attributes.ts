@@ -21,16 +21,16 @@ interface ValueTypes {
   readonly json: Value;
 }
 
-/** Whether the compiler knows the attributes by name, unlike those of a `Schema` built at run time. */
+/** Whether the compiler knows the attribute names. It does not for a `Schema` that is built at run time. */
 type IsLiteral<S> = string extends keyof S ? false : true;
 
-/** Whether any attribute has a `type`, so that the schema names all attributes. */
+/** Whether any attribute has a `type`, in which case the schema must declare all attributes. */
 export type IsTyped<S> =
   IsLiteral<S> extends false ? false : true extends { [K in keyof S]: HasType<S[K]> }[keyof S] ? true : false;
 
 type HasType<R> = R extends { readonly type: ValueTypeName | StandardSchema } ? true : false;
 
-/** What a validator of zod, valibot, arktype … accepts. */
+/** The input type of a Standard Schema validator. */
 type InputOf<V> = V extends { readonly "~standard": { readonly types?: infer T } }
   ? NonNullable<T> extends { readonly input: infer I }
     ? unknown extends I
@@ -39,7 +39,9 @@ type InputOf<V> = V extends { readonly "~standard": { readonly types?: infer T }
     : Value
   : Value;
 
-/** What it makes of that, where it accepts that, too: it is stored then. */
+/**
+ * The type that is stored for a validator: its output type if that is also valid input, and otherwise its input type.
+ */
 type OutputOf<V> = V extends { readonly "~standard": { readonly types?: infer T } }
   ? NonNullable<T> extends { readonly input: infer I; readonly output: infer O extends Value }
     ? O extends I
@@ -48,7 +50,9 @@ type OutputOf<V> = V extends { readonly "~standard": { readonly types?: infer T 
     : InputOf<V>
   : Value;
 
-/** The value of a register, an element of a set, or a value of a map: as it shows, or as it is `given`. */
+/**
+ * The type of a register's value, a set's element or a map's value. `Side` selects the type for reads or for writes.
+ */
 type ElementOf<R, Side = "shown"> = R extends { readonly type: infer T }
   ? T extends ValueTypeName
     ? ValueTypes[T]
@@ -61,7 +65,7 @@ type ElementOf<R, Side = "shown"> = R extends { readonly type: infer T }
 
 export type ShownOf<R> = MergedOf<R, ElementOf<R>>;
 
-/** Of elements `E`; a map may also have `None` instead. */
+/** The type of a whole attribute with elements of type `E`. The values of a map may also be `None`. */
 type MergedOf<R, E, None = never> = R extends { readonly merge: "counter" }
   ? number
   : R extends { readonly merge: DefinedKind }
@@ -76,7 +80,10 @@ type WholeOf<R, E, None> = R extends { readonly merge: "set" }
     ? Readonly<Record<string, E | None>>
     : E;
 
-/** A validator may narrow the type, for example to a few words. Dates keep theirs, since they are stored as texts. */
+/**
+ * Narrows a type by a validator, for example to a union of strings. Dates keep their type, because they are stored as
+ * strings.
+ */
 type Narrowed<V, T> = [Value] extends [InputOf<V>]
   ? T
   : InputOf<V> extends T
@@ -92,10 +99,12 @@ export type GivenElementOf<R> = Writable<ElementOf<R, "given">> | (R extends { r
 
 export type GivenOf<R> = MergedOf<R, GivenElementOf<R>, undefined>;
 
-/** What an attribute is found by: a map as a whole, a set by each element. */
+/**
+ * The type of the value by which `find` matches an attribute. A map is matched as a whole, and a set by each element.
+ */
 type FoundBy<R> = R extends { readonly merge: "map" } ? GivenOf<R> : GivenElementOf<R>;
 
-/** An object as such would be comparisons. */
+/** The type of a condition on an attribute. A map needs `eq`, because a bare object would be read as operators. */
 export type ConditionOf<R> = R extends { readonly merge: "map" }
   ? { readonly eq: GivenOf<R> } | { readonly ne: GivenOf<R> } | { readonly present: boolean }
   : Condition<R extends { readonly merge: "counter" } ? number | bigint : GivenElementOf<R>>;
@@ -113,17 +122,18 @@ export type ChangeOf<R> =
           ? CounterChange | ClientCount
           : never);
 
-// Mapped types alone, with one conditional for each attribute: an editor checks 40 kinds in less than a second.
+// The types below use only mapped types, with one conditional for each attribute. This lets an editor check 40 kinds in
+// less than a second.
 
-/** What always shows. */
+/** The rules of an attribute for which reads always return a value. */
 type Shown = { readonly required: true } | { readonly default: unknown };
 
-/** What entries of a kind show: `KindAttributes<(typeof kinds)["order"]>`. */
+/** The attributes that reads return for a kind, as in `KindAttributes<(typeof kinds)["order"]>`. */
 export type KindAttributes<K> = { readonly [N in keyof K as K[N] extends Shown ? N : never]: ShownOf<K[N]> } & {
   readonly [N in keyof K as K[N] extends Shown ? never : N]?: ShownOf<K[N]>;
 };
 
-/** What a new entry needs. */
+/** Whether a new entry must be given a value for an attribute with the rules `R`. */
 type Needed<R> = R extends Supplied ? false : R extends { readonly required: true } ? true : false;
 
 /** The rules of an attribute that has a value even if a new entry gives none. */
@@ -133,12 +143,12 @@ export type NewKindAttributes<K> = {
   readonly [N in keyof K as Needed<K[N]> extends true ? N : never]: GivenOf<K[N]>;
 } & { readonly [N in keyof K as Needed<K[N]> extends true ? never : N]?: GivenOf<K[N]> | undefined };
 
-/** `undefined` removes a value that is not required. */
+/** The changes that `modify` accepts for a kind. `undefined` removes a value that is not required. */
 export type KindChanges<K> = {
   readonly [N in keyof K]?: ChangeOf<K[N]> | (K[N] extends { readonly required: true } ? never : undefined);
 };
 
-/** What entries show by a schema: `AttributesOf<typeof attributes>`. */
+/** The attributes that reads return under a schema, as in `AttributesOf<typeof attributes>`. */
 export type AttributesOf<S> = IsTyped<S> extends true ? KindAttributes<S> : Attributes;
 
 export type NewAttributes<S> =
@@ -153,16 +163,19 @@ export type ChangesOf<S> =
     : AttributeChanges &
         (IsLiteral<S> extends true ? { readonly [K in MergedNames<S>]?: ChangeOf<S[K]> | undefined } : unknown);
 
-/** Without types, no attribute takes null alone. */
+/** The attributes of an untyped schema, none of which accepts a bare `null`. */
 type Free<V> = Readonly<Record<string, Exclude<V, null>>>;
 
-/** Attributes whose merge kind determines their values, even without types. */
+/** The names of the attributes whose merge type determines their value type, even in an untyped schema. */
 type MergedNames<S> = NamesWith<S, { readonly merge: "set" | "map" | "counter" }>;
 
-/** The attributes whose rules are like `Rule`. */
+/** The names of the attributes whose rules extend `Rule`. */
 export type NamesWith<S, Rule> = { [K in keyof S]: S[K] extends Rule ? K : never }[keyof S];
 
-/** The options of `find`, limited to indexed attributes. One value of a map finds nothing, and was accepted before. */
+/**
+ * The options of `find`, limited to indexed attributes. A single value of a map never matches, but is allowed for
+ * compatibility.
+ */
 type FindOptionsOf<S> =
   IsTyped<S> extends true
     ? ListOptions<AttributesOf<S>> &
@@ -188,7 +201,7 @@ type WhereOf<S> = {
     : readonly WhereOf<S>[];
 };
 
-/** The replica for a schema: `ReplicaOf<typeof attributes>`. */
+/** The type of a replica with a given schema, as in `ReplicaOf<typeof attributes>`. */
 export type ReplicaOf<S> = Replica<
   AttributesOf<S>,
   NewAttributes<S>,
@@ -197,7 +210,7 @@ export type ReplicaOf<S> = Replica<
   QueryOptionsOf<S>
 >;
 
-/** Makes the compiler refuse misspelt rules, which would have no effect. */
+/** Makes the compiler reject misspelled rules, which would have no effect. */
 export type KnownRules<S> = {
   readonly [K in keyof S]: { readonly [R in Exclude<keyof S[K], keyof AttributeSchema>]: never };
 };

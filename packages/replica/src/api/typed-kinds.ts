@@ -18,7 +18,10 @@ export type KindWhere<K> = {
   readonly [N in keyof K | "or"]?: N extends keyof K ? ConditionOf<K[N]> : readonly KindWhere<K>[];
 };
 
-/** All references, with their names: `"order.product"`. Filtered for each kind, since to make them takes longer. */
+/**
+ * All references in all kinds, with names such as `"order.product"`. The union is built once and filtered for each
+ * kind, which compiles faster.
+ */
 type References<All> = {
   [Q in keyof All & string]: {
     [N in keyof All[Q] & string]: All[Q][N] extends { readonly reference: infer T }
@@ -30,8 +33,8 @@ type References<All> = {
 type Referring<All, Name> = Extract<References<All>, { readonly target: Name }>["name"];
 
 /**
- * The references whose entries a query brings along: its own, and those of others to its entries, as in
- * `"order.product"`.
+ * The related entries that a query should load. A key is a reference attribute of this kind, or a reference from
+ * another kind to this one, such as `"order.product"`.
  */
 export type KindInclude<K, All = unknown, Name = never> = {
   readonly [N in keyof K | Referring<All, Name> as N extends keyof K
@@ -53,7 +56,10 @@ type TargetOf<All, R> = R extends { readonly reference: infer T extends keyof Al
   ? Entry<KindAttributes<All[T]>>
   : never;
 
-/** The entries to which the asked attributes refer, `undefined` where there is none now; and those that refer to it. */
+/**
+ * The related entries that `include` has loaded. A single reference is `undefined` if its target does not currently
+ * exist.
+ */
 export type Included<All, K, I> = {
   readonly [N in keyof I & keyof K]: K[N] extends { readonly merge: "set" }
     ? readonly TargetOf<All, K[N]>[]
@@ -69,11 +75,11 @@ type PartOf<V> = V extends readonly (infer E)[] ? E : V;
 
 export interface TotalOptions<K, B> extends Pick<QueryOptions, "search"> {
   readonly where?: KindWhere<K> | undefined;
-  /** Gives a total for each value of this attribute, and for those without one under `undefined`. */
+  /** Groups the result by this attribute. Entries without a value are grouped under `undefined`. */
   readonly by?: B | undefined;
 }
 
-/** A total, or one for each value of `B`. */
+/** A single total, or a map with one total for each value of the attribute `B`. */
 type TotalBy<K, B, T, None = never> = [B] extends [keyof K]
   ? [B] extends [never]
     ? T | None
@@ -126,15 +132,17 @@ export interface KindPage<All, K, I> extends Pick<QueryPage, "next"> {
   readonly entries: readonly KindEntry<All, K, I>[];
 }
 
-/** As `LiveResult`. An entry has also changed when one that it includes has. */
+/** The `LiveResult` of a kind. An entry also counts as changed when one of its included entries has changed. */
 export type KindLiveResult<All, K, I> = { readonly [List in keyof LiveResult]: readonly KindEntry<All, K, I>[] };
 
 type KeyRule = { readonly unique: true } | { readonly uniqueWith: readonly string[] };
 
-/** The entries of one kind, in a transaction. Errors as those of `Transaction`. */
+/** Reads and writes the entries of one kind. The methods throw the same errors as those of `Transaction`. */
 export interface KindWriter<All, K, Name = never> {
   create(attributes: NewKindAttributes<K>, options?: Pick<CreateOptions, "uuid" | "again" | "defaults">): Promise<Uuid>;
-  /** Makes what the kind names equal to `attributes`, or creates the entry. The rest of it stays. */
+  /**
+   * Replaces the attributes that the kind declares with `attributes`, or creates the entry. Other attributes are kept.
+   */
   put(
     uuid: Uuid,
     attributes: NewKindAttributes<K>,
@@ -148,28 +156,41 @@ export interface KindWriter<All, K, Name = never> {
    * keys, `by` must name one. Two nodes that create the same key in the same area concurrently create one entry.
    *
    * @example
-   * await db.kinds.order.save({ shop: "north", number: 1001, total: 480 });
+   * ```ts
+   * import { defineKinds, memoryStorage, openReplica } from "concordat";
+   *
+   * const kinds = defineKinds({
+   *   product: { name: { type: "string", required: true, unique: true }, price: { type: "integer", ordered: true } },
+   * });
+   * const { product } = (await openReplica({ storage: memoryStorage(), kinds })).kinds;
+   * const created = await product.save({ name: "Tea", price: 480 });
+   * const updated = await product.save({ name: "Tea", price: 490 });
+   * console.log(created === updated); // true
+   * ```
    */
   save(
     attributes: NewKindAttributes<K>,
     options?: { readonly by?: { [N in keyof K]: K[N] extends KeyRule ? N : never }[keyof K] },
   ): Promise<Uuid>;
-  /** Changes all entries that match, and resolves to their number. */
+  /** Applies `changes` to all entries that match, and returns how many there were. */
   modifyAll(where: KindWhere<K>, changes: KindChanges<K>): Promise<number>;
   deleteAll(where: KindWhere<K>): Promise<number>;
-  /** `undefined` also for an entry of another kind, and for one that lacks what the kind requires. */
+  /** Reads an entry. Returns `undefined` if it does not exist or is of another kind. */
   get(uuid: Uuid): Promise<Entry<KindAttributes<K>> | undefined>;
   query<const I extends KindInclude<K, All, Name> = Readonly<Record<never, never>>>(
     options?: KindQuery<K, I>,
   ): Promise<KindPage<All, K, I>>;
-  /** The first entry of a query. Of several with one unique value, the one that had it first. */
+  /**
+   * Returns the first entry that matches. If several entries share a unique value, it returns the one that had the
+   * value first.
+   */
   first<const I extends KindInclude<K, All, Name> = Readonly<Record<never, never>>>(
     options?: KindQuery<K, I>,
   ): Promise<KindEntry<All, K, I> | undefined>;
   count(where?: KindWhere<K>): Promise<number>;
-  /** How many entries have each value of an attribute; those without one are under `undefined`. */
+  /** Counts the entries for each value of an attribute. Entries without a value are counted under `undefined`. */
   countBy<B extends keyof K>(attribute: B, where?: KindWhere<K>): Promise<TotalBy<K, B, number>>;
-  /** Of the numbers in `attribute`. */
+  /** Adds up the numbers in `attribute`. */
   sum<B extends keyof K = never>(
     attribute: NamesOf<K, number | readonly number[]>,
     options?: TotalOptions<K, B>,
@@ -195,11 +216,27 @@ export interface KindWriter<All, K, Name = never> {
   ): Promise<readonly TotalsRow<K, N, B>[]>;
 }
 
-/** The entries of one kind. */
+/** The API of one kind, as in `replica.kinds.product`. Each write is its own transaction. */
 export interface KindOf<All, K, Name = never> extends KindWriter<All, K, Name> {
-  /** The plan by which `query` would run now. Without an index, it reads all entries of the kind. */
+  /** Returns the plan that `query` would use now. Without an index, a query reads all entries of the kind. */
   explain(options?: KindQuery<K>): Promise<QueryPlan>;
-  /** The result of `query`, and then its changes, as `Replica.live`. */
+  /**
+   * Yields the result of a query, and then a new result whenever it changes. See `Replica.live`.
+   *
+   * @example
+   * ```ts
+   * import { defineKinds, memoryStorage, openReplica } from "concordat";
+   *
+   * const kinds = defineKinds({
+   *   product: { name: { type: "string", required: true, unique: true }, price: { type: "integer", ordered: true } },
+   * });
+   * const { product } = (await openReplica({ storage: memoryStorage(), kinds })).kinds;
+   *
+   * for await (const { entries } of product.live({ orderBy: "price", limit: 10 }, AbortSignal.timeout(1_000))) {
+   *   console.log(entries.map(({ attributes }) => attributes.name));
+   * }
+   * ```
+   */
   live<const I extends KindInclude<K, All, Name> = Readonly<Record<never, never>>>(
     options?: KindQuery<K, I>,
     signal?: AbortSignal,
@@ -221,7 +258,10 @@ export interface KindTransaction<All> extends Transaction {
   readonly kinds: { readonly [K in keyof All]: KindWriter<All, All[K], K> };
 }
 
-/** A replica with kinds of entries: `KindReplica<typeof kinds>`. Its other calls take entries of every kind. */
+/**
+ * A replica that was opened with kinds, as in `KindReplica<typeof kinds>`. Its own methods work on entries of every
+ * kind.
+ */
 export interface KindReplica<All> extends Replica {
   readonly kinds: { readonly [K in keyof All]: KindOf<All, All[K], K> };
   transact<T>(work: (transaction: KindTransaction<All>) => T | Promise<T>): Promise<Committed<T>>;

@@ -19,7 +19,7 @@ import { standingsOf } from "../../schema/kind/shown-state.js";
 import { contentView } from "../../schema/view/entry-view.js";
 import { type ConflictsAt, conflictNames, deletedEntryOf } from "./entry-conflicts.js";
 
-/** @param rows the keys of contested values. */
+/** Builds the conflicts over unique values. `rows` are the keys of the contested values. */
 export const uniqueConflicts: ConflictsAt = async ({ database, shown }, rows) => {
   const { constraints } = database.index;
   const keys = rows.map((key) => valueKeyOfBytes(key.subarray(1)));
@@ -90,7 +90,7 @@ export const referenceConflicts: ConflictsAt = async ({ database, stored, shown 
   );
 };
 
-/** Whether somebody has decided that the reference stays. */
+/** Returns whether a conflict resolution has decided to keep the dangling reference to `target`. */
 const isAccepted = (state: AttributeState | undefined, target: Uuid): boolean =>
   state !== undefined &&
   standingsOf(state).some(([value, , , , isMeant]) => isMeant && parseUuid(String(value)) === target);

@@ -28,8 +28,8 @@ import { type MatchPage, matchesIn } from "./run-query.js";
 import { scanMatches } from "./scan-matches.js";
 
 /**
- * The result of a query for one value, where two reads of a store in memory tell: the most frequent query. `undefined`
- * if several entries have the value, and for a query that has to go the long way.
+ * The fast path for the most common query, a lookup of one value, which takes two direct reads. Returns `undefined` if
+ * several entries have the value, or if the query needs the general path.
  */
 export const onlyMatch = async (database: Database, query: ParsedQuery): Promise<MatchPage | undefined> => {
   const { conditions, of, orderBy, after } = query;
@@ -40,13 +40,13 @@ export const onlyMatch = async (database: Database, query: ParsedQuery): Promise
   if (!store.readNow || !isAsStored || !isOne) return undefined;
   const key = onlyKey(database, of, condition);
   if (key === NOBODY) return { matches: [], reached: undefined };
-  // A promise comes when other work waits: the query lets it go first.
+  // The store returns a promise when other work is waiting. Taking the general path lets that work run first.
   if (!(key instanceof Uint8Array)) return undefined;
   const found = await store.readNow(key, (buffer, length) => unmaskedView(database, buffer, length, undefined, of));
   return { matches: matchesIn([found], query), reached: undefined };
 };
 
-/** The key of the entry that alone has a value; `NOBODY` if none has it. */
+/** Returns the key of the only entry that has a value, or `NOBODY` if no entry has it. */
 const onlyKey = (
   { index, store }: Database,
   of: EntryKind | undefined,
@@ -56,7 +56,7 @@ const onlyKey = (
   const { constraints, createHash } = index;
   const indexed = rowsNamed(constraints, "index", of, attribute);
   if (indexed !== undefined) return store.readNow?.(indexKeyOf(indexed, encodeIndexed(eq), createHash), onlyShowing);
-  // A number may have been claimed in another encoding.
+  // Only strings qualify, because a number may be stored in another encoding.
   const hasRow = typeof eq === "string" && !isMetByNone(of, condition);
   const unique = hasRow ? rowsNamed(constraints, "unique", of, attribute) : undefined;
   if (unique === undefined) return undefined;
@@ -66,7 +66,9 @@ const onlyKey = (
 
 const NOBODY = new Uint8Array(0);
 
-/** The key of the entry whose uuid begins a row, if the row is of one entry; `NOBODY` without a row. */
+/**
+ * Creates a reader that returns an entry's key if the row lists exactly one entry, and `NOBODY` if the row is missing.
+ */
 const onlyIn =
   (bytes: number): UseValue<Uint8Array | undefined> =>
   (row, length) =>
@@ -74,7 +76,11 @@ const onlyIn =
 const onlyShowing = onlyIn(UUID_BYTES);
 const onlyClaiming = onlyIn(CLAIM_BYTES);
 
-/** Reads no entries if an index has the answer. @throws ReplicaError `not_indexed`, `invalid_argument`. */
+/**
+ * Counts the matches of a query. It reads no entries if an index has the answer.
+ *
+ * @throws ReplicaError `not_indexed`, `invalid_argument`.
+ */
 export const countEntries = async (context: QueryContext, query: ParsedQuery): Promise<number> => {
   const counted =
     query.conditions.length < 2 && query.tests.length === 0 ? await countIndexed(context, query) : undefined;
@@ -119,7 +125,10 @@ export const countsInIndex = async (
 const mayHavePlaceholders = async ({ former }: Constraints, snapshot: Snapshot): Promise<boolean> =>
   former !== undefined || (await firstRowOf(snapshot, SPACES.invalid)) !== undefined;
 
-/** The rows of an index that has exactly one for each matching entry; `undefined` without such an index. */
+/**
+ * Counts matches from an index that has exactly one row per matching entry. Returns `undefined` if there is no such
+ * index.
+ */
 const countIndexed = async ({ database, snapshot }: QueryContext, query: ParsedQuery): Promise<number | undefined> => {
   const { constraints, createHash } = database.index;
   const { conditions, of } = query;
@@ -131,7 +140,7 @@ const countIndexed = async ({ database, snapshot }: QueryContext, query: ParsedQ
   }
   const { attribute, eq } = condition;
   const { unique, reference, schema } = constraints;
-  // Some of their values may be hidden.
+  // The index of such an attribute also lists hidden values, which must not be counted.
   if (of === undefined && (unique.includes(attribute) || reference.includes(attribute))) return undefined;
   if (isMetByPlaceholder(of, condition) && (await mayHavePlaceholders(constraints, snapshot))) return undefined;
   const isOne = eq !== undefined && Object.keys(condition).length === 2;
@@ -142,7 +151,8 @@ const countIndexed = async ({ database, snapshot }: QueryContext, query: ParsedQ
   if (!isOne) {
     const { merge, type = "json" } = (of?.schema ?? schema)[attribute] ?? {};
     if (eq !== undefined || merge === "set" || type === "json" || typeof type !== "string") return undefined;
-    // Another node may have written several values to one entry. Such entries have no rows of their kind.
+    // Another node may have written several values to one entry, which would then be counted twice. Such an entry is
+    // marked invalid.
     if (of === undefined && (await firstRowOf(snapshot, SPACES.invalid))) return undefined;
   }
   let count = 0;
@@ -150,5 +160,8 @@ const countIndexed = async ({ database, snapshot }: QueryContext, query: ParsedQ
   return count;
 };
 
-/** More than a page of entries: rows of an index are short, and take less time than another read. */
+/**
+ * The page size for counting. It is larger than a page of entries, because index rows are short and each read has a
+ * fixed cost.
+ */
 const ROWS_MAX = 4_096;

@@ -19,7 +19,7 @@ import type { IncludingEntry } from "./run-query.js";
 import { type TotalsOptions, TotalsQuery, type TotalsRow } from "./totals-query.js";
 
 export interface TotalOptions extends Pick<KindQueryOptions, "where" | "search"> {
-  /** Gives a total for each value of this attribute. */
+  /** Groups the result by this attribute. */
   readonly by?: string | undefined;
 }
 
@@ -48,7 +48,7 @@ export class KindReader<S extends QuerySource = QuerySource> {
   async first(options?: KindQueryOptions): Promise<IncludingEntry | undefined> {
     const query = this.source.parsed(options, this.kind);
     const unique = query.conditions.find((one) => one.eq !== undefined && this.kind.schema[one.attribute]?.unique);
-    // Others may have the value, too, until somebody settles it.
+    // Several entries can have a unique value until the conflict is resolved, so read them all and pick the earliest.
     const { entries } = await this.source.page({ ...query, limit: unique ? undefined : 1, mayEndEarly: false });
     const holder = unique && entries.length > 1 ? await this.#holderOf(unique) : undefined;
     return (entries.find(({ uuid }) => uuid === holder) ?? entries[0]) as IncludingEntry | undefined;
@@ -123,7 +123,7 @@ export class KindReader<S extends QuerySource = QuerySource> {
     return new Map(figures.filter((pair): pair is [Value | undefined, T] => pair[1] !== undefined));
   }
 
-  /** The entry that had a unique value first. */
+  /** Returns the entry that had a unique value first. */
   async #holderOf({ attribute, eq }: ParsedCondition): Promise<Uuid | undefined> {
     const { store, index } = this.source.database;
     const column = columnName("unique", this.kind.name, attribute);

@@ -13,7 +13,10 @@ import type { ParsedQuery } from "./parsed-query.js";
 import type { QuerySource } from "./query-source.js";
 import { type IncludingEntry, includedOf, type Match, matchesIn } from "./run-query.js";
 
-/** One result that all readers of equal live queries share. A change costs one search for its position. */
+/**
+ * Maintains one result that all readers of identical live queries share. Each change costs one binary search for its
+ * position.
+ */
 export class LiveQuery {
   readonly #news = new CommitSignal();
   readonly #running = new AbortScope([]);
@@ -22,7 +25,7 @@ export class LiveQuery {
   #result: readonly Match[] = [];
   #end: { readonly error?: unknown } | undefined;
 
-  /** @param onEnd called once the query has no reader left, or cannot go on. */
+  /** @param onEnd called when the last reader has left, or when the query cannot continue. */
   constructor(
     query: ParsedQuery,
     private readonly source: QuerySource,
@@ -32,7 +35,7 @@ export class LiveQuery {
     void this.#run(new LiveWindow(query, source), closing);
   }
 
-  /** Yields the result, and then its changes. A slow reader gets several at once. */
+  /** Yields the current result, and then each changed result. A slow reader gets several changes in one result. */
   async *follow(signals: readonly (AbortSignal | undefined)[]): AsyncGenerator<LiveResult> {
     const scope = new AbortScope(signals);
     const start = newestPosition(this.source.database);
@@ -61,7 +64,7 @@ export class LiveQuery {
       this.#reached = position;
       this.#news.notify();
     };
-    // Subscribe before reading: changes during the read come again, without effect.
+    // Subscribe before the first read. A change during that read is then applied twice, which is harmless.
     const context = { database: () => this.source.database, signals: [this.#running.signal, closing], onReached };
     const pages = changePagesFrom(context, newestPosition(this.source.database));
     try {
@@ -78,7 +81,7 @@ export class LiveQuery {
     this.#news.notify();
   }
 
-  /** Resolves to false once it cannot become so any more. Rejects with the error that ended the query. */
+  /** Waits until `isSo` is true. It resolves to false if the query ends first, and rejects if the query failed. */
   async #becomes(isSo: () => boolean, signal: AbortSignal): Promise<boolean> {
     while (!signal.aborted) {
       if (this.#end?.error !== undefined) throw this.#end.error;
@@ -89,7 +92,7 @@ export class LiveQuery {
     return false;
   }
 
-  /** Whether the result has what was there when a reader came. */
+  /** Returns whether the result includes all changes up to `start`, the position at which a reader joined. */
   #hasReached(start: FeedPosition): boolean {
     const { server } = newestPosition(this.source.database);
     const sequence = server === start.server ? start.sequence : 0;
@@ -97,9 +100,9 @@ export class LiveQuery {
   }
 }
 
-/** The result `now`, for a reader who was told `before`. */
+/** Computes the differences between the result `now` and the result `before` that a reader last received. */
 const resultAfter = (before: readonly Match[], now: readonly Match[]): LiveResult => {
-  // A change leaves most of a result as it was.
+  // A change leaves most of a result intact, so skip the common prefix and suffix.
   let first = 0;
   while (first < now.length && before[first] === now[first]) first += 1;
   let behind = 0;
@@ -119,14 +122,14 @@ const resultAfter = (before: readonly Match[], now: readonly Match[]): LiveResul
   };
 };
 
-/** Equal if a reader sees no difference, also in what is included. */
+/** Returns a string that changes whenever the entry or one of its included entries does. */
 const versionsOf = (entry: Entry): string =>
   [entry, ...includedIn(entry)].map(({ uuid, version }) => `${uuid} ${version}`).join();
 
 const includedIn = (entry: Entry): readonly Entry[] =>
   Object.values((entry as Partial<IncludingEntry>).included ?? {}).flatMap((one) => one ?? []);
 
-/** The visible part of a result, up to its limit. */
+/** Holds the matches of a live query, up to its limit. */
 class LiveWindow {
   readonly #limit: number;
   #matches: Match[] = [];
@@ -141,7 +144,7 @@ class LiveWindow {
     this.#limit = query.limit ?? Number.POSITIVE_INFINITY;
   }
 
-  /** @returns the result after `changes`, which stays as it is then. */
+  /** Applies `changes`, and returns the new result. The returned array is never modified afterwards. */
   async take(changes: readonly Change[]): Promise<readonly Match[]> {
     this.#matches = [...this.#matches];
     for (const change of changes) this.#apply(change);
@@ -160,9 +163,7 @@ class LiveWindow {
     }
   }
 
-  /**
-   * Reads what the entries include, of those that are new, or that refer to one of `changed` or the other way round.
-   */
+  /** Reloads the included entries of every match that is new, refers to a changed entry, or is referred to by one. */
   async #include(changed: readonly Change[]): Promise<void> {
     const { query, source } = this;
     if (query.include.length === 0 || !query.of) return;
@@ -191,7 +192,7 @@ class LiveWindow {
     const [match] = matchesIn([listedView(change.entry, of)], this.query);
     if (match === undefined || (after && compareInOrder(match.place, after, reverse) <= 0)) return;
     const last = this.#matches.at(-1);
-    // An entry behind the window is found once there is room.
+    // An entry beyond the end of the window is ignored now, and is read when the window has to be refilled.
     if (this.#hasMore && (last === undefined || compareInOrder(match.place, last.place, reverse) > 0)) return;
     this.#put(match);
     if (this.#matches.length <= this.#limit) return;
@@ -211,7 +212,7 @@ class LiveWindow {
     if (place && this.#places.delete(uuid)) this.#matches.splice(this.#indexOf(place), 1);
   }
 
-  /** The index at which `place` is, or belongs. */
+  /** Returns the index at which `place` is, or at which it would be inserted. */
   #indexOf(place: OrderPlace): number {
     return firstIndex(this.#matches, (one) => compareInOrder(one.place, place, this.query.reverse) < 0);
   }

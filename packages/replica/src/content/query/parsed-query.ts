@@ -22,7 +22,7 @@ import {
 export interface ParsedQuery extends ParsedWhere {
   /** The kind of the entries, whose names the conditions use; `undefined` for entries of every kind. */
   readonly of: EntryKind | undefined;
-  /** The references whose entries come along. */
+  /** The references whose related entries are loaded with the result. */
   readonly include: readonly string[];
   readonly orderBy: string | undefined;
   readonly reverse: boolean;
@@ -31,7 +31,7 @@ export interface ParsedQuery extends ParsedWhere {
   readonly filter: QueryOptions["filter"];
   /** Returns true for some of the stored rows whose entries `filter` would reject, without building them. */
   readonly refusesRow: ((row: Uint8Array) => boolean) | undefined;
-  /** Whether a page may end before it is full if `filter` refuses very many entries. */
+  /** Whether a page may end before it is full if `filter` rejects very many entries. */
   readonly mayEndEarly: boolean;
 }
 
@@ -46,7 +46,7 @@ const KIND_QUERY = { ...QUERY, include: true };
 export const parseQuery = (options: KindQueryOptions = {}, schema: Schema, of?: EntryKind): ParsedQuery => {
   expectKnownOptions<QueryOptions>(options, of ? KIND_QUERY : QUERY);
   const { where = {}, include: included = {}, limit, search } = options;
-  expectMembers(included, "references to include");
+  expectMembers(included, "include option");
   expectType("orderBy", options.orderBy, "string", 'the name of one attribute, as in `orderBy: "name", reverse: true`');
   expectType("reverse", options.reverse, "boolean", "true or false");
   expectType("filter", options.filter, "function", "a function: conditions are given as `where: { … }`");
@@ -70,12 +70,15 @@ export const parseQuery = (options: KindQueryOptions = {}, schema: Schema, of?: 
   return { of, include, conditions, tests, orderBy, reverse, limit, after, filter, refusesRow, mayEndEarly };
 };
 
-/** With the values that a write would store; `undefined` if they are the same. */
+/**
+ * Returns the query with its operands converted as a write would store them, or `undefined` if that changes nothing.
+ */
 export const secondReading = (query: ParsedQuery, schema: Schema): ParsedQuery | undefined => {
   const conditions = query.conditions.map((condition) => {
     const { eq, in: some, ...ranges } = condition;
     const rules = rulesOf(schema, condition.attribute) ?? {};
-    // There may have been some, on an earlier page or before the filter.
+    // Report a type mismatch only if nothing matched at all. An earlier page or the filter may have consumed the
+    // matches.
     if (!query.after && !query.filter) expectMeetable(condition, rules);
     const written = (value: Value): Value => storedChange(value, rules) as Value;
     if ([eq ?? [], some ?? []].flat().every((value) => isSameValue(written(value), value))) return condition;
@@ -91,12 +94,15 @@ export const expectAttributes = (kind: EntryKind, names: readonly string[], incl
   if (unknown !== undefined) throw unknownAttribute(kind, unknown, "invalid_argument");
   const other = references.find((name) => !kind.targets.has(name));
   if (other === undefined) return;
-  throw new ReplicaError("invalid_argument", `include: ${JSON.stringify(other)} of ${kind.name} is no reference`);
+  throw new ReplicaError(
+    "invalid_argument",
+    `Cannot include ${JSON.stringify(other)}, because it is not a reference in the kind ${kind.name}.`,
+  );
 };
 
 const expectType = (option: string, given: unknown, type: string, takes: string): void => {
   if (given === undefined || given === null || typeof given === type) return;
-  throw new ReplicaError("invalid_argument", `${option} takes ${takes}`);
+  throw new ReplicaError("invalid_argument", `${option} must be ${takes}.`);
 };
 
 /** Equal for equal queries. One with a filter function equals no other. */
@@ -113,5 +119,5 @@ export const unknownAttribute = (
   code: "invalid_argument" | "invalid_change",
 ): ReplicaError => {
   const remedy = remedyFor(name, [...attributes.keys()]);
-  return new ReplicaError(code, `the kind ${kind} has no attribute ${JSON.stringify(name)}: ${remedy}`);
+  return new ReplicaError(code, `The kind ${kind} has no attribute ${JSON.stringify(name)}. ${remedy}`);
 };

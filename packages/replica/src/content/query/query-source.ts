@@ -12,11 +12,11 @@ import { type KindQueryOptions, type ParsedQuery, parseQuery, secondReading } fr
 import { type IncludingEntry, includedOf, type MatchPage } from "./run-query.js";
 import type { MatchSink } from "./scan-matches.js";
 
-/** Answers queries: those of a replica, or those of a transaction, which also finds its own writes. */
+/** The query logic that replicas and transactions share. A transaction also finds its own uncommitted writes. */
 export abstract class QuerySource {
   abstract get database(): Database;
   abstract get(uuid: Uuid): Promise<Entry | undefined>;
-  /** In the order of `uuids`. */
+  /** Reads several entries, in the order of `uuids`. */
   abstract getMany(uuids: readonly Uuid[]): Promise<readonly (Entry | undefined)[]>;
   /** Passes all matches of one snapshot to a new sink, with at least the attributes `names`, and returns that sink. */
   abstract scan<S extends MatchSink>(query: ParsedQuery, names: readonly string[], createSink: () => S): Promise<S>;
@@ -32,7 +32,7 @@ export abstract class QuerySource {
     return undefined;
   }
 
-  /** @param of the kind of the entries, unless they are of every kind. */
+  /** Parses a query on the kind `of`, or on all kinds if it is omitted. */
   parsed(options?: KindQueryOptions, of?: EntryKind): ParsedQuery {
     return parseQuery(options, (of ?? this.constraints).schema, of);
   }
@@ -55,8 +55,10 @@ export abstract class QuerySource {
   }
 
   /**
-   * What `ask` finds, or if that `isNone`, what it finds with the values that a write would store in place of the given
-   * ones. Older entries may have them as given. @throws ReplicaError `invalid_argument` for values of another type.
+   * Runs `ask`. If it finds nothing, runs it again with the operands converted as a write would store them. The
+   * original operands are tried first, because older entries may have been stored without the conversion.
+   *
+   * @throws ReplicaError `invalid_argument` for operands of the wrong type.
    */
   async askTwice<T>(query: ParsedQuery, ask: (query: ParsedQuery) => Promise<T>, isNone: (found: T) => boolean) {
     const found = await ask(query);
@@ -64,7 +66,10 @@ export abstract class QuerySource {
     return second ? ask(second) : found;
   }
 
-  /** Adds what a query includes: with one read for all its references, and a search for each entry that others name. */
+  /**
+   * Loads the related entries that a query includes. All outgoing references take one read, and incoming references
+   * take one query per entry.
+   */
   async including(entries: readonly Entry[], { include, of }: ParsedQuery): Promise<readonly IncludingEntry[]> {
     const uuids = [...new Set(entries.flatMap((entry) => includedOf(entry, include)))];
     const found = uuids.length === 0 ? [] : await this.getMany(uuids);

@@ -14,15 +14,18 @@ import { AbortScope, endedByReturn } from "../../runtime/abort-scope.js";
 import { storedViews } from "./entry-reader.js";
 
 export interface ChangeFeedContext {
-  /** The current database; a refresh replaces it. */
+  /** Returns the current database, which a refresh can replace. */
   readonly database: () => Database;
-  /** Any of them ends the feed. */
+  /** The feed ends when any of these signals aborts. */
   readonly signals: readonly (AbortSignal | undefined)[];
-  /** Called when everything up to `position` was taken. */
+  /** Called when the reader has consumed every change up to `position`. */
   readonly onReached?: (position: FeedPosition) => void;
 }
 
-/** Follows the current database, from now or from `after`. Reads a page when the reader asks for more. */
+/**
+ * Creates a change feed that starts now, or at the position `after`. It reads the next page only when the reader asks
+ * for more.
+ */
 export const followChanges = (context: ChangeFeedContext, after: string | undefined): ChangeFeed => {
   const newest = newestPosition(context.database());
   let reached = after ?? feedPositionText(newest);
@@ -52,7 +55,7 @@ export async function* changePagesFrom(
       const database = context.database();
       if (position) context.onReached?.(position);
       const isNewest = position && feedPositionText(position) === feedPositionText(newestPosition(database));
-      // While the schema's rows are built, it is unknown what the schema hides.
+      // Also wait while the indexes are being built, because it is not yet known which values the schema hides.
       if (isNewest || database.index.rows !== "whole") {
         await database.news.next(scope.signal);
         continue;
@@ -77,7 +80,7 @@ const resetOf = (database: Database): FeedPage => {
   return { changes: [{ kind: "reset", position: feedPositionText(position) }], position };
 };
 
-/** The next rows after `position`; `undefined` if the feed lacks some of the changes. */
+/** Reads the next page of changes after `position`. Returns `undefined` if the feed no longer has all of them. */
 const pageAfter = (database: Database, position: FeedPosition): Promise<FeedPage | undefined> => {
   const newest = newestPosition(database);
   return withShown(database, async (snapshot) => {
@@ -86,7 +89,7 @@ const pageAfter = (database: Database, position: FeedPosition): Promise<FeedPage
     for await (const rows of feedPagesBetween(snapshot, position.sequence, newest.sequence)) {
       const values = rows.map(({ entry }) => entry);
       const entries = await storedViews(database, snapshot, values);
-      // The schema changed meanwhile: discard what was read.
+      // The schema changed during the read, so discard the page.
       if (database.index !== index) return { changes: [], position };
       const changes = rows.flatMap(({ sequence }, at): Change | [] => {
         const [value, entry, text] = [values[at], entries[at], feedPositionText({ ...newest, sequence })];

@@ -18,7 +18,9 @@ import { liveView, lookupView } from "../../schema/view/entry-view.js";
 import { listedView } from "../../schema/view/kind-view.js";
 import { plainEntryView } from "../../schema/view/plain-entry-view.js";
 
-/** The most frequent read: avoids all work for constraints that the schema does not have. */
+/**
+ * Reads one entry. This is the most common read, so it skips all work for constraints that the schema does not have.
+ */
 export const readEntry = async (database: Database, uuid: Uuid): Promise<Entry | undefined> => {
   const { store } = database;
   const wanted = uuidArgument(uuid);
@@ -27,7 +29,10 @@ export const readEntry = async (database: Database, uuid: Uuid): Promise<Entry |
   return store.readNow(entryKey(wanted), (buffer, length) => unmaskedView(database, buffer, length, wanted));
 };
 
-/** The live entry in a row, without a mask: the first `length` bytes of `buffer`, of which it keeps none. */
+/**
+ * Decodes the live entry in the first `length` bytes of `buffer`, without hiding any values. The result keeps no
+ * reference to the buffer.
+ */
 export const unmaskedView = (
   database: Database,
   buffer: Uint8Array | undefined,
@@ -54,7 +59,7 @@ export const readEntries = async (database: Database, uuids: readonly Uuid[]): P
   return storedViews(database, database.store, values);
 };
 
-/** `undefined` for an entry that is not live. */
+/** Converts stored rows to entries as readers see them. A missing or deleted entry becomes `undefined`. */
 export const storedViews = async (
   database: Database,
   source: RowSource,
@@ -71,14 +76,18 @@ export const storedViews = async (
 
 const ONE_BUFFER = new Uint8Array(4_096);
 
-/** To copy a short row takes less time than the `DataView` that its reader would make for it. */
+/** Copies a short row into a shared buffer, which is faster than creating a new `DataView` for it. */
 const inOneBuffer = (row: Uint8Array): Uint8Array => {
   if (row.length > ONE_BUFFER.length) return row;
   ONE_BUFFER.set(row);
   return ONE_BUFFER;
 };
 
-/** @throws ReplicaError `read_expired`. */
+/**
+ * Yields all live entries from one snapshot, sorted by UUID.
+ *
+ * @throws ReplicaError `read_expired`.
+ */
 export async function* allEntries(database: Database, clock: Clock): AsyncGenerator<Entry> {
   for await (const { lent, values } of lentPages(database, clock)) {
     for (const entry of await storedViews(database, lent.snapshot, values)) {
@@ -88,7 +97,7 @@ export async function* allEntries(database: Database, clock: Clock): AsyncGenera
   }
 }
 
-/** The rows of all entries of one moment, for a reader who has to renew `lent`. */
+/** Yields the rows of all entries from one snapshot. The reader must keep renewing `lent`. */
 async function* lentPages(database: Database, clock: Clock) {
   const lent = new LentSnapshot(shownIn(database, await database.store.snapshot()), clock);
   try {
@@ -99,19 +108,21 @@ async function* lentPages(database: Database, clock: Clock) {
   }
 }
 
-/** Takes entries one after the other, from their records where it can. */
+/** Receives entries one at a time, as raw records where possible. */
 export interface EntryVisitor {
   /**
-   * Called with the validated record in `bytes` from `start` to `end`, of which it keeps nothing. Returns false to get
-   * the entry itself. Readers see all that is in the record.
+   * Receives the validated record that lies in `bytes` from `start` to `end`, and must not keep the bytes. It is called
+   * only if nothing in the record is hidden. If it returns false, `entry` is called instead.
    */
   record(bytes: Uint8Array, start: number, end: number): boolean;
   entry(entry: Entry): void;
 }
 
 /**
- * Passes all live entries of one moment to `visitor`, sorted by uuid. Pauses after each page until the caller asks for
- * more. @throws ReplicaError `read_expired`.
+ * Passes all live entries from one snapshot to `visitor`, sorted by UUID. It pauses after each page until the caller
+ * asks for more.
+ *
+ * @throws ReplicaError `read_expired`.
  */
 export async function* visitEntries(database: Database, clock: Clock, visitor: EntryVisitor): AsyncGenerator<void> {
   for await (const { lent, values } of lentPages(database, clock)) {
@@ -130,7 +141,10 @@ export async function* visitEntries(database: Database, clock: Clock, visitor: E
   }
 }
 
-/** Tells the rows of entries apart that may have values which the schema has in a set, map or counter. */
+/**
+ * Creates a test for rows that readers see exactly as stored. That excludes rows with an attribute that the schema
+ * declares as a set, map or counter.
+ */
 const shownAsStored = (merges: DeclaredMerges): ((row: Uint8Array) => boolean) => {
   const merged = new PlainValues([...merges].filter(([, kind]) => typeof kind === "string").map(([name]) => name));
   return (row) =>

@@ -9,22 +9,25 @@ import { pagesIn } from "../../database/snapshot-reads.js";
 import { unitedRowOf } from "../../database/united-rows.js";
 import { liveView } from "../../schema/view/entry-view.js";
 
-/** `undefined` for a deleted entry. */
+/** An entry that a commit has written. `entry` is `undefined` if it was deleted. */
 export interface EntryRow {
   readonly uuid: Uuid;
   readonly entry: Entry | undefined;
 }
 
-/** Call it in the order of the commits. */
+/** Extracts the written entries from the operations of one commit. It must be called in commit order. */
 export type EntryRowReader = (operations: readonly Operation[]) => EntryRow[];
 
 /**
- * Reads entries from the rows of `store`, a replica's database; for stores that also keep readable entries, such as a
- * table of JSON. The entries include hidden values, and leave a program's own merge kinds unread.
+ * Creates a reader that decodes entries from the commits to a replica's `store`. It is meant for storage adapters that
+ * also keep a readable copy, such as a table of JSON. The entries include hidden values, and custom merge types are
+ * left unread.
  */
 export const entryRowReader = async (store: Pick<Store, "snapshot">): Promise<EntryRowReader> => {
   const servers: ServerUuid[] = [];
-  /** Uuids that were created more than once: the row of one creation says nothing of the entry. */
+  /**
+   * The UUIDs that were created more than once. For these, the row of a single creation does not describe the entry.
+   */
   const united = new Set<Uuid>();
   const note = (rows: readonly Operation[]): void => {
     for (const { key, value } of rows) {
@@ -34,12 +37,13 @@ export const entryRowReader = async (store: Pick<Store, "snapshot">): Promise<En
   };
   for (const range of [SPACES.ruv, SPACES.together]) for await (const rows of pagesIn(store, range)) note(rows);
   return (operations) => {
-    // A record may name a server that its own commit announces.
+    // Process the metadata first, because a record may refer to a server that the same commit adds.
     note(operations);
     return operations.flatMap(({ key, value }) => {
       if (key[0] === SPACES.entry.byte) return united.has(uuidAtEnd(key)) ? [] : [entryRow(key, value, servers)];
       if (key[0] !== SPACES.together.byte || value === undefined) return [];
-      // The one entry of all creations, and no other. This row comes after theirs.
+      // Report the combined entry, and drop the later creations. In a commit, this row comes after the rows of the
+      // creations.
       const { later, shown } = unitedRowOf(value);
       return [...later.map((uuid) => ({ uuid, entry: undefined })), entryRow(key, shown, servers)];
     });

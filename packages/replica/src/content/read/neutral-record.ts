@@ -10,7 +10,7 @@ import { pagesIn } from "../../database/snapshot-reads.js";
 import { stateOf } from "../../database/stored-state.js";
 import { bufferOf, hexadecimal } from "../../runtime/hexadecimal.js";
 
-/** SHA-256 over all merged states, ordered by uuid. */
+/** Counts all entries and computes the SHA-256 of their merged states, in UUID order. */
 export const digestContent = async (database: Database, createHash: CreateHash): Promise<ContentDigest> => {
   const hash = createHash();
   const counts = { live: 0, tombstone: 0 };
@@ -25,15 +25,15 @@ export const digestContent = async (database: Database, createHash: CreateHash):
 };
 
 /**
- * An encoding that is equal on all replicas: it ends with a list of its servers, instead of referring to the replica's
- * own server table. Protocol, section 8.
+ * Encodes an entry in a form that is identical on all replicas. The encoding ends with its own list of servers, instead
+ * of referring to a replica's server table. See section 8 of the protocol.
  */
 export const neutralRecord = (state: EntryState): Uint8Array => {
   const { record, servers } = recordWithServers(state);
   return joinedBytes([record, ...servers]);
 };
 
-/** The record refers to `servers`, their uuids, by index. */
+/** Encodes a state with its own server table. The record refers to the UUIDs in `servers` by index. */
 const recordWithServers = (state: EntryState): { record: Uint8Array; servers: Uint8Array[] } => {
   const indexes = new Map<ServerUuid, number>();
   const record = encodeEntry(state, (server) => {
@@ -44,18 +44,22 @@ const recordWithServers = (state: EntryState): { record: Uint8Array; servers: Ui
   return { record, servers: Array.from(indexes.keys(), uuidToBytes) };
 };
 
-/** The encoded bytes: the format, the number of servers (2 bytes), their uuids, the record. */
+/** A portable state consists of this format byte, the number of servers (2 bytes), their UUIDs, and the record. */
 const FORMAT = 1;
 const HEADER_BYTES = 3;
 
-/** Encodes a state as text that any replica can read, with the uuids of its servers. */
+/** Encodes an entry's state as a self-contained string that any replica can read. */
 export const portableState = (state: EntryState): string => {
   const { record, servers } = recordWithServers(state);
   const header = Uint8Array.of(FORMAT, servers.length >> 8, servers.length & 0xff);
   return bufferOf(joinedBytes([header, ...servers, record])).toString("base64");
 };
 
-/** @throws ReplicaError `invalid_change` for a text that is not from `portableState`. */
+/**
+ * Decodes a string from `portableState`.
+ *
+ * @throws ReplicaError `invalid_change` if the string is invalid.
+ */
 export const stateOfText = (text: string, limits: EntryLimits): EntryState => {
   try {
     const bytes = new Uint8Array(Buffer.from(text, "base64"));

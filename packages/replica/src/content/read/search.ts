@@ -75,7 +75,7 @@ const wordsOf = (search: string): readonly (readonly string[])[] => {
   );
 };
 
-/** People write 1,234.50 where an entry has 1234.5. */
+/** Returns the spellings of a search word. A user may type 1,234.50 for the stored number 1234.5. */
 const spellingsOf = (word: string): readonly string[] => {
   const [point, comma] = [/^-?\d{1,3}(?:[,'’]\d{3})*(?:\.\d+)?$/, /^-?\d{1,3}(?:[.'’]\d{3})*(?:,\d+)?$/];
   const numbers = [

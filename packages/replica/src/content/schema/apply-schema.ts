@@ -18,11 +18,12 @@ import { BulkRows } from "./bulk-rows.js";
 import { appliedOperations, attributesSeenAnew, VIEWS, viewSchemaOf } from "./view-schema.js";
 
 /**
- * Makes the rows of the database's constraints, unless it has them, and puts entries that may look different now at the
- * end of the feed. O(entries) if the schema changes, or has validators. Call it in the writer's turn, or before the
- * database is served.
+ * Builds the index and constraint rows for the database's schema, unless they already exist. Entries that may now look
+ * different are moved to the end of the change feed. This reads every entry if the schema has changed or has
+ * validators.
  *
- * Rejects with the reason of `signal`.
+ * The caller must hold the write lock, unless the database is not served yet. If `signal` aborts, it rejects with the
+ * reason.
  */
 export const applySchema = async (database: Database, signal?: AbortSignal): Promise<void> => {
   const { store, index, state } = database;
@@ -41,7 +42,7 @@ export const applySchema = async (database: Database, signal?: AbortSignal): Pro
   }
   await store.commit({ operations: [ROWS_DESCRIPTION.write(undefined), FORMER_ROWS.write(undefined)] });
   if (!isMade) await makeRows(database, signal);
-  // A database without a feed has no followers.
+  // A database with an empty feed has no readers to notify.
   if (state.head.sequence > 0 && attributes.size > 0) {
     if (before) await moveEntriesWith(database, attributes);
     else await new CommitBuilder(database).endFeed().commit();
@@ -49,7 +50,7 @@ export const applySchema = async (database: Database, signal?: AbortSignal): Pro
   await store.commit({ operations: appliedOperations(constraints) });
 };
 
-/** Moves the entries that have one of `attributes`, one page per commit. */
+/** Moves the entries that have one of `attributes` to the end of the feed, one page per commit. */
 const moveEntriesWith = async (database: Database, attributes: ReadonlySet<string>): Promise<void> => {
   for await (const rows of entryPages(database)) {
     const builder = new CommitBuilder(database);
@@ -63,10 +64,10 @@ const moveEntriesWith = async (database: Database, attributes: ReadonlySet<strin
 };
 
 /**
- * Makes all rows anew that follow from entries and the schema. The caller marks them as incomplete before, and as
- * complete afterwards: a crash begins the work again. Call it in the writer's turn. O(entries).
+ * Rebuilds all rows that are derived from the entries and the schema. The caller marks them as incomplete before and as
+ * complete afterwards, so that the work restarts after a crash. The caller must hold the write lock.
  *
- * Rejects with the reason of `signal`.
+ * If `signal` aborts, it rejects with the reason.
  */
 const makeRows = async (database: Database, signal?: AbortSignal): Promise<void> => {
   const { index, store } = database;
@@ -82,7 +83,10 @@ const makeRows = async (database: Database, signal?: AbortSignal): Promise<void>
   await joinCreations(database, signal);
 };
 
-/** Asks before the present rows go, whose room is used again. Judges by the first entries. */
+/**
+ * Checks that there is enough disk space for new indexes before the old ones are removed, whose space can be reused.
+ * The size is estimated from the first page of entries.
+ */
 export const expectRoomForRows = async (database: Database, index = database.index): Promise<void> => {
   const { state, store } = database;
   for await (const states of shownStates(database, index.constraints.named)) {
@@ -99,16 +103,19 @@ export const expectRoomForRows = async (database: Database, index = database.ind
   }
 };
 
-/** The last of the sorted runs writes half of all pages again, before the former ones are free. */
+/**
+ * The peak disk usage relative to the index size. The last sorted run rewrites half of all pages before the old ones
+ * are freed.
+ */
 const WRITTEN_SHARE = 1.5;
 
-/** What a row takes in a store beside its key and its value, in pages that are not full. */
+/** The storage overhead of a row in addition to its key and value, allowing for pages that are not full. */
 const ROW_BYTES = 40;
 
 const bytesOf = (rows: readonly Row[]): number =>
   rows.reduce((sum, { key, value }) => sum + key.length + value.length + ROW_BYTES, 0);
 
-/** Says anew which entries the schema does not accept: its validators may have changed. */
+/** Recomputes which entries are invalid, because the application's validators may have changed. */
 const checkEntries = async (database: Database, signal?: AbortSignal): Promise<void> => {
   const { index, store } = database;
   await removeRows(store, [SPACES.invalid]);
@@ -125,8 +132,8 @@ const removeRows = async (store: Store, ranges: readonly KeyRange[]): Promise<vo
 };
 
 /**
- * Writes the later creations of each uuid again: what readers see of them together follows from that, as from any
- * write. Neither a copy nor a database of released versions has it.
+ * Rewrites the later creations of each UUID, which rebuilds their combined entry as any write would. Copies from
+ * partners and databases from older versions lack those combined entries.
  */
 const joinCreations = async (database: Database, signal: AbortSignal | undefined): Promise<void> => {
   const later: Uuid[] = [];
@@ -140,7 +147,7 @@ const joinCreations = async (database: Database, signal: AbortSignal | undefined
     }
   }
   if (later.length === 0) return;
-  // Followers know them as entries of their own.
+  // Readers of the change feed know these creations as separate entries, so they have to start over.
   if (hasLive && !database.hasUnited && database.state.head.sequence > 0)
     await new CommitBuilder(database).endFeed().commit();
   for (let start = 0; start < later.length; start += REPLICA_LIMITS.entriesReadMax) {
@@ -153,13 +160,16 @@ const joinCreations = async (database: Database, signal: AbortSignal | undefined
   }
 };
 
-/** The one entry that readers see of each uuid, in pages; of most, only the attributes `named`. */
+/** Yields the combined entry of each UUID, in pages. For most entries, only the attributes in `named` are decoded. */
 export async function* shownStates(database: Database, named: ReadonlySet<string>): AsyncGenerator<EntryState[]> {
   const scan: Snapshot["scan"] = (range, limits) => withShown(database, (shown) => shown.scan(range, limits));
   for await (const rows of pagesOf({ scan }, ALL_ENTRIES))
     yield rows.map(({ value }) => stateOf(database, value, named));
 }
 
-/** Uses a snapshot for each page: an embedded store cannot reuse space while an older snapshot is open. */
+/**
+ * Yields all entries with a new snapshot for each page, because an embedded store cannot reuse space while an older
+ * snapshot is open.
+ */
 const entryPages = ({ store }: Database): Pages =>
   pagesOf({ scan: (range, limits) => withSnapshot(store, (stored) => stored.scan(range, limits)) }, ALL_ENTRIES);

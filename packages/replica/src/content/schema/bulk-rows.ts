@@ -10,21 +10,26 @@ import { PlainRows } from "./plain-rows.js";
 import { RowRun, RunWriter } from "./row-run.js";
 import { appliedOperations } from "./view-schema.js";
 
-/** Makes the rows of many entries, in sorted runs: each touches few pages of the store. */
+/**
+ * Builds the index rows of many entries. It writes them in sorted runs, so that each commit touches few pages of the
+ * store.
+ */
 export class BulkRows {
   #run = new RowRun();
   #runBytesMax: number = REPLICA_LIMITS.indexRunBytesMin;
   #committing = Promise.resolve();
   readonly #plain: PlainRows | undefined;
   readonly #writer = new RunWriter();
-  /** Whether a uuid may have several creations, whose rows follow from what readers see of them together. */
+  /**
+   * Whether any UUID has several creations. The rows of such an entry depend on all of them, and cannot be built here.
+   */
   #hasLater = false;
 
   constructor(private readonly index: RowRules) {
     this.#plain = PlainRows.of(index);
   }
 
-  /** Records of entries that come after all earlier ones, with what their validation found. */
+  /** Adds the rows of validated records. Their UUIDs must be greater than those of all earlier entries. */
   addRecords(database: Database, records: PackedRecords, validated: readonly ValidatedEntry[]): void {
     const { named } = this.index.constraints;
     const { servers } = database.table;
@@ -34,7 +39,7 @@ export class BulkRows {
     }
   }
 
-  /** The state may lack attributes without rules. */
+  /** Adds the rows of one entry. The state may omit attributes that have no rules. */
   add(state: EntryState): void {
     this.#hasLater ||= state.conflictOf !== undefined;
     if (state.conflictOf !== undefined) return;
@@ -42,10 +47,14 @@ export class BulkRows {
     for (const { key, value } of rows) this.#run.add(key, value);
   }
 
-  /** Call it after additions. Resolves during a commit, unless the one before still runs. */
+  /**
+   * Starts committing the current run if it is full. Call it after adding entries. It waits only for the previous
+   * commit.
+   */
   async makeRoom(store: Store): Promise<void> {
     if (this.#run.byteLength < this.#runBytesMax) return;
-    // As much as all before it: each run rewrites the pages of those, and the last one delays the end.
+    // Double the run size, because each run rewrites the pages of earlier ones. It is capped because the last run
+    // delays the end.
     this.#runBytesMax = Math.min(2 * this.#runBytesMax, REPLICA_LIMITS.indexRunBytesMax);
     await this.#commitRun(store);
   }
@@ -54,19 +63,22 @@ export class BulkRows {
     await this.#committing;
   }
 
-  /** Marks the rows of a copy as complete, if they are. Rejects with the reason of `signal`. */
+  /**
+   * Commits the remaining rows of a copy, and marks them as complete if they are. If `signal` aborts, it rejects with
+   * the reason.
+   */
   async finishCopy(store: Store, signal: AbortSignal): Promise<void> {
     await this.finish(store, this.#hasLater ? [] : appliedOperations(this.index.constraints), signal);
     signal.throwIfAborted();
   }
 
-  /** @param last operations for the final commit. */
+  /** Commits the remaining rows. The operations in `last` are added to the final commit. */
   async finish(store: Store, last: readonly Operation[], signal: AbortSignal | undefined): Promise<void> {
     await this.#commitRun(store, last, signal);
     await this.#committing;
   }
 
-  /** Resolves once it has begun. */
+  /** Starts committing the current run, and resolves without waiting for that commit. */
   async #commitRun(store: Store, last?: readonly Operation[], signal?: AbortSignal): Promise<void> {
     await this.#committing;
     this.#committing = this.#writer.commit(store, this.#run, last, signal);

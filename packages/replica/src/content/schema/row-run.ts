@@ -10,7 +10,10 @@ import { CLAIM_BYTES } from "../../schema/constraint/unique-index.js";
 const BYTES_MIN = 16 << 10;
 const PAGE_BYTES = 512 << 10;
 
-/** Collects the rows of many entries, to store them in the order of their keys. Bytes need less memory than objects. */
+/**
+ * Collects the index rows of many entries, so that they can be stored in key order. It keeps them as packed bytes to
+ * save memory.
+ */
 export class RowRun {
   #bytes = new Uint8Array(BYTES_MIN);
   readonly #starts = [0];
@@ -26,15 +29,15 @@ export class RowRun {
     this.endRow();
   }
 
-  /** Appends to the key of the next row, and then to its value. */
+  /** Appends bytes to the current row. The key is written first, and then the value. */
   write(bytes: Uint8Array, start = 0, end = bytes.length): void {
     const at = this.#end - start;
     this.#reserve(end - start);
-    // Faster than creating a view of so few bytes.
+    // A loop is faster than creating a view for so few bytes.
     for (let index = start; index < end; index += 1) this.#bytes[at + index] = bytes[index] as number;
   }
 
-  /** Like `write`, with the first `length` characters of `text` as bytes. */
+  /** Appends the first `length` characters of `text` to the current row, as one byte each. */
   writeLatin1(text: string, length: number): void {
     const at = this.#end;
     this.#reserve(length);
@@ -45,10 +48,10 @@ export class RowRun {
     this.#starts.push(this.#end);
   }
 
-  /** Each key once, in order. */
+  /** Returns the rows sorted by key, with the rows of equal keys combined. */
   sorted(): { readonly bytes: Uint8Array; readonly rows: readonly AddedRow[] } {
     const [bytes, starts] = [this.#bytes, this.#starts];
-    // Texts with a character for each byte sort like the bytes, in a third of the time.
+    // Latin-1 strings sort in the same order as their bytes, and compare three times as fast.
     const texts = starts.slice(1).map((end, row) => bufferOf(bytes).toString("latin1", starts[row], end));
     const inOrder = (left: number, right: number): number =>
       (texts[left] as string) < (texts[right] as string) ? -1 : 1;
@@ -77,7 +80,10 @@ export class RowRun {
   }
 }
 
-/** A key, up to `keyEnd`, with what one entry adds to its row. Others add `more`, ordered by uuid, as rows are. */
+/**
+ * The offsets of a row in the buffer. The value after `keyEnd` belongs to one entry, and `more` has the values of
+ * further entries in UUID order.
+ */
 interface AddedRow {
   readonly start: number;
   readonly keyEnd: number;
@@ -85,24 +91,24 @@ interface AddedRow {
   more: Uint8Array[] | undefined;
 }
 
-/** How much an entry adds to a row that it may share. */
+/** Returns the number of value bytes that one entry contributes to a row in this key space. */
 const partBytes = (space: number): number =>
   space === SPACES.index.byte ? UUID_BYTES : space === SPACES.unique.byte ? CLAIM_BYTES : 0;
 
 const isSameKey = (bytes: Uint8Array, row: AddedRow, start: number, keyEnd: number): boolean => {
   const length = keyEnd - start;
   if (row.keyEnd - row.start !== length) return false;
-  // Neighbours differ at the end of their keys, if at all.
+  // Compare backwards, because adjacent keys in sorted order differ near the end, if at all.
   for (let at = length - 1; at >= 0; at -= 1) if (bytes[row.start + at] !== bytes[start + at]) return false;
   return true;
 };
 
-/** Adds runs to the stored rows, one at a time, since they may share rows. */
+/** Merges runs into the stored rows. Runs are committed one at a time, because they may share rows. */
 export class RunWriter {
-  /** Which keys earlier runs may have stored, so that the others need not be read. One bit for each hash of a key. */
+  /** A Bloom filter of the keys that earlier runs have stored, so that other keys need not be read. */
   #stored: Uint8Array | undefined;
 
-  /** @param last for the final commit of the last run. */
+  /** Commits a run. `last` marks the final run, and has the operations to add to its last commit. */
   async commit(store: Store, run: RowRun, last?: readonly Operation[], signal?: AbortSignal): Promise<void> {
     const { bytes, rows } = run.sorted();
     let committing = Promise.resolve();
@@ -146,7 +152,7 @@ const hashOf = (bytes: Uint8Array, { start, keyEnd }: AddedRow): number => {
   return (hash ^ (hash >>> 15)) & (2 ** 23 - 1);
 };
 
-/** The rows that follow when entries add their parts to the one that is `stored` under `key`. */
+/** Returns the rows that result from adding the `parts` of several entries to the row that is `stored` under `key`. */
 const withParts = (key: Uint8Array, parts: readonly Uint8Array[], stored = NOTHING): Operation[] => {
   if (key[0] === SPACES.index.byte)
     return isMany(stored)

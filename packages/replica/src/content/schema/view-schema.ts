@@ -9,14 +9,14 @@ export interface ViewSchema {
   readonly unique: readonly string[];
   readonly reference: readonly string[];
   readonly uniquePolicy: UniquePolicy;
-  /** By attribute: the merge kind, unless it is a register. */
+  /** The merge type of each attribute that is not a register. */
   readonly kinds: readonly (readonly [attribute: string, kind: string])[];
 }
 
-/** The one by which readers have seen the entries. */
+/** Stores the schema under which readers of the change feed have seen the entries. */
 export const VIEWS = jsonRow<ViewSchema>("shown-by");
 
-/** Say that the rows are those of `constraints`, and that readers see entries by them. */
+/** Returns the operations that record that both the index rows and the readers' view now follow `constraints`. */
 export const appliedOperations = (constraints: Constraints): Operation[] => [
   ROWS_DESCRIPTION.write(constraints.description),
   VIEWS.write(viewSchemaOf(constraints)),
@@ -29,7 +29,7 @@ export const viewSchemaOf = ({ unique, reference, uniquePolicy, merges }: Constr
   kinds: [...merges].map(([attribute, kind]) => [attribute, isDefinedKind(kind) ? kind.name : kind]),
 });
 
-/** The attributes that may look different under the other schema. */
+/** Returns the attributes that may look different to readers after a schema change. */
 export const attributesSeenAnew = (before: ViewSchema, after: ViewSchema): ReadonlySet<string> => {
   const ruleOf = ({ unique, reference, uniquePolicy, kinds }: ViewSchema, name: string): string =>
     JSON.stringify([unique.includes(name) && uniquePolicy, reference.includes(name), new Map(kinds).get(name)]);

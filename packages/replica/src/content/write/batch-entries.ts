@@ -6,22 +6,22 @@ import { type UnitedRow, unitedRowOf } from "../../database/united-rows.js";
 import { shownEntry } from "../../schema/kind/shown-state.js";
 import { EntrySlot } from "./entry-slot.js";
 
-/** What tells one creation of a uuid from another. */
+/** The fields that distinguish one creation of a UUID from another. */
 export type Creation = Pick<EntryState, "uuid" | "createdAt" | "conflictOf">;
 
-/** The entries that a batch has read, as they are with its writes. */
+/** Caches the entries that a batch has read, with the batch's own writes applied. */
 export class BatchEntries {
   protected readonly slots = new Map<Uuid, EntrySlot>();
-  /** By uuid, if it was created more than once: where its later creations are stored. */
+  /** For each UUID that was created more than once, the derived UUIDs under which its later creations are stored. */
   protected readonly later = new Map<Uuid, Set<Uuid>>();
-  /** The stored rows of uuids that may have been created more than once. */
+  /** The stored combined rows of the UUIDs that have been looked up. */
   protected readonly united = new Map<Uuid, UnitedRow | undefined>();
-  /** Uuids that an entry had as a later creation, and no longer has. */
+  /** Maps a derived UUID that a later creation no longer uses to the entry's real UUID. */
   readonly #former = new Map<Uuid, Uuid>();
 
   constructor(readonly database: Database) {}
 
-  /** Reads missing entries, with all other creations of their uuids. */
+  /** Loads the entries that are not cached yet, together with all other creations of their UUIDs. */
   async load(uuids: readonly Uuid[]): Promise<void> {
     await this.#loadStored(uuids);
     if (!this.database.hasUnited) return;
@@ -31,7 +31,7 @@ export class BatchEntries {
     await this.loadCreations(uuids.map((uuid) => this.nameOf(uuid)));
   }
 
-  /** Like `load`, and returns a promise only where it has to wait. */
+  /** Loads one entry like `load`, but returns a promise only if it actually has to wait. */
   loadOne(uuid: Uuid): Promise<void> | undefined {
     if (!this.database.hasUnited && this.slots.has(uuid)) return undefined;
     const { store, hasUnited } = this.database;
@@ -40,32 +40,32 @@ export class BatchEntries {
     return value instanceof Promise ? value.then((read) => this.#take(uuid, read)) : this.#take(uuid, value);
   }
 
-  /** Keeps what was staged during the read. */
+  /** Caches a row, unless the batch has written that entry during the read. */
   #take(uuid: Uuid, value: Uint8Array | undefined): undefined {
     if (!this.slots.has(uuid)) this.slots.set(uuid, new EntrySlot(this.database, value));
   }
 
-  /** Reads what `held` and `add` need. */
+  /** Loads the entries that `held` and `add` need for these creations. */
   loadFor(states: readonly Creation[]): Promise<void> {
     return this.load(states.flatMap(({ uuid, conflictOf }) => (conflictOf ? [uuid, conflictOf] : [uuid])));
   }
 
-  /** The state of the same creation, under whichever uuid it is stored. */
+  /** Returns this batch's state of the same creation, whichever UUID it is stored under. */
   held(creation: Creation): EntryState | undefined {
     return this.creationsOf(creation.conflictOf ?? creation.uuid).find((state) => sameCreation(state, creation));
   }
 
-  /** All creations of a loaded uuid. */
+  /** Returns all creations of a UUID, which must be loaded. */
   creationsOf(name: Uuid): EntryState[] {
     return this.placesOf(name).flatMap((uuid) => this.current(uuid) ?? []);
   }
 
-  /** Where the creations of a loaded uuid are stored. */
+  /** Returns the UUIDs under which the creations of a loaded UUID are stored. */
   protected placesOf(name: Uuid): Uuid[] {
     return [name, ...[...(this.later.get(name) ?? [])].sort()];
   }
 
-  /** A later creation of `name` is, or will be, stored under `uuid`. */
+  /** Records that a later creation of `name` is stored under `uuid`, or will be. */
   protected noteLater(name: Uuid, uuid: Uuid): void {
     this.database.hasUnited = true;
     this.later.set(name, (this.later.get(name) ?? new Set()).add(uuid));
@@ -86,42 +86,46 @@ export class BatchEntries {
     for (const [uuid, value] of await this.#read(missing, entryKey)) this.#take(uuid, value);
   }
 
-  /** The rows of `uuids`, in one call. */
+  /** Reads one row for each of `uuids`, in a single call. */
   async #read(uuids: readonly Uuid[], keyOf: (uuid: Uuid) => Uint8Array) {
     const values = uuids.length === 0 ? [] : await this.database.store.getMany(uuids.map(keyOf));
     return uuids.map((uuid, at) => [uuid, values[at]] as const);
   }
 
-  /** The uuid under which readers know a loaded entry: its own, or the one that it lost to an earlier creation. */
+  /**
+   * Returns the UUID by which readers know a loaded entry. For a later creation, that is the UUID that it was created
+   * with.
+   */
   nameOf(uuid: Uuid): Uuid {
     return this.slots.get(uuid)?.lostUuid ?? this.#former.get(uuid) ?? uuid;
   }
 
-  /** What readers see under a loaded uuid, including this batch's writes, with nothing hidden. */
+  /** Returns the combined entry of a loaded UUID, including this batch's writes. No values are hidden. */
   shown(uuid: Uuid): EntryState | undefined {
     const name = this.nameOf(uuid);
     return this.later.has(name) ? shownEntry(this.creationsOf(name), this.merges) : this.current(name);
   }
 
-  /** The state of a loaded uuid, including this batch's writes. */
+  /** Returns the state that is stored under a loaded UUID, including this batch's writes. */
   current(uuid: Uuid): EntryState | undefined {
     return this.slots.get(uuid)?.current;
   }
 
-  /** Whether exactly this record of a loaded uuid is stored. Decodes nothing. */
+  /** Returns whether exactly this record is stored under a loaded UUID. It decodes nothing. */
   holds(uuid: Uuid, record: Uint8Array): boolean {
     const slot = this.slots.get(uuid);
     return slot?.stored !== undefined && slot.write === undefined && sameBytes(slot.stored.record, record);
   }
 
   /**
-   * Like `current`, but may return only the part needed to merge `incoming`; stage a merged part like a whole state.
+   * Returns the state like `current`, but may decode only the part that is needed to merge `incoming`. The merged part
+   * can be staged like a complete state.
    */
   currentFor(incoming: EntryState): EntryState | undefined {
     return this.slots.get(incoming.uuid)?.currentFor(incoming);
   }
 
-  /** What readers will see of the entries that this batch writes; `undefined` for removed ones. */
+  /** Returns the entries that this batch writes, as readers will see them. A removed entry maps to `undefined`. */
   staged(): Map<Uuid, EntryState | undefined> {
     const states = new Map<Uuid, EntryState | undefined>();
     for (const [uuid, { write }] of this.slots) if (write) states.set(this.nameOf(uuid), this.shown(uuid));

@@ -27,8 +27,9 @@ import {
 import { replacedAttribute } from "./write-attribute.js";
 
 /**
- * How a change to the one entry of several creations is stored: what is new in the first live one, and as a removal of
- * what it replaces in the others. A deletion deletes all. Returns the creations that change. Pure. Model, section 3.
+ * Distributes a change to a combined entry over its creations, and returns the creations that change. New values go
+ * into the first live creation, and the values that they replace are removed from the others. A deletion deletes all
+ * creations. See section 3 of the data model.
  */
 export const changedCreations = (
   creations: readonly EntryState[],
@@ -53,7 +54,7 @@ export const changedCreations = (
   });
 };
 
-/** What one change has written to an attribute. */
+/** Extracts what one change has written to an attribute. */
 const writtenBy = (changeId: ChangeId, before: AttributeState, after: AttributeState) => {
   const isOwn = (one: { readonly changeId: ChangeId }): boolean => compareChangeIds(one.changeId, changeId) === 0;
   const ownIn = (register: RegisterState): Version[] => versionsOf(register).filter(isOwn);
@@ -62,9 +63,11 @@ const writtenBy = (changeId: ChangeId, before: AttributeState, after: AttributeS
   const elements = [...(after.set?.elements ?? [])].filter(([, element]) => isOwn(element));
   return {
     changeId,
-    /** Replaces all that the attribute held, of any kind. */
+    /** A value that replaces everything in the attribute, of any merge type. */
     whole: after.register && ownIn(after.register)[0],
-    /** But for these, which a settled conflict leaves to conflicts of their own. */
+    /**
+     * The losing values that `whole` does not replace, because a conflict resolution leaves them as separate conflicts.
+     */
     waiting: after.register?.siblings ?? [],
     added: elements.filter(([, { present }]) => present).map(([key]) => key),
     removed: elements.filter(([, { present }]) => !present).map(([key]) => key),
@@ -81,7 +84,7 @@ const addedTo = (state: AttributeState | undefined, written: Written): Attribute
   let after = state;
   if (whole === undefined) {
     if (removed.length > 0) after = changeElements(after, removed, [], changeId);
-    // Also what this creation had already: the change may have removed it first, and adds it again later than others.
+    // Write the elements even if this creation has them, because the change may have removed and re-added them.
     if (added.length > 0) after = withElements(after ?? {}, added, { changeId, present: true });
     for (const [key, value] of keys) after = writeKey(after, key, value, changeId);
     if (counted !== undefined) after = withCounted(after, counted, changeId);
@@ -90,10 +93,13 @@ const addedTo = (state: AttributeState | undefined, written: Written): Attribute
   return after;
 };
 
-/** Contexts come from this creation's own versions: the others may come later than this one, or never. */
+/**
+ * Removes the values that a change replaces from one creation. The causal context comes only from this creation,
+ * because the others may reach a partner later, or never.
+ */
 const replacedIn = (state: AttributeState, written: Written, declared: DeclaredMerge): AttributeState | undefined => {
   const { changeId, whole, removed, keys, named } = written;
-  // Also what had lost there: the writer has settled it.
+  // Losing values are removed too, because the writer has superseded them.
   if (whole && hasValue(state.register)) return overwritten(state, undefined, written);
   if (whole) return replacedAttribute(state, undefined, { changeId, merge: declared ?? "register" });
   let after = removed.length > 0 ? changeElements(state, removed, [], changeId) : state;

@@ -6,12 +6,13 @@ import { mergeKindOf, type Schema } from "../../api/schema.js";
 import type { WriteBatch } from "./write-batch.js";
 
 /**
- * Why an entry of `batch` may not grow to a record above the limit.
+ * Checks a record that exceeds the entry size limit. Returns why the write must be rejected, or `undefined` if it is
+ * allowed. See section 9 of the data model.
  *
- * Removed values do not count. Deletions, and writes that make an entry smaller, always pass. An entry that merging
- * made too large takes small changes. Model, section 9.
+ * Removed values do not count towards the limit. Deletions, and writes that make an entry smaller, are always allowed.
+ * An entry that has become too large through merging still accepts small changes.
  *
- * @param isTakenOver whether it contains the content of another entry, which merging may have made large.
+ * @param isTakenOver whether the entry is a copy of existing data, which merging may have made large.
  */
 export const sizeProblem = (
   batch: WriteBatch,
@@ -22,7 +23,8 @@ export const sizeProblem = (
 ): string | undefined => {
   const { entryBytesMax } = limits;
   if (after.kind === "tombstone") return undefined;
-  // A value cannot be sent in parts. Only one of a program's own kind can become this large, by joining several.
+  // A single value cannot be sent in parts. Only a custom merge type can produce one this large, by joining several
+  // values.
   const largest = largestNamedBytes(after);
   if (largest > recordsBytesMax(limits) - entryBytesMax / SMALL_PART)
     return `would have a value of ${largest} bytes, which is too large to replicate. Remove the attribute, or write less data to it.`;
@@ -34,18 +36,18 @@ export const sizeProblem = (
   const isMerged = isTakenOver || (before && growth <= entryBytesMax / SMALL_PART && bytesOf(before) > entryBytesMax);
   if (heldBytes > entryBytesMax && !isMerged)
     return `would be ${heldBytes} bytes, but the limit is ${entryBytesMax} bytes. Split it into several entries.`;
-  // Half of what merging may reach, since another node may fill the entry, too.
+  // Allow only half of the limit for merged entries, because another node may be filling the entry too.
   const storedBytesMax = mergedEntryBytesMax(limits) / 2;
   if (recordBytes <= storedBytesMax) return undefined;
   return `would be ${recordBytes} bytes, but the limit is ${storedBytesMax} bytes. Removed values take up ${recordBytes - heldBytes} bytes until they are purged. Write to another entry until then, or keep deletions for a shorter time (changelog_max_age, or changelogMaxAgeMs in the library).`;
 };
 
-/** The merge kind and change id of an attribute in a record. */
+/** The minimum size of an attribute in a record, for its merge type and change ID. */
 const FRAME_BYTES_MIN = 16;
 
 /**
- * Whether a new entry certainly exceeds `bytesMax`. Counts attributes, since encoding hundreds of thousands would take
- * seconds. Pure.
+ * Returns whether a new entry is certain to exceed `bytesMax`. It only counts the attributes, because encoding hundreds
+ * of thousands would take seconds.
  */
 export const isSurelyOver = (attributes: AttributeChanges, schema: Schema, bytesMax: number): boolean => {
   const names = Object.keys(attributes);
@@ -54,7 +56,11 @@ export const isSurelyOver = (attributes: AttributeChanges, schema: Schema, bytes
   return names.length > countMax && names.filter(isStored).length > countMax;
 };
 
-/** Refuses an oversized new entry by counting, before encoding it. @throws ReplicaError `entry_too_large`. */
+/**
+ * Rejects a new entry with too many attributes before it is encoded.
+ *
+ * @throws ReplicaError `entry_too_large`.
+ */
 export const expectFitting = (uuid: Uuid, attributes: AttributeChanges, schema: Schema, bytesMax: number): void => {
   if (!isSurelyOver(attributes, schema, bytesMax)) return;
   const count = Object.keys(attributes).length;
@@ -62,7 +68,7 @@ export const expectFitting = (uuid: Uuid, attributes: AttributeChanges, schema: 
   throw new ReplicaError("entry_too_large", `${message} Split it into several entries.`);
 };
 
-/** Other values may store nothing, such as an empty set. `sizeProblem` does not count counters. */
+/** Returns whether a value is certain to take up space. Other values, such as an empty set, may store nothing. */
 const isScalar = (value: unknown): boolean =>
   typeof value === "string" || typeof value === "number" || typeof value === "boolean";
 
@@ -76,7 +82,7 @@ const largestNamedBytes = ({ attributes }: EntryState): number => {
   return largest;
 };
 
-/** Includes the keys of values. */
+/** Returns the total size of an entry's values, including map keys. */
 const valueBytes = ({ attributes }: EntryState): number => {
   let bytes = 0;
   for (const { register, set, map, named } of attributes.values()) {

@@ -4,25 +4,28 @@ import type { Database } from "../../database/database.js";
 import { type StoredEntry, storedEntryOf } from "../../database/rows.js";
 import { partFor, stateOfRecord } from "../../database/stored-state.js";
 
-/** What a batch writes under a uuid. */
+/** What a batch writes under one UUID. */
 export interface SlotWrite {
-  /** `undefined` removes the entry. */
+  /** The new record, or `undefined` to remove the entry. */
   readonly record: Uint8Array | undefined;
-  /** The decoded record, or the part that corresponds to `before`. */
+  /** The decoded record. If only part of the stored entry was decoded, this is the corresponding part. */
   state: EntryState | undefined;
-  /** No other rows follow from a `plain` one. */
+  /**
+   * `put` moves the entry to the end of the feed, and `in place` does not. `plain` is a put that affects no derived
+   * rows.
+   */
   readonly kind: "put" | "in place" | "plain";
 }
 
-/** What a batch knows of a uuid. States are decoded on demand. */
+/** Holds the stored and the written state of one UUID in a batch. States are decoded on demand. */
 export class EntrySlot {
   readonly stored: (StoredEntry & { readonly kind: EntryState["kind"] }) | undefined;
   write: SlotWrite | undefined;
-  /** The decoded `stored`, or only the part needed to merge `#partFor`. */
+  /** The decoded stored entry, or only the part that is needed to merge `#partFor`. */
   #before: EntryState | undefined;
   #partFor: EntryState | undefined;
 
-  /** @param value the stored row. */
+  /** @param value the stored row, or `undefined` if there is none. */
   constructor(
     private readonly database: Database,
     value: Uint8Array | undefined,
@@ -37,7 +40,7 @@ export class EntrySlot {
     return this.#before;
   }
 
-  /** With what the batch writes. Like `before`, possibly only a part. */
+  /** The state including the batch's write. Like `before`, it may be only part of the entry. */
   get known(): EntryState | undefined {
     const { write } = this;
     if (write === undefined) return this.before;
@@ -54,7 +57,7 @@ export class EntrySlot {
     return this.known;
   }
 
-  /** Like `current`, but may return only the part needed to merge `incoming`. */
+  /** Returns the state like `current`, but may decode only the part that is needed to merge `incoming`. */
   currentFor(incoming: EntryState): EntryState | undefined {
     if (this.stored && this.#before === undefined && this.write === undefined) {
       this.#before = partFor(this.database, this.stored.record, incoming);
@@ -63,7 +66,7 @@ export class EntrySlot {
     return this.#partFor === incoming ? this.known : this.current;
   }
 
-  /** The uuid that the entry has lost to an earlier creation. */
+  /** The entry's real UUID, if this is a later creation that is stored under a derived UUID. */
   get lostUuid(): Uuid | undefined {
     const record = this.write?.record ?? this.stored?.record;
     return record && readLostUuid(record);

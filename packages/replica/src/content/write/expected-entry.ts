@@ -15,7 +15,11 @@ import { entryVersion, isAtVersion } from "../../schema/view/entry-version.js";
 import { withheldOf } from "../../schema/view/entry-view.js";
 import { isNamed } from "../../schema/view/kind-view.js";
 
-/** @param kind of the writer, if it has one. @throws ReplicaError `entry_not_found`, `entry_deleted`. */
+/**
+ * Returns `state` if it is a live entry, and of the writer's `kind` if one is given.
+ *
+ * @throws ReplicaError `entry_not_found`, `entry_deleted`.
+ */
 export const expectLive = (
   uuid: Uuid,
   state: EntryState | undefined,
@@ -31,7 +35,7 @@ export const expectLive = (
   return state;
 };
 
-/** @param found the kind of the entry that is there. */
+/** Creates the error for a UUID that is not an entry of the expected kind. `found` is its actual kind, if it exists. */
 export const otherKind = (uuid: Uuid, { name }: EntryKind, found: string | undefined): ReplicaError => {
   const instead = found === undefined ? "" : ` The entry with this UUID is of the kind ${found}.`;
   return new ReplicaError("entry_not_found", `There is no ${name} with the UUID ${uuid}.${instead}`);
@@ -43,11 +47,11 @@ export const entryDeleted = (uuid: Uuid): ReplicaError =>
     `Entry ${uuid} was deleted. To bring it back, create or put it with "again: true".`,
   );
 
-/** Whether a reader of `version` has seen the entry, and what `mask` hides of it. */
+/** Returns whether a reader of `version` has seen the entry's current state, given the values that `mask` hides. */
 export const isSeen = (entry: LiveEntry, version: string, mask: Mask, merges: DeclaredMerges): boolean =>
   isAtVersion(entry, withheldOf(entry, merges, mask), version);
 
-/** @throws ReplicaError `version_mismatch`. */
+/** Throws ReplicaError `version_mismatch` if `version` is given and the entry is not at that version. */
 export const expectVersion = (
   uuid: Uuid,
   entry: LiveEntry | undefined,
@@ -64,9 +68,10 @@ export const expectVersion = (
 };
 
 /**
- * What somebody meant to change who had read `seen` of an entry and gives whole values, perhaps late and again. Pure.
+ * Works out what a client meant to change, by comparing the complete values that it wrote with those that it had
+ * `seen`. The result is safe to apply late or twice.
  *
- * @throws ReplicaError `version_mismatch` if another value has come where one alone can show.
+ * @throws ReplicaError `version_mismatch` if another writer has changed the same register since.
  */
 export const meantChanges = (
   { uuid, attributes }: LiveEntry,
@@ -94,7 +99,7 @@ const isSame = (one: unknown, other: unknown): boolean => nameOf(one) === nameOf
 const nameOf = (value: unknown): string =>
   value === undefined ? "" : elementKey(encodeValue(storedValue(value) as Value));
 
-/** `undefined` for a value that has no parts. */
+/** Returns the change from `had` to `whole` for a set, map or counter, or `undefined` for any other value. */
 const partsBetween = (
   had: GivenAttributes[string],
   whole: AttributeChange,

@@ -23,8 +23,9 @@ import { COUNTED, newInCount, settledCounts } from "../../schema/kind/client-cou
 import { hasOtherKinds, JOINT, shownState } from "../../schema/kind/shown-state.js";
 
 /**
- * Writes a plain value that replaces all that the attribute holds, of any kind, or removes it. Beside other kinds, a
- * note says so to every node, and what a counter had then. Model, section 2.
+ * Writes a plain value that replaces everything in the attribute, or removes the attribute. If the attribute also has
+ * other merge types, a hidden note tells every node that they are replaced, and records the counter's sum at that time.
+ * See section 2 of the data model.
  */
 export const withWhole = (state: AttributeState, value: ValueBytes | undefined, changeId: ChangeId): AttributeState => {
   const after = { ...state, register: writtenOver(state, value, changeId) };
@@ -35,22 +36,25 @@ export const withWhole = (state: AttributeState, value: ValueBytes | undefined, 
   return counts ? writeNamed(noted, COUNTED, counts, changeId) : noted;
 };
 
-/** Beside a note, no purge takes what removes a value of `state`, so that a default of another creation stays away. */
+/**
+ * Adds a hidden note that stops the purge from dropping the attribute's removals. Otherwise a default in another
+ * creation could reappear.
+ */
 export const withKeptMarks = (state: AttributeState, changeId: ChangeId): AttributeState =>
   state.named ? state : writeNamed(state, JOINT, encodeValue([changeId.ts, 0]), changeId);
 
-/** A register whose writer has seen all of `state`, of any kind. */
+/** Creates a register whose writer has seen everything in `state`, of any merge type. */
 export const writtenOver = (state: AttributeState, value: ValueBytes | undefined, changeId: ChangeId): RegisterState =>
   registerOf([{ changeId, value, context: contextOver(causalChangesOfAttribute(state), changeId.server) }]);
 
-/** Writes elements, whatever they had. */
+/** Sets the state of elements unconditionally. */
 export const withElements = (state: AttributeState, keys: readonly ElementKey[], to: SetElement): AttributeState => {
   const elements = new Map(state.set?.elements);
   for (const key of keys) elements.set(key, to);
   return { ...state, set: { elements } };
 };
 
-/** Removes, then adds: an element in both lists stays. */
+/** Removes and then adds elements of a set, so an element that is in both lists stays. */
 export const changeElements = (
   state: AttributeState | undefined,
   remove: readonly ElementKey[],
@@ -64,7 +68,8 @@ export const changeElements = (
   const isPresent = (key: ElementKey): boolean => stored.get(key)?.present === true;
   for (const key of remove)
     if (!adding.has(key) && (shown.get(key)?.present || isPresent(key))) after.set(key, { changeId, present: false });
-  // An element that shows as part of a plain value is written as well: somebody may replace that value meanwhile.
+  // An element that is visible only as part of a plain value is written too, because another node may replace that
+  // value.
   for (const key of adding)
     if (!shown.get(key)?.present || !isPresent(key)) after.set(key, { changeId, present: true });
   const changed = after.size !== stored.size || [...after].some(([key, element]) => stored.get(key) !== element);
@@ -88,7 +93,7 @@ export const writeKeys = (
   return after;
 };
 
-/** Writes one key, whatever it had. */
+/** Writes one key of a map unconditionally. */
 export const writeKey = (
   state: AttributeState | undefined,
   key: string,
@@ -101,7 +106,10 @@ export const writeKey = (
   return { ...state, map: { keys } };
 };
 
-/** Changes only this server's own total; by 0, too, which gives the counter the time of `changeId`. */
+/**
+ * Adds `amount` to this server's own total. An amount of 0 is written too, which gives the counter the time of
+ * `changeId`.
+ */
 export const withCounted = (state: AttributeState | undefined, amount: number, changeId: ChangeId): AttributeState => {
   const { server, ts } = changeId;
   const sum = sumOf(shownState(state ?? {}, "counter")) + amount;
@@ -125,7 +133,7 @@ export const writeCount = (
   changeId: ChangeId,
 ): AttributeState | undefined => {
   const added = newInCount(state ?? {}, count, changeId);
-  // The counter changes as well, or versions that do not know the note would show that.
+  // The counter itself changes too, because older versions ignore the note and read only the counter.
   return added ? writeNamed(withCounted(state, added.amount, changeId), COUNTED, added.value, changeId) : state;
 };
 

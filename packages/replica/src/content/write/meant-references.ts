@@ -14,7 +14,10 @@ import { type Reference, referencesOf, targetsOf } from "../../schema/constraint
 import { writtenOver } from "./kind-writes.js";
 import type { WriteBatch } from "./write-batch.js";
 
-/** Tells released versions what the references of a transaction to uuids with several creations mean. */
+/**
+ * Adds a hidden note to each new reference to a UUID with several creations. Older versions need it to know which
+ * creation is meant.
+ */
 export const sayWhoIsMeant = async (
   { database }: WriteBatch,
   entries: Map<Uuid, EntryState>,
@@ -39,10 +42,10 @@ export const sayWhoIsMeant = async (
   }
 };
 
-/** The target, the time of its creation, and the time of the reference, in microseconds. */
+/** The target's UUID, the time of its creation, and the time of the reference. Times are in microseconds. */
 type Meant = readonly [target: string, createdAt: number, writtenAt: number];
 
-/** Records the creation that a reference means, which was written at `changeId`. */
+/** Records which creation is meant by the reference that was written at `changeId`. */
 const withMeant = (state: AttributeState, one: Meant, changeId: ChangeId): AttributeState => {
   const known = valuesIn(state.named?.get(MEANT)).flatMap((value) => readValue(value) as unknown as Meant[]);
   const meant = [...known.filter(([target]) => target !== one[0]), one];

@@ -8,18 +8,19 @@ import { shownState } from "../../schema/kind/shown-state.js";
 import { ownTransaction } from "./entry-transaction.js";
 
 /**
- * Texts that a program keeps in the database of this node, in the same commit as what it writes. No reader sees them,
- * and no partner gets them. One whose name is the uuid of an entry goes when that is purged, but for its first line.
+ * Stores strings in this node's database, in the same commit as a transaction's writes. Notes are invisible to readers,
+ * and are never replicated. A note that is named after an entry's UUID is truncated to its first line when that entry
+ * is purged.
  */
 export interface ProgramNotes {
   read(names: readonly string[]): Promise<readonly (string | undefined)[]>;
-  /** `undefined` removes it. */
+  /** Writes a note. `undefined` removes it. */
   write(name: string, text: string | undefined): void;
-  /** Those whose names begin with `prefix`, in their order, as they were before this transaction. */
+  /** Yields the notes whose names start with `prefix`, as they were before this transaction. */
   list(prefix: string): AsyncGenerator<readonly [name: string, text: string]>;
 }
 
-/** @param transaction from `replica.transact` */
+/** Returns the notes API for a transaction from `replica.transact`. */
 export const notesIn = (transaction: Transaction): ProgramNotes => {
   const { batch, notes } = ownTransaction(transaction);
   return {
@@ -42,14 +43,14 @@ export const notesIn = (transaction: Transaction): ProgramNotes => {
   };
 };
 
-/** Where an entry has a value: an attribute, an element of a set, or a key of a map. */
+/** The location of a value in an entry: an attribute, an element of a set, or a key of a map. */
 export interface Place {
   readonly name: string;
   readonly element?: Value | undefined;
   readonly key?: string | undefined;
 }
 
-/** Says of each place of an entry which change wrote or removed what is there. */
+/** Returns a function that tells which change last wrote or removed the value at each location in an entry. */
 export const lastChangesIn = async (
   transaction: Transaction,
   uuid: Uuid,

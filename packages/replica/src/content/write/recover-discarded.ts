@@ -7,14 +7,22 @@ import { ownTransaction } from "./entry-transaction.js";
 import { visibleCopy } from "./write-attribute.js";
 
 /**
- * Restores what a refresh or a restore has discarded, within `transaction`, from the `state` that `onDiscard` received.
+ * Recovers changes that a refresh or restore has discarded, from the `state` of an entry that `onDiscard` received.
  *
- * Newer values stay, and counters add up, however often and on however many nodes it is called. Returns `unchanged` if
- * everything is here, or was replaced or deleted by a write that had seen it. An entry whose deletion had not seen some
- * of its values is there again. One with changes ahead of this node's clock is copied into a new entry: set the clock
- * first.
+ * The call is idempotent, even across nodes: newer values are kept, and counters count each increment once. An entry
+ * comes back if its deletion had not seen some of the recovered values. An entry with changes ahead of this node's
+ * clock is copied into a new entry, so correct the clock first.
  *
+ * @returns `unchanged` if the changes are already here, or were superseded by a write that had seen them.
  * @throws ReplicaError `invalid_change` for an invalid `state`, or a transaction that is not from `replica.transact`.
+ *
+ * @example
+ * ```ts
+ * import { type DiscardedEntry, recoverDiscarded, type Replica } from "concordat";
+ *
+ * export const recover = (replica: Replica, { state }: DiscardedEntry) =>
+ *   replica.transact((transaction) => recoverDiscarded(transaction, state));
+ * ```
  */
 export const recoverDiscarded = async (transaction: Transaction, state: string): Promise<"recovered" | "unchanged"> => {
   const own = ownTransaction(transaction);
@@ -38,8 +46,8 @@ export const recoverDiscarded = async (transaction: Transaction, state: string):
 };
 
 /**
- * Whether `replica` had the entry of a discarded `state`, and it was deleted: also if that is purged. An entry that it
- * never had, or that is there, is none.
+ * Returns whether `replica` once had the entry of a discarded `state` and it has been deleted, even if the tombstone is
+ * purged.
  *
  * @throws ReplicaError `invalid_change` for an invalid `state`.
  */

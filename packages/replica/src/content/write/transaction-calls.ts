@@ -1,17 +1,17 @@
 import { ReplicaError } from "../../api/replica-error.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 
-/** How often a transaction is looked at in the time for which it may be idle. */
+/** How many times a transaction is checked during the period for which it may be idle. */
 export const LOOKS = 4;
 
-/** The calls of a transaction, which are possible until it ends. */
+/** Tracks the running operations of a transaction, and rejects new ones after it has ended. */
 export class TransactionCalls {
   hasEnded = false;
   #running = 0;
-  /** Since the last call. */
+  /** The number of idle checks since the last operation finished. */
   #idleLooks = 0;
 
-  /** @throws ReplicaError `invalid_change` after the end. */
+  /** Runs one operation. It throws ReplicaError `invalid_change` if the transaction has ended. */
   async run<T>(work: () => T | Promise<T>): Promise<T> {
     if (this.hasEnded)
       throw new ReplicaError("invalid_change", "The transaction has already ended. Start a new transaction.");
@@ -24,7 +24,7 @@ export class TransactionCalls {
     }
   }
 
-  /** @throws ReplicaError `invalid_change` if one is still running. */
+  /** Ends the transaction. It throws ReplicaError `invalid_change` if an operation is still running. */
   end(): void {
     this.hasEnded = true;
     if (this.#running > 0)
@@ -35,8 +35,8 @@ export class TransactionCalls {
   }
 
   /**
-   * Ends a transaction that waits for something else, such as a service that never answers, since all later writes and
-   * `close` wait for it. One that keeps working may take as long as it likes.
+   * Aborts a transaction that has been waiting too long for something else, such as a service that never answers. All
+   * later writes and `close` would wait for it. A transaction that keeps running operations has no time limit.
    */
   look(giveUp: (error: ReplicaError) => void): void {
     if (this.#running > 0) return;

@@ -38,18 +38,23 @@ import {
   writeNamed,
 } from "./kind-writes.js";
 
-/** How a local change writes one attribute. */
+/** The context in which a local change writes one attribute. */
 export interface AttributeWrite {
   readonly changeId: ChangeId;
   readonly merge: MergeKind | DefinedKind;
-  /** Of an attribute that the schema does not know as a set, a map or a counter, what it holds. */
+  /** The merge type that the attribute currently holds, if the schema does not declare it as a set, map or counter. */
   readonly held?: MergeKind | NamedKind | DefinedKind | undefined;
-  /** Hidden values stay where the change removes what it does not name, since no reader could name them. */
+  /**
+   * The hidden values. They are kept when the change removes the values that it does not mention, because the writer
+   * could not see them.
+   */
   readonly hidden?: ReadonlySet<ElementKey> | undefined;
 }
 
 /**
- * `state` after a change; `state` itself if the value is already there. Pure. @throws ReplicaError `invalid_change`.
+ * Returns the state of an attribute after a change, or `state` itself if nothing changes.
+ *
+ * @throws ReplicaError `invalid_change`.
  */
 export type WriteAttribute = (
   state: AttributeState | undefined,
@@ -58,7 +63,8 @@ export type WriteAttribute = (
 ) => AttributeState | undefined;
 
 /**
- * Makes the attribute equal to `value`, or removes it. Never takes `value` for a change: a map may have a key `set`.
+ * Replaces the attribute with `value`, or removes it. `value` is never interpreted as a change, because a map may have
+ * a key named `set`.
  */
 export const replacedAttribute: WriteAttribute = (state, value, write) => {
   const { changeId, hidden, merge } = write;
@@ -75,7 +81,10 @@ export const replacedAttribute: WriteAttribute = (state, value, write) => {
   return writeWhole(state, merge, (keys ? Object.fromEntries(keys) : value) as Value, changeId, hidden);
 };
 
-/** Interprets `change` by the merge kind. */
+/**
+ * Applies `change` according to the attribute's merge type, which may interpret it as `{ add }`, `{ set }` or `{
+ * increment }`.
+ */
 export const changedAttribute: WriteAttribute = (state, change, write) => {
   const { changeId, merge, held = merge } = write;
   if (isDefinedKind(merge) && change !== undefined) return writeUsers(state, merge, change as Value, changeId, false);
@@ -111,7 +120,7 @@ const countOf = ({ by, step, total }: Members): ClientCount => {
   throw invalid("`by` must be a non-empty string, `step` a non-negative integer, and `total` an integer.");
 };
 
-/** Whether `value` is a non-empty object with no members but `names`. */
+/** Returns whether `value` is a non-empty object that has no members other than `names`. */
 const isOnly = (value: unknown, ...names: string[]): value is Members => {
   const own = isRecord(value) ? Object.keys(value) : [];
   return own.length > 0 && own.every((name) => names.includes(name));
@@ -120,8 +129,9 @@ const isOnly = (value: unknown, ...names: string[]): value is Members => {
 const invalid = (message: string): ReplicaError => new ReplicaError("invalid_change", message);
 
 /**
- * What shows already is no write, whatever the conflicts: only settling one writes it again. Beside other merge kinds,
- * the value replaces them all; alone, only what differs changes.
+ * Writes a complete value. Writing the current value changes nothing, and so does not resolve a conflict. If the
+ * attribute has values of other merge types, the new value replaces them all. Otherwise only the differences are
+ * written.
  */
 const writeWhole = (
   state: AttributeState | undefined,
@@ -165,7 +175,10 @@ const keysOf = (elements: readonly Value[]): ElementKey[] =>
 
 const NO_ELEMENTS: ReadonlySet<ElementKey> = new Set();
 
-/** Removes all that the writer has seen, of any kind, but hidden values. Model, section 2. */
+/**
+ * Removes every value that the writer can see, of any merge type. Hidden values are kept. See section 2 of the data
+ * model.
+ */
 const removeShown = (state: AttributeState, write: AttributeWrite): AttributeState | undefined => {
   const { changeId, hidden = NO_ELEMENTS } = write;
   const unread = shownNamed(state);
@@ -183,7 +196,7 @@ const EMPTY = { set: [], map: {}, counter: 0 } as const;
 
 const removeSeveral = (state: AttributeState, { changeId, hidden, merge }: AttributeWrite): AttributeState => {
   const shown = visibleValue(state, merge);
-  // A removed counter shows 0.
+  // A removed counter reads as 0, so there is nothing left to remove.
   if (shown === undefined || (merge === "counter" && shown === 0)) return state;
   const isHidden = (value: Value): boolean => hidden?.has(elementKey(encodeValue(value))) ?? false;
   if (!Array.isArray(shown)) return isHidden(shown) ? state : withWhole(state, undefined, changeId);
@@ -193,8 +206,10 @@ const removeSeveral = (state: AttributeState, { changeId, hidden, merge }: Attri
 };
 
 /**
- * Writes one version that joins all present ones with the written value, so that every node shows the join of all
- * writes since the last removal. Unchanged values cost no change id. `isWhole`: it shall show exactly `written`.
+ * Writes a value of a custom merge type. It stores the join of all current versions and the written value, so that
+ * every node sees the join of all writes since the last removal. Nothing is written if the value does not change.
+ *
+ * @param isWhole whether `written` is the complete desired value, and not a change.
  */
 const writeUsers = (
   state: AttributeState | undefined,
@@ -216,8 +231,8 @@ const writeUsers = (
 };
 
 /**
- * Converts the shown value of another kind, if the program's own kind accepts it. Uses the change id of that value, so
- * that two nodes that convert it do not count it twice.
+ * Converts the attribute's current value from another merge type, if the custom type accepts it. The conversion uses
+ * that value's change ID, so that it counts once even if two nodes convert it.
  */
 const valueOfOtherKind = <T>(state: AttributeState, merge: DefinedKind<T>): T | undefined => {
   const [value, changeId] = [visibleValue(state, undefined), newestChangeOf(state)];
@@ -230,7 +245,7 @@ const valueOfOtherKind = <T>(state: AttributeState, merge: DefinedKind<T>): T | 
 };
 
 /**
- * Copies what `attributes` show into a new entry, as if the change `changeId` had written all of it.
+ * Copies the visible values of `attributes` for a new entry, as if the change `changeId` had written them all.
  *
  * @throws ReplicaError `unknown_merge_kind`, as `oneValue` does.
  */
@@ -270,8 +285,8 @@ export const revertedAttribute = (
 };
 
 /**
- * Reduces the versions in an attribute of a program's own kind to one value. Several can be joined only if the schema
- * has the kind.
+ * Reduces the versions of an attribute with a custom merge type to one value. Several versions can be joined only if
+ * the schema has that type.
  *
  * @throws ReplicaError `unknown_merge_kind`.
  */

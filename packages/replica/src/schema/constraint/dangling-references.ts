@@ -15,25 +15,28 @@ import { feedPagesBetween, firstRowOf, pagesOf, readHead, withSnapshot } from ".
 import { stateOf } from "../../database/stored-state.js";
 import { readTargets, referencesOf, targetsOf } from "./ruled-values.js";
 
-/** With more, every page of conflicts is quickly full without a memory. */
+/**
+ * The maximum number of dangling references to cache. With more than this, a scan fills a page of conflicts quickly
+ * anyway.
+ */
 const REMEMBERED_MAX = 10_000;
-/** After more changes, a full scan is faster. */
+/** After more changes than this, a full scan is faster than updating the cache. */
 const CHANGES_MAX = 10_000;
 
-/** The keys of references without a target at `position` in the feed. */
+/** The keys of the references that had no target at `position` in the feed. */
 interface DanglingReferences {
   readonly position: FeedPosition;
   readonly keys: readonly Uint8Array[];
 }
 
-/** Of each database and schema, after the first scan of all references. */
+/** The cached dangling references of each database and schema. The first full scan fills the cache. */
 const KNOWN = new WeakMap<ConstraintIndex, DanglingReferences>();
 
 /**
- * The keys of references after `place` that may have no target, in order. The first call scans all references; later
- * ones examine only the known ones and changed entries.
+ * Yields the keys of the references after `place` that may have no target, in order. The first call scans all
+ * references. Later calls check only the cached ones and the entries that have changed.
  *
- * @param index of `database`, from before the snapshot, which then includes its rows.
+ * @param index the database's constraints from just before the snapshot, which therefore contains their rows.
  */
 export async function* doubtfulReferences(
   database: Database,
@@ -55,14 +58,16 @@ export async function* doubtfulReferences(
   for await (const rows of pagesOf(snapshot, behind(SPACES.reference, place))) {
     const all = rows.map(({ key }) => key);
     const keys = await doubtfulOf(database, snapshot, all);
-    // Copies: a key may be a view of its whole page.
+    // Copy the keys, because each may be a view that keeps its whole page alive.
     if (found.length <= REMEMBERED_MAX) found.push(...keys.map((key) => Uint8Array.from(key)));
     yield keys;
   }
   if (isRemembered && !place && found.length <= REMEMBERED_MAX) KNOWN.set(index, { position, keys: found });
 }
 
-/** `undefined` if the feed lacks changes, or has too many. */
+/**
+ * Updates the cached keys from the change feed. Returns `undefined` if the feed is incomplete or has too many changes.
+ */
 const keysSince = async (
   database: Database,
   snapshot: Snapshot,
@@ -74,12 +79,12 @@ const keysSince = async (
   if (changes === 0) return keys;
   const changed = new Set<Uuid>();
   const found: Uint8Array[] = [];
-  // The feed also has the entries whose target was created or deleted.
+  // The feed also lists an entry when the target of one of its references was created or deleted.
   for await (const rows of feedPagesBetween(snapshot, position.sequence, sequence)) {
     const referring = rows.flatMap(({ uuid, entry }) => {
       const state = entry && stateOf(database, entry);
       const referrer = state?.uuid ?? uuidFromBytes<Uuid>(uuid);
-      // An entry of several creations has several rows in the feed.
+      // An entry with several creations can appear in the feed more than once.
       if (changed.has(referrer)) return [];
       changed.add(referrer);
       const references = referencesOf(state, database.index.constraints);
@@ -97,14 +102,15 @@ const doubtfulOf = async (database: Database, snapshot: Snapshot, keys: Uint8Arr
   return keys.filter((_, at) => !live.has(targets[at] as Uuid));
 };
 
-/** The entries that now show or hide a reference, because its target was created or deleted. */
+/** Returns the entries that refer to any of `targets`. */
 export const referrersOf = async ({ index, store }: Database, targets: readonly Uuid[]): Promise<Set<Uuid>> => {
   const found = new Set<Uuid>();
   if (index.constraints.referring.length === 0 || targets.length === 0) return found;
   await withSnapshot(store, async (snapshot) => {
     let next = "";
     for (const target of targets.toSorted()) {
-      // No references exist between the last target and `next`. Most targets are new entries without referrers.
+      // No references point to a UUID between the previous target and `next`. This skips most new entries without a
+      // read.
       if (target < next) continue;
       const range = referencesTo(target);
       const first = await firstRowOf(snapshot, { ...SPACES.reference, from: range.from });

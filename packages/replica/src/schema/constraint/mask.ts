@@ -7,14 +7,14 @@ import { masksAnything } from "./constraints.js";
 import { readTargets, referencesOf, targetsOf, uniqueValuesOf } from "./ruled-values.js";
 import { maskedHolders, readUniqueRows } from "./unique-index.js";
 
-/** By attribute: the values of an entry that readers do not see. */
+/** The values of an entry that are hidden from readers, by attribute. */
 export type Mask = ReadonlyMap<string, ReadonlySet<ElementKey>>;
 
 export const NO_MASK: Mask = new Map();
 
 /**
- * The masks of `states`: unique values that another entry has, and references without a target. Two reads for all of
- * them, or none without such attributes. Model, section 3.
+ * Computes the hidden values of each state: unique values that another entry holds, and references without a target.
+ * This takes two reads in total, or none if the schema hides nothing. See section 3 of the data model.
  */
 export const masksOf = async (
   database: Database,
@@ -27,7 +27,7 @@ export const masksOf = async (
   const references = states.map((state) => referencesOf(state, constraints, constraints.reference));
   const claimants = await readUniqueRows(source, [...new Set(claims.flatMap((ours) => [...ours.keys()]))]);
   const targets = await readTargets(database, source, targetsOf(references.flat()));
-  // Once for each value: thousands of entries may share one.
+  // Decide each value only once, because thousands of entries may share it.
   const maskedByKey = new Map(
     [...claimants].map(([key, claims]) => [key, maskedHolders(claims, constraints.uniquePolicy)]),
   );
@@ -42,7 +42,10 @@ export const masksOf = async (
   });
 };
 
-/** Removes hidden values. An older state of another kind must not show instead. */
+/**
+ * Removes the hidden values from attributes. It also drops older values of other merge types, which must not become
+ * visible instead.
+ */
 export const maskedAttributes = (
   attributes: ReadonlyMap<string, AttributeState>,
   mask: Mask,

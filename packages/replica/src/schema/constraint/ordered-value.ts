@@ -6,15 +6,15 @@ import { NOTHING } from "../../database/key-space.js";
 
 const UTF8 = new TextEncoder();
 
-/** Longer values with the same beginning sort by uuid. */
+/** Only this many bytes of a value are indexed. Longer values with the same prefix sort by UUID. */
 const ORDERED_BYTES_MAX = 256;
 
-/** The first byte. Kinds of values sort in this order. */
+/** The first byte of a sort key. Values of different types sort in this order. */
 const KIND = { boolean: 0x10, number: 0x20, text: 0x30, bytes: 0x40, other: 0x50 } as const;
 
 /**
- * Encodes `value` so that bytes sort like values: false before true, numbers by value, texts by code point. No encoding
- * is a prefix of another, so a uuid can follow.
+ * Encodes `value` as a sort key whose byte order is the order of the values: false before true, numbers by value, and
+ * strings by code point. No key is a prefix of another, so a UUID can be appended.
  */
 export const orderedValue = (value: Value): Uint8Array => {
   if (typeof value === "string") return ofAnyLength(KIND.text, UTF8.encode(value));
@@ -55,13 +55,16 @@ export const readOrdered = (bytes: Uint8Array, start: number, end: number): Valu
 
 type Comparison = ValueComparison<Value>;
 
-/** Ordered bytes from `from` up to, but excluding, `to`. */
+/** A range of sort keys that includes `from` and excludes `to`. */
 export interface ValueRange {
   readonly from: Uint8Array;
   readonly to: Uint8Array;
 }
 
-/** Contains all matching values, and possibly a few long texts with the same beginning. */
+/**
+ * Returns the range of sort keys for a comparison. It contains every match, and possibly some long values with the same
+ * prefix.
+ */
 export const rangeOf = ({ eq, gt, gte, lt, lte, startsWith }: Comparison): ValueRange => {
   const bounds: ValueRange[] = [];
   if (eq !== undefined) bounds.push(equalTo(eq));
@@ -78,7 +81,7 @@ export const isRangeExact = ({ eq, in: some, gt, gte, lt, lte, startsWith, conta
   contains === undefined &&
   [eq, gt, gte, lt, lte, startsWith].every((operand) => operand === undefined || isWholeInOrder(operand));
 
-/** No encoding begins with 0xff, so the range has an end. */
+/** Returns the range of all keys with this prefix. It always has an end, because no key starts with 0xff. */
 const beginningWith = (prefix: Uint8Array): ValueRange => prefixRange(prefix) as ValueRange;
 const equalTo = (value: Value): ValueRange => beginningWith(orderedValue(value));
 const sameKind = (value: Value): ValueRange => beginningWith(orderedValue(value).slice(0, 1));
@@ -96,7 +99,10 @@ const isWholeInOrder = (value: Value): boolean => {
 
 const END = Uint8Array.of(0, 0);
 
-/** Escapes zeros, so that two zeros mark the end and sort before any continuation. */
+/**
+ * Encodes a variable-length value. Zero bytes are escaped, so that two zeros mark the end and sort before any longer
+ * value.
+ */
 const ofAnyLength = (kind: number, whole: Uint8Array): Uint8Array => {
   const bytes = whole.subarray(0, ORDERED_BYTES_MAX);
   const zeros = bytes.reduce((count, byte) => (byte === 0 ? count + 1 : count), 0);
@@ -112,7 +118,7 @@ const ofAnyLength = (kind: number, whole: Uint8Array): Uint8Array => {
 
 const NUMBER_LENGTH = 11;
 
-/** The nearest floating-point number, and the distance of a wide integer from it. */
+/** Encodes a number as the nearest double, followed by the remainder for a bigint that a double cannot represent. */
 const orderedNumber = (value: number | bigint): Uint8Array => {
   const bytes = new Uint8Array(NUMBER_LENGTH);
   const view = new DataView(bytes.buffer);

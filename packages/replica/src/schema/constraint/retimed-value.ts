@@ -3,14 +3,15 @@ import { encodeValue, readValue } from "@concordat/protocol";
 import { JOINT, STANDING, type Standing } from "../kind/shown-state.js";
 
 /**
- * A hidden state beside a reference to a uuid that was created more than once: the creation that has the uuid. Released
- * versions hide the reference without it.
+ * A hidden note next to a reference to a UUID that was created more than once. It names the creation that holds the
+ * UUID. Older versions hide the reference without it.
  */
 export const MEANT: NamedKind = "x.concordat/meant";
 
 /**
- * Updates the change times inside a value of one of this library's hidden kinds. @param timeOf maps each time to its
- * new one, or to itself.
+ * Updates the timestamps inside one of this library's hidden notes.
+ *
+ * @param timeOf returns the new time for each timestamp, which may be unchanged.
  */
 export const retimedValue = (kind: NamedKind, bytes: ValueBytes, timeOf: (micros: number) => number): ValueBytes => {
   if (kind === JOINT) {

@@ -22,14 +22,14 @@ import { sha256Of } from "../../runtime/sha256-of.js";
 import { shownState } from "../kind/shown-state.js";
 import { withColumns } from "./with-columns.js";
 
-/** A value that an entry shows: an element of a set, or the value of a register. */
+/** One visible value of an entry: an element of a set, or the value of a register. */
 export interface ShownValue {
   readonly attribute: string;
   readonly bytes: Uint8Array;
   readonly changeId: ChangeId;
 }
 
-/** Identifies a value of an attribute by its hash. */
+/** A hash that identifies one value of one attribute. */
 export type ValueKey = string & { readonly claim: true };
 
 export const CLAIM_KEY_BYTES = 20;
@@ -52,14 +52,16 @@ export const shownValues = (state: EntryState, names: readonly string[], merges:
   return values;
 };
 
-/** The first bytes of SHA-256 over the length of the name, the name and the encoded value. */
+/** Hashes an attribute's value. The key is a truncated SHA-256 of the name's length, the name and the encoded value. */
 export const valueKeyOf = (value: Omit<ShownValue, "changeId">, createHash: CreateHash): ValueKey => {
   const bytes = hashed(value);
   const text = createHash.hexadecimalOf?.(bytes) ?? hexadecimal(sha256Of(createHash, bytes));
   return text.slice(0, 2 * CLAIM_KEY_BYTES) as ValueKey;
 };
 
-/** A text whose first characters are the bytes of `valueKeyOf`, for many values: it is made and read faster. */
+/**
+ * Returns a Latin-1 string that starts with the bytes of `valueKeyOf`. This form is faster when hashing many values.
+ */
 export const valueTextOf = (value: Omit<ShownValue, "changeId">, createHash: CreateHash): string =>
   createHash.latin1Of?.(hashed(value)) ?? elementKey(valueKeyBytes(valueKeyOf(value, createHash)));
 
@@ -71,7 +73,7 @@ const prefixOf = remembered((attribute) => {
   return joinedBytes([Uint8Array.of(name.length >> 8, name.length), name]);
 });
 
-/** The unique values of `state` that have rows; with `names`, those of these attributes or columns. */
+/** Returns the unique values of `state`. If `names` is given, only those attributes or columns are considered. */
 export const uniqueValuesOf = (
   state: EntryState | undefined,
   { constraints, createHash }: RowRules,
@@ -83,7 +85,7 @@ export const uniqueValuesOf = (
   return claims;
 };
 
-/** What a live entry shows in attributes or columns. */
+/** Returns the values of a live entry in the given attributes or columns. */
 const ruledValues = (
   state: EntryState | undefined,
   constraints: Constraints,
@@ -98,12 +100,12 @@ export const valueKeyBytes: (key: ValueKey) => Uint8Array = hexadecimalBytes;
 export const valueKeyOfBytes = (bytes: Uint8Array): ValueKey =>
   hexadecimal(bytes.subarray(0, CLAIM_KEY_BYTES)) as ValueKey;
 
-/** `target` is undefined if the value is not a uuid. */
+/** One value of a reference attribute. `target` is `undefined` if the value is not a UUID. */
 export interface Reference extends ShownValue {
   readonly target: Uuid | undefined;
 }
 
-/** The references of `state` that have rows; with `names`, those of these attributes or columns. */
+/** Returns the references in `state`. If `names` is given, only those attributes or columns are considered. */
 export const referencesOf = (
   state: EntryState | undefined,
   constraints: Constraints,
@@ -117,7 +119,10 @@ export const referencesOf = (
 export const targetsOf = (references: readonly Reference[]): Set<Uuid> =>
   new Set(references.map(({ target }) => target).filter((target) => target !== undefined));
 
-/** Those of `uuids` that have a live entry, with one read. A site takes all for live: they may be elsewhere. */
+/**
+ * Returns the `uuids` that belong to live entries, with one read. A site assumes that every target exists, because the
+ * target may be outside the areas that it replicates.
+ */
 export const readTargets = async (
   database: Database,
   source: RowSource,

@@ -3,25 +3,27 @@ import { DEFAULT_LIMITS, decodeValue, encodeValue } from "@concordat/protocol";
 import type { DefinedKind } from "../../api/merge-kind.js";
 import { messageOf } from "../../api/replica-error.js";
 
-/** What a merge kind must satisfy, or equal replicas show different values. */
+/**
+ * The laws that a merge type must satisfy. If it breaks one, replicas with the same writes can return different values.
+ */
 export type MergeKindLaw =
-  /** `join` joins any two values. */
+  /** `join` accepts any two values without throwing. */
   | "total"
-  /** `join(a, b)` is `join(b, a)`. */
+  /** `join(a, b)` equals `join(b, a)`. */
   | "commutative"
-  /** `join(join(a, b), c)` is `join(a, join(b, c))`. */
+  /** `join(join(a, b), c)` equals `join(a, join(b, c))`. */
   | "associative"
-  /** `join(a, a)` is `a`. */
+  /** `join(a, a)` equals `a`. */
   | "idempotent"
-  /** `join(empty, a)` is `a`. */
+  /** `join(empty, a)` equals `a`. */
   | "neutral"
-  /** `decode` gives back what `encode` was given. */
+  /** `decode(encode(a))` equals `a`. */
   | "decoded"
   /** A value always has the same encoding. */
   | "deterministic"
   /** `join`, `encode`, `change` and `show` do not modify their arguments. */
   | "pure"
-  /** `encode` and `show` return values within the limits of one. */
+  /** `encode` and `show` return values that can be stored. */
   | "encoded";
 
 /** The error that `checkMergeKind` throws when a merge type violates a law. */
@@ -31,7 +33,7 @@ export class MergeKindLawError extends Error {
   constructor(
     readonly law: MergeKindLaw,
     message: string,
-    /** The values that break it. */
+    /** The values for which the law does not hold. */
     readonly counterexample: readonly unknown[],
     options?: ErrorOptions,
   ) {
@@ -41,20 +43,37 @@ export class MergeKindLawError extends Error {
 
 /** The options of `checkMergeKind`. */
 export interface CheckMergeKindOptions {
-  /** Determines all generated values; defaults to 1. */
+  /** The seed for all generated values. The default is 1. */
   readonly seed?: number | undefined;
-  /** The number of triples to try; defaults to 1,000, or all triples of the samples if those are fewer. */
+  /**
+   * The number of triples of values to test. The default is 1,000. If the samples form fewer triples, all of them are
+   * tested.
+   */
   readonly rounds?: number | undefined;
-  /** Written values to try with the kind's own `change`. */
+  /** Values to pass to the merge type's `change` function. */
   readonly writes?: readonly Value[] | undefined;
 }
 
 /**
- * Checks the laws of a merge kind, for its author's tests.
+ * Tests that a custom merge type satisfies the laws of a CRDT. Call it from your own tests.
  *
- * @param samples values that differ in every way that the kind distinguishes; or a function that makes one from
- * `random`, which returns seeded numbers from 0 up to 1.
- * @throws MergeKindLawError with the law, the counterexample and the seed.
+ * @param samples values that cover every case that the merge type distinguishes. It can also be a function that
+ * generates a value from `random`, which returns seeded numbers from 0 up to 1.
+ * @throws MergeKindLawError with the violated law, a counterexample and the seed.
+ *
+ * @example
+ * ```ts
+ * import { checkMergeKind, defineMergeKind } from "concordat";
+ *
+ * const max = defineMergeKind<number>({
+ *   name: "example.com/max",
+ *   empty: 0,
+ *   join: (left, right) => Math.max(left, right),
+ *   encode: (value) => value,
+ *   decode: (encoded) => Number(encoded),
+ * });
+ * checkMergeKind(max, [0, 1, 7, 100]);
+ * ```
  */
 export const checkMergeKind = <T>(
   kind: DefinedKind<T>,
@@ -96,7 +115,9 @@ class LawTrial<T> {
     this.value(ab);
   }
 
-  /** A write must give a valid value without modifying the old one. A kind may refuse it. */
+  /**
+   * Checks that a write produces a valid value without modifying the old one. The merge type may also reject the write.
+   */
   write(a: T, written: Value): void {
     const before = this.#bytes(a, [a]);
     let changed: T;
@@ -113,7 +134,7 @@ class LawTrial<T> {
     return this.#call("total", "join(a, b)", [a, b], () => this.kind.join(a, b));
   }
 
-  /** Runs a function of the kind, which must not modify what it is given. */
+  /** Runs a function of the merge type, and checks that it does not modify its arguments. */
   #call<R>(law: MergeKindLaw, what: string, given: readonly T[], run: () => R): R {
     const before = given.map((one) => this.#bytes(one, given));
     const result = this.#run(law, what, given, run);
@@ -168,12 +189,12 @@ function* triplesOf<T>(
     return;
   }
   const some = (): T => samples[Math.floor(random() * samples.length)] as T;
-  // Uses each sample at least once.
+  // Use each sample at least once.
   for (const a of samples) yield [a, some(), some()];
   for (let round = samples.length; round < rounds; round += 1) yield [some(), some(), some()];
 }
 
-/** mulberry32. */
+/** Creates a mulberry32 pseudo-random number generator. */
 const seeded = (seed: number): (() => number) => {
   let state = seed | 0;
   return () => {

@@ -10,12 +10,16 @@ import { encodeValue, readValue } from "@concordat/protocol";
 import type { ClientCount } from "../../api/entry.js";
 
 /**
- * A hidden state beside a counter that clients count in, each with a total of its own. A server adds what is new to its
- * own total, as any increment, and notes that here, so that what two servers have added counts once. Model, section 2.
+ * A hidden note next to a counter that clients update with their own running totals. A server adds the new part of a
+ * total to the counter like any increment, and records that here. If two servers add the same part, the note cancels
+ * the duplicate. See section 2 of the data model.
  */
 export const COUNTED: NamedKind = "x.concordat/counted";
 
-/** By `+client` its total, by `-server` what that has added for clients, less than 0: the later step counts. */
+/**
+ * The rows of the note. `+client` holds that client's total, and `-server` holds the negated sum that the server has
+ * added for clients.
+ */
 export type Rows = Map<string, readonly [step: number, amount: number]>;
 
 const rowsOf = ({ named }: AttributeState): Rows => mergedRows(valuesIn(named?.get(COUNTED)));
@@ -35,11 +39,14 @@ export const sumOfRows = (rows: Rows): number => [...rows.values()].reduce((sum,
 
 export const encodeRows = (rows: Rows) => encodeValue([...rows].map(([key, row]) => [key, ...row]));
 
-/** The sum of a counter, in which what clients have sent twice counts once. */
+/** Returns a counter's value, corrected so that a total that a client sent twice counts once. */
 export const countedIn = (state: AttributeState): number =>
   (state.counter ? counterValue(state.counter) : 0) + sumOfRows(rowsOf(state));
 
-/** What a count adds, and the rows after it; `undefined` if a later step is known, or this one. */
+/**
+ * Returns the amount that a client's total adds, and the updated note. Returns `undefined` if this step or a later one
+ * is already known.
+ */
 export const newInCount = (state: AttributeState, { by, step, total }: ClientCount, { server }: ChangeId) => {
   const rows = rowsOf(state);
   const [known, before] = rows.get(`+${by}`) ?? [-1, 0];
@@ -49,7 +56,10 @@ export const newInCount = (state: AttributeState, { by, step, total }: ClientCou
   return { amount, value: encodeRows(rows.set(`+${by}`, [step, total]).set(`-${server}`, [turn + 1, added - amount])) };
 };
 
-/** The rows once a whole value has replaced the sum; `undefined` if they change nothing. */
+/**
+ * Returns the note for a counter that is overwritten by a plain value, which cancels the correction. Returns
+ * `undefined` if there is none.
+ */
 export const settledCounts = (state: AttributeState, { ts }: ChangeId) => {
   const rows = rowsOf(state);
   const twice = sumOfRows(rows);

@@ -32,22 +32,28 @@ import { COUNTED, countedIn } from "./client-counts.js";
 import { ASSIGNED } from "./counter-assignments.js";
 
 /**
- * A hidden state that notes whole values written beside other merge kinds. Replicates like a program's own merge kind.
- * Its value is `[ts, sum]`: the time of that write, and the counter's sum that its writer had seen. Released versions
- * also noted `[0, 0]`: another kind's whole value replaced the register. Model, section 2.
+ * A hidden note that records a plain value which was written over other merge types. It replicates like a custom merge
+ * type.
+ *
+ * Its value is `[ts, sum]`: the time of that write, and the counter's sum that the writer had seen. Older versions also
+ * wrote `[0, 0]`, which means that a complete value of another merge type replaced the register. See section 2 of the
+ * data model.
  */
 export const JOINT: NamedKind = "x.concordat/joint";
 
 /**
- * A hidden state beside values that were written again when a conflict was settled. It says since when they stand, so
- * that their entry keeps what is unique. Model, section 3.
+ * A hidden note next to values that a conflict resolution has rewritten. It records their original change IDs, so that
+ * the entry does not lose a unique value by appearing newer. See section 3 of the data model.
  */
 export const STANDING: NamedKind = "x.concordat/standing";
 
-/** The standings of several creations, in the entry that readers see of them. No creation has it, and no version. */
+/**
+ * The `STANDING` notes of all creations, in their combined entry. It is never stored in a creation, and does not affect
+ * the entry's version.
+ */
 export const UNITED_STANDING: NamedKind = "x.concordat/united-standing";
 
-/** `isAccepted`: a reference that stays although its target is gone. */
+/** One row of a `STANDING` note. `isAccepted` marks a reference that is kept although its target is gone. */
 export type Standing = readonly [value: Value, writtenAt: number, since: number, by: string, isAccepted: boolean];
 
 export const standingsOf = ({ named }: AttributeState): readonly Standing[] =>
@@ -55,7 +61,7 @@ export const standingsOf = ({ named }: AttributeState): readonly Standing[] =>
     (value) => readValue(value) as unknown as Standing[],
   );
 
-/** A built-in kind whose values have parts of their own. */
+/** A built-in merge type whose values consist of separately merged parts: a set, a map or a counter. */
 type PartedKind = Exclude<MergeKind, "register">;
 
 export const PARTED_KINDS: readonly PartedKind[] = ["set", "map", "counter"];
@@ -67,7 +73,10 @@ export const hasOtherKinds = (state: AttributeState, kind: MergeKind): boolean =
   (kind !== "register" && state.register !== undefined) ||
   PARTED_KINDS.some((other) => other !== kind && state[other] !== undefined);
 
-/** Whether readers see `state` as it is stored: it has one kind, which is the declared one, or none is declared. */
+/**
+ * Returns whether readers see `state` exactly as it is stored. That is the case if it has one merge type, and the
+ * schema declares no other.
+ */
 export const isAlone = (state: AttributeState, declared: DeclaredMerge): boolean => {
   const { register, set, map, counter, named } = state;
   const kinds = (register ? 1 : 0) + (set ? 1 : 0) + (map ? 1 : 0) + (counter ? 1 : 0);
@@ -77,8 +86,9 @@ export const isAlone = (state: AttributeState, declared: DeclaredMerge): boolean
 };
 
 /**
- * The attribute as a state of the one kind that it shows. Values of other kinds count as written in this one, at their
- * own change ids, if it can hold them. Pure; returns `state` itself if readers see it as it is.
+ * Converts an attribute to the single merge type that readers see. Values of other types are treated as if they had
+ * been written in that type at their own change IDs, provided that they fit. Returns `state` itself if no conversion is
+ * needed.
  */
 export const shownState = (state: AttributeState, declared: DeclaredMerge): AttributeState =>
   isAlone(state, declared) ? state : sinceThen(ofOneKind(state, declared), standingsOf(state));
@@ -92,7 +102,7 @@ const ofOneKind = (state: AttributeState, declared: DeclaredMerge): AttributeSta
   return stateAs(parts, kindShown(parts, declared));
 };
 
-/** With the change ids at which the values have stood since. */
+/** Gives rewritten values their original change IDs back, according to `standings`. */
 const sinceThen = (shown: AttributeState, standings: readonly Standing[]): AttributeState => {
   let { register, set } = shown;
   for (const [value, writtenAt, ts, by] of standings) {
@@ -106,7 +116,7 @@ const sinceThen = (shown: AttributeState, standings: readonly Standing[]): Attri
   return standings.length === 0 ? shown : { ...shown, register, set };
 };
 
-/** The one entry that readers see of all creations of a uuid, under that uuid. Pure. */
+/** Combines all creations of a UUID into the one entry that readers see. */
 export const shownEntry = (creations: readonly EntryState[], merges: DeclaredMerges): EntryState | undefined => {
   const hasValue = ({ attributes }: EntryState, name: string): boolean => !!attributes.get(name)?.register?.value;
   const shownOf = (name: string, state: AttributeState): AttributeState => {
@@ -128,7 +138,10 @@ export const shownEntry = (creations: readonly EntryState[], merges: DeclaredMer
 
 const isCounterNote = (kind: NamedKind): boolean => kind === COUNTED || kind === ASSIGNED;
 
-/** What was settled in one creation holds for the entry. With the change id of what shows, the note never does. */
+/**
+ * Copies the `STANDING` notes of the creations to the combined entry. The note gets the change ID of the visible value,
+ * so that it never wins over that value.
+ */
 const withStandings = (united: LiveEntry, creations: readonly LiveEntry[]): LiveEntry => {
   const attributes = new Map(united.attributes);
   for (const [name, state] of united.attributes) {
@@ -141,29 +154,35 @@ const withStandings = (united: LiveEntry, creations: readonly LiveEntry[]): Live
   return { ...united, attributes };
 };
 
-/** A counter with the plain number apart that it starts from: of several creations, the newest counts. */
+/**
+ * Returns a counter with its starting number kept in a separate register. Among several creations, only the newest
+ * starting number counts.
+ */
 const withStart = (parts: AttributeParts): AttributeState | undefined => {
   const [number, ...others] = fittingIn(parts, "counter");
   return number && { ...countedFrom(parts, number, 0), register: registerOf([number, ...others]) };
 };
 
-/** This library's own notes beside an attribute. */
+/** Returns whether a merge type is one of this library's own hidden notes. */
 const isHidden = (kind: NamedKind): boolean => kind.startsWith("x.concordat/");
 
-/** An attribute whose states have several kinds, taken apart. */
+/** An attribute with several merge types, split into its parts. */
 export interface AttributeParts {
   readonly state: AttributeState;
   readonly notes: readonly Note[];
-  /** The plain values that no whole value of another kind has replaced, newest first, as far as they are left. */
+  /**
+   * The plain values that no complete value of another merge type has replaced, newest first. Elements and keys that
+   * were changed later are left out.
+   */
   readonly plain: readonly Version[];
 }
 
 interface Note extends Version {
   readonly ts: number;
   readonly sum: number;
-  /** Another kind's whole value replaced the register. */
+  /** Whether a complete value of another merge type replaced the register. */
   readonly settles: boolean;
-  /** The register's value of this change replaced other kinds. */
+  /** Whether this change wrote a register value that replaced the other merge types. */
   readonly isRegister: boolean;
 }
 
@@ -182,15 +201,15 @@ const noteOf = (version: Version): Note => {
   return { ...version, ts, sum, settles: ts === 0, isRegister: ts === version.changeId.ts };
 };
 
-/** Changes of one transaction do not replace each other. */
+/** Returns whether `later` was written after seeing `change`. Writes of one transaction do not replace each other. */
 const hasReplaced = (later: Version, change: ChangeId): boolean =>
   compareChangeIds(later.changeId, change) !== 0 && isKnownTo(later, change);
 
-/** Whether a plain value whose writer had seen `change` has replaced it. */
+/** Returns whether `change` was replaced by a plain value whose writer had seen it. */
 const isCovered = (notes: readonly Note[], change: ChangeId): boolean =>
   notes.some((note) => note.isRegister && hasReplaced(note, change));
 
-/** What later removals of elements and later writes of keys have left of a plain value. */
+/** Returns a plain value without the elements that were removed later, and without the keys that were written later. */
 const leftOf = ({ set, map }: AttributeState, version: Version, notes: readonly Note[]): Version => {
   if (version.value === undefined) return version;
   const isGone = (element: Value): boolean => {
@@ -227,13 +246,13 @@ const reduced = (version: Version, value: Value | undefined): Version => ({
   value: value === undefined ? undefined : encodeValue(value),
 });
 
-/** Whether an attribute of `kind` can hold `value`. */
+/** Returns whether an attribute of the merge type `kind` can hold `value`. */
 export const takesValue = (kind: MergeKind, value: Value): boolean => {
   if (kind === "map") return isRecord(value);
   return kind !== "counter" || Number.isSafeInteger(value);
 };
 
-/** Without a declared kind, the newest change decides. */
+/** Returns the merge type that readers see. It is the declared one, or else the one with the newest change. */
 export const kindShown = (parts: AttributeParts, declared: DeclaredMerge): MergeKind => {
   const parted = partedKind(declared);
   if (parted) return parted;
@@ -248,7 +267,7 @@ export const kindShown = (parts: AttributeParts, declared: DeclaredMerge): Merge
   return kind;
 };
 
-/** Whether `kind` holds something that no whole value has replaced. */
+/** Returns whether the attribute has data of the merge type `kind` that no complete value has replaced. */
 export const isLeft = ({ state, notes }: AttributeParts, kind: PartedKind): boolean => {
   if (state[kind] === undefined) return false;
   for (const { changeId } of causalChangesOfAttribute({ [kind]: state[kind] }))
@@ -256,7 +275,7 @@ export const isLeft = ({ state, notes }: AttributeParts, kind: PartedKind): bool
   return false;
 };
 
-/** All of the attribute that `kind` can hold. */
+/** Converts the attribute to the merge type `kind`, keeping every value that this type can hold. */
 export const stateAs = (parts: AttributeParts, kind: MergeKind): AttributeState => {
   const { plain } = parts;
   if (kind === "register") {
@@ -309,14 +328,17 @@ const allKeys = ({ state, notes }: AttributeParts, plain: readonly Version[]): M
   return keys;
 };
 
-/** The newest plain number, and what was counted since. One total, for readers and not for storage. */
+/**
+ * Computes a counter from the newest plain number and the increments since then. The result has a single total, and
+ * must not be stored.
+ */
 const countedFrom = (
   { state, notes, plain }: AttributeParts,
   number: Version | undefined,
   start = number?.value ? (readValue(number.value) as number) : 0,
 ): AttributeState => {
   const { counter } = state;
-  // Nobody set or counted it.
+  // The counter has never been set or incremented.
   if (number === undefined && counter === undefined) return {};
   const base = number ?? plain[0];
   const note =

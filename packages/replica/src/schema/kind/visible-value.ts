@@ -20,7 +20,7 @@ import type { AttributeSchema } from "../../api/schema.js";
 import type { Constraints, DeclaredMerge } from "../../database/constraint-index.js";
 import { PARTED_KINDS, shownState } from "./shown-state.js";
 
-/** The value that readers see; `undefined` if it is removed, empty or unread. */
+/** Returns the value of an attribute as readers see it, or `undefined` if it is removed, empty or unreadable. */
 export const visibleValue = (attribute: AttributeState, kind: DeclaredMerge): Value | undefined => {
   const state = shownState(attribute, kind);
   switch (visibleKind(state)) {
@@ -42,8 +42,9 @@ export const visibleValue = (attribute: AttributeState, kind: DeclaredMerge): Va
 };
 
 /**
- * Parts an attribute into what a version of a program can show, and what others have written that it cannot. That stays
- * beside a write, as if another node had written it at the same time. `undefined` if all can be shown. Pure.
+ * Splits an attribute into the part that this version of the application can read, and the part that does not match its
+ * rules. A write keeps the second part, as if another node had written it concurrently. Returns `undefined` if
+ * everything is readable.
  */
 export const partedFor = (
   state: AttributeState,
@@ -68,8 +69,8 @@ export const partedFor = (
 };
 
 /**
- * The attribute as a kind with these rules shows it: all that its merge kind can hold, or else the newest value that
- * suits its type. `undefined` if there is none. Pure.
+ * Returns an attribute as a kind with these rules reads it: everything that its merge type can hold, or else the newest
+ * value that matches its type. Returns `undefined` if nothing matches.
  */
 export const stateFor = (state: AttributeState, rules: AttributeSchema): AttributeState | undefined => {
   const merge = isDefinedKind(rules.merge) ? undefined : rules.merge;
@@ -80,7 +81,7 @@ export const stateFor = (state: AttributeState, rules: AttributeSchema): Attribu
   return undefined;
 };
 
-/** The declared kind of an entry with `attributes`; `undefined` if there is none. */
+/** Returns the kind of an entry with these attributes, or `undefined` if that kind is not declared. */
 export const kindOfEntry = (
   attributes: ReadonlyMap<string, AttributeState>,
   { entryKinds, merges }: Pick<Constraints, "entryKinds" | "merges">,
@@ -89,7 +90,7 @@ export const kindOfEntry = (
   return entryKinds && kindNamed(entryKinds, named && visibleValue(named, merges.get(KIND)));
 };
 
-/** The versions of an attribute whose kind is unknown or fails to decode. */
+/** Returns the raw versions of an attribute whose merge type is unknown or fails to decode them. */
 export const unreadView = (state: AttributeState, kind: DeclaredMerge): UnreadAttribute | undefined => {
   const shown = shownNamed(state);
   if (shown === undefined) return undefined;
@@ -99,7 +100,10 @@ export const unreadView = (state: AttributeState, kind: DeclaredMerge): UnreadAt
   return { merge: shown.kind, versions, ...reading };
 };
 
-/** `undefined` if the attribute has another kind. Returns errors: an entry stays readable, whatever a partner sent. */
+/**
+ * Reads a value of a custom merge type, or returns `undefined` if the attribute has another type. Errors are returned
+ * instead of thrown, so that the entry stays readable whatever a partner has sent.
+ */
 const readingOf = (
   shown: ShownNamed | undefined,
   kind: DeclaredMerge,
@@ -123,13 +127,13 @@ const keysView = (state: AttributeState): Record<string, Value> | undefined => {
   return Object.keys(view).length === 0 ? undefined : view;
 };
 
-/** Joins all versions. Throws what `decode` and `join` throw. */
+/** Decodes and joins all versions. It throws whatever the merge type's `decode` and `join` throw. */
 export const joinedValue = <T>(kind: DefinedKind<T>, values: ShownNamed["values"]): T =>
   values.map((bytes) => kind.decode(readValue(bytes))).reduce((left, right) => kind.join(left, right));
 
 export const encodedValue = <T>(kind: DefinedKind<T>, value: T): ValueBytes => encodeValue(kind.encode(value));
 
-/** Assigning `__proto__` would change the object's prototype. */
+/** Sets an own property safely. A plain assignment to `__proto__` would change the object's prototype. */
 export const setOwn = <T>(target: Record<string, T>, name: string, value: T): void => {
   if (name === "__proto__") {
     Object.defineProperty(target, name, { value, enumerable: true, writable: true, configurable: true });

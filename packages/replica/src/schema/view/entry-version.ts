@@ -12,8 +12,8 @@ import { UNITED_STANDING } from "../kind/shown-state.js";
 import { VersionHash } from "./version-hash.js";
 
 /**
- * An entity tag `STATE[.STATE.WITHHELD]`: what a purge leaves of the merged state, and what readers do not see. So a
- * purge does not change it.
+ * Returns an entry's version, an entity tag of the form `STATE[.STATE.WITHHELD]`. `STATE` hashes the entry without its
+ * tombstones, so a purge does not change it. `WITHHELD` hashes the values that readers do not see.
  */
 export const entryVersion = (entry: LiveEntry, withheld: string): string => {
   const state = lastingVersion(entry);
@@ -21,8 +21,8 @@ export const entryVersion = (entry: LiveEntry, withheld: string): string => {
 };
 
 /**
- * Whether a reader of `version` has seen all that a write would replace. Versions of earlier releases begin with the
- * state and its marks, and the first release wrote nothing else.
+ * Returns whether a reader of `version` has seen everything that a write would replace. It also accepts the formats of
+ * earlier releases, which start with a hash that includes tombstones. The first release had only that hash.
  */
 export const isAtVersion = (entry: LiveEntry, withheld: string, version: string): boolean => {
   const [state, bare = state, less = ""] = version.split(".");
@@ -33,8 +33,8 @@ export const isAtVersion = (entry: LiveEntry, withheld: string, version: string)
 const lastingVersion = (entry: LiveEntry): string => stateVersion((withoutMarks(entry) ?? entry) as LiveEntry);
 
 /**
- * The last part of a version, of the values that the schema hides and the attributes with unknown merge kinds. Empty if
- * nothing is withheld.
+ * Returns the last part of a version, which hashes the hidden values and the names of unreadable attributes. It is
+ * empty if there are none.
  */
 export const withheldVersion = (hidden: Mask, { unread: attributes }: EntryContent): string => {
   const unread = Object.keys(attributes);
@@ -50,8 +50,8 @@ export const withheldVersion = (hidden: Mask, { unread: attributes }: EntryConte
 };
 
 /**
- * 64 bits over all change ids and their places. A change id and a place determine a value, so values are not read.
- * Different states collide with probability 2^-64.
+ * Computes a 64-bit hash of all change IDs and their locations in the entry. Values are not read, because a change ID
+ * and a location determine the value. Different states collide with a probability of 2^-64.
  */
 const stateVersion = (entry: LiveEntry): string => {
   const hash = new VersionHash();
@@ -88,7 +88,7 @@ const addAttribute = (hash: VersionHash, { register, set, map, counter, named }:
     for (const [server, { ts }] of inOrder(counter.totals)) hash.change({ ts, server });
   }
   for (const [kind, one] of named ? inOrder(named) : []) {
-    // Released versions come to the same entry without it.
+    // Older versions do not have this note, and must compute the same version.
     if (kind === UNITED_STANDING) continue;
     hash.number(MERGE_KINDS.length + 1);
     hash.text(kind);
@@ -101,7 +101,7 @@ const addRegister = (hash: VersionHash, register: RegisterState): void => {
   else for (const { changeId } of versionsOf(register)) hash.change(changeId);
 };
 
-/** Sorted by key. Stored states are sorted already; those in a transaction may not be. */
+/** Iterates over a map in key order. Stored states are already sorted, but those in a transaction may not be. */
 const inOrder = <K extends string, V>(map: ReadonlyMap<K, V>): Iterable<[K, V]> => {
   let before: K | undefined;
   for (const key of map.keys()) {

@@ -33,8 +33,8 @@ import {
 import { visibleValue } from "../kind/visible-value.js";
 
 /**
- * The conflicts of `conflictsIn`, and in attributes with values of several merge kinds, those that the attribute's own
- * kind cannot hold. Pure.
+ * Returns the conflicts in an entry. In addition to those of `conflictsIn`, it reports values that the attribute's
+ * visible merge type cannot hold.
  */
 export const shownConflicts = (entry: EntryState, merges: DeclaredMerges): EntryConflict[] => {
   if (entry.kind === "tombstone") return conflictsIn(entry);
@@ -47,15 +47,15 @@ export const shownConflicts = (entry: EntryState, merges: DeclaredMerges): Entry
   ];
 };
 
-/** Whether `state` holds a value that readers of `kind` do not see. */
+/** Returns whether `state` has a value that is not visible under the merge type `kind`. */
 export const hasLostValues = (state: AttributeState, kind: DeclaredMerge): boolean =>
   overwritesAmong("", state, kind).length > 0;
 
-/** Skips the search in plain entries, which are most. */
+/** Returns whether an entry has any conflict. Most entries are plain, and are ruled out without a search. */
 export const hasConflicts = (state: EntryState | undefined, merges: DeclaredMerges): boolean =>
   state !== undefined && !isPlainUnder(state, merges) && shownConflicts(state, merges).length > 0;
 
-/** Whether the entry has only registers with one value, and the schema declares no other kind for them. */
+/** Returns whether the entry has only single-valued registers, and the schema declares no other merge type for them. */
 export const isPlainUnder = (state: EntryState, merges: DeclaredMerges): boolean => {
   if (!isPlainEntry(state)) return false;
   for (const [name, kind] of merges) if (typeof kind === "string" && state.attributes.has(name)) return false;
@@ -84,7 +84,10 @@ const versionAt = (changeId: ChangeId, value: Value | undefined): Version => ({
   value: value === undefined ? undefined : encodeValue(value),
 });
 
-/** Plain values that `kind` cannot hold; of a register or a counter, all but the newest. */
+/**
+ * Returns the plain values that the merge type `kind` cannot hold. For a register or a counter, that includes all but
+ * the newest.
+ */
 const plainLosers = ({ plain }: AttributeParts, kind: MergeKind): readonly Version[] => {
   if (kind === "register") return plain.slice(1);
   const fits = ({ value }: Version): boolean => value !== undefined && takesValue(kind, readValue(value));
@@ -92,7 +95,7 @@ const plainLosers = ({ plain }: AttributeParts, kind: MergeKind): readonly Versi
   return plain.filter((version) => !fits(version) || (start !== undefined && !sameValue(version.value, start.value)));
 };
 
-/** What the attribute holds of other kinds. A counter at 0 lost nothing. */
+/** Returns the attribute's values of other merge types as losers. A counter at 0 does not count as a lost value. */
 const otherLosers = (parts: AttributeParts, kind: MergeKind): readonly Version[] =>
   PARTED_KINDS.filter((other) => other !== kind && isLeft(parts, other)).flatMap((other) => {
     const { named } = parts.state;

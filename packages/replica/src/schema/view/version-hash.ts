@@ -1,6 +1,6 @@
 import { type ChangeId, MERGE_KINDS } from "@concordat/crdt";
 
-/** Two 32-bit lanes of multiply and rotate, finished like MurmurHash3 (A. Appleby, public domain). */
+/** A fast 64-bit hash with two 32-bit multiply-rotate lanes, finalized like MurmurHash3 (A. Appleby, public domain). */
 export class VersionHash {
   #first = 0x9e3779b1;
   #second = 0x85ebca77;
@@ -15,7 +15,7 @@ export class VersionHash {
     this.#second = Math.imul(rotate(this.#second ^ value, 17), 0xc2b2ae35);
   }
 
-  /** Without a write to memory for each character: every read of an entry comes here. */
+  /** Hashes a string. It keeps the lanes in local variables, because this runs for every read of an entry. */
   text(text: string): void {
     let [first, second] = [this.#first, this.#second];
     for (let index = 0; index < text.length; index += 1) {
@@ -28,7 +28,10 @@ export class VersionHash {
     this.number(text.length);
   }
 
-  /** Most changes of an entry come from one transaction: a repeated change id is one number. */
+  /**
+   * Hashes a change ID. A repeated ID is hashed as a single number, because most changes in an entry come from one
+   * transaction.
+   */
   change(changeId: ChangeId): void {
     const { ts, server } = changeId;
     const last = this.#lastChange;
@@ -52,7 +55,7 @@ export class VersionHash {
   }
 }
 
-/** Beyond the code units of texts. */
+/** These markers are larger than any UTF-16 code unit, so they cannot be confused with text. */
 const SAME_CHANGE = 0x1_0000;
 const ANOTHER_CHANGE = 0x1_0001;
 
@@ -66,5 +69,5 @@ const finish = (value: number): number => {
 
 const DIGITS = "0123456789abcdef";
 
-/** Reused: a text of two joined halves would take three objects in each entry. */
+/** A reusable buffer. Concatenating two halves instead would keep three string objects alive in each entry. */
 const CHARACTERS = new Array<number>(16).fill(0);
