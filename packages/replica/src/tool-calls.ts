@@ -27,6 +27,7 @@ export interface DeclaredKindPage {
   nextAfter(index: number): string;
 }
 
+/** Returns the interface for reading and changing the rules that all nodes of the cluster share. */
 export const domainRules = (replica: Replica): DomainRules => (replica as ReplicaHandle).domainRules;
 
 const kindsOf = (replica: Replica): KindCalls[] => Object.values((replica as Partial<ReplicaHandle>).kinds ?? {});

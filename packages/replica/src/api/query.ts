@@ -34,6 +34,7 @@ export interface Where {
   readonly [attribute: string]: Condition<GivenValue | null> | readonly Where[] | undefined;
 }
 
+/** The options of `Replica.query`, `Replica.live` and `Replica.explain`. */
 export interface QueryOptions<A = Attributes, W = Where, O = string> extends Omit<ListOptions<A>, "after"> {
   readonly where?: W | undefined;
   /**
@@ -52,12 +53,14 @@ export interface QueryOptions<A = Attributes, W = Where, O = string> extends Omi
   readonly search?: string | undefined;
 }
 
+/** One page of the result of a query. */
 export interface QueryPage<A = Attributes> {
   readonly entries: readonly Entry<A>[];
   /** Pass this as `after` to get the next page. It is `undefined` on the last page. */
   readonly next: string | undefined;
 }
 
+/** Describes how a query would run. See `Replica.explain`. */
 export interface QueryPlan {
   /** The attribute whose index is used, or `undefined` if the query scans all entries. */
   readonly index: string | undefined;

@@ -13,6 +13,7 @@ export interface StandardSchema {
   };
 }
 
+/** The result of a Standard Schema validator. The value is invalid if `issues` is set. */
 export interface StandardResult {
   readonly value?: unknown;
   readonly issues?: readonly StandardIssue[] | undefined;

@@ -139,6 +139,7 @@ type Needed<R> = R extends Supplied ? false : R extends { readonly required: tru
 /** The rules of an attribute that has a value even if a new entry gives none. */
 type Supplied = { readonly default: unknown } | { readonly initial: string };
 
+/** The attributes that `create`, `put` and `save` accept for a kind. */
 export type NewKindAttributes<K> = {
   readonly [N in keyof K as Needed<K[N]> extends true ? N : never]: GivenOf<K[N]>;
 } & { readonly [N in keyof K as Needed<K[N]> extends true ? never : N]?: GivenOf<K[N]> | undefined };
@@ -151,12 +152,14 @@ export type KindChanges<K> = {
 /** The attributes that reads return under a schema, as in `AttributesOf<typeof attributes>`. */
 export type AttributesOf<S> = IsTyped<S> extends true ? KindAttributes<S> : Attributes;
 
+/** The attributes that `create` and `put` accept under a schema. */
 export type NewAttributes<S> =
   IsTyped<S> extends true
     ? NewKindAttributes<S>
     : Free<GivenAttributes[string]> &
         (IsLiteral<S> extends true ? { readonly [K in MergedNames<S>]?: GivenOf<S[K]> } : unknown);
 
+/** The changes that `modify` accepts under a schema. */
 export type ChangesOf<S> =
   IsTyped<S> extends true
     ? KindChanges<S>

@@ -44,6 +44,7 @@ export type KindInclude<K, All = unknown, Name = never> = {
     : N]?: true;
 };
 
+/** The options of a query on one kind. */
 export interface KindQuery<K, I = KindInclude<K>> extends Pick<QueryOptions, "search" | "reverse" | "limit" | "after"> {
   readonly where?: KindWhere<K> | undefined;
   /** The attribute to sort by. Defaults to the first `ordered` one in `where` with a range, or to the order of UUIDs. */
@@ -73,6 +74,7 @@ export type Included<All, K, I> = {
 type NamesOf<K, Shown> = { [N in keyof K]: ShownOf<K[N]> extends Shown ? N : never }[keyof K];
 type PartOf<V> = V extends readonly (infer E)[] ? E : V;
 
+/** The options of `sum`, `min` and `max`. */
 export interface TotalOptions<K, B> extends Pick<QueryOptions, "search"> {
   readonly where?: KindWhere<K> | undefined;
   /** Groups the result by this attribute. Entries without a value are grouped under `undefined`. */
@@ -124,10 +126,12 @@ export interface TotalsRow<K, N, B> {
   readonly max: PartOf<ShownOf<K[N & keyof K]>> | undefined;
 }
 
+/** An entry that a query on a kind returns, with the related entries that `include` has loaded. */
 export interface KindEntry<All, K, I = unknown> extends Entry<KindAttributes<K>> {
   readonly included: Included<All, K, I>;
 }
 
+/** One page of the result of a query on a kind. */
 export interface KindPage<All, K, I> extends Pick<QueryPage, "next"> {
   readonly entries: readonly KindEntry<All, K, I>[];
 }
@@ -139,6 +143,21 @@ type KeyRule = { readonly unique: true } | { readonly uniqueWith: readonly strin
 
 /** Reads and writes the entries of one kind. The methods throw the same errors as those of `Transaction`. */
 export interface KindWriter<All, K, Name = never> {
+  /**
+   * Creates an entry of this kind, and returns its UUID.
+   *
+   * @example
+   * ```ts
+   * import { defineKinds, memoryStorage, openReplica } from "concordat";
+   *
+   * const kinds = defineKinds({
+   *   product: { name: { type: "string", required: true, unique: true }, price: { type: "integer", ordered: true } },
+   * });
+   * const { product } = (await openReplica({ storage: memoryStorage(), kinds })).kinds;
+   * const tea = await product.create({ name: "Tea", price: 480 });
+   * console.log((await product.get(tea))?.attributes.price); // 480
+   * ```
+   */
   create(attributes: NewKindAttributes<K>, options?: Pick<CreateOptions, "uuid" | "again" | "defaults">): Promise<Uuid>;
   /**
    * Replaces the attributes that the kind declares with `attributes`, or creates the entry. Other attributes are kept.
@@ -148,7 +167,9 @@ export interface KindWriter<All, K, Name = never> {
     attributes: NewKindAttributes<K>,
     options?: WriteOptions & ReturnOptions,
   ): Promise<"created" | "replaced">;
+  /** Changes the given attributes of an entry, and leaves the others unchanged. */
   modify(uuid: Uuid, changes: KindChanges<K>, options?: ModifyOptions): Promise<void>;
+  /** Deletes an entry of this kind. */
   delete(uuid: Uuid, options?: WriteOptions): Promise<void>;
   /**
    * Updates the entry that has the same unique key, or creates it (an upsert). The key is an attribute that is
@@ -174,9 +195,25 @@ export interface KindWriter<All, K, Name = never> {
   ): Promise<Uuid>;
   /** Applies `changes` to all entries that match, and returns how many there were. */
   modifyAll(where: KindWhere<K>, changes: KindChanges<K>): Promise<number>;
+  /** Deletes all entries that match, and returns how many there were. */
   deleteAll(where: KindWhere<K>): Promise<number>;
   /** Reads an entry. Returns `undefined` if it does not exist or is of another kind. */
   get(uuid: Uuid): Promise<Entry<KindAttributes<K>> | undefined>;
+  /**
+   * Returns a sorted page of the entries that match all conditions. Without a suitable index, it scans the kind.
+   *
+   * @example
+   * ```ts
+   * import { defineKinds, memoryStorage, openReplica } from "concordat";
+   *
+   * const kinds = defineKinds({
+   *   product: { name: { type: "string", required: true, unique: true }, price: { type: "integer", ordered: true } },
+   * });
+   * const { product } = (await openReplica({ storage: memoryStorage(), kinds })).kinds;
+   * const page = await product.query({ where: { price: { lt: 500 } }, orderBy: "price", limit: 20 });
+   * for (const { attributes } of page.entries) console.log(attributes.name, attributes.price);
+   * ```
+   */
   query<const I extends KindInclude<K, All, Name> = Readonly<Record<never, never>>>(
     options?: KindQuery<K, I>,
   ): Promise<KindPage<All, K, I>>;
@@ -187,6 +224,7 @@ export interface KindWriter<All, K, Name = never> {
   first<const I extends KindInclude<K, All, Name> = Readonly<Record<never, never>>>(
     options?: KindQuery<K, I>,
   ): Promise<KindEntry<All, K, I> | undefined>;
+  /** Counts the entries that match. */
   count(where?: KindWhere<K>): Promise<number>;
   /** Counts the entries for each value of an attribute. Entries without a value are counted under `undefined`. */
   countBy<B extends keyof K>(attribute: B, where?: KindWhere<K>): Promise<TotalBy<K, B, number>>;
@@ -195,10 +233,12 @@ export interface KindWriter<All, K, Name = never> {
     attribute: NamesOf<K, number | readonly number[]>,
     options?: TotalOptions<K, B>,
   ): Promise<TotalBy<K, B, number>>;
+  /** Returns the smallest value of `attribute`, or `undefined` if no matching entry has one. */
   min<N extends keyof K, B extends keyof K = never>(
     attribute: N,
     options?: TotalOptions<K, B>,
   ): Promise<TotalBy<K, B, PartOf<ShownOf<K[N]>>, undefined>>;
+  /** Returns the largest value of `attribute`, or `undefined` if no matching entry has one. */
   max<N extends keyof K, B extends keyof K = never>(
     attribute: N,
     options?: TotalOptions<K, B>,
@@ -254,6 +294,7 @@ export interface KindOf<All, K, Name = never> extends KindWriter<All, K, Name> {
   ): AsyncIterable<readonly TotalsRow<K, N, B>[]>;
 }
 
+/** The transaction object of a replica that was opened with kinds. */
 export interface KindTransaction<All> extends Transaction {
   readonly kinds: { readonly [K in keyof All]: KindWriter<All, All[K], K> };
 }
@@ -264,5 +305,6 @@ export interface KindTransaction<All> extends Transaction {
  */
 export interface KindReplica<All> extends Replica {
   readonly kinds: { readonly [K in keyof All]: KindOf<All, All[K], K> };
+  /** Runs `work` as one atomic transaction. See `Replica.transact`. */
   transact<T>(work: (transaction: KindTransaction<All>) => T | Promise<T>): Promise<Committed<T>>;
 }

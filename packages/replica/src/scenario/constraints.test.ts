@@ -121,7 +121,7 @@ describe("two valid writes that are invalid together", () => {
     await heal(nodes);
     await expectSameViews(nodes);
     expect(await shown(c, uuid)).toEqual({ tags: ["x", "y", "z"] });
-    expect(only(await conflictsOf(c)).message).toContain('"tags" are more than two');
+    expect(only(await conflictsOf(c)).message).toContain('"tags": are more than two');
     await b.replica.modify(uuid, { tags: { remove: ["x"] } });
     await heal(nodes);
     for (const node of nodes) expect(await conflictsOf(node)).toEqual([]);
@@ -174,11 +174,11 @@ describe("a local write that breaks the schema", () => {
   test("is refused with the attribute and the reason", async () => {
     await expect(a.replica.create({ title: "untagged" })).rejects.toMatchObject({
       ...invalid,
-      message: expect.stringContaining('"tags" of entry'),
+      message: expect.stringContaining('"tags" is required'),
     });
     await expect(a.replica.create({ tags: ["x"], email: "nobody" })).rejects.toMatchObject({
       ...invalid,
-      message: expect.stringMatching(/"email" of entry .*: is no address/),
+      message: expect.stringMatching(/Invalid entry \S+: "email" is no address/),
     });
     const uuid = await a.replica.create({ tags: ["x"], email: "some@body" });
     for (const change of [{ tags: undefined }, { tags: { remove: ["x"] } }, { email: "nobody" }])

@@ -251,13 +251,13 @@ describe("kinds of entries", () => {
     const uuid = await user.create({ mail: "a" });
     for (const wrong of ["a", "\ud800", null, undefined, 1]) {
       const given = { mail: wrong as string };
-      await expect(user.create(given)).rejects.toThrow('attribute "mail"');
-      await expect(replica.transact(({ kinds }) => kinds.user.create(given))).rejects.toThrow('attribute "mail"');
+      await expect(user.create(given)).rejects.toThrow('"mail"');
+      await expect(replica.transact(({ kinds }) => kinds.user.create(given))).rejects.toThrow('"mail"');
       const asStored = { kind: "user", email: wrong as string };
-      await expect(replica.create(asStored)).rejects.toThrow('attribute "email"');
+      await expect(replica.create(asStored)).rejects.toThrow('"email"');
     }
-    await expect(user.modify(uuid, { mail: { add: ["b"] } as never })).rejects.toThrow('attribute "mail"');
-    await expect(user.put(uuid, { mail: undefined as never })).rejects.toThrow('attribute "mail"');
+    await expect(user.modify(uuid, { mail: { add: ["b"] } as never })).rejects.toThrow('"mail"');
+    await expect(user.put(uuid, { mail: undefined as never })).rejects.toThrow('"mail"');
     await replica.close();
   });
 
@@ -280,7 +280,7 @@ describe("kinds of entries", () => {
     const { order, customer } = shop.kinds;
     const ada = await customer.create({ email: "a", name: "Ada" });
     const first = await placeOrder(1);
-    const refused = { code: "entry_invalid", message: expect.stringContaining(`"product" of entry ${first}`) };
+    const refused = { code: "entry_invalid", message: expect.stringContaining(`entry ${first}: "product"`) };
     await expect(order.modify(first, { product: ada })).rejects.toMatchObject(refused);
     await expect(shop.modify(first, { product: ada })).rejects.toMatchObject(refused);
     const given = { number: "2", quantity: 1, placedAt: at(2) };

@@ -296,7 +296,7 @@ test("a clock that an empty battery sets back to 2020 restamps nothing, and its 
   a.clock.micros -= 3 * YEAR_MICROS;
   a.replica.setPartners([partner(a, b)]);
   await becomes(a, b, "clock-skew");
-  expect(statusOf(a).message).toContain("behind that of repl://b");
+  expect(statusOf(a).message).toContain("behind the clock of repl://b");
   expect(a.replica.serverUuid).toBe(server);
   a.replica.setPartners([]);
   a.clock.micros += 3 * YEAR_MICROS;

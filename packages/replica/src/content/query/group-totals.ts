@@ -9,6 +9,7 @@ import { orderedValue } from "../../schema/constraint/ordered-value.js";
 import { actualValue } from "../../schema/view/kind-view.js";
 import { compareValues } from "./order-place.js";
 
+/** The aggregates of one group of entries. */
 export interface Total {
   /** The number of entries. */
   count: number;

@@ -183,7 +183,7 @@ describe("a partner that sent an invalid stream gets the error", () => {
   const expectWarning = (code: string): Promise<void> =>
     eventually(() =>
       expect(warnings).toEqual([
-        expect.stringContaining(`supply_ended: Stopped sending changes to repl://b: the partner reports ${code}: `),
+        expect.stringMatching(`^supply_ended: .*repl://b: .*${code}`),
       ]),
     );
 

@@ -126,11 +126,11 @@ test("differing clocks are reported with both times, the difference and its dire
   const ahead = reportOfSkew({ oursMicros: late, theirsMicros: early }, ORIGIN);
   expect(ahead).toMatchObject({ state: "clock-skew", remedy: expect.stringContaining("Synchronize the clocks") });
   expect(ahead.message).toContain(
-    `7 minutes ahead of that of ${ORIGIN} (${localTimeText(late)} here, ${localTimeText(early)} there)`,
+    `7 minutes ahead of the clock of ${ORIGIN} (${localTimeText(late)} here, ${localTimeText(early)} there)`,
   );
   const behind = reportOfSkew({ oursMicros: early, theirsMicros: late }, ORIGIN);
   expect(behind.message).toContain(
-    `7 minutes behind that of ${ORIGIN} (${localTimeText(early)} here, ${localTimeText(late)} there)`,
+    `7 minutes behind the clock of ${ORIGIN} (${localTimeText(early)} here, ${localTimeText(late)} there)`,
   );
 });
 
