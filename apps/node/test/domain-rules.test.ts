@@ -85,7 +85,7 @@ test("an operator can set a schema rule, see which entries violate it, and remov
   );
   const put = () => a.run("entry", "put", '{"kind":"product","price":"13"}');
   expect((await put()).stderr).toContain("price");
-  expect((await a.run("rules", "set", "product.price", "kind=odd")).stderr).toContain('no rule "kind"');
+  expect((await a.run("rules", "set", "product.price", "kind=odd")).stderr).toContain('Unknown rule "kind"');
   expect(await a.run("rules", "unset", "product.price")).toMatchObject({ exitCode: 0 });
   expect(await put()).toMatchObject({ exitCode: 0 });
 });

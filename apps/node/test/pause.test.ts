@@ -46,5 +46,8 @@ it("pause and resume require a configured partner", async () => {
   await a.start();
   expect(await a.run("pause")).toMatchObject({ exitCode: 2 });
   expect(await a.run("pause", "b:1")).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("repl://") });
-  expect(await a.run("resume", b.origin)).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("is not a partner") });
+  expect(await a.run("resume", b.origin)).toMatchObject({
+    exitCode: 1,
+    stderr: expect.stringContaining("is not a partner"),
+  });
 });

@@ -49,7 +49,9 @@ export interface KindQuery<K, I = KindInclude<K>> extends Pick<QueryOptions, "se
   readonly where?: KindWhere<K> | undefined;
   /** The attribute to sort by. Defaults to the first `ordered` one in `where` with a range, or to the order of UUIDs. */
   readonly orderBy?: keyof K | undefined;
-  /** Brings along the entries to which these attributes refer, or that refer to an entry of the result. */
+  /**
+   * Also loads the entries that the results refer to, or that refer to the results. They are returned in `included`.
+   */
   readonly include?: I | undefined;
 }
 

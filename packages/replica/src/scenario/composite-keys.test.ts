@@ -134,7 +134,7 @@ describe("uniqueWith", () => {
     [{ uniqueWith: [] }, "non-empty list"],
     [{ uniqueWith: "shop" }, "non-empty list"],
     [{ uniqueWith: ["shop"], unique: true }, "cannot be combined"],
-    [{ uniqueWith: ["shop"], default: 1 }, "has no default"],
+    [{ uniqueWith: ["shop"], default: 1 }, "cannot have a default"],
     [{ uniqueWith: ["shop"], merge: "set" }, "only be declared for a register"],
   ])("rejects the declaration %j", (number, message) => {
     const declared = { order: { shop: {}, tags: { merge: "set" }, number } } as Kinds;

@@ -429,15 +429,19 @@ describe("kinds of entries", () => {
         return (error as Error).message;
       }
     };
-    expect(refused({ order: { customer: { reference: "custmer" } }, customer: {} })).toContain("did you mean customer");
-    expect(refused({ order: { number: { uniqe: true } } })).toContain('no rule "uniqe"');
-    expect(refused({ order: { kind: { type: "string" } } })).toContain("take another name");
-    expect(refused({ order: { vat: { type: "number", default: "x" } } })).toContain("does not suit its type");
-    expect(refused({ order: { a: { stored: "b" }, b: {} } })).toContain("under one name");
+    expect(refused({ order: { customer: { reference: "custmer" } }, customer: {} })).toContain(
+      'did you mean "customer"',
+    );
+    expect(refused({ order: { number: { uniqe: true } } })).toContain('unknown rule "uniqe"');
+    expect(refused({ order: { kind: { type: "string" } } })).toContain("is reserved");
+    expect(refused({ order: { vat: { type: "number", default: "x" } } })).toContain(
+      "does not match the attribute's type",
+    );
+    expect(refused({ order: { a: { stored: "b" }, b: {} } })).toContain("under the same name");
     expect(refused({ order: { codes: { merge: "map", unique: true } } })).toContain("unique is for registers and sets");
     expect(refused({ order: { next: { merge: "map", reference: "order" } } })).toContain("reference is for registers");
-    expect(refused({ order: { tags: { merge: "set", default: ["new"] } } })).toContain("begins empty");
-    expect(refused({ order: { notes: { merge: "map", default: { a: 1 } } } })).toContain("begins empty");
+    expect(refused({ order: { tags: { merge: "set", default: ["new"] } } })).toContain("starts empty");
+    expect(refused({ order: { notes: { merge: "map", default: { a: 1 } } } })).toContain("starts empty");
     expect(refused({ order: { tags: { merge: "set", default: [] }, notes: { merge: "map", default: {} } } })).toBe("");
   });
 });

@@ -28,7 +28,9 @@ test("a deleted uuid is refused, and the error names what brings it back", async
   const refused = a.replica.create({ name: "Anna" }, { uuid: ONE });
   await expect(refused).rejects.toMatchObject({ code: "entry_deleted", message: expect.stringMatching(/again: true/) });
   await a.replica.create({ name: "Anna" }, { uuid: ONE, again: true });
-  await expect(a.replica.create({ name: "Bea" }, { uuid: ONE, again: true })).rejects.toMatchObject({ code: "entry_exists" });
+  await expect(a.replica.create({ name: "Bea" }, { uuid: ONE, again: true })).rejects.toMatchObject({
+    code: "entry_exists",
+  });
   expect(await shown(a, ONE)).toEqual({ name: "Anna" });
 });
 

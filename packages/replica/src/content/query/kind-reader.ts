@@ -66,7 +66,7 @@ export class KindReader<S extends QuerySource = QuerySource> {
   async sum(attribute: string, options?: TotalOptions): Promise<number | Totals<number>> {
     const sum = await this.#each(expectName(attribute), options, (row) => {
       if (row.sum !== undefined) return row.sum;
-      throw invalid(`sum adds numbers, and ${JSON.stringify(attribute)} has other values`);
+      throw invalid(`Cannot sum ${JSON.stringify(attribute)}, because some of its values are not numbers.`);
     });
     return sum ?? 0;
   }

@@ -20,7 +20,9 @@ import {
 } from "./parsed-where.js";
 
 export interface ParsedQuery extends ParsedWhere {
-  /** The kind of the entries, whose names the conditions use; `undefined` for entries of every kind. */
+  /**
+   * The kind that is queried, whose attribute names the conditions use. It is `undefined` for a query across all kinds.
+   */
   readonly of: EntryKind | undefined;
   /** The references whose related entries are loaded with the result. */
   readonly include: readonly string[];
@@ -49,7 +51,7 @@ export const parseQuery = (options: KindQueryOptions = {}, schema: Schema, of?: 
   expectMembers(included, "include option");
   expectType("orderBy", options.orderBy, "string", 'the name of one attribute, as in `orderBy: "name", reverse: true`');
   expectType("reverse", options.reverse, "boolean", "true or false");
-  expectType("filter", options.filter, "function", "a function: conditions are given as `where: { … }`");
+  expectType("filter", options.filter, "function", "a function. To filter by attribute values, use `where: { … }`");
   expectType("search", search, "string", "a string with the words to find");
   for (const [name, one] of Object.entries(included)) expectType(`include.${name}`, one, "boolean", "true or false");
   const isFound = search?.trim() ? searchTest(search) : undefined;
@@ -105,7 +107,7 @@ const expectType = (option: string, given: unknown, type: string, takes: string)
   throw new ReplicaError("invalid_argument", `${option} must be ${takes}.`);
 };
 
-/** Equal for equal queries. One with a filter function equals no other. */
+/** Returns a key that is the same for identical queries. A query with a filter function is identical only to itself. */
 export const nameOfQuery = (query: ParsedQuery): unknown => {
   const { of, include, conditions, tests, orderBy, reverse, limit, after, filter } = query;
   if (filter) return query;

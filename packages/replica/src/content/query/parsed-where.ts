@@ -119,7 +119,7 @@ const COMPARISONS: readonly string[] = ["eq", "ne", "in", ...RANGES, "contains",
 
 /** Rejects `undefined`, which would otherwise match everything when a variable is missing. */
 const parseOperands = (attribute: string, condition: unknown, rules: AttributeSchema): ValueComparison<Value> => {
-  if (condition === undefined) throw missing(attribute, "it");
+  if (condition === undefined) throw missing(attribute, "the condition");
   const given = storedValue(condition as GivenValue);
   const stored = (value: unknown): Value => storedChange(value as Value, rules, coerced) as Value;
   const operands: Record<string, Value> = {};
@@ -127,13 +127,14 @@ const parseOperands = (attribute: string, condition: unknown, rules: AttributeSc
     if (!COMPARISONS.includes(name))
       throw invalid(
         attribute,
-        `there is no comparison ${JSON.stringify(name)}. Use one of ${COMPARISONS.join(", ")}, or write an object as { eq: … }`,
+        `Unknown operator ${JSON.stringify(name)}. Use one of ${COMPARISONS.join(", ")}, or write an object as { eq: … }.`,
       );
     if (operand === undefined) throw missing(attribute, name);
     const isPart = name === "startsWith" || name === "contains";
-    if (isPart && typeof operand !== "string") throw invalid(attribute, `${name} must be a string`);
-    if (name === "present" && typeof operand !== "boolean") throw invalid(attribute, "present must be true or false");
-    if (name === "in" && !Array.isArray(operand)) throw invalid(attribute, "in must be an array of values");
+    if (isPart && typeof operand !== "string") throw invalid(attribute, `"${name}" must be a string.`);
+    if (name === "present" && typeof operand !== "boolean")
+      throw invalid(attribute, '"present" must be true or false.');
+    if (name === "in" && !Array.isArray(operand)) throw invalid(attribute, '"in" must be an array of values.');
     try {
       if (isPart || name === "present") operands[name] = operand as Value;
       else operands[name] = name === "in" ? (operand as Value[]).map(stored) : stored(operand);
@@ -142,11 +143,12 @@ const parseOperands = (attribute: string, condition: unknown, rules: AttributeSc
       throw invalid(attribute, messageOf(cause));
     }
   }
-  if (Object.keys(operands).length === 0) throw invalid(attribute, "the condition is empty");
+  if (Object.keys(operands).length === 0) throw invalid(attribute, "The condition is empty.");
   const { eq: _eq, ne: _ne, in: _in, present: _present, ...ranges } = operands;
   const types = new Set(Object.values(ranges).map(kindOf));
-  if (types.size > 1) throw invalid(attribute, `a range cannot mix ${[...types].join(" and ")}`);
-  if (types.has("object")) throw invalid(attribute, "arrays and objects have no order");
+  if (types.size > 1) throw invalid(attribute, `A range cannot mix ${[...types].join(" and ")}.`);
+  if (types.has("object"))
+    throw invalid(attribute, "Arrays and objects have no order, so they cannot be the bounds of a range.");
   return operands;
 };
 
@@ -164,8 +166,8 @@ export const expectMeetable = (condition: ParsedCondition, { type, merge }: Attr
 const missing = (attribute: string, what: string): ReplicaError =>
   invalid(
     attribute,
-    `${what} is undefined. Omit the condition to match any value, or use { present: false } to match entries without one`,
+    `The value of ${what} is undefined. Omit the condition to match any value, or use { present: false } to match entries without one.`,
   );
 
 const invalid = (attribute: string, message: string): ReplicaError =>
-  new ReplicaError("invalid_argument", `where, attribute ${JSON.stringify(attribute)}: ${message}`);
+  new ReplicaError("invalid_argument", `Invalid condition on ${JSON.stringify(attribute)}: ${message}`);

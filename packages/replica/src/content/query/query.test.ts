@@ -153,7 +153,10 @@ test("finds nothing by a value that does not meet the rest of its condition", as
 test("a condition without a value is refused by every call that takes one", async () => {
   const { replica } = node;
   const where = { state: undefined };
-  const refused = { code: "invalid_argument", message: expect.stringContaining('"state": it is undefined') };
+  const refused = {
+    code: "invalid_argument",
+    message: expect.stringContaining('"state": The value of the condition is undefined'),
+  };
   await expect(replica.count(where)).rejects.toMatchObject(refused);
   await expect(replica.explain({ where })).rejects.toMatchObject(refused);
   await expect(replica.transact((tx) => tx.query({ where }))).rejects.toMatchObject(refused);

@@ -6,7 +6,7 @@ import type { OrderPlace } from "./order-place.js";
 
 /** An entry that an index has found, and that may match the query. */
 export interface Candidate {
-  /** Its value in an ordered index. */
+  /** The candidate's value in an ordered index. */
   readonly value: Uint8Array | undefined;
   /** Ends with the UUID of the entry. */
   readonly key: Uint8Array;

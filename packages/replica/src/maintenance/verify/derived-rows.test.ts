@@ -114,7 +114,11 @@ const found: readonly (readonly [name: string, problem: RegExp, damage: Damage])
     /purge row of entry \S+ is missing[\s\S]*purge key space refers to entry \S+, which does not match/,
     ({ p }) => [removed(pick(p)), added(purgeKey(1, tombstone))],
   ],
-  ["a purge row of nobody", /purge key space refers to entry \S+, which does not match/, () => [added(purgeKey(1, ABSENT))]],
+  [
+    "a purge row of nobody",
+    /purge key space refers to entry \S+, which does not match/,
+    () => [added(purgeKey(1, ABSENT))],
+  ],
   [
     "a conflict row of nobody",
     /conflict key space refers to entry \S+, which does not match/,
@@ -195,11 +199,7 @@ const found: readonly (readonly [name: string, problem: RegExp, damage: Damage])
   ["a row of few that is gone", /index row of entry \S+ is missing/, (r) => [removed(few(r))]],
   ["a row of many that is gone", /index row of entry \S+ is missing/, (rows) => [removed(many(rows))]],
   ["a member row that is gone", /member row of entry \S+ is missing/, ({ j }) => [removed(pick(j))]],
-  [
-    "a row of many that are few",
-    /marked as overflowing, but only 2 entries/,
-    ({ j }) => j.slice(2).map(removed),
-  ],
+  ["a row of many that are few", /marked as overflowing, but only 2 entries/, ({ j }) => j.slice(2).map(removed)],
   [
     "a row of few that says many",
     /member row of entry \S+ is missing[\s\S]*marked as overflowing, but only 0 entries/,
@@ -210,7 +210,11 @@ const found: readonly (readonly [name: string, problem: RegExp, damage: Damage])
     new RegExp(`index row counts 100 entries, but ${MANY_ENTRIES}`),
     (rows) => [{ ...many(rows), value: numberBytes(100) }],
   ],
-  ["an empty row", /Malformed index row: the key has \d+ bytes, and the value has 0/, (rows) => [{ ...few(rows), value: EMPTY }]],
+  [
+    "an empty row",
+    /Malformed index row: the key has \d+ bytes, and the value has 0/,
+    (rows) => [{ ...few(rows), value: EMPTY }],
+  ],
   [
     "a row of few that lacks one",
     /index row of entry \S+ is missing/,
@@ -256,7 +260,11 @@ const found: readonly (readonly [name: string, problem: RegExp, damage: Damage])
     /Malformed member row: the key has \d+ bytes, and the value has 1/,
     ({ j }) => [{ ...pick(j), value: new Uint8Array(1) }],
   ],
-  ["a key that is no member", /Malformed member row: the key has 17 bytes/, ({ j }) => [added(pick(j).key.slice(0, 17))]],
+  [
+    "a key that is no member",
+    /Malformed member row: the key has 17 bytes/,
+    ({ j }) => [added(pick(j).key.slice(0, 17))],
+  ],
   [
     "rows that are not marked as whole",
     /constraint rows are incomplete, or were built for a different schema/,

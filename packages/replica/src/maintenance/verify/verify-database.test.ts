@@ -76,9 +76,17 @@ const found: readonly (readonly [name: string, problem: RegExp, damage: Damage])
     ({ e }) => [removed(pick(e.filter(isCopied)))],
   ],
   ["a feed row that is gone", /feed row of entry \S+ is missing/, ({ f }) => [removed(pick(f))]],
-  ["a feed row of another entry", /feed row of entry \S+ is missing/, ({ f }) => [{ ...pick(f), value: pick(f, 1).value }]],
+  [
+    "a feed row of another entry",
+    /feed row of entry \S+ is missing/,
+    ({ f }) => [{ ...pick(f), value: pick(f, 1).value }],
+  ],
   ["a feed row of nothing", /Malformed feed row/, ({ f }) => [{ ...pick(f), value: new Uint8Array(3) }]],
-  ["two feed rows of one entry", /feed key space refers to entry/, ({ f }) => [{ key: feedKey(99), value: pick(f).value }]],
+  [
+    "two feed rows of one entry",
+    /feed key space refers to entry/,
+    ({ f }) => [{ key: feedKey(99), value: pick(f).value }],
+  ],
   ["a feed beyond the newest commit", /is beyond the newest commit/, ({ c }) => [removed(pick(c, -1))]],
   ["a record cut short", /cannot be decoded/, ({ e }) => [{ ...pick(e), value: pick(e).value.slice(0, -2) }]],
   ["a row that is no entry", /Malformed entry row/, ({ e }) => [{ ...pick(e), value: new Uint8Array(2) }]],
@@ -133,7 +141,11 @@ const found: readonly (readonly [name: string, problem: RegExp, damage: Damage])
     /totals are 1 entries, 1 tombstones/,
     ({ m }) => [changed(pick(m.filter(({ value }) => value.length === 24)), (value) => writeNumber(1, value, 0))],
   ],
-  ["totals that are none", /metadata is missing or damaged/, () => [{ key: metaKey("totals"), value: new Uint8Array(1) }]],
+  [
+    "totals that are none",
+    /metadata is missing or damaged/,
+    () => [{ key: metaKey("totals"), value: new Uint8Array(1) }],
+  ],
   ["no description at all", /metadata is missing\./, ({ m }) => m.map(removed)],
   [
     "a format of the future",

@@ -181,11 +181,7 @@ describe("a partner that sent an invalid stream gets the error", () => {
   });
 
   const expectWarning = (code: string): Promise<void> =>
-    eventually(() =>
-      expect(warnings).toEqual([
-        expect.stringMatching(`^supply_ended: .*repl://b: .*${code}`),
-      ]),
-    );
+    eventually(() => expect(warnings).toEqual([expect.stringMatching(`^supply_ended: .*repl://b: .*${code}`)]));
 
   test("from a pull", async () => {
     await refreshFrom(b, a);
