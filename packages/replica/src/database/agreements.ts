@@ -3,12 +3,18 @@ import type { Operation } from "@concordat/storage";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { agreedKey, numberBytes } from "./key-space.js";
 
-/** Up to when each partner had the same history of this server, in microseconds. */
+/**
+ * Records, for each partner, up to when it had the same history of this server as this database does. Times are in
+ * microseconds.
+ */
 export class Agreements {
   readonly #server: ServerUuid;
   readonly #untilMicros: Map<ServerUuid, number>;
   readonly #unwritten = new Set<ServerUuid>();
-  /** The newest change that a partner may have without having confirmed it. Stored under this server's own uuid. */
+  /**
+   * The newest local change that a partner may have without having confirmed it. It is stored under this server's own
+   * UUID.
+   */
   #sharedMicros: number;
 
   constructor(server: ServerUuid, stored: ReadonlyMap<ServerUuid, number>) {
@@ -30,7 +36,9 @@ export class Agreements {
     return Math.max(this.#sharedMicros, this.untilMicros());
   }
 
-  /** Stored with the next commit. A lost agreement is made again. */
+  /**
+   * Records an agreement, which is stored with the next commit. If a crash loses it, the next pull records it again.
+   */
   note(partner: ServerUuid, micros: number): void {
     if (micros <= this.untilMicros(partner)) return;
     const isFull = this.#untilMicros.size >= REPLICA_LIMITS.agreementsMax;
@@ -40,7 +48,8 @@ export class Agreements {
   }
 
   /**
-   * A partner that would accept them is being sent this server's changes up to `micros`. Stored with the next commit.
+   * Records that this server's changes up to `micros` are being sent to a partner that would accept them. This is
+   * stored with the next commit.
    */
   noteShared(micros: number): void {
     if (micros <= this.#sharedMicros) return;
@@ -57,7 +66,10 @@ export class Agreements {
     return operations;
   }
 
-  /** A partner may use a new server uuid in each hello. */
+  /**
+   * Drops the oldest agreement. The number must be bounded, because a partner could use a new server UUID in every
+   * hello.
+   */
   #forgetOldest(): void {
     const [oldest] = [...this.#untilMicros].reduce((one, other) => (other[1] < one[1] ? other : one));
     this.#untilMicros.delete(oldest);

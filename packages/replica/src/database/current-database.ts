@@ -6,7 +6,10 @@ import { Database } from "./database.js";
 import { storedEntryLimits } from "./rows.js";
 import { lastEntryOf } from "./snapshot-reads.js";
 
-/** Opens the database `name`, or says why it cannot be read. `undefined` if nothing was ever written to it. */
+/**
+ * Opens the database `name`. Returns the reason as a string if it is unreadable, and `undefined` if it was never
+ * written to.
+ */
 export const openedOrReason = async (
   storage: Storage,
   name: string,
@@ -28,8 +31,8 @@ export const openedOrReason = async (
 };
 
 /**
- * What the database `name` holds, for people: `undefined` for an unfinished copy, or a domain without any writes. Opens
- * and closes it; it must not be open.
+ * Describes the contents of the database `name` for a message. Returns `undefined` for an unfinished copy, or a domain
+ * without any writes. The database must not be open.
  */
 export const contentOf = async (storage: Storage, name: string, limits: EntryLimits): Promise<string | undefined> => {
   const database = await openedOrReason(storage, name, limits);
@@ -43,10 +46,13 @@ export const contentOf = async (storage: Storage, name: string, limits: EntryLim
 export const UNREADABLE = "unreadable";
 
 /**
- * Finds the replica's database, normally the one that the storage names as current. Without a name, the storage is new,
- * or has lost it, as when a directory is copied without its smallest file; then its only database with content is used.
+ * Finds the replica's database, which is normally the one that the storage names as current.
  *
- * @returns `undefined` for a new storage. @throws ReplicaError `current_unknown`.
+ * If there is no name, the storage is either new or has lost it, for example because a directory was copied
+ * incompletely. The only database that has data is then used.
+ *
+ * @returns the name, or `undefined` for a new storage.
+ * @throws ReplicaError `current_unknown` if several databases have data.
  */
 export const findCurrent = async (
   storage: Storage,

@@ -1,17 +1,17 @@
 import type { Operation } from "@concordat/storage";
 import { jsonRow } from "./meta.js";
 
-/** The feed number at a time, in microseconds since the Unix epoch. */
+/** Records which feed number was the newest at a given time, in microseconds since the Unix epoch. */
 export type FeedMark = readonly [atMicros: number, sequence: number];
 
 export const FEED_MARKS = jsonRow<readonly FeedMark[]>("marks");
 
-/** The approximate number of marks within the changelog age. */
+/** The approximate number of marks within one `changelogMaxAgeMs`. */
 const MARKS_PER_AGE = 16;
 
 /**
- * Dates commits, whose rows have no time, by marks in the feed. Marks are stored with other commits; a lost one is set
- * again.
+ * Maps times to feed numbers, because commit rows have no timestamps. Marks are stored with other commits, and a lost
+ * mark is set again later.
  */
 export class FeedMarks {
   #marks: readonly FeedMark[];
@@ -30,14 +30,14 @@ export class FeedMarks {
     return Math.abs(nowMicros - lastMicros) >= (ageMs * 1_000) / MARKS_PER_AGE;
   }
 
-  /** Sets a mark if it is due. A clock that was set back causes one, too. */
+  /** Adds a mark if one is due. A mark is also due after the clock was set back. */
   note(mark: FeedMark, ageMs: number): void {
     if (!this.isDue(mark[0], ageMs)) return;
     this.#marks = [...this.#marks, mark];
     this.#isWritten = false;
   }
 
-  /** The feed number before which everything is older than `micros`. Drops earlier marks. */
+  /** Returns the feed number before which everything is older than `micros`, and drops the earlier marks. */
   sequenceBefore(micros: number): number {
     const at = this.#marks.findLastIndex(([atMicros]) => atMicros <= micros);
     if (at > 0) {

@@ -10,7 +10,8 @@ export interface FeedPosition {
   readonly server: ServerUuid;
   readonly sequence: number;
   /**
-   * The newest commit at that time, which a database that went back does not have. Missing in positions of version 0.1.
+   * The newest commit when the position was taken. A rolled-back database does not have it. Positions from version 0.1
+   * lack this field.
    */
   readonly newest: Head | undefined;
 }
@@ -21,7 +22,7 @@ export const newestPosition = ({ serverUuid, state }: Database): FeedPosition =>
   newest: state.head,
 });
 
-/** `SERVER.SEQUENCE.NEWEST.COMMIT`. Opaque to readers. */
+/** Formats a position as `SERVER.SEQUENCE.NEWEST.COMMIT`. Readers must treat the string as opaque. */
 export const feedPositionText = ({ server, sequence, newest }: FeedPosition): string =>
   newest ? `${server}.${sequence}.${newest.sequence}.${hexadecimal(newest.commit)}` : `${server}.${sequence}`;
 
@@ -36,8 +37,8 @@ export const parseFeedPosition = (text: string): FeedPosition | undefined => {
 const POSITION = /^([^.]+)\.(\d{1,15})(?:\.(\d{1,15})\.([0-9a-f]{16}))?$/;
 
 /**
- * Whether the feed has every change since `position`. It has not after the content was replaced, the disk went back, or
- * a later deletion was purged.
+ * Returns whether the feed still has every change since `position`. It does not after the database was replaced, the
+ * disk was rolled back, or a later deletion was purged.
  */
 export const canGoOnFrom = async (
   { serverUuid, state }: Database,

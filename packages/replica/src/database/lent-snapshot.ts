@@ -4,8 +4,8 @@ import { ReplicaError } from "../api/replica-error.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 
 /**
- * A snapshot for a reader outside of the replica. Closed if the reader pauses too long, since the store keeps all
- * overwritten rows meanwhile.
+ * A snapshot that is held by a reader outside the replica. It is closed if the reader pauses for too long, because the
+ * store has to keep all overwritten rows while it is open.
  */
 export class LentSnapshot {
   readonly #returned = new AbortController();
@@ -19,7 +19,11 @@ export class LentSnapshot {
     void this.#watch();
   }
 
-  /** Call it for each read. @throws ReplicaError `read_expired`. */
+  /**
+   * Keeps the snapshot open. It must be called for each read.
+   *
+   * @throws ReplicaError `read_expired` if the snapshot has already been closed.
+   */
   renew(): void {
     this.#isRead = true;
     if (!this.#isOver) return;

@@ -4,7 +4,7 @@ import { ReplicaError } from "../api/replica-error.js";
 import type { Totals } from "../api/replica-status.js";
 import { metaKey, NUMBER_BYTES, numberBytes, numbersOf, readNumber } from "./key-space.js";
 
-/** One of the rows that describe a database: its key, and how its value is stored. */
+/** One row of a database's metadata: its key, and the encoding of its value. */
 export class MetaRow<T> {
   readonly key: Uint8Array;
 
@@ -16,7 +16,7 @@ export class MetaRow<T> {
     this.key = metaKey(name);
   }
 
-  /** `undefined` removes the row. */
+  /** Returns the operation that stores `value`. `undefined` removes the row. */
   write(value: T | undefined): Operation {
     return { key: this.key, value: value === undefined ? undefined : this.encode(value) };
   }
@@ -39,25 +39,32 @@ const numberRow = (name: string): MetaRow<number> => new MetaRow(name, numberByt
 export interface Identity {
   readonly domainUuid: DomainUuid;
   readonly serverUuid: ServerUuid;
-  /** The supplier whose content is being copied. Such a database must not be opened as a replica. */
+  /**
+   * Set in an unfinished copy, to the supplier that is being copied. Such a database must not be opened as a replica.
+   */
   readonly refreshFrom: ServerUuid | undefined;
 }
 
 export interface Meta extends Identity {
-  /** The latest time, in microseconds, that was issued or stored here (model, section 1). */
+  /** The latest timestamp that this database has issued or stored, in microseconds. See section 1 of the data model. */
   readonly clockMicros: number;
   readonly totals: Totals;
 }
 
 /**
- * Increase it when stored rows change their meaning, and bring databases of released formats up to it before they are
- * read. Rows that follow from entries need no new format: with another `description` they are made anew.
+ * The version of the storage format. Increase it when stored rows change their meaning, and migrate databases of
+ * released formats before reading them. Derived rows need no new version, because they are rebuilt when the schema
+ * `description` changes.
  */
 export const FORMAT_VERSION = 3;
 
 export const FORMAT = numberRow("format");
 
-/** Returns false for a new database. @throws ReplicaError `database_corrupt` for another format. */
+/**
+ * Checks the storage format. Returns false for a new database.
+ *
+ * @throws ReplicaError `database_corrupt` for an unsupported format.
+ */
 export const hasFormat = async (source: Pick<Snapshot, "getMany">): Promise<boolean> => {
   const found = await FORMAT.read(source);
   if (found === undefined || found === FORMAT_VERSION) return found !== undefined;
@@ -82,25 +89,31 @@ const DOMAIN = uuidRow<DomainUuid>("domain");
 const SERVER = uuidRow<ServerUuid>("server");
 const CLOCK = numberRow("clock");
 const TOTALS = metaKey("totals");
-/** Present in a copy in progress: its supplier. */
+/** Marks an unfinished copy, and names its supplier. */
 export const REFRESH_FROM = uuidRow<ServerUuid>("refresh-from");
 
-/** The `description` of the constraints by which the present rows were made; absent while they are incomplete. */
+/** The description of the schema that the index rows were built for. It is absent while they are incomplete. */
 export const ROWS_DESCRIPTION = bytesRow("constraints");
 
-/** The description of the rows that entries after `ROWS_REACHED` still have; absent when there are none. */
+/**
+ * The description of the schema that entries after `ROWS_REACHED` still have rows for. It exists only during an index
+ * change.
+ */
 export const FORMER_ROWS = bytesRow("former-rows");
 export const ROWS_REACHED = uuidRow<Uuid>("rows-reached");
 
-/** The highest feed number of a purged deletion. Absent in a database of a version that did not store it. */
+/** The highest feed number of a purged deletion. Databases from version 0.1 lack this row. */
 export const PURGED_SEQUENCE = numberRow("purged-sequence");
 
-/** Present once a partner was sent a copy. */
+/** Marks a database of which a partner has been sent a copy. */
 export const COPIED = bytesRow("copied");
 
 export const NO_TOTALS: Totals = { liveEntries: 0, tombstones: 0, recordBytes: 0 };
 
-/** Written by the first commit of a database, and by the last one of a refresh. */
+/**
+ * Returns the operations that store a database's identity. They belong in its first commit, and in the last commit of a
+ * refresh.
+ */
 export const identityOperations = (meta: Identity): Operation[] => [
   FORMAT.write(FORMAT_VERSION),
   DOMAIN.write(meta.domainUuid),
@@ -113,7 +126,11 @@ export const progressOperations = (clockMicros: number, totals: Totals): Operati
   { key: TOTALS, value: numberBytes(totals.liveEntries, totals.tombstones, totals.recordBytes) },
 ];
 
-/** `undefined` in a new database. @throws ReplicaError `database_corrupt`. */
+/**
+ * Reads the metadata of a database. Returns `undefined` for a new database.
+ *
+ * @throws ReplicaError `database_corrupt`.
+ */
 export const readMeta = async (snapshot: Snapshot): Promise<Meta | undefined> => {
   if (!(await hasFormat(snapshot))) return undefined;
   const keys = [DOMAIN.key, SERVER.key, CLOCK.key, TOTALS];

@@ -4,10 +4,10 @@ import type { Operation, Store } from "@concordat/storage";
 import { entryKey, NOTHING, nameOfNoteKey, noteKey, notesFrom } from "./key-space.js";
 import { pagesIn } from "./snapshot-reads.js";
 
-/** By name; `undefined` removes one. */
+/** The notes that a commit writes, by name. `undefined` removes a note. */
 export type WrittenNotes = ReadonlyMap<string, string | undefined>;
 
-/** Present if there have been any. */
+/** A row that exists if the database has ever had any notes. */
 const MARK: Operation = { key: noteKey(""), value: NOTHING };
 
 export const noteOperations = (notes: WrittenNotes): Operation[] => [
@@ -18,13 +18,18 @@ export const noteOperations = (notes: WrittenNotes): Operation[] => [
 export const readNotes = async (store: Store, names: readonly string[]): Promise<(string | undefined)[]> =>
   (await store.getMany(names.map(noteKey))).map((bytes) => bytes && decodeText(bytes, 0, bytes.length));
 
-/** Of the notes beside purged entries, the first line stays. */
+/**
+ * Returns the changes to the notes of purged entries. Each is truncated to its first line, or removed if that is empty.
+ */
 export const notesAfterPurge = async (store: Store, purged: readonly Uuid[]): Promise<WrittenNotes> => {
   const lines = purged.length === 0 ? [] : (await readNotes(store, purged)).map((text) => text?.split("\n", 1)[0]);
   return new Map(purged.flatMap((uuid, at) => (lines[at] === undefined ? [] : [[uuid, lines[at] || undefined]])));
 };
 
-/** Into the copy that replaces a database. What it lacks is purged, but what a backup alone lacks has never been. */
+/**
+ * Copies the notes into the database that replaces `from`. The note of an entry that the replacement lacks is truncated
+ * as after a purge. It is dropped if the entry is only missing because the replacement is an older backup.
+ */
 export const carryNotes = async (from: Store, to: Store, isBackup = false): Promise<void> => {
   if ((await from.getMany([MARK.key]))[0] === undefined) return;
   for await (const rows of pagesIn(from, notesFrom(""))) {

@@ -1,9 +1,9 @@
 import type { Operation } from "@concordat/storage";
 import { jsonRow } from "./meta.js";
 
-/** By this node's wall clock, in microseconds since the Unix epoch. */
+/** The times of pulls from one partner, by this node's wall clock, in microseconds since the Unix epoch. */
 export interface PullTimes {
-  /** The last complete pull. */
+  /** The time of the last completed pull. */
   readonly lastPullAtMicros: number;
   /** When this node last had everything that the partner had. */
   readonly wholeAtMicros: number;
@@ -11,12 +11,12 @@ export interface PullTimes {
 
 export const PULL_TIMES = jsonRow<readonly (readonly [origin: string, times: PullTimes])[]>("pulled");
 
-/** A crash may lose this much, which only makes a lag look larger. */
+/** How often pull times are stored. A crash can lose this much, which only makes the lag look larger. */
 const WRITTEN_EVERY_MICROS = 60_000_000;
 
 /**
- * The pull times of all partners, by origin. Stored with other commits, at most once a minute, and with the last one.
- * They belong to the content, so that a restored database has the times of its backup.
+ * Holds the pull times of all partners, by origin. They are stored with other commits at most once a minute, and when
+ * the replica closes. They belong to the database, so a restored database has the times of its backup.
  */
 export class PartnerPullTimes {
   readonly #times: Map<string, PullTimes>;
@@ -35,19 +35,21 @@ export class PartnerPullTimes {
     this.#times.set(origin, times);
   }
 
-  /** The partner would have announced changes since the last pull. */
+  /**
+   * Records that this node was still in sync at `wholeAtMicros`, because the partner would have announced any change.
+   */
   noteWhole(origin: string, wholeAtMicros: number): void {
     const times = this.#times.get(origin);
     if (times) this.#times.set(origin, { ...times, wholeAtMicros });
   }
 
-  /** Drops former partners without a pull since `throughMicros`. */
+  /** Forgets former partners from which nothing has been pulled since `throughMicros`. */
   forget(isPartner: (origin: string) => boolean, throughMicros: number): void {
     for (const [origin, { lastPullAtMicros }] of this.#times)
       if (!isPartner(origin) && lastPullAtMicros <= throughMicros) this.#times.delete(origin);
   }
 
-  /** @param last whether to write even recent changes. */
+  /** Returns the operation that stores the times, if that is due. With `last`, even recent changes are stored. */
   takeOperations({ last = false } = {}): Operation[] {
     const lostMicros = Math.max(0, ...[...this.#times].map(([origin, times]) => this.#unwrittenMicros(origin, times)));
     if (lostMicros < (last ? 1 : WRITTEN_EVERY_MICROS) && this.#times.size === this.#written.size) return [];
@@ -56,7 +58,7 @@ export class PartnerPullTimes {
   }
 
   #unwrittenMicros(origin: string, { wholeAtMicros }: PullTimes): number {
-    // In both directions, to correct times from a clock that was ahead.
+    // Use the absolute difference, so that times from a clock that was ahead are corrected too.
     return Math.abs(wholeAtMicros - (this.#written.get(origin)?.wholeAtMicros ?? 0));
   }
 }

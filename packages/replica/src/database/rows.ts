@@ -33,25 +33,27 @@ export interface Head {
 
 export const NO_HEAD: Head = { sequence: 0, commit: new Uint8Array(8) };
 
-/** The feed number of an entry from a refresh that has not changed since. */
+/** The feed number of an entry that was copied by a refresh and has not changed since. */
 export const NOT_IN_FEED = 0;
 
-/** A feed number and the record, with the same bytes as on the wire. */
+/** The row of an entry: its feed number, and its record in the same encoding as on the wire. */
 export interface StoredEntry {
   readonly sequence: number;
   readonly record: Uint8Array;
 }
 
-/** Stored entries may exceed the limit of a write, since merges combine them. */
+/**
+ * Returns the limits for stored entries. They have no size limit, because merging can make them larger than any write.
+ */
 export const storedEntryLimits = (limits: ProtocolLimits = DEFAULT_LIMITS): EntryLimits => ({
   ...limits,
   entryBytesMax: Number.MAX_SAFE_INTEGER,
 });
 
-/** Where the record begins in the row of an entry. */
+/** The offset of the record within an entry's row. */
 export const RECORD_OFFSET = NUMBER_BYTES;
 
-/** The record is a view of `bytes`. */
+/** Splits an entry's row. The record is a view of `bytes`, not a copy. */
 export const storedEntryOf = (bytes: Uint8Array): StoredEntry => ({
   sequence: readNumber(bytes, 0),
   record: bytes.subarray(RECORD_OFFSET),
@@ -60,14 +62,14 @@ export const storedEntryOf = (bytes: Uint8Array): StoredEntry => ({
 export const ruvRowBytes = (server: ServerUuid, { seen, purged, lineage }: RuvRow): Uint8Array =>
   joinedBytes([uuidToBytes(server), numberBytes(seen, purged, lineage.at), hashBytes(lineage.hash)]);
 
-/** The parts of a value, which all have one length, as views. */
+/** Splits a value into views of `bytes` bytes each. */
 export const partsOf = (value: Uint8Array, bytes: number): Uint8Array[] =>
   Array.from({ length: value.length / bytes }, (_, at) => value.subarray(at * bytes, (at + 1) * bytes));
 
 export const uuidsIn = <U extends Uuid = Uuid>(value: Uint8Array): U[] =>
   Array.from({ length: value.length / UUID_BYTES }, (_, at) => uuidFromBytes<U>(value, at * UUID_BYTES));
 
-/** Of a lineage. */
+/** Encodes the hash of a lineage. */
 const hashBytes = (hash: bigint): Uint8Array => {
   const bytes = new Uint8Array(HASH_BYTES);
   new DataView(bytes.buffer).setBigUint64(0, hash);
@@ -98,15 +100,18 @@ export const cursorOf = (server: ServerUuid, bytes: Uint8Array): Cursor => ({
       : undefined,
 });
 
-/** An earlier format, without `sinceMicros`. */
+/** The size of a history row in an earlier format, which lacks `sinceMicros`. */
 const SHORT_COMMIT_BYTES = HASH_BYTES + NUMBER_BYTES;
 const COMMIT_BYTES = SHORT_COMMIT_BYTES + NUMBER_BYTES;
 
 export interface OwnCommit {
   readonly lineage: Lineage;
-  /** The time of its first change, in microseconds; the lineage has that of the last. 0 if unknown. */
+  /**
+   * The time of the commit's first change in microseconds, or 0 if it is unknown. `lineage.at` is the time of its last
+   * change.
+   */
   readonly sinceMicros: number;
-  /** Later changes have higher feed numbers. */
+  /** The feed number at the end of the commit. Later changes have higher numbers. */
   readonly sequence: number;
 }
 

@@ -5,17 +5,17 @@ import { isRecord } from "../api/is-record.js";
 import { MetaRow } from "./meta.js";
 
 /**
- * What was declared of attributes, by the names of `nameOfRule`. Rules that later versions add are kept, and ignored.
+ * The rules of attributes, by the names from `nameOfRule`. Rules that only later versions know are kept, but ignored.
  */
 export type Declared = Readonly<Record<string, Readonly<Record<string, Value>>>>;
 
-/** When rules were stated, in microseconds, by which server, and what they are. */
+/** One published set of rules for an attribute, with its time in microseconds and its server. */
 export type Statement = readonly [atMicros: number, server: string, rules: Declared[string]];
 
-/** The rules of a domain, which its nodes pass on: about an attribute, the later statement stands. */
+/** The rules of a domain, which its nodes replicate. For each attribute, the latest statement wins. */
 export type RuleList = Readonly<Record<string, Statement>>;
 
-/** @param kind "" for entries of every kind. */
+/** Returns an attribute's key in the rule list. The `kind` "" stands for entries of every kind. */
 export const nameOfRule = (kind: string, attribute: string): string => `${kind}\0${attribute}`;
 
 const valueRow = <T>(name: string): MetaRow<T> =>
@@ -27,24 +27,27 @@ const valueRow = <T>(name: string): MetaRow<T> =>
 
 export const RULES = valueRow<RuleList>("rules");
 
-/** What was declared at the last start on this disk. Not in a restored database, which must not take rules back. */
+/**
+ * The rules that this node declared at its last start on this disk. A restore removes them, so that it does not retract
+ * newer rules.
+ */
 export const DECLARED = { attributes: valueRow<Declared>("declared"), kinds: valueRow<Declared>("declared-kinds") };
 
 export const isSameRules = <T extends Declared | Declared[string]>(one: T | undefined, other: T | undefined): boolean =>
   one === other || (one !== undefined && other !== undefined && sameBytes(encodeValue(one), encodeValue(other)));
 
-/** `undefined` for an empty list. */
+/** Encodes the rule list for a partner. Returns `undefined` if the list is empty. */
 export const rulesToSend = (rules: RuleList): Uint8Array | undefined =>
   Object.keys(rules).length === 0 ? undefined : RULES.encode(rules);
 
-/** Why no partner would take `rules`, if they are longer than those `before`. */
+/** Returns a message if `rules` are too large to replicate, unless they are no larger than the list `before`. */
 export const lengthProblem = (rules: RuleList, before: RuleList): string | undefined => {
   const { length } = RULES.encode(rules);
   if (length <= DOMAIN_RULES_BYTES_MAX || length <= RULES.encode(before).length) return undefined;
   return `The cluster's schema takes ${length} bytes, but at most ${DOMAIN_RULES_BYTES_MAX} bytes can be replicated. Remove rules that you do not need, or use shorter defaults.`;
 };
 
-/** Leaves out what is no statement. */
+/** Decodes a partner's rule list, and drops anything that is not a valid statement. */
 export const receivedRules = (bytes: Uint8Array): RuleList => {
   try {
     const value = decodeValue(bytes);
@@ -54,7 +57,7 @@ export const receivedRules = (bytes: Uint8Array): RuleList => {
   }
 };
 
-/** A change of a statement is later than it, which needs room in a number. */
+/** The upper limit for the time of a statement. It leaves enough safe integers for later statements to supersede it. */
 const LATEST_MICROS = 2 ** 52;
 
 const isStatement = ([name, value]: readonly [string, unknown]): boolean => {
@@ -63,7 +66,7 @@ const isStatement = ([name, value]: readonly [string, unknown]): boolean => {
   return name.includes("\0") && isTime && typeof server === "string" && isRecord(rules);
 };
 
-/** `ours` itself if `theirs` has nothing later. */
+/** Merges a partner's newer statements into the rule list. Returns `ours` itself if there are none. */
 export const withLaterRules = (ours: RuleList, theirs: RuleList): RuleList => {
   const later = Object.entries(theirs).filter(([name, one]) => isLater(one, ours[name]));
   return later.length === 0 ? ours : { ...ours, ...Object.fromEntries(later) };
@@ -74,7 +77,10 @@ const isLater = ([at, server]: Statement, other: Statement | undefined): boolean
 
 type RuledDatabase = { readonly domainUuid: DomainUuid; readonly rules: RuleList; readonly store: Store };
 
-/** For the copy of `domainUuid` that replaces a database. Whatever another domain has stated stands there. */
+/**
+ * Returns the operations that copy the rules into a replacement database. If that belongs to another domain, the rules
+ * get the time 0, so that the other domain's rules win.
+ */
 export const carryRules = async (from: RuledDatabase, domainUuid: DomainUuid): Promise<Operation[]> => {
   const { domainUuid: ours, rules, store } = from;
   const yielding = Object.entries(rules).map(([name, [, ...rest]]) => [name, [0, ...rest] as const]);

@@ -1,6 +1,9 @@
 import { PartedRuv, type Ruv, rowsBeside, type ServerUuid } from "@concordat/crdt";
 
-/** Maps the server indexes in stored records. Only appended to, so that old records stay readable. */
+/**
+ * Maps the server indexes in stored records to server UUIDs. The table is append-only, so that old records stay
+ * readable.
+ */
 export class ServerTable {
   readonly #servers: ServerUuid[];
   readonly #indexes: Map<ServerUuid, number>;
@@ -20,7 +23,7 @@ export class ServerTable {
     return this.#indexes.has(server);
   }
 
-  /** Adds an unknown server. */
+  /** Returns the index of a server, and adds the server if it is new. */
   readonly indexOf = (server: ServerUuid): number => {
     const known = this.#indexes.get(server);
     if (known !== undefined) return known;
@@ -28,7 +31,9 @@ export class ServerTable {
     return this.#servers.push(server) - 1;
   };
 
-  /** The `seen` times of `ruv` by server index. Updates only rows that differ from the previous call. */
+  /**
+   * Returns the `seen` times of `ruv` by server index. It recomputes only the rows that differ from the previous call.
+   */
   seenMicros(ruv: Ruv): number[] {
     for (const server of this.#servers.slice(this.#seenMicros.length))
       this.#seenMicros.push(this.#ruv.get(server)?.seen ?? 0);

@@ -17,7 +17,7 @@ import { type Head, NO_HEAD, RUV_ROW_BYTES, ruvRowOf, type ServerRow } from "./r
 
 export type Pages = AsyncGenerator<readonly Row[]>;
 
-/** The first rows of `range`. */
+/** Reads the first rows of `range`. */
 export const pageOf = (
   snapshot: Pick<Snapshot, "scan">,
   range: KeyRange,
@@ -33,7 +33,7 @@ export async function* pagesOf(snapshot: Pick<Snapshot, "scan">, range: KeyRange
   }
 }
 
-/** For ranges that fit into memory. */
+/** Reads all rows of a range, which must fit into memory. */
 const allRowsIn = async (snapshot: Snapshot, range: KeyRange): Promise<Row[]> => {
   const all: Row[] = [];
   for await (const rows of pagesOf(snapshot, range)) all.push(...rows);
@@ -55,7 +55,7 @@ export const withSnapshot = async <T>(
   }
 };
 
-/** All rows of `range`, as the store has them now. */
+/** Yields all rows of `range` from a new snapshot. */
 export async function* pagesIn(store: Pick<Store, "snapshot">, range: KeyRange): Pages {
   const snapshot = await store.snapshot();
   try {
@@ -65,7 +65,7 @@ export async function* pagesIn(store: Pick<Store, "snapshot">, range: KeyRange):
   }
 }
 
-/** The first rows of `range`, as the store has them now. */
+/** Reads the first rows of `range` from a new snapshot. */
 export const firstPageOf = (store: Store, range: KeyRange, rowsMax: number): Promise<Page> =>
   withSnapshot(store, (snapshot) => pageOf(snapshot, range, rowsMax));
 
@@ -74,7 +74,7 @@ export const removalsOf = (store: Store, range: KeyRange): Promise<Operation[]> 
 
 export const removalsOfRows = (rows: readonly Row[]): Operation[] => rows.map(({ key }) => ({ key, value: undefined }));
 
-/** The greatest uuid of an entry. */
+/** Returns the greatest UUID of any stored entry. */
 export const lastEntryOf = async (store: Store): Promise<Uuid | undefined> => {
   const [row] = (await firstPageOf(store, { ...ALL_ENTRIES, reverse: true }, 1)).rows;
   return row && uuidAtEnd(row.key);
@@ -87,15 +87,12 @@ export const readHead = async (snapshot: Snapshot): Promise<Head> => {
 
 export interface FeedRow {
   readonly sequence: number;
-  /** 16 bytes. */
+  /** The entry's UUID, as 16 bytes. */
   readonly uuid: Uint8Array;
   readonly entry: Uint8Array | undefined;
 }
 
-/**
- * Feed rows with their entries, in pages. Predicts the number of entries per page from the sizes of earlier ones.
- * Exclusive `after`, inclusive `through`.
- */
+/** Yields the feed rows after `after` and up to `through` with their entries, in pages of about equal size in bytes. */
 export async function* feedPagesBetween(
   snapshot: Snapshot,
   after: number,
@@ -106,7 +103,7 @@ export async function* feedPagesBetween(
     yield page.map(([{ key, value }, entry]) => ({ sequence: numberOfKey(key), uuid: value, entry }));
 }
 
-/** Reads the entry of each item, as many at once as fill a page. */
+/** Reads the entry of each item. The number of entries per read is estimated from the sizes in the previous read. */
 export async function* withEntries<T>(
   snapshot: Snapshot,
   pages: AsyncIterable<readonly T[]> | Iterable<readonly T[]>,
@@ -126,17 +123,21 @@ export async function* withEntries<T>(
   }
 }
 
-/** The highest feed number up to `head` without an entry, within a few thousand rows. */
+/** Returns the highest feed number up to `head` that has no entry. It searches only the last few thousand rows. */
 export const newestFeedGap = async (snapshot: Snapshot, head: number): Promise<number> => {
   const { rows } = await pageOf(snapshot, { ...SPACES.feed, reverse: true }, REPLICA_LIMITS.feedGapRowsMax);
   const gap = rows.findIndex(({ key }, index) => numberOfKey(key) !== head - index);
   return head - (gap === -1 ? rows.length : gap);
 };
 
-/** In the order of the server table. @throws ReplicaError `database_corrupt`. */
+/**
+ * Reads the version vector's rows, in the order of the server table.
+ *
+ * @throws ReplicaError `database_corrupt`.
+ */
 export const readRuvRows = async (snapshot: Snapshot): Promise<ServerRow[]> =>
   (await allRowsIn(snapshot, SPACES.ruv)).map(({ key, value }, index) => {
-    // Records refer to servers by these numbers: a missing row would shift all later ones.
+    // Records refer to servers by index, so a missing row would shift all later ones.
     if (numberOfKey(key) === index && value.length === RUV_ROW_BYTES) return ruvRowOf(value);
     throw new ReplicaError(
       "database_corrupt",
@@ -144,16 +145,18 @@ export const readRuvRows = async (snapshot: Snapshot): Promise<ServerRow[]> =>
     );
   });
 
-/** By server: the agreed times, or the withdrawn ones. */
+/** Reads a key space that maps servers to times, such as `agreed` or `withdrawn`. */
 export const readTimes = async (snapshot: Snapshot, range: KeyRange): Promise<Map<ServerUuid, number>> =>
   new Map((await allRowsIn(snapshot, range)).map(({ key, value }) => [uuidAtEnd(key), readNumber(value, 0)]));
 
 export const ruvOfRows = (rows: readonly ServerRow[], before = PartedRuv.EMPTY): PartedRuv =>
   before.with(rows.map(({ server, row }) => [server, row] as const));
 
-/** `undefined` if no commit has reached `sequence`. */
+/**
+ * Returns the name of the commit that contains the feed number `sequence`, or `undefined` if no commit has reached it.
+ */
 export const commitAt = async (snapshot: Snapshot, sequence: number): Promise<Uint8Array | undefined> => {
-  // Most cursors are at the end of a commit.
+  // Try a point read first, because most cursors are at the end of a commit.
   const [name] = await snapshot.getMany([commitKey(sequence)]);
   return name ?? (await firstRowOf(snapshot, { ...SPACES.commit, from: commitKey(sequence) }))?.value;
 };

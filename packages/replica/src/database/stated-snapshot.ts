@@ -12,7 +12,10 @@ export interface StatedSnapshot {
   readonly head: Head;
 }
 
-/** The caller closes the snapshot. Vector and head come from memory unless a commit is running. */
+/**
+ * Takes a snapshot, which the caller must close. The version vector and the head come from memory unless a commit is
+ * running.
+ */
 export const takeStatedSnapshot = async (database: Database): Promise<StatedSnapshot> => {
   const { isInDoubt, runningCommit, state } = database;
   const snapshot = await database.store.snapshot();
@@ -40,7 +43,7 @@ export const withStatedSnapshot = async <T>(
   }
 };
 
-/** Reads only the rows that differ between `before` and the running commit. */
+/** Returns the snapshot's version vector, reading only the rows that differ between `before` and the running commit. */
 const readMovedRows = async (database: Database, snapshot: Snapshot, before: PartedRuv): Promise<PartedRuv> => {
   const moved = [...rowsBeside(database.pendingRuv, before)].filter(([server, row]) => before.get(server) !== row);
   const stored = await snapshot.getMany(moved.map(([server]) => ruvKey(database.table.indexOf(server))));

@@ -7,9 +7,10 @@ import { entryKey } from "./key-space.js";
 import { storedEntryOf } from "./rows.js";
 
 /**
- * Decodes the row of an entry. Does not validate it again; `verify` does.
+ * Decodes the row of an entry, without validating it again. Only `verify` does that.
  *
- * @param names only these attributes, if the rest is plain. @throws ReplicaError `database_corrupt`.
+ * @param names if given, and the other attributes are plain, only these attributes are decoded.
+ * @throws ReplicaError `database_corrupt`.
  */
 export const stateOf = (database: Database, value: Uint8Array, names?: ReadonlySet<string>): EntryState =>
   stateOfRecord(database, storedEntryOf(value).record, names);
@@ -20,10 +21,10 @@ export const stateOfRecord = ({ table }: Database, record: Uint8Array, names?: R
   );
 
 /**
- * The part of a stored entry that a merge with `incoming` needs: its attributes, and those in constraints. `undefined`
- * if the rest is not plain.
+ * Decodes only the part of a stored entry that a merge with `incoming` needs: the incoming attributes, and those with
+ * rules. Returns `undefined` if the other attributes are not plain.
  *
- * @throws ReplicaError as `stateOf`.
+ * @throws ReplicaError `database_corrupt`.
  */
 export const partFor = (
   { table, index }: Database,
@@ -34,7 +35,7 @@ export const partFor = (
   return incoming.kind === "live" ? reading(() => readPlainPart(record, table.servers, isNeeded)) : undefined;
 };
 
-/** @throws ReplicaError `database_corrupt`. */
+/** Runs a decoder, and reports any failure as ReplicaError `database_corrupt`. */
 export const reading = <T>(read: () => T): T => {
   try {
     return read();
@@ -47,7 +48,7 @@ export const reading = <T>(read: () => T): T => {
   }
 };
 
-/** The states of `uuids`, in their order, with one read. */
+/** Reads the states of `uuids` in a single call, in the same order. */
 export const readStates = async (
   database: Database,
   uuids: readonly Uuid[],

@@ -4,14 +4,18 @@ import { jsonRow, MetaRow } from "./meta.js";
 import { uuidsIn } from "./rows.js";
 
 /**
- * Up to when, in microseconds, changes of a server may be stored here that the version vector does not cover yet. They
- * may come again, so what removed them must not be purged before they are covered. Model, section 7.
+ * For each server, up to when this database may store changes that its version vector does not cover yet, in
+ * microseconds. Partners may deliver those changes again, so tombstones must not be purged until they are covered. See
+ * section 7 of the data model.
  */
 export type UncoveredChanges = ReadonlyMap<ServerUuid, number>;
 
 export const UNCOVERED = jsonRow<readonly (readonly [server: ServerUuid, ts: number])[]>("uncovered");
 
-/** The later times of both, without what `ruv` covers. Returns `stored` itself if nothing changes. */
+/**
+ * Merges the `noted` times into the `stored` ones, and drops those that `ruv` covers. Returns `stored` itself if
+ * nothing changes.
+ */
 export const uncoveredBy = (ruv: Ruv, stored: UncoveredChanges, noted: UncoveredChanges): UncoveredChanges => {
   if (stored.size + noted.size === 0) return stored;
   const later = [...noted].filter(([server, ts]) => ts > (stored.get(server) ?? 0));
@@ -20,9 +24,9 @@ export const uncoveredBy = (ruv: Ruv, stored: UncoveredChanges, noted: Uncovered
 };
 
 /**
- * Suppliers of interrupted streams whose applied changes the version vector does not claim. If such a stream never
- * continues, no partner will request these changes, so this replica must announce them. After a healing, the set has
- * the former server uuid. Model, section 5.
+ * The suppliers of interrupted streams, whose applied changes the version vector does not cover. If such a stream never
+ * resumes, no partner would request those changes, so this replica has to announce them. After a fork is healed, the
+ * set also contains the former server UUID. See section 5 of the data model.
  */
 export type UnclaimedStreams = ReadonlySet<ServerUuid>;
 
@@ -34,7 +38,7 @@ export const UNCLAIMED = new MetaRow<UnclaimedStreams>(
 
 export const NO_STREAMS: UnclaimedStreams = new Set();
 
-/** Returns the same set if nothing changes. */
+/** Adds a supplier to the set or removes it. Returns the same set if nothing changes. */
 export const withStream = (streams: UnclaimedStreams, supplier: ServerUuid, isUnclaimed: boolean): UnclaimedStreams => {
   if (streams.has(supplier) === isUnclaimed) return streams;
   const others = [...streams].filter((other) => other !== supplier);

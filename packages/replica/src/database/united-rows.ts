@@ -23,20 +23,20 @@ import {
 import { NOT_IN_FEED, storedEntryOf, uuidsIn } from "./rows.js";
 import { withSnapshot } from "./snapshot-reads.js";
 
-/** What is stored about a uuid that was created more than once. */
+/** The row of a UUID that was created more than once. */
 export interface UnitedRow {
-  /** The uuids under which all but the earliest creation are stored. */
+  /** The derived UUIDs under which all creations except the earliest are stored. */
   readonly later: readonly Uuid[];
-  /** How many live creations readers see as part of another one. */
+  /** The number of live creations beyond the first. */
   readonly joined: number;
-  /** The row of the one entry that readers see, as if it were stored under the uuid. */
+  /** The combined entry that readers see, in the format of an entry's row. */
   readonly shown: Uint8Array;
 }
 
-/** Two numbers of two bytes. */
+/** The size of the row's header, which has two 16-bit counts. */
 const COUNT_BYTES = 4;
 
-/** @param record of what readers see. */
+/** Encodes the row of a UUID with several creations. `record` is the combined entry. */
 export const unitedRowBytes = ({ later, joined }: Omit<UnitedRow, "shown">, record: Uint8Array): Uint8Array =>
   joinedBytes([
     Uint8Array.of(later.length >> 8, later.length, joined >> 8, joined),
@@ -56,15 +56,15 @@ export type RowSource = Pick<Snapshot, "getMany">;
 
 type Uniting = { readonly hasUnited: boolean; readonly store: Store };
 
-/** The rows of `source`, in which each uuid has the one entry that readers see. */
+/** Wraps `source` so that reading a UUID returns the combined entry of all its creations. */
 export const shownRows = (database: Uniting, source: RowSource = database.store): RowSource =>
   database.hasUnited ? { getMany: (keys) => shownMany(source, keys) } : source;
 
-/** Runs `read` on what readers see now. */
+/** Runs `read` on a new snapshot in which the creations of each UUID are combined. */
 export const withShown = <T>(database: Uniting, read: (shown: Snapshot) => Promise<T>): Promise<T> =>
   withSnapshot(database.store, (snapshot) => read(shownIn(database, snapshot)));
 
-/** `snapshot`, in which each uuid has the one entry that readers see. */
+/** Wraps `snapshot` so that reads and scans return the combined entry of each UUID. */
 export const shownIn = (database: Uniting, snapshot: Snapshot): Snapshot =>
   database.hasUnited
     ? {
@@ -86,7 +86,7 @@ const shownPage = async (snapshot: Snapshot, range: KeyRange, limits: PageLimits
   }));
   const names = new Set(found.map(({ key }) => elementKey(key)));
   const others = stored.rows.filter(({ key, value }) => !names.has(elementKey(key)) && !lostUuidOf(value));
-  // Behind the end of one page, the other may lack rows.
+  // Stop at the earlier end of the two pages, because rows after it may be missing from one of them.
   const ends = [stored.more && stored.rows.at(-1), united.more && found.at(-1)].filter((row) => !!row);
   const [end] = ends.sort(inOrder);
   const whole = [...found, ...others].filter((row) => end === undefined || inOrder(row, end) <= 0).sort(inOrder);
@@ -95,7 +95,10 @@ const shownPage = async (snapshot: Snapshot, range: KeyRange, limits: PageLimits
   return { rows, more: end !== undefined || rows.length < whole.length };
 };
 
-/** Also finds an entry by the uuid that it had as a later creation, which programs may know. */
+/**
+ * Reads combined entries. It also finds an entry by the derived UUID of a later creation, which applications may have
+ * stored.
+ */
 const shownMany = async (source: RowSource, keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> => {
   const entries = [...keys.entries()].filter(([, key]) => key[0] === SPACES.entry.byte);
   const beside = entries.flatMap(([, key]) => [togetherKeyOf(key), derivedKey(uuidAtEnd(key))]);

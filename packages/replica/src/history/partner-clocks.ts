@@ -5,12 +5,12 @@ export interface ClocksContext extends ReplicaContext {
   readonly partnerClocks: PartnerClocks;
 }
 
-/** The partners' clocks from their `Hello`, advanced to the present. */
+/** Estimates each partner's current clock from its last hello and the time that has passed since. */
 export class PartnerClocks {
-  /** By origin: the partner's wall clock minus this process's monotonic clock, in microseconds. */
+  /** For each origin, the partner's wall clock minus this process's monotonic clock, in microseconds. */
   readonly #offsets = new Map<string, number>();
 
-  /** @param isBelieved whether the partner's clock may affect this node; not that of a partner that only pulls. */
+  /** @param isBelieved whether a partner's clock may influence this node. The clock of a read-only partner may not. */
   constructor(
     private readonly clock: Clock,
     private readonly isBelieved: (origin: string) => boolean,
@@ -24,7 +24,7 @@ export class PartnerClocks {
     for (const origin of this.#offsets.keys()) if (!origins.has(origin)) this.#offsets.delete(origin);
   }
 
-  /** In microseconds since the Unix epoch; `undefined` before the partner's first hello. */
+  /** Returns a partner's current time in microseconds since the Unix epoch, or `undefined` before its first hello. */
   of(origin: string): number | undefined {
     const offset = this.#offsets.get(origin);
     return offset === undefined ? undefined : offset + this.#monotonicMicros();

@@ -1,38 +1,43 @@
 import type { StampedAhead } from "../api/replica-status.js";
 import { localTimeText } from "../runtime/local-time.js";
 
-/** Times are in microseconds since the Unix epoch. */
+/** The facts from which `stampsAhead` decides. Times are in microseconds since the Unix epoch. */
 export interface StampsView {
   readonly nowMicros: number;
   /** The largest accepted difference between two clocks, or between a change and the clock. */
   readonly skewMicros: number;
-  /** This node's newest change. */
+  /** The time of this node's newest change. */
   readonly ownMicros: number;
-  /** The newest of its changes that a partner may have. */
+  /** The time of the newest local change that a partner may have. */
   readonly sharedMicros: number;
-  /** The newest change by other nodes. */
+  /** The time of the newest change by any other node. */
   readonly othersMicros: number;
   readonly partnerClocksMicros: readonly number[];
   readonly hasWriters: boolean;
 }
 
-/** Whether this node has changes that partners refuse as too far ahead, and what resolves it. */
+/**
+ * Whether this node has changes whose timestamps partners reject as too far in the future, and what can resolve that.
+ */
 export type StampsAhead =
   | { readonly kind: "none" }
-  /** Only this node has them, and its clock is confirmed, or no partner could confirm it: the node restamps them. */
+  /**
+   * Only this node has the changes, and its clock is confirmed or has no partner to confirm it. The node corrects the
+   * timestamps.
+   */
   | { readonly kind: "restampable"; readonly untilMicros: number; readonly isConfirmed: boolean }
   | { readonly kind: "unconfirmed"; readonly untilMicros: number }
-  /** A partner's clock is ahead of this node's: the changes may be right, and this clock wrong. */
+  /** A partner's clock is ahead of this node's, so the timestamps may be right and this node's clock wrong. */
   | { readonly kind: "clock-behind"; readonly untilMicros: number; readonly partnerMicros: number }
-  /** Other nodes have them, or this node has such changes by others. */
+  /** Other nodes have the changes too, or this node has received such changes from others. */
   | { readonly kind: "shared"; readonly untilMicros: number };
 
 /**
- * Pure. Model, section 1.
+ * Classifies the future timestamps of a node. See section 1 of the data model.
  *
- * One agreeing clock confirms this one unless another is ahead: a partner with an empty battery must not cast doubt on
- * a right clock, but one that is ahead may be right. A node that only supplies has no partner to ask, and trusts its
- * own clock.
+ * One partner with a matching clock confirms this node's clock, unless another partner is ahead. A partner that is
+ * behind, as after a dead battery, casts no doubt on a correct clock, but a partner that is ahead may be right. A node
+ * that only supplies has no partner to ask, and trusts its own clock.
  */
 export const stampsAhead = (view: StampsView): StampsAhead => {
   const { nowMicros, skewMicros, ownMicros, sharedMicros, othersMicros, partnerClocksMicros, hasWriters } = view;

@@ -4,14 +4,15 @@ import type { Database } from "../database/database.js";
 import { historyOperation, withdrawnOperation } from "../database/rows.js";
 import { commitsAfter, withdrawnClaims } from "../history/own-history.js";
 
-/** For each withdrawn history. */
+/** The maximum number of commits that are kept for each withdrawn history. */
 const COMMITS_KEPT_MAX = 10_000;
 
 /**
- * Keeps a refreshed replica from adopting a withdrawn claim again from its next partner, which would require another
- * refresh, without end. Model, section 6.
+ * Returns the operations that carry withdrawn histories over into a refreshed database. Without them, the replica could
+ * pull withdrawn changes again from its next partner, and would need one refresh after another. See section 6 of the
+ * data model.
  *
- * @param claimed what the copy claims.
+ * @param claimed the version vector of the copy.
  */
 export const keptWithdrawals = async (current: Database, copy: Database, claimed: Seen): Promise<Operation[]> => {
   if (current.domainUuid !== copy.domainUuid) return [];
@@ -28,8 +29,10 @@ export const keptWithdrawals = async (current: Database, copy: Database, claimed
 };
 
 /**
- * The rows of a copy to lower. A disk and its copy may each withdraw a history, and each take over the other's. One of
- * them is refreshed then, and must go on refusing its own: no other node knows who covers that.
+ * Returns the rows of a copy that have to be lowered to exclude this node's own withdrawn history.
+ *
+ * A disk and its clone may each withdraw one history, and each pull the other's. The one that is then refreshed must
+ * keep rejecting its own withdrawn history, because no other node can recognize it.
  */
 export const rowsWithoutWithdrawn = async (current: Database, rows: Ruv): Promise<[ServerUuid, RuvRow][]> => {
   const { withdrawn, withdrawnServers } = current;
@@ -40,7 +43,7 @@ export const rowsWithoutWithdrawn = async (current: Database, rows: Ruv): Promis
   });
 };
 
-/** Those that this node has withdrawn itself, and the one that a partner has refused. */
+/** Returns the lineages after `after` that this node has withdrawn itself, and the one that a partner has rejected. */
 const withdrawnBeyond = async (database: Database, server: ServerUuid, after: number): Promise<Lineage[]> => {
   const known: Lineage[] = [];
   for await (const { lineage } of database.withdrawn.has(server) ? commitsAfter(database, server, after) : []) {

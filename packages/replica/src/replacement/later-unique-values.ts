@@ -17,8 +17,9 @@ import { type ShownValue, uniqueValuesOf } from "../schema/constraint/ruled-valu
 import { readUniqueRows } from "../schema/constraint/unique-index.js";
 
 /**
- * Lets the entries of `into` keep their unique values: the earlier claim wins, so the contested values of `states`,
- * which come from another domain, are written anew at `changeId`, or after a later write. Model, section 6.
+ * Makes sure that the entries in `into` keep their unique values when another domain is merged into it. The earliest
+ * claim wins, so the contested values in `states` are rewritten at `changeId`, or just after their entry's newest
+ * change. See section 6 of the data model.
  */
 export const withLaterUniqueValues = async (
   states: readonly EntryState[],
@@ -30,7 +31,8 @@ export const withLaterUniqueValues = async (
   const claims = states.map((state) => uniqueValuesOf(state, into.index, constraints.unique));
   const held = await readUniqueRows(into.store, [...new Set(claims.flatMap((one) => [...one.keys()]))]);
   return states.map((state, index) => {
-    // A value that this entry claims in `into` stays: written anew, it would pass to the next claimant.
+    // Leave a value alone if this entry already claims it in `into`, because rewriting it would hand it to the next
+    // claimant.
     const isContested = (claimants: ReadonlyMap<Uuid, unknown> = new Map()): boolean =>
       claimants.size > 0 && !claimants.has(state.uuid);
     const contested = [...(claims[index] ?? [])].filter(([key]) => isContested(held.get(key)));
@@ -51,7 +53,7 @@ const writtenAgain = (state: EntryState, { attribute, bytes }: ShownValue, chang
   return { ...state, attributes: new Map(state.attributes).set(attribute, after) };
 };
 
-/** Replaces only the shown version; the others belong to the domain, and have lost to it. */
+/** Rewrites only the winning version of a register, so that the losing versions remain as conflicts. */
 const shownAgain = (before: RegisterState | undefined, changeId: ChangeId, bytes: ValueBytes): RegisterState => {
   const written = writtenRegister(before && registerOf([before]), changeId, bytes);
   return before ? mergeRegisters(before, written) : written;

@@ -45,34 +45,37 @@ export interface RefreshCopyContext extends ReplacingContext, LinkedContext {
   readonly schema: SchemaInForce;
   readonly partner: PartnerOptions;
   readonly signal: AbortSignal;
-  /** @param isFirst whether the copy only begins. */
+  /** Reports progress. `isFirst` is true for the report before any data has arrived. */
   readonly onProgress: (progress: RefreshProgress, isFirst: boolean) => void;
 }
 
 /**
- * Stores a supplier's records without decoding them, since the new database adopts the supplier's server table. They
- * come ordered by uuid, so that the store only appends. What comes again is merged: entries that have changed since an
- * interruption, and the parts of a large one. Model, section 6.
+ * Writes a supplier's full copy into a new database. See section 6 of the data model.
+ *
+ * Records are stored without decoding, because the new database adopts the supplier's server table. They arrive sorted
+ * by UUID, so the store only appends. A UUID that arrives again is merged, which happens for the parts of a large entry
+ * and for entries that changed after an interruption.
  */
 export class RefreshCopy {
   database: Database;
-  /** Written since the database was opened. */
+  /** The bytes that were written since the database was last opened. */
   #bytes = 0;
-  /** The greatest stored uuid. */
+  /** The greatest UUID that has been stored. */
   #last: Uint8Array;
-  /** Whether a record has changes beyond the supplier's claims. Assumed for a continued copy. */
+  /** Whether any record has changes beyond the supplier's version vector. This is assumed for a resumed copy. */
   #hasEarly: boolean;
-  /** Collects operations while another commit runs. */
+  /** The commit that collects operations while another commit is running. */
   #next: CommitBuilder | undefined;
   #chunks = 0;
   #committing: Promise<void> | undefined;
-  /** `undefined` if the schema's rows have to be built from the whole copy. */
+  /** Builds the index rows during the copy. It is `undefined` if they have to be built afterwards. */
   #index: BulkRows | undefined;
   readonly #pause: PauseForReaders;
 
   /**
-   * Begins a copy of `supplier`, or goes on with an unfinished one. That takes a server table which is a prefix of the
-   * supplier's, and a supplier that has purged nothing since: the stream would not name what to remove.
+   * Starts a copy of `supplier`, or resumes an unfinished one. Resuming requires that the copy's server table is a
+   * prefix of the supplier's. The supplier must also have purged nothing since, because the stream would not say what
+   * to remove.
    */
   static async open(
     context: RefreshCopyContext,
@@ -91,12 +94,12 @@ export class RefreshCopy {
     }
     for (const server of begin.servers) table.indexOf(server);
     const first = new CommitBuilder(unfinished);
-    // Rows that follow from entries may be marked as complete, but lack what comes now.
+    // The index rows may be marked as complete, but they will not cover the entries that arrive now.
     first.addOperations([ROWS_DESCRIPTION.write(undefined)]);
     return new RefreshCopy(context, begin, first, await lastEntryOf(store));
   }
 
-  /** @param lastUuid the greatest that an earlier attempt has stored. It may lie beyond the cursor. */
+  /** @param lastUuid the greatest UUID that an earlier attempt has stored. It may lie beyond the cursor. */
   private constructor(
     private readonly context: RefreshCopyContext,
     private readonly begin: BegunStream,
@@ -111,7 +114,11 @@ export class RefreshCopy {
     this.#pause = new PauseForReaders(context.readers);
   }
 
-  /** Stores the stream with its index rows, durably. @returns where it ends. @throws ProtocolError, StorageError. */
+  /**
+   * Durably stores the stream and its index rows, and returns the cursor at which it ends.
+   *
+   * @throws ProtocolError, StorageError
+   */
   async receive(session: Session): Promise<Cursor> {
     const { begin, context } = this;
     const { entryLimits, onProgress, partner, schema, signal } = context;
@@ -131,7 +138,7 @@ export class RefreshCopy {
       cursor = end?.cursor;
       if (end === undefined) await this.#pause.take(this.context.clock, this.context.signal);
     }
-    // Before the writer's turn, to keep that short. The last index rows are committed together with the last entries.
+    // Finish the indexes before the write lock is taken, so that it is held only briefly.
     await Promise.all([this.#settled(), this.#index?.finishCopy(this.database.store, signal)])
       .then(() => schema.holdTo(this.database, signal))
       .catch((error: unknown) => Promise.reject(signal.aborted ? cancelled() : error));
@@ -139,9 +146,11 @@ export class RefreshCopy {
   }
 
   /**
-   * Resolves while the chunk is being committed, so that the next ones can be received; they share the next commit.
+   * Validates a chunk and stages it. It resolves while the commit is still running, so that further chunks can be
+   * received and share the next commit.
    *
-   * @throws ProtocolError, with nothing of the chunk stored; StorageError of an earlier commit.
+   * @throws ProtocolError if the chunk is invalid, in which case nothing of it is stored.
+   * @throws StorageError if an earlier commit has failed.
    */
   async #write({ records, cursor }: Chunk, limits: EntryLimits): Promise<void> {
     const headers: ValidatedEntry[] = [];
@@ -157,7 +166,8 @@ export class RefreshCopy {
     if (this.#chunks >= chunksMax(this.#pause)) await this.#committing;
     if (this.#bytes >= REPLICA_LIMITS.copiedBytesOpenMax) await this.#reopen();
     const derived = this.#derivedOf(records, headers);
-    // No await and no error from here on: a commit that ends takes whatever is staged.
+    // Nothing may await or throw until the cursor is staged, because a finishing commit starts the next one with
+    // whatever is staged.
     this.#next ??= new CommitBuilder(this.database);
     for (const [index, { kind, newestMicros, isEarly }] of headers.entries()) {
       const record = records.at(index);
@@ -182,7 +192,7 @@ export class RefreshCopy {
       if (compareKeys(uuid, this.#last) > 0) this.#last = uuid;
       else isBeyond = false;
     }
-    // Copy the uuid: a view would keep the frame of the records.
+    // Copy the UUID, because a view would keep the whole frame alive.
     this.#last = this.#last.slice();
     return isBeyond;
   }
@@ -199,16 +209,17 @@ export class RefreshCopy {
     }
     await mergeStates(batch, states);
     if (batch.tooLarge) throw tooLarge(batch.tooLarge);
-    // The rows that follow from entries are made anew once the copy is complete.
+    // The derived rows are rebuilt once the copy is complete.
     batch.builder.addOperations([ROWS_DESCRIPTION.write(undefined)]);
     batch.builder.setCursor(cursor);
     await batch.commit();
-    // A creation may stand under its other uuid now, where a record that is still to come must not replace it.
+    // A creation may have moved to a derived UUID that is still ahead. A record for that UUID must then be merged, not
+    // appended.
     for (const { uuid } of states.flatMap((one) => batch.creationsOf(one.conflictOf ?? one.uuid)))
       if (compareKeys(uuidToBytes(uuid), this.#last) > 0) this.#last = uuidToBytes(uuid);
   }
 
-  /** Rejects with the first error. */
+  /** Waits until all commits have ended, and rejects with the first error. */
   async #settled(): Promise<void> {
     while (this.#committing) await this.#committing;
   }
@@ -228,14 +239,14 @@ export class RefreshCopy {
     this.#committing?.catch(() => undefined);
   }
 
-  /** The last commit claims the version vector. From then on the replica serves the copy. */
+  /** Makes the last commit, which stores the version vector, and then switches the replica to the copy. */
   async finish(rows: Ruv, cursor: Cursor, identity: readonly Operation[]): Promise<void> {
     const builder = new CommitBuilder(this.database);
     for (const [server, row] of rows) {
       builder.setRow(server, row);
       builder.raiseClock(row.seen);
     }
-    // An empty copy stays as if it had never been written to, so that it can replace no content.
+    // An empty copy keeps an empty feed, so that it looks like a new node and cannot replace another node's data.
     if (this.database.storedEntries > 0) builder.beginFeed();
     if (this.#hasEarly) builder.setUnclaimed(new Set([cursor.server]));
     builder.setCursor(cursor);
@@ -243,7 +254,11 @@ export class RefreshCopy {
     await this.context.staging.adopt(this.database);
   }
 
-  /** @throws ProtocolError */
+  /**
+   * Validates the records that are not plain, and returns their purge rows.
+   *
+   * @throws ProtocolError
+   */
   #derivedOf(records: PackedRecords, headers: readonly ValidatedEntry[]): readonly Operation[] {
     const operations: Operation[] = [];
     for (const [index, { isPlain }] of headers.entries()) {

@@ -10,25 +10,31 @@ import { BUSY } from "./replacement-lock.js";
 
 type RefreshServiceContext = Omit<RefreshContext, "partner" | "signal" | "onAsk" | "onProgress">;
 
-/** Whether a refresh was refused only because either side is being replaced at the moment. */
+/** Returns whether a refresh was rejected only because one of the two databases is currently being replaced. */
 export const isBusy = (outcome: RefreshOutcome): boolean =>
   outcome.kind === "refused" && [BUSY.reason, refusedByPartner(outcome.origin, "").reason].includes(outcome.reason);
 
 export class RefreshService {
-  /** Undefined, too, while an automatic refresh is likely to be refused. */
+  /** The progress of the running refresh. It stays `undefined` while an automatic refresh is likely to be rejected. */
   progress: RefreshProgress | undefined;
   #attempt: { readonly scope: AbortScope; hasAsked: boolean } | undefined;
-  /** How far the last refresh came that failed or was refused while the network worked. */
+  /** How far the last refresh got, if it was rejected or failed for a reason other than the network. */
   #failed: { readonly origin: string; readonly entries: number } | undefined;
 
   constructor(private readonly context: RefreshServiceContext) {}
 
-  /** Whether an automatic refresh has not asked for a copy yet: this node may be copied meanwhile. */
+  /**
+   * Whether an automatic refresh is running but has not requested a copy yet. This node can still be copied until then.
+   */
   get isIdle(): boolean {
     return this.#attempt?.hasAsked === false;
   }
 
-  /** Ends an automatic refresh that has not begun to copy. @throws ReplicaError `unknown_partner`. */
+  /**
+   * Runs a manual refresh. It first cancels an automatic refresh that has not started copying.
+   *
+   * @throws ReplicaError `unknown_partner`.
+   */
   async run(options: RefreshOptions): Promise<RefreshOutcome> {
     if (this.#attempt && this.progress === undefined) {
       this.#attempt.scope.abort();
@@ -38,7 +44,8 @@ export class RefreshService {
   }
 
   /**
-   * Keeps what only this node has, or passes it to `onDiscard` first. @returns the refusal, if an operator has to act.
+   * Runs an automatic refresh, which keeps the local changes or passes them to `onDiscard` first. Returns the refusal
+   * if it is rejected.
    */
   async runAutomatically(
     origin: string,

@@ -11,7 +11,7 @@ export const refusedByPartner = (origin: string, reason: string): RefusedRefresh
       : "Try again when its refresh has finished.",
 });
 
-/** The partner has lost its database, or has another one. */
+/** Creates the refusal for a partner that has lost its database, or has an unrelated one. */
 export const otherDatabase = (origin: string, remedies: Remedies): RefusedRefresh => ({
   kind: "refused",
   origin,
@@ -19,7 +19,10 @@ export const otherDatabase = (origin: string, remedies: Remedies): RefusedRefres
   remedy: remedies.replaceLost(origin),
 });
 
-/** This node has another server uuid, as after a fork: what was merged into the copy has other change ids now. */
+/**
+ * Creates the refusal for a node whose server UUID changed during the refresh. The changes merged into the copy now
+ * have other IDs.
+ */
 export const renamedMeanwhile = (origin: string): RefusedRefresh => ({
   kind: "refused",
   origin,
@@ -34,7 +37,7 @@ export const notHealed = (origin: string): RefusedRefresh => ({
   remedy: "Run the refresh again, or discard the local changes. Discarding loses the changes that only this node has.",
 });
 
-/** The program has no `onDiscard`. */
+/** Creates the refusal for a refresh that would discard changes although the application has not set `onDiscard`. */
 export const nothingKeeps = (origin: string, entries: number): RefusedRefresh => ({
   kind: "refused",
   origin,
@@ -43,7 +46,10 @@ export const nothingKeeps = (origin: string, entries: number): RefusedRefresh =>
     "Pass onDiscard to openReplica() to save them, or mayDiscard: true to drop them. You can also call refresh() and decide yourself.",
 });
 
-/** Its entries would be in no area that the site writes, or under ids that no whole node believes of it. */
+/**
+ * Creates the refusal for merging a site with another domain. Its entries would be outside its areas, or have change
+ * IDs that no full node accepts from it.
+ */
 export const siteBringsNothing = (origin: string): RefusedRefresh => ({
   kind: "refused",
   origin,

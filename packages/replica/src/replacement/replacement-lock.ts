@@ -3,20 +3,20 @@ import type { ReplicaContext } from "../database/replica-context.js";
 import { AbortScope } from "../runtime/abort-scope.js";
 import type { StagingDatabases } from "./staging-databases.js";
 
-/** For what replaces the current database. */
+/** The context of operations that replace the current database. */
 export interface ReplacingContext extends ReplicaContext {
   readonly staging: StagingDatabases;
   readonly replacing: ReplacementLock;
 }
 
-/** When another replacement is running. */
+/** The outcome of an operation that cannot start because another replacement is running. */
 export const BUSY = {
   kind: "refused",
   reason: "A refresh, restore or compaction is already running on this node.",
   remedy: "Wait until it has finished. The status shows the progress of a refresh.",
 } as const;
 
-/** Allows one replacement of the content at a time, and removes old databases. */
+/** Allows only one refresh, restore or compaction at a time, and deletes old databases afterwards. */
 export class ReplacementLock {
   #running: Promise<unknown> | undefined;
 
@@ -29,13 +29,13 @@ export class ReplacementLock {
     return this.#running !== undefined;
   }
 
-  /** Never rejects. */
+  /** Resolves when the running replacement has ended. It never rejects. */
   async settled(): Promise<void> {
     await this.#running?.catch(() => undefined);
   }
 
   /**
-   * Runs `replace` with a signal that aborts with `given`, or when the replica closes. Returns `undefined` if another
+   * Runs `replace` with a signal that aborts when `given` aborts or the replica closes. Returns `undefined` if another
    * replacement is running.
    */
   run<T>(given: AbortSignal | undefined, replace: (signal: AbortSignal) => Promise<T>): Promise<T> | undefined {
@@ -50,7 +50,10 @@ export class ReplacementLock {
     return running;
   }
 
-  /** Lets partners meet the new database, and drops the others, but for the one that it replaced if that `stays`. */
+  /**
+   * Reconnects the partners to the new database, and deletes all other databases. The replaced one is kept if it
+   * `stays`.
+   */
   async finish(replaced: "stays" | "goes"): Promise<void> {
     const { log, meetAgain, served } = this.context;
     meetAgain();

@@ -10,7 +10,7 @@ import {
 import { systemHash } from "../runtime/system-ports.js";
 import type { TestNode } from "./test-topology.js";
 
-/** The bytes of a new backup. */
+/** Makes a backup of a node, and returns its bytes. */
 export const backupOf = async ({ replica }: TestNode): Promise<Uint8Array> => {
   const pieces: Uint8Array[] = [];
   for await (const piece of replica.backup()) pieces.push(piece);
@@ -21,7 +21,7 @@ export async function* inPieces(bytes: Uint8Array, size = 1_000): AsyncGenerator
   for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size);
 }
 
-/** A forged backup with other rows and valid checksums and totals. */
+/** Rewrites the rows of a backup with `change`, and gives the result valid checksums and totals. */
 export async function* madeUpBackup(backup: Uint8Array, change: (row: Row) => Row): AsyncGenerator<Uint8Array> {
   const [header] = blocksOf(backup);
   const pages = async function* () {

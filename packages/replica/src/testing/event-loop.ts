@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 
-/** Lets the event loop turn until everything ready has run. What has not happened then waits for an event. */
+/** Runs the event loop until all ready work is done. Whatever has not happened by then is waiting for an event. */
 export const settled = async (): Promise<void> => {
   for (let turn = 0; turn < 50; turn += 1) await setImmediate();
 };

@@ -3,18 +3,18 @@ import { expect } from "vitest";
 import type { Entry } from "../index.js";
 import type { TestNode } from "./test-topology.js";
 
-/** A program's copy of all entries, kept by following one node's feed over several connections. */
+/** An application's copy of all entries, which it maintains by following one node's change feed in several sessions. */
 export class FollowingCopy {
   readonly #entries = new Map<Uuid, Entry>();
   #position: string | undefined;
-  /** How often the feed made it start over. */
+  /** How many times the feed has forced the copy to start over. */
   resets = 0;
 
   /**
-   * Follows until the copy is complete, or stops after `changesMax` changes. Its position is the last change that it
-   * handled.
+   * Follows the feed until the copy is up to date, or until it has handled `changesMax` changes. The next call resumes
+   * after the last handled change.
    *
-   * @returns whether the copy is complete.
+   * @returns whether the copy is up to date.
    */
   async follow({ replica }: TestNode, changesMax = Number.POSITIVE_INFINITY): Promise<boolean> {
     const last = await replica.create({ title: "the last" });

@@ -1,4 +1,4 @@
-/** Holds callers of `pass` until it is opened; `reached` resolves with the first of them. */
+/** Blocks callers of `pass` until the gate is opened. `reached` resolves when the first caller arrives. */
 export class Gate {
   readonly passed: Promise<void>;
   readonly reached: Promise<void>;

@@ -3,7 +3,7 @@ import type { Gate } from "./gate.js";
 
 /** A storage that can hold one commit at a gate before it starts. */
 export interface GatedCommits extends Storage {
-  /** @param after the number of commits that go ahead first. */
+  /** Holds a future commit at `gate`, after letting `after` commits through. */
   holdCommit(gate: Gate, after: number): void;
 }
 

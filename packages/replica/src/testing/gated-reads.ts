@@ -1,7 +1,10 @@
 import type { Storage, Store } from "@concordat/storage";
 import type { Gate } from "./gate.js";
 
-/** A storage whose next read takes its value at once, and returns it when the gate opens. */
+/**
+ * A storage that can hold its next read at a gate. The read takes its value immediately, but returns it only when the
+ * gate opens.
+ */
 export interface GatedReads extends Storage {
   holdNextRead(gate: Gate): void;
 }

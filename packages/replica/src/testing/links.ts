@@ -12,7 +12,9 @@ import {
   testNode,
 } from "./test-topology.js";
 
-/** Gives each test of the file a node with content and its copy, without links. Both must be sound afterwards. */
+/**
+ * Gives each test in the file a node with some entries and an unlinked copy of it. Both are verified after the test.
+ */
 export const usePairOfCopies = (take: (pair: readonly [TestNode, TestNode]) => void): void => {
   let pair: readonly [TestNode, TestNode];
   beforeEach(async () => {
@@ -28,7 +30,7 @@ export const usePairOfCopies = (take: (pair: readonly [TestNode, TestNode]) => v
   });
 };
 
-/** Waits for an effect of links, which run by themselves. */
+/** Retries `check` until it passes. Use it to wait for links, which run in the background. */
 export const eventually = (check: () => void | Promise<void>): Promise<void> => vi.waitFor(check, { interval: 2 });
 
 /** Fails like a connection to a port without a listener. */

@@ -19,21 +19,21 @@ import {
 import { systemHash } from "../index.js";
 import type { TestNode } from "./test-topology.js";
 
-/** The false parts of a partner's messages. Parts that are left out are honest. */
+/** The parts of a partner's messages that are falsified. Omitted parts are honest. */
 export interface Lie {
   readonly hello?: Partial<Hello>;
   readonly begin?: Partial<Begin>;
-  /** Defaults to one entry by the partner itself. */
+  /** The entries to send. The default is one entry written by the partner itself. */
   readonly states?: readonly EntryState[];
   readonly end?: Partial<End>;
-  /** Sent instead of a stream. */
+  /** A reply to send instead of a stream. */
   readonly reply?: Reply;
 }
 
 export const LIAR = "11111111-1111-4111-8111-111111111111" as ServerUuid;
 export const LIAR_ORIGIN = "repl://liar";
 
-/** A change id of the liar, a moment before the node's time. */
+/** Returns a change ID of the lying partner, by default a millisecond before the node's current time. */
 export const lyingChange = ({ clock }: TestNode, offsetMicros = -1_000): ChangeId => ({
   ts: clock.micros + offsetMicros,
   server: LIAR,
@@ -48,7 +48,7 @@ export const madeUpEntry = (createdAt: ChangeId, change: Partial<EntryState> = {
   ...(change as object),
 });
 
-/** A row that claims every change of `server` up to `seen`. */
+/** Returns a version vector row that covers every change of `server` up to `seen`. */
 export const claimOf = (server: ServerUuid, seen: number, row: Partial<WireRuvRow> = {}): WireRuvRow => ({
   server,
   seen,
@@ -68,7 +68,7 @@ export const dialLiar = (victim: TestNode, lie: Lie | ((request: Request) => Lie
     },
   );
 
-/** Connects `victim` to a partner that says hello, and then handles each request by `answer`. */
+/** Connects `victim` to a partner that sends its hello, and then passes each request to `answer`. */
 export const dialScript = (
   victim: TestNode,
   hello: Partial<Hello> | undefined,

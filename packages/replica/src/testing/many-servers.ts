@@ -5,7 +5,7 @@ import { ruvRowBytes } from "../database/rows.js";
 import { rawRows } from "./raw-rows.js";
 import { restart, type TestNode } from "./test-topology.js";
 
-/** Adds `count` former servers to a database, without their entries. */
+/** Adds `count` former servers to a database's version vector, without any entries. */
 export const addGoneServers = async (node: TestNode, count: number): Promise<void> => {
   await node.replica.close();
   await writeRows(node.options.storage, count, node.clock.micros - 1_000_000_000);

@@ -1,9 +1,12 @@
-/** Above those of the nodes that a test makes before its property. */
+/**
+ * The first seed of a property test's case. It is above the seeds of any nodes that the test creates before the
+ * property.
+ */
 const SEEDS_OF_CASE = 1_000;
 
 let seeds = 0;
 
-/** For the random values of one more node. */
+/** Returns the random seed for the next test node. */
 export const nextSeed = (): number => {
   seeds += 1;
   return seeds;

@@ -1,6 +1,6 @@
 import type { Random } from "../api/ports.js";
 
-/** Random values that a seed determines, so that a run can be repeated. */
+/** Creates a deterministic source of randomness, so that a run can be repeated from its seed. */
 export const seededRandom = (seed: number): Random => {
   let state = seed >>> 0 || 1;
   const next = (): number => {

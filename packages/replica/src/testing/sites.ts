@@ -4,10 +4,10 @@ import type { PartnerOptions, PullOutcome, SiteOptions } from "../index.js";
 import { dial, originOf, pullOnce, refreshFrom, type TestNode } from "./test-topology.js";
 import { type Cut, cutAfter } from "./wire.js";
 
-/** The site `s1` reads `all` and `s1`, and writes `s1`. */
+/** Returns the default rights of a site. For example, the site `s1` reads `all` and `s1`, and writes `s1`. */
 export const rightsOf = ({ name }: TestNode): SiteOptions => ({ reads: ["all", name], writes: [name] });
 
-/** Makes `sites` known to a whole node. They never call by themselves. */
+/** Registers `sites` as partners of a full node. They connect only when the test makes them. */
 export const admit = (whole: TestNode, sites: readonly TestNode[], rights = rightsOf): void =>
   whole.replica.setPartners(
     sites.map(
@@ -22,7 +22,7 @@ export const admit = (whole: TestNode, sites: readonly TestNode[], rights = righ
     ),
   );
 
-/** Pulls as the link of a site does: with a new copy, if it needs one. */
+/** Pulls like a site's link does, and takes a new copy if the site needs one. */
 export const follow = async (site: TestNode, whole: TestNode, cut: Cut = {}): Promise<string> => {
   const pulled = await pullOnce(site, whole, cut);
   if (pulled === "cut") return pulled;
@@ -39,7 +39,7 @@ export const follow = async (site: TestNode, whole: TestNode, cut: Cut = {}): Pr
   }
 };
 
-/** Lets a whole node pull from a site. */
+/** Makes a full node pull from a site. */
 export const give = (
   site: TestNode,
   whole: TestNode,
@@ -53,7 +53,10 @@ export const give = (
     },
   );
 
-/** By uuid, the attributes of the entries that a node shows; of `areas` only, if they are given. */
+/**
+ * Returns the attributes of a node's visible entries, by UUID. If `areas` is given, only entries in those areas are
+ * included.
+ */
 export const shownAt = async (
   { replica }: TestNode,
   areas?: readonly string[],

@@ -15,7 +15,7 @@ import { nextSeed } from "./node-seeds.js";
 import { seededRandom } from "./seeded-random.js";
 import { type Cut, cutAfter } from "./wire.js";
 
-/** A replica that pulls only when a test says so, with its ports. */
+/** A replica that pulls only when the test tells it to, together with its options and its clock. */
 export interface TestNode {
   readonly name: string;
   readonly options: ReplicaOptions & { readonly storage: Storage };
@@ -53,7 +53,7 @@ export const dial = (consumer: TestNode, supplier: TestNode, cut: Cut = {}): Cha
   return cut.afterFrames === undefined ? near : cutAfter(near, cut.afterFrames);
 };
 
-/** Pulls once, completely or until the cut. */
+/** Pulls once. Returns "cut" if the connection is interrupted. */
 export const pullOnce = async (consumer: TestNode, supplier: TestNode, cut: Cut = {}): Promise<PullOutcome | "cut"> => {
   try {
     return await consumer.replica.pullFrom(dial(consumer, supplier, cut), {
@@ -70,7 +70,7 @@ export interface TestRefreshOptions extends RefreshOptions {
   readonly over?: Channel;
 }
 
-/** Refreshes `consumer` from `supplier` over a connection of its own. */
+/** Refreshes `consumer` from `supplier` over a new connection. */
 export const refreshFrom = async (
   consumer: TestNode,
   supplier: TestNode,
@@ -101,7 +101,7 @@ export const topology = async (
   return nodes;
 };
 
-/** The options with which `from` has `to` as a partner, for `setPartners`. */
+/** Returns the options that make `to` a partner of `from`, for `setPartners`. */
 export const partner = (from: TestNode, to: TestNode, options: Partial<PartnerOptions> = {}): PartnerOptions => ({
   origin: originOf(to),
   type: "mutual-pull",
@@ -110,7 +110,7 @@ export const partner = (from: TestNode, to: TestNode, options: Partial<PartnerOp
   ...options,
 });
 
-/** Lets every node pull from every other, as many rounds as the longest path needs. */
+/** Makes every node pull from every other, for enough rounds that all changes reach all nodes. */
 export const heal = async (nodes: readonly TestNode[]): Promise<void> => {
   for (let round = 0; round < nodes.length; round += 1) {
     for (const consumer of nodes)
@@ -123,7 +123,7 @@ export const expectSound = async (nodes: readonly TestNode[]): Promise<void> => 
   for (const { name, replica } of nodes) expect((await replica.verify()).problems, name).toEqual([]);
 };
 
-/** Expects equal digests and sound databases. */
+/** Expects that all nodes have the same digest and pass `verify`. */
 export const expectConverged = async (nodes: readonly TestNode[]): Promise<void> => {
   const [first, ...others] = nodes;
   const digest = await first?.replica.digest();

@@ -11,17 +11,17 @@ const decodedWords = (value: Value): ReadonlySet<string> => {
   throw new TypeError("an array of words");
 };
 
-/** The largest number ever written. */
+/** A merge type that keeps the largest number ever written. */
 export const max = defineMergeKind<number>({
   name: "test.example/max",
   empty: Number.NEGATIVE_INFINITY,
   join: Math.max,
-  // The wire has no infinity.
+  // Infinity cannot be encoded, so the empty value is stored as an empty string.
   encode: (value) => (value === Number.NEGATIVE_INFINITY ? "" : value),
   decode: (encoded) => (encoded === "" ? Number.NEGATIVE_INFINITY : numberIn(encoded)),
 });
 
-/** A growing set of words, shown as a text. */
+/** A merge type for a grow-only set of words, which readers see as one string. */
 export const words = defineMergeKind<ReadonlySet<string>>({
   name: "test.example/words",
   empty: new Set(),
@@ -32,7 +32,7 @@ export const words = defineMergeKind<ReadonlySet<string>>({
   show: (value) => [...value].sort().join(" "),
 });
 
-/** The words of an entry, shown or unread. */
+/** Returns the words in an entry, whether or not the node knows their merge type. */
 export const wordsIn = (entry: Entry | undefined): Set<string> => {
   const versions = (entry?.unread.words?.versions ?? []) as readonly (readonly string[])[];
   const shown = entry?.attributes.words;

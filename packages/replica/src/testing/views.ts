@@ -3,7 +3,7 @@ import { expect } from "vitest";
 import type { Conflict, Entry } from "../index.js";
 import type { TestNode } from "./test-topology.js";
 
-/** Every live entry as readers see it, with its hidden values. */
+/** Returns every live entry as readers see it, including its hidden values. */
 export const viewsOf = async ({ replica }: TestNode): Promise<readonly Entry[]> => {
   const entries: Entry[] = [];
   for await (const entry of replica.entries()) entries.push(entry);
@@ -34,7 +34,10 @@ export const only = (conflicts: readonly Conflict[]): Conflict => {
   return conflicts[0] as Conflict;
 };
 
-/** Runs `work` on each node, one after the other in time, without replication in between. */
+/**
+ * Runs each piece of work on its node at successive times, without replication in between, so that the writes are
+ * concurrent.
+ */
 export const apart = async <T = unknown>(
   ...work: readonly [TestNode, (node: TestNode) => Promise<T>][]
 ): Promise<T[]> => {
@@ -46,7 +49,7 @@ export const apart = async <T = unknown>(
   return results;
 };
 
-/** Creates an entry on the node that it gets, for `apart`. */
+/** Returns a function for `apart` that creates an entry on the node that it is given. */
 export const created =
   (attributes: Parameters<TestNode["replica"]["create"]>[0], uuid?: Uuid) =>
   ({ replica }: TestNode): Promise<Uuid> =>

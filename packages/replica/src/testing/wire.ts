@@ -7,7 +7,7 @@ import {
   ProtocolError,
 } from "@concordat/protocol";
 
-/** The connection breaks after the consumer has received this many frames. */
+/** Interrupts a connection after the consumer has received a number of frames. */
 export interface Cut {
   readonly afterFrames?: number | undefined;
 }
@@ -46,7 +46,8 @@ export const held = (channel: Channel, until: (message: Message) => Promise<void
   });
 
 /**
- * Removes `removed`, or else all features, from both hellos, so that each side takes the other for an older version.
+ * Removes the feature `removed`, or all features, from both hellos, so that each side treats the other as an older
+ * version.
  */
 export const withoutFeatures = (channel: Channel, removed?: string): Channel => {
   const isKept = (feature: string): boolean => removed !== undefined && feature !== removed;

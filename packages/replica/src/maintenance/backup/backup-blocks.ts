@@ -22,19 +22,19 @@ export const CHECKSUM_BYTES = 32;
 export const LENGTH_BYTES = 4;
 const ROW_HEADER_BYTES = 6;
 
-/** Far above a page of rows, and above any entry that merging can make. */
+/** The maximum size of a block. It is far above a page of rows, and above any entry that merging can produce. */
 export const BLOCK_BYTES_MAX = 256 * 1024 * 1024;
 
 export const BLOCK_KINDS = { header: 0x48, rows: 0x52, end: 0x45 } as const;
 
-/** Each checksum covers all blocks before it. */
+/** Computes the checksums of a backup's blocks. Each checksum also covers all earlier blocks. */
 export class ChecksumChain {
-  /** After the last block, the digest of the backup. */
+  /** The latest checksum. After the last block, it is the digest of the whole backup. */
   last = new Uint8Array(0);
 
   constructor(private readonly createHash: CreateHash) {}
 
-  /** @param parts the encoded length and the payload. @returns 32 bytes. */
+  /** Returns the 32-byte checksum of the next block. `parts` are its encoded length and its payload. */
   next(...parts: readonly Uint8Array[]): Uint8Array {
     const hash = this.createHash();
     hash.update(this.last);
@@ -44,7 +44,7 @@ export class ChecksumChain {
   }
 }
 
-/** Yields the bytes of a backup, a block for each page. */
+/** Yields the bytes of a backup, with one block for each page of rows. */
 export async function* writeBackup(
   header: Uint8Array,
   pages: AsyncIterable<readonly Row[]>,
@@ -76,7 +76,7 @@ export async function* writeBackup(
   yield blockOf(BLOCK_KINDS.end, totals.length, (content) => content.set(totals));
 }
 
-/** Of keys and values. */
+/** Returns the total size of the keys and values in `rows`. */
 export const bytesOfRows = (rows: readonly Row[]): number =>
   rows.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
 
@@ -92,7 +92,11 @@ const writeRows = (content: Uint8Array, rows: readonly Row[]): void => {
   }
 };
 
-/** Views of `content`. @throws ReplicaError `backup_damaged`. */
+/**
+ * Splits a block's content into rows, which are views of `content`.
+ *
+ * @throws ReplicaError `backup_damaged`.
+ */
 export const rowsOfContent = (content: Uint8Array): Row[] => {
   const rows: Row[] = [];
   const view = new DataView(content.buffer, content.byteOffset, content.length);

@@ -7,8 +7,9 @@ import { writeBackup } from "./backup-blocks.js";
 import { encodeHeader } from "./backup-header.js";
 
 /**
- * Yields a backup of one moment, a page of rows at a time, as `docs/internals/design/refresh-and-backup.md` describes. The moment
- * lies between two commits, when the reader first asks for bytes; writes continue meanwhile.
+ * Yields a backup of one snapshot, a page of rows at a time, in the format of
+ * `docs/internals/design/refresh-and-backup.md`. The snapshot is taken between two commits when the reader first asks
+ * for bytes, and writes continue meanwhile.
  */
 export async function* backupDatabase(
   { clock, closing, createHash, database, turn }: ReplicaContext,

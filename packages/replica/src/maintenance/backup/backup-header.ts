@@ -6,17 +6,19 @@ import { backupDamaged } from "./backup-blocks.js";
 
 /** The metadata at the start of a backup. */
 export interface BackupHeader {
-  /** In microseconds since the Unix epoch. */
+  /** When the backup was made, in microseconds since the Unix epoch. */
   readonly createdAtMicros: number;
   readonly software: string;
   readonly domainUuid: DomainUuid;
   readonly serverUuid: ServerUuid;
-  /** Of the node that made it, if it has one. Versions up to 0.2.0 neither write nor read it. */
+  /**
+   * The origin of the node that made the backup, if it has one. Versions up to 0.2.0 neither write nor read this field.
+   */
   readonly origin?: string;
   /** The files of `BackupOptions.identity`. They contain private keys. */
   readonly identity?: Readonly<Record<string, string>>;
   readonly totals: Totals;
-  /** Up to when it has each server's changes, in microseconds. */
+  /** For each server, up to when the backup has its changes, in microseconds. */
   readonly seen: ReadonlyMap<ServerUuid, number>;
 }
 
@@ -38,7 +40,11 @@ export const encodeHeader = ({ seen, ...header }: BackupHeader): Uint8Array => {
   return new TextEncoder().encode(JSON.stringify(json));
 };
 
-/** @throws ReplicaError `backup_damaged`; `backup_unsupported` for another version. */
+/**
+ * Parses and validates the header of a backup.
+ *
+ * @throws ReplicaError `backup_damaged`, or `backup_unsupported` for another format version.
+ */
 export const decodeHeader = (bytes: Uint8Array): BackupHeader => {
   const json = parsed(bytes);
   if (json.version !== BACKUP_VERSION) throw backupUnsupported("It has backup version", json.version, BACKUP_VERSION);

@@ -1,12 +1,12 @@
 import { joinedBytes } from "@concordat/protocol";
 import { ReplicaError } from "../../api/replica-error.js";
 
-/** Splits a stream of pieces into parts of the requested lengths. */
+/** Reads a stream of arbitrary chunks in parts of the requested lengths. */
 export class ByteSource {
   readonly #pieces: AsyncIterator<Uint8Array>;
   #held: Uint8Array = new Uint8Array(0);
 
-  /** @throws ReplicaError `invalid_argument` for a path or the bytes themselves. */
+  /** @throws ReplicaError `invalid_argument` if `pieces` is not a stream, but for example a path or a buffer. */
   constructor(pieces: AsyncIterable<Uint8Array>) {
     if (typeof Object(pieces)[Symbol.asyncIterator] !== "function")
       throw new ReplicaError(
@@ -16,7 +16,7 @@ export class ByteSource {
     this.#pieces = pieces[Symbol.asyncIterator]();
   }
 
-  /** The next `length` bytes, or fewer at the end. The caller must not change them. */
+  /** Returns the next `length` bytes, or fewer at the end of the stream. The caller must not modify them. */
   async take(length: number): Promise<Uint8Array> {
     const parts = [this.#held];
     for (let bytes = this.#held.length; bytes < length; ) {

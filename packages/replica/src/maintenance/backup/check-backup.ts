@@ -19,14 +19,23 @@ export interface BackupSummary extends Omit<BackupHeader, "seen" | "identity"> {
   /** Set if the backup includes the node's identity. The summary never contains the secret files themselves. */
   readonly hasIdentity?: true;
   readonly bytes: number;
-  /** Hexadecimal. */
+  /** The backup's final checksum, in hexadecimal. */
   readonly sha256: string;
 }
 
 /**
- * Reads and checks a whole backup in bounded memory.
+ * Reads a whole backup in bounded memory, verifies its checksums, and returns a summary.
  *
  * @throws ReplicaError `backup_damaged`, `backup_unsupported`.
+ *
+ * @example
+ * ```ts
+ * import { createReadStream } from "node:fs";
+ * import { checkBackup } from "concordat";
+ *
+ * const { totals } = await checkBackup(createReadStream("concordat.backup"));
+ * console.log(`The backup is intact, and has ${totals.liveEntries} entries.`);
+ * ```
  */
 export const checkBackup = (
   backup: AsyncIterable<Uint8Array>,
@@ -43,7 +52,7 @@ export const checkBackup = (
   });
 
 /**
- * Reads what a backup says of itself, and nothing behind that. Only `checkBackup` knows whether it is whole.
+ * Reads only the header of a backup. Use `checkBackup` to find out whether the rest is intact.
  *
  * @throws ReplicaError `backup_damaged`, `backup_unsupported`.
  */
@@ -52,7 +61,7 @@ export const readBackupHeader = (
   createHash: CreateHash = systemHash,
 ): Promise<BackupHeader> => readBackup(backup, createHash, async ({ header }) => header);
 
-/** Passes the pages of a database with these totals to `take`. @returns the bytes of their keys and values. */
+/** Passes each page to `take` while reporting progress, and returns the total size of the keys and values. */
 export const takePages = async (
   pages: AsyncIterable<readonly Row[]>,
   { liveEntries, tombstones }: BackupHeader["totals"],

@@ -18,15 +18,15 @@ import { ByteSource } from "./byte-source.js";
 
 export interface OpenBackup {
   readonly header: BackupHeader;
-  /** Rows ascend by key. Only the end of the last page confirms everything before it. */
+  /** The rows in ascending key order. The backup is known to be complete only when the iteration has finished. */
   readonly pages: AsyncIterable<readonly Row[]>;
   readonly checksums: ChecksumChain;
 }
 
 /**
- * Lets `read` read a backup, which is checked one block at a time, and then ends `pieces`.
+ * Opens a backup for `read`, verifying each block as it is read, and closes the stream afterwards.
  *
- * @throws ReplicaError `backup_damaged`, at the first damaged block; `backup_unsupported`.
+ * @throws ReplicaError `backup_damaged` at the first damaged block, or `backup_unsupported`.
  */
 export const readBackup = async <T>(
   pieces: AsyncIterable<Uint8Array>,
@@ -67,7 +67,9 @@ async function* pagesFrom(source: ByteSource, checksums: ChecksumChain): AsyncGe
   await expectPadding(source);
 }
 
-/** Accepts zeros, which tapes and disks append, and a newline from an editor. */
+/**
+ * Checks that only padding follows the backup. Tapes and disks may append zeros, and an editor may append a newline.
+ */
 const expectPadding = async (source: ByteSource): Promise<void> => {
   for (let rest = await source.take(PADDING_BYTES); rest.length > 0; rest = await source.take(PADDING_BYTES))
     if (rest.some((byte) => byte !== 0 && byte !== 0x0a && byte !== 0x0d))

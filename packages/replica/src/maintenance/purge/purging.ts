@@ -23,7 +23,7 @@ export class Purging {
     this.#running = this.#repeat(this.#firstWaitMs());
   }
 
-  /** Resolves once the last purge has ended, after the replica closes. Never rejects. */
+  /** Resolves when the last purge has ended after the replica closes. It never rejects. */
   async settled(): Promise<void> {
     await this.#running;
   }
@@ -45,13 +45,13 @@ export class Purging {
   }
 
   /**
-   * Up to when, in microseconds, deletions and marks are old enough; `undefined` until a partner's clock is known.
-   * Follows the slower of the local clock and the latest partner's, so that one clock that jumps ahead purges nothing
-   * early. Model, section 7.
+   * Returns the time up to which tombstones are old enough, in microseconds, or `undefined` until a partner's clock is
+   * known. It uses the earlier of the local clock and the latest partner clock, so that one clock that jumps ahead
+   * cannot cause an early purge. See section 7 of the data model.
    */
   #horizonMicros(): number | undefined {
     const { clock, links, live, partnerClocks } = this.context;
-    // Without partners that may write here, the clocks of the others can delay a purge, but not cause one.
+    // If this node pulls from no full node, the other partners' clocks can delay a purge, but never cause one.
     const clocks = links.hasWriters ? partnerClocks.believedMicros() : partnerClocks.allMicros();
     if (links.partners.length > 0 && clocks.length === 0) return undefined;
     const latest = clocks.length === 0 ? Number.POSITIVE_INFINITY : Math.max(...clocks);
@@ -59,13 +59,16 @@ export class Purging {
   }
 
   /**
-   * Old deletions and marks are due if the version vector covers them, with all that they had removed, and a partner
-   * has them as well. Something removed may otherwise come again, and nothing would remember the removal. Who has it
-   * may be gone for good, so after twice the age, age alone decides. Model, section 7.
+   * Returns the test for whether an old tombstone may be purged. See section 7 of the data model.
+   *
+   * The version vector must cover the tombstone and everything that it removed, and a partner must have it too.
+   * Otherwise removed data could arrive again with nothing to remember the removal. The node that has that data may be
+   * gone permanently, so after twice the retention period, age alone decides.
    */
   #dueIn({ ruv, uncovered }: DatabaseState, throughMicros: number): IsDue {
     const { database, links, live } = this.context;
-    // A site purges what its whole node has purged, and by itself only what hides an emptied entry.
+    // A site follows its full node's purges. On its own, it purges only the markers of erased entries that have left
+    // its areas.
     if (database().site)
       return ({ server, ts }) => server === ELSEWHERE && ts > HANDING_OVER_MICROS && ts <= throughMicros;
     const seen = seenIn(ruv);
@@ -78,8 +81,8 @@ export class Purging {
   }
 
   /**
-   * A program that never runs for a whole interval purges at its start: at once, or after its partners had time to send
-   * their clocks.
+   * Returns the delay before the first purge. An overdue purge runs at startup, once partners have had time to send
+   * their clocks. Otherwise an application that never runs for a whole interval would never purge.
    */
   #firstWaitMs(): number {
     const { clock, database, links, live } = this.context;
@@ -94,7 +97,9 @@ export class Purging {
     return Math.min(REPLICA_LIMITS.purgeIntervalMs, Math.max(1_000, this.context.live().changelogMaxAgeMs / 10));
   }
 
-  /** @param isConfirmed whether a partner's clock confirms the age, or there is none to ask. */
+  /**
+   * Removes old bookkeeping. `isConfirmed` says that a partner's clock confirms the age, or that there are no partners.
+   */
   async #forget(throughMicros: number, isConfirmed: boolean): Promise<void> {
     const { clock, closing, database, links, live } = this.context;
     const { acknowledgements, feedMarks, pullTimes, state } = database();
@@ -113,7 +118,7 @@ export class Purging {
     for (let waitMs = firstWaitMs; !closing.aborted; waitMs = this.#intervalMs()) {
       const waiting = new AbortScope([closing]);
       this.#waiting = waiting;
-      // This wait does not keep the process alive; the next run purges what is due.
+      // This timer need not keep the process alive, because the next start purges whatever is overdue.
       await clock.sleep(waitMs, waiting.signal, true);
       waiting.release();
       if (waiting.signal.aborted) continue;

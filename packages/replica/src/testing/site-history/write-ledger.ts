@@ -44,7 +44,9 @@ export class WriteLedger {
     this.#areaOfMark.set(mark, area);
   }
 
-  /** @param marks those that the deleting node has seen. Other marks must remain in a conflict. */
+  /**
+   * Records a deletion. `marks` are those that the deleting node has seen, and any others must survive in a conflict.
+   */
   noteDeletion(uuid: Uuid, marks: readonly string[]): void {
     this.of(uuid).isDeleted = true;
     for (const mark of marks) this.excused.add(mark);
