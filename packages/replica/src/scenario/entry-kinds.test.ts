@@ -438,8 +438,12 @@ describe("kinds of entries", () => {
       "does not match the attribute's type",
     );
     expect(refused({ order: { a: { stored: "b" }, b: {} } })).toContain("under the same name");
-    expect(refused({ order: { codes: { merge: "map", unique: true } } })).toContain("unique is for registers and sets");
-    expect(refused({ order: { next: { merge: "map", reference: "order" } } })).toContain("reference is for registers");
+    expect(refused({ order: { codes: { merge: "map", unique: true } } })).toContain(
+      "unique can only be declared for a register",
+    );
+    expect(refused({ order: { next: { merge: "map", reference: "order" } } })).toContain(
+      "reference can only be declared for a register",
+    );
     expect(refused({ order: { tags: { merge: "set", default: ["new"] } } })).toContain("starts empty");
     expect(refused({ order: { notes: { merge: "map", default: { a: 1 } } } })).toContain("starts empty");
     expect(refused({ order: { tags: { merge: "set", default: [] }, notes: { merge: "map", default: {} } } })).toBe("");

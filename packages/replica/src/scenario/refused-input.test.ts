@@ -130,7 +130,11 @@ test("what a schema makes of a value is stored and found, and so is what was sto
 });
 
 describe.each([Number.NaN, "\ud800"])("%o, which no attribute can hold,", (value) => {
-  const refusal = { name: "ReplicaError", code: "invalid_change", message: expect.stringMatching(/^attribute "a": /) };
+  const refusal = {
+    name: "ReplicaError",
+    code: "invalid_change",
+    message: expect.stringMatching(/^Invalid value for attribute "a": /),
+  };
 
   test("is refused as an invalid change wherever a write names it", async () => {
     const uuid = await shop.create({ a: 1 });

@@ -194,9 +194,9 @@ describe("a schema with a program's own merge kind", () => {
   });
 
   test.each([
-    ["finds nothing by it", { high: { merge: max, index: true } }, /index is for registers and sets/],
-    ["has no unique values of it", { high: { merge: max, unique: true } }, /unique is for/],
-    ["has no references in it", { high: { merge: max, reference: true } }, /reference is for/],
+    ["finds nothing by it", { high: { merge: max, index: true } }, /index can only be declared for a register/],
+    ["has no unique values of it", { high: { merge: max, unique: true } }, /unique can only be/],
+    ["has no references in it", { high: { merge: max, reference: true } }, /reference can only be/],
     [
       "names it by what defineMergeKind gave, not by its name",
       { high: { merge: max.name as "set" } },

@@ -41,7 +41,7 @@ describe("a node whose clock is a month ahead", () => {
     a.replica.setPartners([partner(a, b)]);
     await createEntries(b, 1, "still pulled");
     await becomes(a, b, "clock-skew");
-    expect(statusOf(a).message).toContain("30 days ahead of that of repl://b");
+    expect(statusOf(a).message).toContain("30 days ahead of the clock of repl://b");
     expect(a.replica.status().totals).toEqual(b.replica.status().totals);
     a.clock.micros -= MONTH_MS * 1_000;
     a.replica.pullNow();
