@@ -339,7 +339,7 @@ describe("a rejected join", () => {
     const token = await invite(a);
     for (const [seconds, message] of [
       [1_200, /ahead of/],
-      [-1_200, /compare the clocks|behind/],
+      [-1_200, /check the clocks|behind/],
     ] as const) {
       const node = await machine();
       const result = await new MovableClock(seconds).run(() => node.run("join", token, "--origin", node.origin));

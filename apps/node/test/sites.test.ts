@@ -56,7 +56,7 @@ it("a site joins with a token, holds only its areas, and commands report that it
   ] as const)
     expect(await node.run("digest", "--with", other.origin)).toMatchObject(refusal("refresh-replication-consumer"));
   expect(await hq.run("rules", "set", "product.area", "default=all")).toMatchObject(refusal("cannot have a default"));
-  expect(await hq.run("members", "promote", "shop-7")).toMatchObject(refusal("choose another member"));
+  expect(await hq.run("members", "promote", "shop-7")).toMatchObject(refusal("cannot be an administrator"));
   expect(await hq.run("refresh-replication-consumer", "--from", "shop-7")).toMatchObject(refusal("shop-7"));
 
   await writeFile(join(shop.directory, "rows.csv"), "title,area\nfilled in,\nnamed,shop-7\n");
@@ -81,7 +81,7 @@ it("a site joins with a token, holds only its areas, and commands report that it
   await shop.editConfig((text) =>
     text.replace('name = "shop-7"', 'origin = "repl://localhost:1"\nbindaddress = "127.0.0.1:1"'),
   );
-  await expect(shop.start()).rejects.toThrow(/this node is a site/);
+  await expect(shop.start()).rejects.toThrow(/This node is a site/);
 });
 
 it("invite and join reject invalid site options without using up a token", async () => {
