@@ -31,6 +31,24 @@ import type { DeclaredMerge, DeclaredMerges } from "../../database/constraint-in
 import { COUNTED, countedIn } from "./client-counts.js";
 import { ASSIGNED } from "./counter-assignments.js";
 
+/*
+ * This file decides what readers see of an attribute that holds values of several merge types.
+ *
+ * That happens when nodes with different schemas write the same attribute, for example one as a register and another as
+ * a set. Replication merges each type separately, and keeps them all. `shownState` then picks one type, which is the
+ * declared one or else the one with the newest change, and converts the other values to it. A value that does not fit
+ * is listed as a conflict by `shown-conflicts.ts`.
+ *
+ * A plain value is the value of the register. When a writer replaces the whole attribute with a plain value, it also
+ * writes a `JOINT` note, whose causal context says which set elements, map keys and increments it had seen. Those are
+ * ignored from then on, whereas concurrent ones stay visible.
+ *
+ * `shownEntry` does the corresponding job for a UUID that was created more than once.
+ *
+ * Everything here is pure, and depends only on the merged state and the schema, so all nodes reach the same result.
+ * Most attributes have a single type, and `isAlone` lets them skip the rest.
+ */
+
 /**
  * A hidden note that records a plain value which was written over other merge types. It replicates like a custom merge
  * type.
