@@ -19,6 +19,7 @@ export interface DeclaredKind extends Pick<EntryKind, "name" | "isUnnamed"> {
   page(options: Omit<QueryOptions, "filter">): Promise<DeclaredKindPage>;
 }
 
+/** One page of the UUIDs of a declared kind's entries. */
 export interface DeclaredKindPage {
   readonly uuids: readonly Uuid[];
   /** Pass this as `after` to get the next page. It is `undefined` on the last page. */

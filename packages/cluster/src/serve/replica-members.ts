@@ -7,6 +7,7 @@ import type { NodeMembership } from "../membership/node-membership.js";
 import { inCalls, withCalls } from "./in-calls.js";
 import { callerOrigin } from "./served-partner.js";
 
+/** The options of `members.join`, including what happens to the entries that the replica already has. */
 export interface JoinMembersOptions extends Omit<JoinOptions, "token"> {
   readonly onProgress?: ((progress: JoinProgress) => void) | undefined;
   readonly signal?: AbortSignal | undefined;

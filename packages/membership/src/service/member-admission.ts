@@ -13,6 +13,7 @@ import type { MembershipHost } from "./membership-host.js";
 import type { OwnStatements } from "./own-statements.js";
 import type { SupplierChoice } from "./supplier-choice.js";
 
+/** The options for creating an invitation token. With `reads`, the invited node becomes a site. */
 export interface InviteOptions extends Omit<InvitationTerms, "site">, AskedAreas {
   /** How long the token is valid. The default is one hour. */
   readonly ttlMs?: number | undefined;

@@ -9,6 +9,7 @@ import { localTimeText } from "../../runtime/local-time.js";
 import type { MetClocks } from "../session/clock-skew.js";
 import { CALLS, refreshCall, uniteCall } from "./remedies.js";
 
+/** The state of a link, with an explanation and, if the operator has to act, a remedy. */
 export interface LinkReport {
   readonly state: LinkState;
   readonly reason?: LinkReason;
