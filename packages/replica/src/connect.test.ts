@@ -55,7 +55,7 @@ const SHAPES = [
   ],
 ] as const;
 
-test.each(SHAPES)("joins replicas in %s, whichever has content", async (_, pairs) => {
+test.each(SHAPES)("connects replicas in %s, whichever of them has data", async (_, pairs) => {
   const [first, second, third, last] = replicas as [Replica, Replica, Replica, Replica];
   await last.create({ title: "before" });
   for (const [left, right] of pairs) connect(replicas[left] as Replica, replicas[right] as Replica);
@@ -63,13 +63,13 @@ test.each(SHAPES)("joins replicas in %s, whichever has content", async (_, pairs
   expect(new Set(replicas.map(({ domainUuid }) => domainUuid)).size).toBe(1);
 });
 
-test.each(SHAPES)("joins empty replicas in %s, which all write at once", async (_, pairs) => {
+test.each(SHAPES)("connects empty replicas in %s while they all write concurrently", async (_, pairs) => {
   for (const [left, right] of pairs) connect(replicas[left] as Replica, replicas[right] as Replica);
   await Promise.all(replicas.map((replica) => replica.create({})));
   await expect.poll(() => Promise.all(replicas.map((replica) => replica.count()))).toEqual([4, 4, 4, 4]);
 });
 
-test("joins empty replicas, and ends one connection alone", async () => {
+test("disconnecting one pair of replicas leaves the other connections running", async () => {
   const [a, b, c, d] = replicas as [Replica, Replica, Replica, Replica];
   connect(a, b);
   const connection = connect(c, b);
@@ -90,7 +90,7 @@ test.each([
   ["the first", [0]],
   ["the second", [1]],
   ["each", [0, 1]],
-])("joins two empty replicas of which %s writes at once", async (_, writers) => {
+])("connects two empty replicas when %s writes immediately", async (_, writers) => {
   const [left, right] = replicas as [Replica, Replica];
   connect(left, right);
   const writes = Promise.all(writers.map((at) => (replicas[at] as Replica).create({ at })));
@@ -105,7 +105,7 @@ test.each([
   }
 });
 
-test("does not wait for the next poll when the partner is itself being refreshed, and that fails", async () => {
+test("retries promptly when the partner's own refresh fails, without waiting for the next poll", async () => {
   const [empty] = replicas as [Replica];
   const filled = await openReplica({ storage: memoryStorage() });
   replicas.push(filled);

@@ -23,11 +23,11 @@ afterEach(async () => {
   await closeAll([node]);
 });
 
-describe("a uuid", () => {
+describe("a UUID argument", () => {
   const lower = "3f2504e0-4f89-41d3-9a0c-0305e82c3301" as Uuid;
   const upper = lower.toUpperCase() as Uuid;
 
-  test("names the same entry in upper and lower case, in every call", async () => {
+  test("every method accepts a UUID in upper or lower case", async () => {
     const { replica } = node;
     expect(await replica.create({ title: "Ada" }, { uuid: upper })).toBe(lower);
     await replica.modify(upper, { title: "Ada L." });
@@ -43,7 +43,7 @@ describe("a uuid", () => {
   });
 
   test.each(["", "Ada", lower.slice(1), `${lower}0`, undefined, 7, null])(
-    "is refused when it is invalid: %j",
+    "rejects the invalid UUID %j",
     async (none) => {
       const { replica } = node;
       const uuid = none as Uuid;
@@ -61,7 +61,7 @@ describe("a uuid", () => {
   );
 });
 
-test.each([0, -1, 2.5, Number.NaN, "10", null])("a page is refused for a limit that is none: %j", async (none) => {
+test.each([0, -1, 2.5, Number.NaN, "10", null])("rejects the invalid page limit %j", async (none) => {
   const limit = none as number;
   const { replica } = node;
   await replica.setSchema({ title: { index: true } });
@@ -73,13 +73,13 @@ test.each([0, -1, 2.5, Number.NaN, "10", null])("a page is refused for a limit t
   for (const call of calls) await expect(call()).rejects.toMatchObject({ code: "invalid_argument" });
 });
 
-test("a limit beyond the largest gives a page of all entries", async () => {
+test("a very large limit returns all entries in one page", async () => {
   const { replica } = node;
   await replica.create({ title: "x" });
   expect((await replica.list({ limit: Number.POSITIVE_INFINITY })).entries).toHaveLength(1);
 });
 
-test("a misspelt rule is refused by name, and the current schema stays", async () => {
+test("rejects a misspelled rule by name, and keeps the current schema", async () => {
   const misspelt = { email: { uniqe: true } } as Schema;
   const refusal = { code: "invalid_schema", message: expect.stringMatching(/"email".*"uniqe".*unique/) };
   await expect(openReplica({ storage: memoryStorage(), attributes: misspelt })).rejects.toMatchObject(refusal);
@@ -90,9 +90,9 @@ test("a misspelt rule is refused by name, and the current schema stays", async (
 });
 
 test.each<unknown>(["title", 7, null, [["a"]], new Map([["title", "b"]]), new FormData(), Promise.resolve({})])(
-  "what has no members by name is refused, and changes nothing: %s",
+  "rejects attributes that are not an object, and changes nothing: %s",
   async (none) => {
-    // The compiler refuses it, unless it has no type, as the body of a request.
+    // The compiler rejects this unless the value is untyped, like a request body.
     const given = none as Record<string, never>;
     const kinds = defineKinds({ file: { sizes: { merge: "map" }, title: { index: true } } });
     const replica = await openReplica({ storage: memoryStorage(), kinds });
@@ -118,7 +118,7 @@ test.each<unknown>(["title", 7, null, [["a"]], new Map([["title", "b"]]), new Fo
   },
 );
 
-test("a value that an attribute does not accept is refused with the attribute's name", async () => {
+test("the error for an invalid value names the attribute", async () => {
   const { replica } = node;
   await replica.setSchema({ labels: { merge: "set" }, sizes: { merge: "map" }, visits: { merge: "counter" } });
   const uuid = await replica.create({ visits: Number.MAX_SAFE_INTEGER });
@@ -140,7 +140,7 @@ test("a value that an attribute does not accept is refused with the attribute's 
   }
 });
 
-describe("a call of the replica inside a transaction, which would wait for that transaction, is refused at once", () => {
+describe("calling the replica inside a transaction fails immediately instead of deadlocking", () => {
   const slips: readonly (readonly [string, (tx: Transaction) => Promise<unknown>])[] = [
     ["at its beginning", () => node.replica.create({})],
     ["after the transaction has read", (tx) => after(tx.create({}), () => node.replica.create({}))],
@@ -156,7 +156,7 @@ describe("a call of the replica inside a transaction, which would wait for that 
     return then();
   };
 
-  test.each(slips)("%s", async (_, slip) => {
+  test.each(slips)("rejects %s inside a transaction", async (_, slip) => {
     const waiting = node.replica.transact(slip);
     const later = node.replica.create({ title: "somebody else's" });
     await expect(waiting).rejects.toMatchObject({
@@ -167,7 +167,7 @@ describe("a call of the replica inside a transaction, which would wait for that 
     expect((await node.replica.list()).entries).toHaveLength(1);
   });
 
-  test("other callers may write while the transaction runs", async () => {
+  test("other callers can queue writes while a transaction is running", async () => {
     let resolve = (): void => undefined;
     const running = node.replica.transact(async (tx) => {
       await new Promise<void>((done) => {
@@ -187,31 +187,31 @@ test.each([
   [memoryStorage, "Call the function"],
   [undefined, "missing"],
   [{}, "lmdbStorage"],
-])("an invalid storage is refused with the remedy: %s", async (storage, remedy) => {
+])("rejects an invalid storage option with advice: %s", async (storage, remedy) => {
   const opened = openReplica({ storage: storage as Storage });
   await expect(opened).rejects.toMatchObject({ code: "invalid_argument", message: expect.stringContaining(remedy) });
 });
 
-test.each(["./backup", new Uint8Array(8), undefined])("a backup that is no stream is refused: %s", async (none) => {
+test.each(["./backup", new Uint8Array(8), undefined])("rejects a backup that is not a stream: %s", async (none) => {
   const backup = none as unknown as AsyncIterable<Uint8Array>;
   const refused = { code: "invalid_argument", message: expect.stringContaining("createReadStream") };
   await expect(node.replica.restore({ backup })).rejects.toMatchObject(refused);
   await expect(checkBackup(backup)).rejects.toMatchObject(refused);
 });
 
-test("a partner that this node does not pull from is refused in a sentence that stands alone", async () => {
+test("the error for an unknown supplier is a complete sentence", async () => {
   const message = "repl://x is not a supplier of this node. This node pulls from no partner.";
   await expect(node.replica.refresh({ from: "repl://x" })).rejects.toMatchObject({ code: "unknown_partner", message });
 });
 
-test("a misspelt option of a partner is refused at the start as it is later", async () => {
+test("rejects a misspelled partner option both at startup and later", async () => {
   const partners = [{ origin: "repl://x", type: "allow-pull", automaticRefesh: true }] as never;
   const refused = expect.objectContaining({ message: expect.stringContaining('Did you mean "automaticRefresh"') });
   expect(() => node.replica.setPartners(partners)).toThrow(refused);
   await expect(openReplica({ storage: memoryStorage(), partners })).rejects.toEqual(refused);
 });
 
-test("attributes may be of a class that names itself", async () => {
+test("accepts attributes in an object with a custom toStringTag", async () => {
   class Note {
     title = "a";
     get [Symbol.toStringTag]() {

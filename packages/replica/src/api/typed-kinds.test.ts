@@ -9,7 +9,7 @@ import { expect, test } from "vitest";
 
 const KINDS = 40;
 
-/** Of each rule, by the number of the attribute. */
+/** The rules that the generated attributes cycle through. */
 const RULES = [
   '{ type: "string", required: true, unique: true }',
   '{ type: "string", required: true, ordered: true }',
@@ -37,7 +37,7 @@ export const use${kind} = async ({ kinds: { k${kind} } }: KindReplica<typeof kin
   return entries.map(({ attributes, included }) => [attributes.a3.toFixed(), included.a5?.attributes.a7?.getTime()]);
 };`;
 
-test("40 kinds of 20 attributes, each with its queries, take a compiler few instantiations", async () => {
+test("type-checking 40 kinds of 20 attributes with queries needs few type instantiations", async () => {
   const folder = await mkdtemp(join(tmpdir(), "concordat-kinds-"));
   const index = fileURLToPath(new URL("../index.js", import.meta.url));
   const numbers = Array.from({ length: KINDS }, (_, kind) => kind);
@@ -59,7 +59,7 @@ test("40 kinds of 20 attributes, each with its queries, take a compiler few inst
     await writeFile(join(folder, "tsconfig.json"), JSON.stringify(config));
     const compiler = join(dirname(createRequire(import.meta.url).resolve("typescript/package.json")), "bin", "tsc");
     const { stdout } = await promisify(execFile)(process.execPath, [compiler, "-p", folder, "--extendedDiagnostics"]);
-    // Of these, 80,000 are in the library itself. An editor checks the rest within half a second.
+    // The library itself accounts for 80,000 of these. An editor checks the rest within half a second.
     expect(Number(/Instantiations:\s*(\d+)/.exec(stdout)?.[1])).toBeLessThan(270_000);
   } finally {
     await rm(folder, { recursive: true });

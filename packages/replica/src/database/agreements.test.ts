@@ -9,7 +9,7 @@ import { CommitBuilder } from "./commit-builder.js";
 import { Database } from "./database.js";
 import { identityOperations } from "./meta.js";
 
-test("a partner that changes its server uuid each time leaves no more rows than a domain may have servers", async () => {
+test("the number of agreement rows stays bounded if a partner keeps changing its server UUID", async () => {
   const random = seededRandom(1);
   const storage = memoryStorage();
   await storage.open();

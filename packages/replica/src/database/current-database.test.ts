@@ -4,7 +4,7 @@ import type { Replica } from "../api/replica.js";
 import { hasReplica, openReplica } from "../open-replica.js";
 import { restoreStorage } from "../restore-storage.js";
 
-/** The databases of `inner`, without the record of the current one. */
+/** Wraps a storage so that it no longer names its current database. */
 const forgetful = (inner: Storage): Storage => {
   let isForgotten = true;
   return {
@@ -52,7 +52,7 @@ describe("a storage that has lost the name of its current database", () => {
     await replica.close();
   });
 
-  test("opens the only one that was written to", async () => {
+  test("without a current name, the only database that has data is opened", async () => {
     const lost = forgetful(storage);
     expect(await hasReplica(lost)).toBe(true);
     const replica = await openReplica({ storage: lost });
@@ -63,7 +63,7 @@ describe("a storage that has lost the name of its current database", () => {
     await storage.close();
   });
 
-  test("creates a new one when none was written to", async () => {
+  test("without a current name, a new database is created if none has data", async () => {
     const empty = memoryStorage();
     await (await openReplica({ storage: empty })).close();
     expect(await hasReplica(forgetful(empty))).toBe(false);
@@ -71,7 +71,7 @@ describe("a storage that has lost the name of its current database", () => {
     expect(await namesIn(empty)).toHaveLength(2);
   });
 
-  test("asks which one to use when several were written to, and drops none, at a start and at a restore", async () => {
+  test("without a current name, opening and restoring fail if several databases have data, and delete none", async () => {
     const restored = await restoreStorage({ storage, backup: inPieces(backup), discardLocalChanges: true });
     expect(restored.kind).toBe("restored");
     const names = await namesIn(storage);
@@ -88,7 +88,7 @@ describe("a storage that has lost the name of its current database", () => {
     expect(await namesIn(storage)).toEqual(names);
   });
 
-  test("can be restored like any other", async () => {
+  test("a backup can be restored into a storage that has no current name", async () => {
     const outcome = await restoreStorage({ storage: forgetful(storage), backup: inPieces(backup) });
     expect(outcome).toMatchObject({ kind: "would-discard", entries: 1 });
   });

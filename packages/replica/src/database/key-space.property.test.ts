@@ -23,7 +23,7 @@ const uuid = fc.uuid().map((text) => parseUuid(text) as Uuid);
 const sign = (value: number): number => Math.sign(value);
 
 describe("numbers", () => {
-  test("are read as they were written, at any offset of any view", () => {
+  test("numbers round-trip at any offset of any view", () => {
     fc.assert(
       fc.property(number, fc.nat(9), (value, offset) => {
         const bytes = new Uint8Array(new ArrayBuffer(64), 5, 40);
@@ -34,7 +34,7 @@ describe("numbers", () => {
   });
 
   for (const key of [commitKey, feedKey, ruvKey]) {
-    test("sort by bytes in keys, and are read back", () => {
+    test("keys sort in the order of their numbers, which can be read back", () => {
       fc.assert(
         fc.property(number, number, (left, right) => {
           expect(sign(compareKeys(key(left), key(right)))).toBe(sign(left - right));
@@ -45,9 +45,9 @@ describe("numbers", () => {
   }
 });
 
-describe("uuids", () => {
+describe("UUIDs", () => {
   for (const key of [entryKey, cursorKey as (uuid: Uuid) => Uint8Array]) {
-    test("sort in keys as their text does", () => {
+    test("keys sort in the same order as their UUID strings", () => {
       fc.assert(
         fc.property(uuid, uuid, (left, right) => {
           const order = left < right ? -1 : left > right ? 1 : 0;
@@ -57,7 +57,7 @@ describe("uuids", () => {
     });
   }
 
-  test("name the same entry as bytes and as text", () => {
+  test("a UUID gives the same entry key as bytes and as a string", () => {
     fc.assert(
       fc.property(uuid, (value) => {
         expect(entryKeyOfBytes(entryKey(value).subarray(1))).toEqual(entryKey(value));
@@ -75,7 +75,7 @@ test("the key spaces do not overlap", () => {
 const isIn = (key: Uint8Array, { from, to }: { from: Uint8Array; to?: Uint8Array | undefined }): boolean =>
   compareKeys(from, key) <= 0 && (to === undefined || compareKeys(key, to) < 0);
 
-test("a range of the feed ends at its last number, and the next one starts right behind it", () => {
+test("consecutive ranges of the feed have no gap and no overlap", () => {
   fc.assert(
     fc.property(fc.nat(50), fc.nat(50), fc.nat(50), uuid, uuid, (after, through, sequence, left, right) => {
       expect(isIn(feedKey(sequence), feedBetween(after, through))).toBe(sequence > after && sequence <= through);

@@ -9,7 +9,7 @@ import { type ManualClock, manualClock } from "../testing/manual-clock.js";
 const IDLE_MS = REPLICA_LIMITS.readerIdleMsMax;
 const ENTRIES = 12;
 
-/** Advances the clock in steps, so that sleepers wake in between. */
+/** Advances the clock in steps, so that timers fire in between. */
 const pass = async (clock: ManualClock, ms: number): Promise<void> => {
   const step = IDLE_MS / 4;
   for (let left = ms; left > 0; left -= step) {
@@ -27,7 +27,7 @@ const openFilled = async () => {
   return { clock, replica };
 };
 
-test("a reader may take as long as it likes, but one that stops reading gets an error, and its snapshot is released", async () => {
+test("a slow reader may continue indefinitely, but an inactive one gets an error and its snapshot is released", async () => {
   const { clock, replica } = await openFilled();
   const pauses = fc.array(fc.constantFrom(0, 0.5, 0.9, 2.5), { minLength: ENTRIES, maxLength: ENTRIES });
   await fc.assert(
@@ -51,10 +51,10 @@ test("a reader may take as long as it likes, but one that stops reading gets an 
   await replica.close();
 });
 
-it("a backup that is no longer read gets the same error", async () => {
+it("a backup expires when its reader is inactive", async () => {
   const { clock, replica } = await openFilled();
   const backup = replica.backup()[Symbol.asyncIterator]();
-  // The magic bytes, the header, the first rows.
+  // Read the signature, the header and the first rows.
   for (const _ of [1, 2, 3]) expect((await backup.next()).done).toBe(false);
   await pass(clock, 3 * IDLE_MS);
   await expect(backup.next()).rejects.toMatchObject({ code: "read_expired" });

@@ -6,7 +6,7 @@ const MINUTE = 60_000_000;
 const ORIGIN = "repl://a";
 const at = (micros: number) => ({ lastPullAtMicros: micros, wholeAtMicros: micros });
 
-test("pull times are written with the first commit, then at most once a minute, and with the last commit", () => {
+test("pull times are stored with the first commit, then at most once a minute, and on close", () => {
   const times = new PartnerPullTimes();
   expect(times.takeOperations()).toEqual([]);
   times.notePulled(ORIGIN, at(MINUTE));
@@ -20,7 +20,7 @@ test("pull times are written with the first commit, then at most once a minute, 
   expect(times.of(ORIGIN)).toEqual({ lastPullAtMicros: MINUTE, wholeAtMicros: 3 * MINUTE });
 });
 
-test("pull times read back as written, without partners that were never pulled from", async () => {
+test("pull times round-trip, and omit partners that were never pulled from", async () => {
   const times = new PartnerPullTimes();
   times.noteWhole("repl://never", MINUTE);
   times.notePulled(ORIGIN, at(MINUTE));
@@ -31,7 +31,7 @@ test("pull times read back as written, without partners that were never pulled f
   expect(read.takeOperations({ last: true })).toEqual([]);
 });
 
-test("pull times are written again after a clock that was ahead is set right", () => {
+test("pull times are stored again after a clock that was ahead is corrected", () => {
   const times = new PartnerPullTimes(new Map([[ORIGIN, at(1_000 * MINUTE)]]));
   times.notePulled(ORIGIN, at(MINUTE));
   expect(times.takeOperations()).toHaveLength(1);

@@ -8,14 +8,14 @@ const number = fc.maxSafeNat();
 const server = fc.uuid().map((text) => parseUuid<ServerUuid>(text) as ServerUuid);
 const bytes = (length: number) => fc.uint8Array({ minLength: length, maxLength: length });
 
-/** Copies `value` into a larger buffer, as stores return it. */
+/** Copies `value` into the middle of a larger buffer, as stores return it. */
 const moved = (value: Uint8Array): Uint8Array => {
   const buffer = new Uint8Array(value.length + 20).fill(0xee);
   buffer.set(value, 7);
   return buffer.subarray(7, 7 + value.length);
 };
 
-test("entries are read as they were written", () => {
+test("entry rows round-trip", () => {
   fc.assert(
     fc.property(number, fc.uint8Array({ minLength: 1 }), (sequence, record) => {
       expect(storedEntryOf(moved(Buffer.concat([numberBytes(sequence), record])))).toEqual({ sequence, record });
@@ -23,7 +23,7 @@ test("entries are read as they were written", () => {
   );
 });
 
-test("rows of the version vector are read as they were written", () => {
+test("version vector rows round-trip", () => {
   const row = fc.record({
     seen: number,
     purged: number,
@@ -36,7 +36,7 @@ test("rows of the version vector are read as they were written", () => {
   );
 });
 
-test("cursors are read as they were written, and keep no view of the row", () => {
+test("cursors round-trip, and keep no reference to the row's buffer", () => {
   fc.assert(
     fc.property(server, number, bytes(8), (uuid, sequence, commit) => {
       const cursor = { server: uuid, sequence, commit };

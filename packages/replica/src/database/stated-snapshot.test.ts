@@ -11,7 +11,7 @@ import { takeStatedSnapshot } from "./stated-snapshot.js";
 
 const SERVER = "00000000-0000-4000-8000-00000000000a" as ServerUuid;
 
-/** A store that runs `before` ahead of each snapshot, and `after` between each commit and its answer. */
+/** A store that runs `before` ahead of each snapshot, and `after` between storing a commit and resolving it. */
 class HookedStore implements Store {
   readonly supports;
   before: () => Promise<void> = async () => {};
@@ -53,7 +53,7 @@ const open = async () => {
   return { database, store, commitAt };
 };
 
-/** Expects the version vector and head beside a snapshot to equal the stored ones. */
+/** Expects the version vector and head that come with a snapshot to equal the stored ones. */
 const expectTrue = async (database: Database, seen: number): Promise<void> => {
   const { snapshot, ruv, head } = await takeStatedSnapshot(database);
   const stored = await readRuvRows(snapshot);
@@ -63,7 +63,7 @@ const expectTrue = async (database: Database, seen: number): Promise<void> => {
   await snapshot.close();
 };
 
-it("the version vector comes from memory when no commit runs", async () => {
+it("the version vector comes from memory when no commit is running", async () => {
   const { database, commitAt } = await open();
   await commitAt(1);
   await expectTrue(database, 1);
@@ -71,21 +71,21 @@ it("the version vector comes from memory when no commit runs", async () => {
   await expectTrue(database, 2);
 });
 
-it("the version vector is that of the snapshot when a commit comes in between", async () => {
+it("the version vector matches the snapshot when a commit happens in between", async () => {
   const { database, store, commitAt } = await open();
   await commitAt(1);
   store.before = () => commitAt(2);
   await expectTrue(database, 2);
 });
 
-it("the snapshot shows a commit that is stored and not yet answered", async () => {
+it("the snapshot includes a commit that is stored but has not resolved yet", async () => {
   const { database, store, commitAt } = await open();
   await commitAt(1);
   store.after = () => expectTrue(database, 2);
   await commitAt(2);
 });
 
-it("after a failed commit, which may be stored, the version vector is read from the snapshot", async () => {
+it("after a failed commit, the version vector is read from the snapshot", async () => {
   const { database, store, commitAt } = await open();
   await commitAt(1);
   store.after = () => Promise.reject(new Error("the disk went away"));

@@ -27,6 +27,6 @@ test.each<[string, Partial<StampsView>, string]>([
   ["a partner may have one of them", { sharedMicros: NOW + YEAR - 1 }, "shared"],
   ["this node has such changes of others", { othersMicros: NOW + YEAR }, "shared"],
   ["it has nothing but such changes of others", { ownMicros: NOW, othersMicros: NOW + YEAR }, "shared"],
-])("%s", (_, change, kind) => {
+])("classifies future timestamps when %s", (_, change, kind) => {
   expect(stampsAhead(view(change))).toMatchObject({ kind });
 });

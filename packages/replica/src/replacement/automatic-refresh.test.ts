@@ -19,7 +19,7 @@ import {
 } from "../testing/test-topology.js";
 import { held } from "../testing/wire.js";
 
-/** The topology of Kanidm's guide: A is the primary; B, the secondary, is refreshed from it automatically. */
+/** The topology from Kanidm's guide. A is the primary, and the secondary B refreshes from it automatically. */
 let primary: TestNode;
 let secondary: TestNode;
 let discarded: DiscardedEntry[];
@@ -43,7 +43,7 @@ afterEach(async () => {
 const follow = (node: TestNode, other: TestNode, automaticRefresh: boolean, connect = async () => dial(node, other)) =>
   node.replica.setPartners([partner(node, other, { automaticRefresh, connect })]);
 
-test("the secondary gets the content, and both are in sync without an operator", async () => {
+test("the secondary copies the primary's data, and both are in sync without an operator", async () => {
   const before = primary.replica.serverUuid;
   follow(primary, secondary, false);
   await becomes(primary, secondary, "domain-mismatch");
@@ -58,7 +58,7 @@ test("the secondary gets the content, and both are in sync without an operator",
   await expectConverged([primary, secondary]);
 });
 
-test("the own entries of a node that replicates for the first time are first passed to `onDiscard`, complete, and nothing else is", async () => {
+test("a node's existing entries are passed to `onDiscard` in full before its first automatic refresh", async () => {
   const own = await createEntries(secondary, 3, "b's");
   const [first, second, gone] = own as [Uuid, Uuid, Uuid];
   await secondary.replica.modify(first, { tags: ["b's"] });
@@ -72,7 +72,7 @@ test("the own entries of a node that replicates for the first time are first pas
   await expectConverged([secondary, primary]);
 });
 
-test("a primary that returns with another database does not replace its secondary's", async () => {
+test("a primary that returns with a different database does not overwrite the secondary", async () => {
   follow(secondary, primary, true);
   await becomes(secondary, primary, "in-sync");
   const [own] = (await createEntries(secondary, 1, "b's")) as [Uuid];
@@ -87,7 +87,7 @@ test("a primary that returns with another database does not replace its secondar
   expect(await secondary.replica.digest()).toEqual(before);
   expect(discarded).toEqual([]);
 
-  // The remedy: the successor gets the secondary's content, and keeps its own.
+  // Apply the remedy. The new primary copies the secondary's data, and keeps its own.
   expect(await refreshFrom(successor, secondary, { keepLocalChanges: true })).toMatchObject({ kind: "refreshed" });
   expect(await successor.replica.get(own)).toBeDefined();
   expect(successor.replica.status().totals.liveEntries).toBe(5 + 1 + 2);
@@ -96,7 +96,7 @@ test("a primary that returns with another database does not replace its secondar
   await successor.replica.close();
 });
 
-test("a secondary that is lost before its first contact, and returns with another database, does not replace its primary's", async () => {
+test("a secondary that is lost before its first pull and returns with a different database does not overwrite the primary", async () => {
   const disk = memoryStorage();
   const power = faultyStorage(disk, () => undefined);
   const first = await testNode("a", { storage: power });
@@ -113,7 +113,7 @@ test("a secondary that is lost before its first contact, and returns with anothe
   await closeAll([successor, again]);
 });
 
-test("what only the secondary has stays, also when an operator requests the refresh", async () => {
+test("changes that only the secondary has survive both automatic and manual refreshes", async () => {
   follow(secondary, primary, true);
   await becomes(secondary, primary, "in-sync");
   const [own] = (await createEntries(secondary, 1, "only b's")) as [Uuid];
@@ -124,7 +124,7 @@ test("what only the secondary has stays, also when an operator requests the refr
   await expectConverged([secondary, primary]);
 });
 
-test("a program without `onDiscard` is not refreshed when that would discard something, and reports it", async () => {
+test("without `onDiscard`, an automatic refresh that would discard changes is rejected and reported", async () => {
   const alone = await testNode("c");
   const [own] = (await createEntries(alone, 1, "typed on the train")) as [Uuid];
   follow(alone, primary, true);
@@ -138,7 +138,7 @@ test("a program without `onDiscard` is not refreshed when that would discard som
   await alone.replica.close();
 });
 
-test("a refresh whose `onDiscard` fails discards nothing", async () => {
+test("a refresh discards nothing if `onDiscard` fails", async () => {
   const cautious = await testNode("b", {
     onDiscard: async () => {
       throw new Error("the disk is full");
@@ -153,7 +153,7 @@ test("a refresh whose `onDiscard` fails discards nothing", async () => {
   await cautious.replica.close();
 });
 
-test("the primary, without automatic refresh, never refreshes: it reports the reason, and goes on", async () => {
+test("a primary without automatic refresh reports the problem, and never refreshes", async () => {
   const digest = await primary.replica.digest();
   await createEntries(secondary, 2, "b's");
   follow(primary, secondary, false);
@@ -178,7 +178,7 @@ test("an empty primary does not empty the secondary", async () => {
   await empty.replica.close();
 });
 
-test("the status shows a running refresh; removing the partner ends it", async () => {
+test("the status shows a running refresh, and removing the partner cancels it", async () => {
   const gate = new Gate();
   const connect = async () => held(dial(secondary, primary), ({ type }) => (type === "end" ? gate.pass() : undefined));
   follow(secondary, primary, true, connect);
@@ -192,7 +192,7 @@ test("the status shows a running refresh; removing the partner ends it", async (
   await expectSound([secondary]);
 });
 
-test("closing the replica ends a running refresh", async () => {
+test("closing the replica cancels a running refresh", async () => {
   const gate = new Gate();
   const connect = async () => held(dial(secondary, primary), ({ type }) => (type === "end" ? gate.pass() : undefined));
   follow(secondary, primary, true, connect);
@@ -204,7 +204,7 @@ test("closing the replica ends a running refresh", async () => {
   expect(secondary.replica.domainUuid).not.toBe(primary.replica.domainUuid);
 });
 
-test("a third node that follows the secondary is asked to return later, and gets the primary's content too", async () => {
+test("a third node that pulls from a refreshing secondary retries, and receives the primary's data", async () => {
   const third = await testNode("c");
   follow(third, secondary, true);
   await becomes(third, secondary, "in-sync");

@@ -17,7 +17,7 @@ let a: TestNode;
 let b: TestNode;
 let storage: Storage;
 
-/** Commits show only after a while, like those that a disk has to write. */
+/** Makes commits visible only after a delay, as on a real disk. */
 const slowStorage = (): Storage => {
   const slow = memoryStorage();
   const openStore = slow.openStore.bind(slow);
@@ -53,7 +53,7 @@ const content = async ({ replica }: TestNode) => ({
   totals: replica.status().totals,
 });
 
-test("the node keeps its content, its identity and its place in all feeds", async () => {
+test("compaction keeps the node's data, identity and replication positions", async () => {
   const [first] = await createEntries(a, 300);
   await a.replica.delete(first as never);
   await createEntries(b, 5, "b's");
@@ -77,7 +77,7 @@ test("the node keeps its content, its identity and its place in all feeds", asyn
   await expectConverged([a, b]);
 });
 
-test("writes, deletions and reads go on meanwhile, and none is lost", async () => {
+test("writes, deletions and reads continue during compaction, and none is lost", async () => {
   const uuids = await createEntries(a, 3_000);
   let isOver = false;
   let writes = 0;
@@ -101,7 +101,7 @@ test("writes, deletions and reads go on meanwhile, and none is lost", async () =
   await expectConverged([a, b]);
 });
 
-test("reads that began on the old database are repeated on the new one", async () => {
+test("reads that started on the old database are retried on the compacted one", async () => {
   await createEntries(a, 500);
   const digest = await a.replica.digest();
   const reads: Promise<unknown>[] = [];
@@ -110,7 +110,7 @@ test("reads that began on the old database are repeated on the new one", async (
   for (const read of await Promise.all(reads)) expect(read).toEqual(digest);
 });
 
-test("a failure changes nothing, and leaves no copy", async () => {
+test("a failed compaction changes nothing, and leaves no copy behind", async () => {
   await createEntries(a, 50);
   const before = await content(a);
   const cancelled = new AbortController();
@@ -123,7 +123,7 @@ test("a failure changes nothing, and leaves no copy", async () => {
   expect(await content(a)).toEqual(before);
 });
 
-test("a change of the schema meanwhile refuses the copy", async () => {
+test("compaction is rejected if the schema changes meanwhile", async () => {
   await createEntries(a, 50);
   let changed: Promise<void> | undefined;
   const outcome = await a.replica.compact({

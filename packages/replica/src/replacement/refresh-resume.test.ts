@@ -19,7 +19,7 @@ import { cutAfter, held, observed } from "../testing/wire.js";
 
 const ENTRIES = 9;
 const CHUNK = 2;
-/** Hello, Begin, five chunks, End. */
+/** The stream has Hello, Begin, five chunks and End. */
 const FRAMES = 8;
 
 let a: TestNode;
@@ -53,9 +53,9 @@ const refreshCutAfter = async (frames: number): Promise<void> => {
 
 const databases = async ({ options }: TestNode): Promise<number> => (await options.storage.names()).length;
 
-describe("an interrupted refresh continues where it stopped", () => {
+describe("an interrupted refresh resumes where it stopped", () => {
   for (let frames = 2; frames < FRAMES; frames += 1) {
-    test(`after ${frames} frames`, async () => {
+    test(`a refresh resumes after being interrupted at ${frames} frames`, async () => {
       const before = await b.replica.digest();
       await refreshCutAfter(frames);
       expect(await b.replica.digest()).toEqual(before);
@@ -66,14 +66,14 @@ describe("an interrupted refresh continues where it stopped", () => {
     });
   }
 
-  test("when every attempt but the last is interrupted", async () => {
+  test("a refresh completes even if every attempt but the last is interrupted", async () => {
     for (let cuts = 0; cuts < 4; cuts += 1) await refreshCutAfter(4);
     await refreshFrom(b, a, { over: counted() });
     expect(transferred).toBeLessThanOrEqual(ENTRIES + 4 * CHUNK);
     await expectConverged([a, b]);
   });
 
-  test("with the supplier's changes and deletions since", async () => {
+  test("a resumed refresh includes the supplier's later changes and deletions", async () => {
     await refreshCutAfter(6);
     const { entries } = await a.replica.list();
     const [deleted, changed] = entries;
@@ -85,7 +85,7 @@ describe("an interrupted refresh continues where it stopped", () => {
     await expectConverged([a, b]);
   });
 
-  test("with a server that is new to the supplier", async () => {
+  test("a resumed refresh handles a server that the supplier has only just learned of", async () => {
     await refreshCutAfter(5);
     const c = await testNode("c");
     await refreshFrom(c, a);
@@ -96,7 +96,7 @@ describe("an interrupted refresh continues where it stopped", () => {
     await c.replica.close();
   });
 
-  test("after both nodes restart", async () => {
+  test("a refresh resumes after both nodes restart", async () => {
     await refreshCutAfter(6);
     await restart(b);
     await restart(a);
@@ -106,27 +106,27 @@ describe("an interrupted refresh continues where it stopped", () => {
   });
 });
 
-test("a partial copy of one supplier is dropped when another one supplies", async () => {
+test("a partial copy from one supplier is deleted when the node refreshes from another", async () => {
   await refreshCutAfter(6);
   expect(await databases(b)).toBe(2);
   const c = await testNode("c");
   await createEntries(c, 1, "c's");
   await refreshFrom(b, c);
-  // The content of C, and what B had before.
+  // The two databases are the copy of C and B's previous one.
   expect(await databases(b)).toBe(2);
   await expectConverged([b, c]);
   await c.replica.close();
 });
 
-test("an interruption before the first chunk leaves nothing behind that prevents the next refresh", async () => {
+test("an interruption before the first chunk does not block the next refresh", async () => {
   for (const frames of [1, 2, 1, 2]) await refreshCutAfter(frames);
   expect(await databases(b)).toBeLessThanOrEqual(2);
   await refreshFrom(b, a);
   await expectConverged([a, b]);
 });
 
-describe("a refresh that this side ends", () => {
-  test("by its signal rejects and changes nothing, and the next one continues", async () => {
+describe("cancelling a refresh", () => {
+  test("an aborted refresh changes nothing, and the next one resumes it", async () => {
     const before = await b.replica.digest();
     const cancel = new AbortController();
     const gate = new Gate();
@@ -142,12 +142,12 @@ describe("a refresh that this side ends", () => {
     await expectConverged([a, b]);
   });
 
-  test("by its signal while it builds the schema's rows changes nothing", async () => {
+  test("aborting a refresh while it builds indexes changes nothing", async () => {
     const cancel = new AbortController();
     let commits = 0;
     const storage = faultyStorage(memoryStorage(), ({ operation }) => {
       if (operation === "commit") commits += 1;
-      // Five chunks, and the rows of the index.
+      // There are five commits for the chunks, and one for the index.
       if (commits === 6) cancel.abort();
       return undefined;
     });
@@ -162,13 +162,13 @@ describe("a refresh that this side ends", () => {
     await expectConverged([a, b]);
   });
 
-  test("before it begins changes nothing", async () => {
+  test("aborting a refresh before it starts changes nothing", async () => {
     await expect(refreshFrom(b, a, { signal: AbortSignal.abort() })).rejects.toMatchObject({ code: "closed" });
     await refreshFrom(b, a);
     await expectConverged([a, b]);
   });
 
-  test("by closing the replica delays `close` until it stops, and the next process continues", async () => {
+  test("close waits until the refresh has stopped, and the refresh resumes after a restart", async () => {
     const gate = new Gate();
     const over = held(counted(), ({ type }) => (type === "end" ? gate.pass() : undefined));
     const refreshing = refreshFrom(b, a, { over }).catch((error: unknown) => error);
@@ -188,7 +188,7 @@ describe("a refresh that this side ends", () => {
     await expectConverged([a, b]);
   });
 
-  test("while it waits for a connection stops at once", async () => {
+  test("aborting a refresh that is waiting for a connection stops it immediately", async () => {
     const options = { origin: "repl://a", type: "pull", automaticRefresh: false } as const;
     b.replica.setPartners([{ ...options, connect: () => new Promise<Channel>(() => undefined) }]);
     const refreshing = b.replica.refresh().catch((error: unknown) => error);
@@ -197,7 +197,7 @@ describe("a refresh that this side ends", () => {
     await restart(b);
   });
 
-  test("closes a connection that opens too late", async () => {
+  test("a cancelled refresh closes a connection that opens later", async () => {
     const options = { origin: "repl://a", type: "pull", automaticRefresh: false } as const;
     const gate = new Gate();
     const late = dial(b, a);
@@ -213,7 +213,7 @@ describe("a refresh that this side ends", () => {
   });
 });
 
-test("a completed copy that continues has the changes since in its index", async () => {
+test("the index of a resumed, already complete copy includes the later changes", async () => {
   const attributes = { title: { index: true } };
   await closeAll([a, b]);
   a = await testNode("a", { attributes });

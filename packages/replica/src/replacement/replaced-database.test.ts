@@ -28,7 +28,7 @@ afterEach(async () => {
   await closeAll([a, b]);
 });
 
-test("the database that a refresh replaced is kept until the next one succeeds", async () => {
+test("a replaced database is kept until the next refresh succeeds", async () => {
   const [first] = await storage.names();
   await refreshFrom(b, a);
   expect(await storage.names()).toHaveLength(2);
@@ -46,7 +46,7 @@ test("the database that a refresh replaced is kept until the next one succeeds",
   await expectConverged([a, b]);
 });
 
-test("a restart keeps the content, identity, version vector, cursors, and the replaced database", async () => {
+test("a restart keeps the data, identity, version vector, cursors and replaced database", async () => {
   await refreshFrom(b, a);
   await createEntries(b, 2, "b's");
   const before = { status: b.replica.status(), digest: await b.replica.digest(), names: await storage.names() };
@@ -61,7 +61,7 @@ test("a restart keeps the content, identity, version vector, cursors, and the re
   await expectConverged([a, b]);
 });
 
-test("a restart drops the replaced database when the options say so", async () => {
+test("a restart deletes the replaced database if keepReplacedDatabase is false", async () => {
   await refreshFrom(b, a);
   await restart(b, { keepReplacedDatabase: false });
   expect(await storage.names()).toHaveLength(1);
@@ -77,7 +77,7 @@ test("three refreshes in a row leave two databases", async () => {
   expect(await storage.names()).toHaveLength(2);
 });
 
-test("an unreadable database beside the current one does no harm", async () => {
+test("an unreadable database next to the current one is harmless", async () => {
   await b.replica.close();
   await storage.open();
   const store = await storage.openStore("debris");
@@ -92,43 +92,40 @@ test("an unreadable database beside the current one does no harm", async () => {
 test.each([
   { of: "without an index", attributes: {} },
   { of: "with an index", attributes: { title: { index: true } } },
-])(
-  "a disk that fails at any call of a refresh $of leaves everything unchanged, and the next refresh succeeds",
-  async (schema) => {
-    let refusals = 0;
-    for (; ; refusals += 1) {
-      let calls = 0;
-      let refuse = false;
-      const inner = memoryStorage();
-      const faulty = faultyStorage(inner, ({ operation }) => {
-        if (!refuse || !["commit", "make_current", "open_store"].includes(operation)) return undefined;
-        calls += 1;
-        return calls === refusals + 1 ? { kind: "error", code: "store_full" } : undefined;
-      });
-      const node = await testNode("b", { storage: faulty, attributes: schema.attributes });
-      await createEntries(node, 2, "own");
-      const before = await node.replica.digest();
-      refuse = true;
-      const outcome = await refreshFrom(node, a, { discardLocalChanges: true }).catch((error: unknown) => error);
-      refuse = false;
-      if (calls <= refusals) {
-        await node.replica.close();
-        break;
-      }
-      expect(outcome).toMatchObject({ code: "store_full" });
-      expect(await node.replica.digest()).toEqual(before);
-      await restart(node);
-      expect(await node.replica.digest()).toEqual(before);
-      await expectSound([node]);
-      expect(await refreshFrom(node, a, { discardLocalChanges: true })).toMatchObject({
-        kind: "refreshed",
-        discarded: 2,
-      });
-      await expectConverged([a, node]);
-      expect((await inner.names()).length).toBe(2);
+])("a disk failure at any point of a refresh $of changes nothing, and the next refresh succeeds", async (schema) => {
+  let refusals = 0;
+  for (; ; refusals += 1) {
+    let calls = 0;
+    let refuse = false;
+    const inner = memoryStorage();
+    const faulty = faultyStorage(inner, ({ operation }) => {
+      if (!refuse || !["commit", "make_current", "open_store"].includes(operation)) return undefined;
+      calls += 1;
+      return calls === refusals + 1 ? { kind: "error", code: "store_full" } : undefined;
+    });
+    const node = await testNode("b", { storage: faulty, attributes: schema.attributes });
+    await createEntries(node, 2, "own");
+    const before = await node.replica.digest();
+    refuse = true;
+    const outcome = await refreshFrom(node, a, { discardLocalChanges: true }).catch((error: unknown) => error);
+    refuse = false;
+    if (calls <= refusals) {
       await node.replica.close();
+      break;
     }
-    // Opens the copy, commits three chunks and the rows that follow from them, finishes it, makes it current.
-    expect(refusals).toBe(7);
-  },
-);
+    expect(outcome).toMatchObject({ code: "store_full" });
+    expect(await node.replica.digest()).toEqual(before);
+    await restart(node);
+    expect(await node.replica.digest()).toEqual(before);
+    await expectSound([node]);
+    expect(await refreshFrom(node, a, { discardLocalChanges: true })).toMatchObject({
+      kind: "refreshed",
+      discarded: 2,
+    });
+    await expectConverged([a, node]);
+    expect((await inner.names()).length).toBe(2);
+    await node.replica.close();
+  }
+  // The refresh opens the copy, commits three chunks and their derived rows, finishes the copy, and makes it current.
+  expect(refusals).toBe(7);
+});

@@ -30,7 +30,7 @@ afterEach(async () => {
   await closeAll([a, b]);
 });
 
-test("a restore returns to the moment of the backup under a new server uuid, and partners supply the rest", async () => {
+test("a restore returns to the state of the backup under a new server UUID, and partners supply the later changes", async () => {
   const [gone] = (await a.replica.list()).entries;
   if (gone) await a.replica.delete(gone.uuid);
   const then = await a.replica.digest();
@@ -49,7 +49,7 @@ test("a restore returns to the moment of the backup under a new server uuid, and
   await expectConverged([a, b]);
 });
 
-test("a restore changes nothing when something would be lost", async () => {
+test("a restore changes nothing if it would discard changes", async () => {
   const backup = await backupOf(a);
   const [late] = await createEntries(a, 1, "late");
   const digest = await a.replica.digest();
@@ -64,7 +64,7 @@ test("a restore changes nothing when something would be lost", async () => {
   expect(await a.options.storage.names()).toHaveLength(1);
 });
 
-test("a restore counts what is written meanwhile, and passes what it discards to onDiscard", async () => {
+test("a restore detects writes that are made while it runs, and passes discarded ones to onDiscard", async () => {
   const lost: string[] = [];
   await restart(a, {
     onDiscard: async (entries) => {
@@ -88,7 +88,7 @@ test("a restore counts what is written meanwhile, and passes what it discards to
   expect(await a.options.storage.names()).toHaveLength(2);
 });
 
-test("a restore needs a decision about deletions since the backup that are purged, and passes them to onDiscard", async () => {
+test("a restore needs a decision about deletions that were purged after the backup, and passes them to onDiscard", async () => {
   const lost: { uuid: string; isDeletion: boolean }[] = [];
   await restart(a, {
     onDiscard: async (entries) => {
@@ -108,7 +108,7 @@ test("a restore needs a decision about deletions since the backup that are purge
   expect(lost).toEqual([{ uuid: gone, isDeletion: true }]);
 });
 
-test("a damaged backup changes nothing, wherever the damage is", async () => {
+test("restoring a damaged backup changes nothing, wherever the damage is", async () => {
   const backup = await backupOf(a);
   const digest = await a.replica.digest();
   const names = await a.options.storage.names();
@@ -123,7 +123,7 @@ test("a damaged backup changes nothing, wherever the damage is", async () => {
   expect(await a.replica.digest()).toEqual(digest);
 });
 
-test("a forged backup is refused, or restored to a sound database", async () => {
+test("a forged backup is either rejected or restored to a valid database", async () => {
   const [uuid] = await createEntries(a, 1, "contested");
   await heal([a, b]);
   for (const { replica } of [a, b]) await replica.modify(uuid as Uuid, { title: replica.serverUuid });
@@ -169,7 +169,7 @@ test("only one restore runs at a time, and it can be cancelled", async () => {
 });
 
 test.each([false, true])(
-  "a power failure at any call of a restore (applied: %s) leaves the old database or the new one",
+  "a power failure at any point of a restore leaves either the old or the new database (write applied: %s)",
   async (applied) => {
     const backup = await backupOf(a);
     const { sha256 } = await a.replica.digest();
@@ -200,7 +200,7 @@ test.each([false, true])(
   },
 );
 
-test("a storage whose database does not open can be restored, and keeps it", async () => {
+test("a restore into a storage with an unreadable database keeps that database", async () => {
   const backup = await backupOf(a);
   const inner = memoryStorage();
   const damaged = new StorageError("store_corrupt", "its file is damaged");
@@ -223,7 +223,7 @@ test("a storage whose database does not open can be restored, and keeps it", asy
   await inner.close();
 });
 
-test("a storage that is not open can be restored when it is empty or unreadable", async () => {
+test("restoreStorage restores into an empty or unreadable storage", async () => {
   const backup = await backupOf(a);
   const storage = memoryStorage();
   expect(await restoreStorage({ storage, backup: inPieces(backup) })).toMatchObject({ kind: "restored", entries: 300 });

@@ -8,7 +8,7 @@ test.each([
   [3_600, "60 minutes"],
   [7_200, "2 hours"],
   [30 * 86_400, "30 days"],
-])("%d s are %s, ahead or behind", (seconds, text) => {
+])("formats %d seconds as %s, whether positive or negative", (seconds, text) => {
   expect(durationText(seconds * 1_000_000)).toBe(text);
   expect(durationText(-seconds * 1_000_000)).toBe(text);
 });

@@ -3,7 +3,7 @@ import { AbortScope } from "./abort-scope.js";
 import { onAbort } from "./on-abort.js";
 
 let source: AbortController;
-/** The number of listeners on the source. */
+/** Returns the number of listeners on the source signal. */
 let listeners: () => number;
 
 beforeEach(() => {
@@ -13,7 +13,7 @@ beforeEach(() => {
   listeners = () => added.mock.calls.length - removed.mock.calls.length;
 });
 
-test("a thousand callbacks share one listener, which is removed with the last of them", () => {
+test("a thousand callbacks share one abort listener, which is removed with the last callback", () => {
   const called = vi.fn();
   const releases = Array.from({ length: 1_000 }, () => onAbort(source.signal, called));
   expect(listeners()).toBe(1);
@@ -23,7 +23,7 @@ test("a thousand callbacks share one listener, which is removed with the last of
   expect(called).not.toHaveBeenCalled();
 });
 
-test("an abort calls each remaining callback once", () => {
+test("aborting calls each remaining callback once", () => {
   const stays = vi.fn();
   const leaves = vi.fn();
   onAbort(source.signal, stays);
@@ -34,14 +34,14 @@ test("an abort calls each remaining callback once", () => {
   expect(leaves).not.toHaveBeenCalled();
 });
 
-test("an aborted signal calls back at once", () => {
+test("a callback runs immediately if the signal has already aborted", () => {
   source.abort();
   const called = vi.fn();
   onAbort(source.signal, called)();
   expect(called).toHaveBeenCalledTimes(1);
 });
 
-test("a scope aborts with any of its sources, until it is released", () => {
+test("a scope aborts when any of its sources does, until it is released", () => {
   const other = new AbortController();
   const scope = new AbortScope([undefined, source.signal, other.signal]);
   const released = new AbortScope([source.signal, other.signal]);
@@ -56,7 +56,7 @@ test("a scope aborts with any of its sources, until it is released", () => {
   expect(new AbortScope([other.signal]).signal.aborted).toBe(true);
 });
 
-test("a scope that is aborted itself does not abort its sources", () => {
+test("aborting a scope does not abort its sources", () => {
   const scope = new AbortScope([source.signal]);
   scope.abort();
   expect(scope.signal.aborted).toBe(true);

@@ -5,13 +5,13 @@ import { retryDelayMs } from "./retry-delay.js";
 const delayMs = (failures: number, fraction: number): number =>
   retryDelayMs(failures, { live: () => ({ pollIntervalMs: 15_000 }), random: { fraction: () => fraction } });
 
-test("the delay doubles from the base up to the poll interval", () => {
+test("the retry delay doubles from the base delay up to the poll interval", () => {
   const highest = 1 - Number.EPSILON;
   const delays = [1, 2, 3, 4, 5, 6, 7, 8, 100].map((failures) => Math.round(delayMs(failures, highest)));
   expect(delays).toEqual([250, 500, 1_000, 2_000, 4_000, 8_000, 15_000, 15_000, 15_000]);
 });
 
-test("the delay is between half of the maximum and the maximum, whatever the jitter", () => {
+test("jitter keeps the retry delay between half of the maximum and the maximum", () => {
   const fraction = fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true });
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 10_000 }), fraction, (failures, jitter) => {

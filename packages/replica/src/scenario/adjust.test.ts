@@ -9,8 +9,8 @@ usePairOfCopies((pair) => {
   [a, b] = pair;
 });
 
-describe("settings that change while the replica runs", () => {
-  test("a link that waits for a long poll interval retries by the new one", async () => {
+describe("changing settings at run time", () => {
+  test("a waiting link adopts a shorter poll interval immediately", async () => {
     b.replica.adjust({ pollIntervalMs: 86_400_000 });
     let tries = 0;
     const connect = () => {
@@ -31,7 +31,7 @@ describe("settings that change while the replica runs", () => {
     await eventually(() => expect(Math.max(...retrySleepsMs(b))).toBeLessThanOrEqual(500));
   });
 
-  test("a change that the new skew allows is applied", async () => {
+  test("a rejected change is applied once the allowed clock skew is raised", async () => {
     a.clock.advance(600_000);
     await createEntries(a, 1, "ten minutes ahead");
     b.replica.setPartners([partner(b, a)]);
@@ -41,7 +41,7 @@ describe("settings that change while the replica runs", () => {
     expect((await b.replica.digest()).sha256).toBe((await a.replica.digest()).sha256);
   });
 
-  test("the new changelog age starts a purge of what it makes old", async () => {
+  test("lowering changelogMaxAgeMs triggers a purge of deletions that are now old enough", async () => {
     const [uuid] = await createEntries(a, 1);
     await a.replica.delete(uuid as NonNullable<typeof uuid>);
     a.clock.advance(3_600_000);
@@ -49,19 +49,19 @@ describe("settings that change while the replica runs", () => {
     await eventually(() => expect(Math.min(...a.clock.sleepsMs)).toBe(6_000));
     a.clock.advance(6_000);
     await eventually(() => expect(a.replica.status().totals.tombstones).toBe(0));
-    // The copy has not seen the deletion.
+    // The other node has not seen the deletion yet.
     b.replica.setPartners([partner(b, a)]);
     await eventually(async () => expect(await b.replica.get(uuid as NonNullable<typeof uuid>)).toBeUndefined());
   });
 
-  test("settings that are left out stay", () => {
+  test("adjust keeps the settings that are omitted", () => {
     a.replica.adjust({});
     a.replica.adjust({ pollIntervalMs: undefined });
     expect(a.clock.sleepsMs).toEqual([3_600_000]);
   });
 });
 
-/** Leaves out the hour between two purges. */
+/** Returns the retry delays, excluding the hourly timer of the purge. */
 const retrySleepsMs = ({ clock }: TestNode): readonly number[] => clock.sleepsMs.filter((ms) => ms !== 3_600_000);
 
 const longestSleepMs = (node: TestNode): number => Math.max(0, ...retrySleepsMs(node));

@@ -19,7 +19,7 @@ const steps = fc.array(
       weight: 5,
       arbitrary: fc.record({ does: fc.constant("count" as const), client, amount, sentTo: fc.array(node) }),
     },
-    // An old message that was under way for long.
+    // This delivers an old message that was delayed for a long time.
     { weight: 2, arbitrary: fc.record({ does: fc.constant("repeat" as const), client, old: fc.nat(9), node }) },
     { weight: 2, arbitrary: fc.record({ does: fc.constant("increment" as const), amount, node }) },
     { weight: 3, arbitrary: fc.record({ does: fc.constant("meet" as const), node, other: node }) },
@@ -30,14 +30,14 @@ const steps = fc.array(
 const meet = async (left: Replica, right: Replica): Promise<void> => {
   if (left === right) return;
   const { disconnect } = connect(left, right);
-  await right.waitFor(left.token()); // an empty one takes over the other's content first
+  await right.waitFor(left.token()); // An empty replica first has to copy the other's data.
   await left.waitFor(right.token());
   disconnect();
 };
 
-/** Every node has made the entry itself, as a page does that cannot know whether the first one took it. */
+/** Each node creates the entry itself, like a web client that cannot know whether the first node received it. */
 test.each([1, 3])(
-  "what clients count shows once, wherever and however often it comes (%i creations)",
+  "client totals count once, however often and wherever they are delivered (%i creations)",
   async (creations) => {
     await fc.assert(
       fc.asyncProperty(steps, async (all) => {
@@ -63,7 +63,7 @@ test.each([1, 3])(
             incremented += step.amount;
           } else await meet(nodes[step.node] as Replica, nodes[step.other] as Replica);
         }
-        // Each client goes on until some node has taken its last count.
+        // Each client retries until some node has accepted its last total.
         for (const counts of Object.values(sent)) await send(counts.at(-1), 1);
         for (const one of [...others, ...others]) await meet(first, one);
 
@@ -81,7 +81,7 @@ test.each([1, 3])(
   },
 );
 
-test("a whole value replaces what clients have counted, and they go on from there", async () => {
+test("assigning a counter replaces the client totals so far, and later totals add to it", async () => {
   const nodes = await Promise.all([0, 1].map(() => openReplica({ storage: memoryStorage(), attributes })));
   const [left, right] = nodes as [Replica, Replica];
   await left.create({ votes: 10 }, { uuid: ID });

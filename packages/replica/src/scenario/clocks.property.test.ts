@@ -17,7 +17,7 @@ const NODES = 3;
 const MINUTE_MICROS = 60_000_000;
 const YEAR_MICROS = 365 * 24 * 60 * MINUTE_MICROS;
 
-/** One step of a history on nodes whose clocks go wrong and are set right. */
+/** One step in a random history in which clocks go wrong and are corrected. */
 type Step =
   | { readonly kind: "create" | "count" | "add" | "remove" | "retitle" | "restart"; readonly at: number }
   | { readonly kind: "pull"; readonly at: number; readonly from: number; readonly frames: number | undefined }
@@ -49,7 +49,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ kind: fc.constant("restart" as const), at: node }) },
 );
 
-/** Acknowledged writes, and the error of each clock. */
+/** The acknowledged writes, and the current error of each clock. */
 interface History {
   readonly nodes: readonly TestNode[];
   readonly shared: Uuid;
@@ -58,12 +58,12 @@ interface History {
   count: number;
 }
 
-/** These nodes have no partners set, whose clocks would keep a purge from trusting a wrong one. */
+/** These nodes have no configured partners, whose clocks would stop a purge from trusting a wrong clock. */
 const WITHOUT_PURGES = { changelogMaxAgeMs: (10 * YEAR_MICROS) / 1_000 };
 
 const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 
-test("after clocks were wrong for a while, every write reaches all nodes, counts once, and follows those that it had seen", async () => {
+test("after temporary clock errors, every write reaches all nodes, counts once, and keeps its causal order", async () => {
   let waited = 0;
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 40, size: "max" }), async (steps) => {
@@ -75,7 +75,7 @@ test("after clocks were wrong for a while, every write reaches all nodes, counts
       for (const [number, one] of steps.entries()) await play(history, one, number);
       for (const at of nodes.keys()) setClock(history, at, 0);
       for (let round = 0; round < 2; round += 1) await meetAll(nodes);
-      // Changes stamped ahead that several nodes have keep their times, and apply once those times have come.
+      // Future timestamps that several nodes share are not corrected, so those changes apply once their time has come.
       const newestMicros = Math.max(
         ...nodes.flatMap(({ replica }) => [...replica.ruv().values()].map(({ seen }) => seen)),
       );
@@ -140,7 +140,7 @@ const meetAll = async (nodes: readonly TestNode[]): Promise<void> => {
   for (const consumer of nodes) for (const supplier of nodes) if (consumer !== supplier) await meet(consumer, supplier);
 };
 
-/** Pulls once. Wrong clocks may refuse it. */
+/** Pulls once. The pull may be rejected because of a wrong clock. */
 const meet = async (consumer: TestNode, supplier: TestNode, frames?: number): Promise<void> => {
   try {
     const outcome = await pullOnce(consumer, supplier, frames === undefined ? {} : { afterFrames: frames });

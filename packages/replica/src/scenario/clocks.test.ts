@@ -43,13 +43,13 @@ const write = async ({ replica }: TestNode, attributes: Attributes): Promise<Cha
 
 const title = async ({ replica }: TestNode): Promise<unknown> => (await replica.get(shared))?.attributes.title;
 
-/** Expects the changes of one server to have strictly rising times. */
+/** Expects the changes of one server to have strictly increasing timestamps. */
 const expectRising = (changes: readonly ChangeId[]): void => {
   for (const [index, { ts }] of changes.slice(1).entries()) expect(ts).toBeGreaterThan(changes[index]?.ts ?? 0);
 };
 
 describe("a clock that stands still", () => {
-  test("stamps every write later than the one before, and every node shows the last", async () => {
+  test("with a frozen clock, each write still gets a later timestamp, and the last one wins on every node", async () => {
     const changes: ChangeId[] = [];
     for (let round = 0; round < 20; round += 1) changes.push(await write(a, { title: round }));
     expectRising(changes);
@@ -57,7 +57,7 @@ describe("a clock that stands still", () => {
     for (const node of [a, b, c]) expect(await title(node)).toBe(19);
   });
 
-  test("lets its node overwrite what it has read", async () => {
+  test("with a frozen clock, a node can still overwrite a value that it has read", async () => {
     b.clock.micros += 60_000_000;
     await write(b, { title: "of B, a minute later" });
     await pullOnce(a, b);
@@ -69,7 +69,7 @@ describe("a clock that stands still", () => {
 });
 
 describe("a clock that jumps back by an hour", () => {
-  test("reissues no change id, and the new write replaces the earlier one", async () => {
+  test("a clock that jumps back reuses no change ID, and a new write replaces an earlier one", async () => {
     const changes = [await write(a, { title: "before" })];
     a.clock.micros -= HOUR_MICROS;
     changes.push(await write(a, { title: "after" }));
@@ -79,7 +79,7 @@ describe("a clock that jumps back by an hour", () => {
     a.clock.micros += HOUR_MICROS;
   });
 
-  test("does the same while the node is stopped", async () => {
+  test("a clock that jumps back while the node is stopped reuses no change ID either", async () => {
     const changes = [await write(a, { title: "before" })];
     a.clock.micros -= HOUR_MICROS;
     await restart(a);
@@ -90,7 +90,7 @@ describe("a clock that jumps back by an hour", () => {
     a.clock.micros += HOUR_MICROS;
   });
 
-  test("is reported by both nodes with both clocks; its writes are applied, and changes too far ahead of it wait", async () => {
+  test("both nodes report a clock that is behind, its writes are applied, and changes too far ahead of it wait", async () => {
     await write(b, { note: "of B" });
     a.clock.micros -= HOUR_MICROS;
     const [early, late] = [a.clock.micros, b.clock.micros];
@@ -117,7 +117,7 @@ describe("a clock that jumps back by an hour", () => {
 });
 
 describe("a clock that jumps ahead by a month and returns", () => {
-  test("affects no partner when the node wrote nothing", async () => {
+  test("a temporary forward clock jump has no effect on partners if the node wrote nothing", async () => {
     a.clock.micros += MONTH_MICROS;
     expect(await pullOnce(a, b)).toMatchObject({ kind: "up-to-date" });
     a.clock.micros -= MONTH_MICROS;
@@ -127,7 +127,7 @@ describe("a clock that jumps ahead by a month and returns", () => {
     for (const node of [a, b, c]) expect(await title(node)).toBe("as if nothing had been");
   });
 
-  test("restamps what the node wrote: partners get it at the next pull with the current time, and keep their clocks", async () => {
+  test("writes made during a forward clock jump reach partners with corrected timestamps", async () => {
     a.clock.micros += MONTH_MICROS;
     const future = await write(a, { title: "of the future" });
     a.clock.micros -= MONTH_MICROS;
@@ -138,7 +138,7 @@ describe("a clock that jumps ahead by a month and returns", () => {
       expect((await write(node, { note: node.name })).ts).toBeLessThan(a.clock.micros + 1_000);
   });
 
-  test("restamps nothing from before the jump, though the node has forgotten those commits", async () => {
+  test("timestamps from before a clock jump are kept, even if the node has forgotten those commits", async () => {
     const earlier = await write(a, { title: "before the jump" });
     await heal([a, b, c]);
     for (const { clock } of [a, b, c]) clock.advance(MONTH_MICROS / 1_000);
@@ -151,7 +151,7 @@ describe("a clock that jumps ahead by a month and returns", () => {
     for (const { replica } of [a, b]) expect((await replica.get(shared))?.modifiedAt).toEqual(earlier);
   });
 
-  test("restamps what the node wrote if it returns during a refresh", async () => {
+  test("future timestamps are corrected if the clock is fixed during a refresh", async () => {
     const { micros } = a.clock;
     a.clock.micros += MONTH_MICROS;
     await write(a, { title: "of the future" });
@@ -162,7 +162,7 @@ describe("a clock that jumps ahead by a month and returns", () => {
     expect(await title(a)).toBe("of the future");
   });
 
-  test("restamps what the node wrote before a refresh, which keeps it", async () => {
+  test("future timestamps are corrected before a refresh, so that the refresh keeps those writes", async () => {
     a.clock.micros += MONTH_MICROS;
     await write(a, { title: "of the future" });
     a.clock.micros -= MONTH_MICROS;

@@ -35,7 +35,7 @@ const WRITES: typeof READS = {
   purge: (replica) => replica.purge(),
 };
 
-test("a closed replica refuses reads and writes alike", async () => {
+test("a closed replica rejects both reads and writes", async () => {
   const replica = await openReplica({ storage: memoryStorage(), attributes: { name: { index: true } } });
   const reading = replica.entries()[Symbol.asyncIterator]();
   for (let count = 0; count < 300; count += 1) await replica.create({ count });

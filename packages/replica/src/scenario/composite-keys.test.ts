@@ -54,7 +54,7 @@ describe("uniqueWith", () => {
     expect(await order.count({ number: 1 })).toBe(3);
   });
 
-  test("treats a default as its value, missing parts as equal, and an entry without the attribute as keyless", async () => {
+  test("a composite key uses defaults, treats missing parts as equal, and ignores entries without its first attribute", async () => {
     const { order } = at((await cluster())[0]);
     await order.create({ shop: "north", number: 1 });
     await expect(order.create({ shop: "north", year: 2026, number: 1 })).rejects.toMatchObject(VIOLATION);
@@ -69,7 +69,7 @@ describe("uniqueWith", () => {
     await expect(order.create({ shop: "Zürich".normalize("NFD"), number: 1 })).rejects.toMatchObject(VIOLATION);
   });
 
-  test("lists duplicates from two nodes as a conflict, until one key is changed", async () => {
+  test("duplicate keys from two nodes are a conflict until one of them is changed", async () => {
     const [a, b] = await cluster();
     await at(a).order.create({ shop: "north", number: 1 });
     const second = await at(b).order.create({ shop: "north", number: 1 });
@@ -81,14 +81,14 @@ describe("uniqueWith", () => {
     expect((await a.replica.conflicts()).conflicts).toEqual([]);
   });
 
-  test("rebuilds its rows when the attributes of the key change", async () => {
+  test("the unique index is rebuilt when the attributes of the key change", async () => {
     const [a] = await cluster();
     for (const shop of ["north", "south"]) await at(a).order.create({ shop, number: 1 });
     await restart(a, { kinds: { order: { ...kinds.order, number: { type: "integer", uniqueWith: ["year"] } } } });
     await eventually(async () => expect((await a.replica.conflicts()).conflicts).toMatchObject([{ kind: "unique" }]));
   });
 
-  test("is enforced by a daemon, and is stated under the declared names of renamed attributes", async () => {
+  test("a daemon enforces a composite key, which is published under the declared names of renamed attributes", async () => {
     const renamed = {
       order: { store: { type: "string", stored: "shop" }, number: { type: "integer", uniqueWith: ["store"] } },
     } as const;
@@ -104,7 +104,7 @@ describe("uniqueWith", () => {
     expect(stated?.rules.uniqueWith).toEqual(["store"]);
   });
 
-  test("can be stated by an operator, with parts that have no rules", async () => {
+  test("an operator can declare a composite key whose other attributes have no rules", async () => {
     const daemon = await testNode("daemon", { attributes: {}, rules: "domain" });
     nodes = [daemon];
     for (const kind of ["order", undefined]) {
@@ -117,7 +117,7 @@ describe("uniqueWith", () => {
     }
   });
 
-  test("works in `attributes`, and after a refresh", async () => {
+  test("uniqueWith works in the `attributes` option, and after a refresh", async () => {
     const attributes = { number: { uniqueWith: ["shop"] } };
     const [a, b] = [await testNode("a", { attributes }), await testNode("b", { attributes })];
     nodes = [a, b];
@@ -143,7 +143,7 @@ describe("uniqueWith", () => {
 });
 
 describe("save", () => {
-  test("finds the entry by the whole key, also within a transaction", async () => {
+  test("save finds the entry by its whole composite key, even within a transaction", async () => {
     const [a] = await cluster();
     const { order } = at(a);
     const keys = [{ shop: "north" }, { shop: "south" }, { shop: "north", year: 2027 }, {}];
@@ -158,7 +158,7 @@ describe("save", () => {
     });
   });
 
-  test("creates one entry on two nodes at once, even if one of them has renamed the key", async () => {
+  test("saving the same key on two nodes creates one entry, even if one node has renamed the attribute", async () => {
     const [a, b] = await cluster();
     const renamed = {
       order: {
@@ -172,7 +172,7 @@ describe("save", () => {
     expect(await kindsAt<typeof renamed>(b).order.save({ store: "north", no: 1 })).toBe(uuid);
   });
 
-  test("derives the same uuid from a single attribute as version 0.4.0", async () => {
+  test("save derives the same UUID from a single attribute as version 0.4.0 does", async () => {
     expect(await at((await cluster())[0]).user.save({ login: "jsmith" })).toBe("4273de95-a34c-4ef3-bd40-462c2a797482");
   });
 
@@ -185,7 +185,7 @@ describe("save", () => {
     expect(await at(a).user.count()).toBe(1);
   });
 
-  test("does not give a new holder of a key the references to a purged one", async () => {
+  test("a new entry with the key of a purged entry does not inherit the references to it", async () => {
     const clock = manualClock();
     const replica = await openReplica({ storage: memoryStorage(), kinds, clock, changelogMaxAgeMs: 1_000 });
     const { group, user } = replica.kinds;

@@ -1,7 +1,7 @@
 /*
- * Nodes that are apart write one attribute, or one deletes an entry that another changes. After they have met, every
- * node shows the same winner and lists the same losers, until one write has seen both. Writes that followed each other
- * are no conflict. Model, sections 2 and 3.
+ * Disconnected nodes write the same attribute, or one deletes an entry that another modifies. After they sync, every
+ * node has the same winner and lists the same losers, until a write has seen both sides. Sequential writes never
+ * conflict. See sections 2 and 3 of the data model.
  */
 
 import type { Uuid } from "@concordat/crdt";
@@ -18,7 +18,7 @@ import {
   topology,
 } from "../testing/test-topology.js";
 
-/** Three replicas of one domain that pull only on request. Each test ends with equal lists of conflicts. */
+/** Three replicas in one domain that pull only on request. After each test, their conflict lists must be equal. */
 let a: TestNode;
 let b: TestNode;
 let c: TestNode;
@@ -42,14 +42,14 @@ const conflictsOf = async ({ replica }: TestNode): Promise<readonly Conflict[]> 
 
 const shown = async ({ replica }: TestNode, uuid: Uuid): Promise<unknown> => (await replica.get(uuid))?.attributes;
 
-/** Creates an entry that every node has. */
+/** Creates an entry, and replicates it to every node. */
 const shared = async (attributes: Record<string, string>): Promise<Uuid> => {
   const uuid = await a.replica.create(attributes);
   await heal(nodes);
   return uuid;
 };
 
-/** Runs `work` on each node, one after the other in time, without replication in between. */
+/** Runs each piece of work on its node at successive times, without replication in between. */
 const apart = async (...work: readonly [TestNode, (node: TestNode) => Promise<unknown>][]): Promise<void> => {
   for (const [index, [node, run]] of work.entries()) {
     node.clock.micros += 1_000 * (index + 1);
@@ -68,7 +68,7 @@ const only = (conflicts: readonly Conflict[]): Conflict => {
 };
 
 describe("a register that two nodes write concurrently", () => {
-  test("shows the later value, and every node lists the other, also one that never pulled it", async () => {
+  test("the later of two concurrent writes wins, and every node lists the other as a conflict", async () => {
     const uuid = await shared({ title: "first" });
     await apart([a, titled(uuid, "by a")], [b, titled(uuid, "by b")]);
     await pullOnce(b, a);
@@ -86,7 +86,7 @@ describe("a register that two nodes write concurrently", () => {
     expect(await c.replica.conflict(conflict.id)).toEqual(conflict);
   });
 
-  test("is settled by the next write that has seen both", async () => {
+  test("a write that has seen both values resolves the conflict", async () => {
     const uuid = await shared({ title: "first" });
     await apart([a, titled(uuid, "by a")], [b, titled(uuid, "by b")]);
     await heal(nodes);
@@ -98,7 +98,7 @@ describe("a register that two nodes write concurrently", () => {
   test.each([
     ["keep-winner", "by b"],
     ["keep-loser", "by a"],
-  ] as const)("resolved with %s shows %j everywhere", async (action, title) => {
+  ] as const)("resolving with %s gives the value %j on every node", async (action, title) => {
     const uuid = await shared({ title: "first", note: "kept" });
     await apart([a, titled(uuid, "by a")], [b, titled(uuid, "by b")]);
     await heal(nodes);
@@ -111,7 +111,7 @@ describe("a register that two nodes write concurrently", () => {
     }
   });
 
-  test("restores the loser as an entry of its own, with all other attributes", async () => {
+  test("restore creates a new entry with the losing value and all other attributes", async () => {
     const uuid = await shared({ title: "first", note: "kept" });
     await apart([a, titled(uuid, "by a")], [b, titled(uuid, "by b")]);
     await heal(nodes);
@@ -124,7 +124,7 @@ describe("a register that two nodes write concurrently", () => {
     }
   });
 
-  test("lists two losers of three writes, and either can be kept", async () => {
+  test("three concurrent writes give two losers, and either can be kept", async () => {
     const uuid = await shared({ title: "first" });
     await apart([a, titled(uuid, "by a")], [b, titled(uuid, "by b")], [c, titled(uuid, "by c")]);
     await heal(nodes);
@@ -135,7 +135,7 @@ describe("a register that two nodes write concurrently", () => {
     expect(await shown(c, uuid)).toEqual({ title: "by a" });
   });
 
-  test("is listed when one node removes it and the other writes it", async () => {
+  test("a concurrent removal and write are listed as a conflict", async () => {
     const uuid = await shared({ title: "first" });
     await apart([a, titled(uuid, "by a")], [b, titled(uuid, undefined)]);
     await heal(nodes);
@@ -148,14 +148,14 @@ describe("a register that two nodes write concurrently", () => {
     expect(await shown(c, uuid)).toEqual({ title: "by a" });
   });
 
-  test("is no conflict when both nodes write the same value", async () => {
+  test("concurrent writes of the same value are not a conflict", async () => {
     const uuid = await shared({ title: "first" });
     await apart([a, titled(uuid, "same")], [b, titled(uuid, "same")]);
     await heal(nodes);
     expect(await conflictsOf(c)).toEqual([]);
   });
 
-  test("conflicts in a map only where both nodes write the same key", async () => {
+  test("concurrent writes to a map conflict only on the same key", async () => {
     const uuid = await a.replica.create({ settings: { colour: "red" } });
     await heal(nodes);
     const setting = (key: string, value: string) => (node: TestNode) =>
@@ -172,7 +172,7 @@ describe("a register that two nodes write concurrently", () => {
     expect(await shown(a, uuid)).toEqual({ settings: { colour: "blue", font: "f", size: "s" } });
   });
 
-  test("has a conflict id without spaces, also where the attribute's name needs quoting", async () => {
+  test("a conflict ID has no spaces, even if the attribute's name does", async () => {
     const uuid = await shared({ title: "first" });
     const odd = (value: string) => (node: TestNode) => node.replica.modify(uuid, { "a.b/c d": value });
     await apart([a, odd("a")], [b, odd("b")]);
@@ -182,7 +182,7 @@ describe("a register that two nodes write concurrently", () => {
     await a.replica.resolveConflict(id, { action: "keep-winner" });
   });
 
-  test("conflicts again when two nodes resolve it differently, and loses nothing", async () => {
+  test("two different concurrent resolutions cause a new conflict, and lose nothing", async () => {
     const uuid = await shared({ title: "first" });
     await apart([a, titled(uuid, "by a")], [b, titled(uuid, "by b")]);
     await heal(nodes);
@@ -198,7 +198,7 @@ describe("a register that two nodes write concurrently", () => {
 });
 
 describe("sequential writes do not conflict", () => {
-  test("when a relay merges them on the way", async () => {
+  test("sequential writes do not conflict when a relay merges them", async () => {
     const uuid = await shared({ title: "first" });
     await a.replica.modify(uuid, { title: "second" });
     await pullOnce(b, a);
@@ -210,12 +210,12 @@ describe("sequential writes do not conflict", () => {
     for (const node of nodes) expect(await conflictsOf(node)).toEqual([]);
   });
 
-  test("when the first came with an interrupted pull, and comes again from another node", async () => {
+  test("sequential writes do not conflict when the first arrives in an interrupted pull and again from another node", async () => {
     const uuid = await shared({ title: "first" });
     await a.replica.modify(uuid, { title: "second" });
     for (let index = 0; index < 6; index += 1) await a.replica.create({ title: `filler ${index}` });
     await pullOnce(c, a);
-    // Hello, Begin and two chunks, the first of them applied: b has the change and does not claim it.
+    // Deliver Hello, Begin and two chunks. B applies the first chunk, but its version vector does not cover it.
     expect(await pullOnce(b, a, { afterFrames: 4 })).toBe("cut");
     expect(await shown(b, uuid)).toEqual({ title: "second" });
     await b.replica.modify(uuid, { title: "third" });
@@ -225,29 +225,34 @@ describe("sequential writes do not conflict", () => {
   });
 });
 
-describe("an entry that one node deletes and another changes", () => {
+describe("an entry that one node deletes while another modifies it", () => {
   test.each([
     ["deleted first", true],
     ["changed first", false],
-  ])("%s: it is deleted, and every node lists the change with all that the entry held", async (_, deletedFirst) => {
-    const uuid = await shared({ title: "first", note: "kept" });
-    const steps: [TestNode, (node: TestNode) => Promise<unknown>][] = [
-      [a, ({ replica }) => replica.delete(uuid)],
-      [b, titled(uuid, "changed")],
-    ];
-    await apart(...(deletedFirst ? steps : steps.reverse()));
-    await heal(nodes);
-    for (const node of nodes) {
-      expect((await node.replica.lookup(uuid)).kind).toBe("tombstone");
-      expect(only(await conflictsOf(node))).toMatchObject({
-        id: `deletion.${uuid}`,
-        winner: { uuid, changeId: { server: a.replica.serverUuid }, attributes: undefined },
-        losers: [{ uuid, changeId: { server: b.replica.serverUuid }, attributes: { title: "changed", note: "kept" } }],
-      });
-    }
-  });
+  ])(
+    "the deletion wins, and every node lists the lost update with the entry's last values: %s",
+    async (_, deletedFirst) => {
+      const uuid = await shared({ title: "first", note: "kept" });
+      const steps: [TestNode, (node: TestNode) => Promise<unknown>][] = [
+        [a, ({ replica }) => replica.delete(uuid)],
+        [b, titled(uuid, "changed")],
+      ];
+      await apart(...(deletedFirst ? steps : steps.reverse()));
+      await heal(nodes);
+      for (const node of nodes) {
+        expect((await node.replica.lookup(uuid)).kind).toBe("tombstone");
+        expect(only(await conflictsOf(node))).toMatchObject({
+          id: `deletion.${uuid}`,
+          winner: { uuid, changeId: { server: a.replica.serverUuid }, attributes: undefined },
+          losers: [
+            { uuid, changeId: { server: b.replica.serverUuid }, attributes: { title: "changed", note: "kept" } },
+          ],
+        });
+      }
+    },
+  );
 
-  test("is not listed when the deletion had seen the change", async () => {
+  test("there is no conflict if the deletion had seen the update", async () => {
     const uuid = await shared({ title: "first" });
     await titled(uuid, "changed")(b);
     await pullOnce(a, b);
@@ -256,7 +261,7 @@ describe("an entry that one node deletes and another changes", () => {
     for (const node of nodes) expect(await conflictsOf(node)).toEqual([]);
   });
 
-  test("is not listed when one of two deletions had seen the change", async () => {
+  test("there is no conflict if one of two deletions had seen the update", async () => {
     const uuid = await shared({ title: "first" });
     await apart([a, ({ replica }) => replica.delete(uuid)], [b, titled(uuid, "changed")]);
     await b.replica.delete(uuid);
@@ -264,7 +269,7 @@ describe("an entry that one node deletes and another changes", () => {
     for (const node of nodes) expect(await conflictsOf(node)).toEqual([]);
   });
 
-  test("stays deleted on every node after keep-winner", async () => {
+  test("keep-winner leaves the entry deleted on every node", async () => {
     const uuid = await shared({ title: "first" });
     await apart([a, ({ replica }) => replica.delete(uuid)], [b, titled(uuid, "changed")]);
     await heal(nodes);
@@ -276,7 +281,7 @@ describe("an entry that one node deletes and another changes", () => {
     }
   });
 
-  test.each(["keep-loser", "restore"] as const)("%s: all of it comes back", async (action) => {
+  test.each(["keep-loser", "restore"] as const)("%s brings back the complete entry", async (action) => {
     const uuid = await a.replica.create({ title: "first", tags: ["x"], settings: { colour: "red" }, hits: 7 });
     await heal(nodes);
     await apart([a, ({ replica }) => replica.delete(uuid)], [b, titled(uuid, "changed")]);
@@ -294,7 +299,7 @@ describe("an entry that one node deletes and another changes", () => {
     }
   });
 
-  test("keeps the losing update through a refresh", async () => {
+  test("an update that lost to a deletion survives a refresh", async () => {
     const uuid = await shared({ title: "first" });
     await apart([a, ({ replica }) => replica.delete(uuid)], [b, titled(uuid, "changed")]);
     await pullOnce(a, b);
@@ -306,7 +311,7 @@ describe("an entry that one node deletes and another changes", () => {
 });
 
 describe("the list of conflicts", () => {
-  test("comes in pages, with each conflict once", async () => {
+  test("the conflict list can be paginated, and has each conflict once", async () => {
     const uuids: Uuid[] = [];
     for (let index = 0; index < 5; index += 1) uuids.push(await shared({ title: "first", note: "first" }));
     const both = (text: string) => async (node: TestNode) => {
@@ -326,7 +331,7 @@ describe("the list of conflicts", () => {
   });
 
   test.each(["overwrite.3f2b8c1e-9d4a-4e6f-8a7b-5c0d1e2f3a4b.title", "nonsense", "creation.x", "unique.a.b"])(
-    "refuses the unknown conflict %s",
+    "rejects the unknown conflict %s",
     async (id) => {
       expect(await a.replica.conflict(id)).toBeUndefined();
       await expect(a.replica.resolveConflict(id, { action: "keep-winner" })).rejects.toMatchObject({
@@ -335,7 +340,7 @@ describe("the list of conflicts", () => {
     },
   );
 
-  test("refuses an unknown loser, and changes nothing", async () => {
+  test("rejects an invalid loser index, and changes nothing", async () => {
     const uuid = await shared({ title: "first" });
     await apart([a, titled(uuid, "by a")], [b, titled(uuid, "by b")]);
     await heal(nodes);

@@ -1,6 +1,7 @@
 /*
- * An entry breaks a required attribute or a validator. A local write that does so is refused. If a merge does so, or a
- * node with another schema, the entry shows and is listed, and replication goes on. Model, section 3.
+ * These tests cover entries that violate a required attribute or a validator. A local write that does so is rejected.
+ * If a merge or a node with another schema causes the violation, the entry stays visible and is listed as a conflict,
+ * and replication continues. See section 3 of the data model.
  */
 
 import type { Uuid } from "@concordat/crdt";
@@ -38,7 +39,7 @@ const attributes: Schema = {
   email: { validate: address },
 };
 
-/** Three replicas of one domain that pull only on request. Each test ends with equal content. */
+/** Three replicas in one domain that pull only on request. After each test, their data must be equal. */
 let a: TestNode;
 let b: TestNode;
 let c: TestNode;
@@ -64,7 +65,7 @@ const tagged =
   ({ replica }: TestNode): Promise<void> =>
     replica.modify(uuid, { tags: change });
 
-test("a pulled change is checked against the whole schema, whichever attribute it changes", async () => {
+test("a pulled change is validated against the whole schema, whichever attribute it changes", async () => {
   await begin({
     one: { required: true },
     two: { required: true },
@@ -86,7 +87,7 @@ test("a pulled change is checked against the whole schema, whichever attribute i
 });
 
 describe("two valid writes that are invalid together", () => {
-  test("list a required attribute as missing when both removed a part of it", async () => {
+  test("concurrent removals that empty a required attribute are listed as a conflict", async () => {
     const uuid = await a.replica.create({ tags: ["x", "y"], title: "one" });
     await heal(nodes);
     await apart([a, tagged(uuid, { remove: ["x"] })], [b, tagged(uuid, { remove: ["y"] })]);
@@ -114,7 +115,7 @@ describe("two valid writes that are invalid together", () => {
     for (const node of nodes) expect(await conflictsOf(node)).toEqual([]);
   });
 
-  test("show a value that grew over its limit, and list it until a write repairs it", async () => {
+  test("a merged value that fails its validator stays visible, and is listed until a write repairs it", async () => {
     const uuid = await a.replica.create({ tags: ["x"] });
     await heal(nodes);
     await apart([a, tagged(uuid, { add: ["y"] })], [b, tagged(uuid, { add: ["z"] })]);
@@ -127,7 +128,7 @@ describe("two valid writes that are invalid together", () => {
     for (const node of nodes) expect(await conflictsOf(node)).toEqual([]);
   });
 
-  test("leave an entry that can be deleted and changed, but not made worse", async () => {
+  test("an invalid entry can be deleted or modified, but cannot gain new violations", async () => {
     const uuid = await a.replica.create({ tags: ["x"] });
     await heal(nodes);
     await apart([a, tagged(uuid, { add: ["y"] })], [b, tagged(uuid, { add: ["z"] })]);
@@ -139,7 +140,7 @@ describe("two valid writes that are invalid together", () => {
     for (const node of nodes) expect(await conflictsOf(node)).toEqual([]);
   });
 
-  test("stay listed after a refresh", async () => {
+  test("an invalid entry is still listed after a refresh", async () => {
     const uuid = await a.replica.create({ tags: ["x", "y"] });
     await heal(nodes);
     await apart([a, tagged(uuid, { remove: ["x"] })], [b, tagged(uuid, { remove: ["y"] })]);
@@ -152,8 +153,8 @@ describe("two valid writes that are invalid together", () => {
   });
 });
 
-describe("an entry that breaks the schema of the node that pulls it", () => {
-  test("is shown and listed, and the stream goes on", async () => {
+describe("an entry that violates the schema of the node that pulls it", () => {
+  test("an invalid pulled entry is stored and listed, and replication continues", async () => {
     await b.replica.setSchema({});
     const bad = await b.replica.create({ email: "nobody" });
     const uuids = await createEntries(b, 6);
@@ -168,10 +169,10 @@ describe("an entry that breaks the schema of the node that pulls it", () => {
   });
 });
 
-describe("a local write that breaks the schema", () => {
+describe("a local write that violates the schema", () => {
   const invalid = { code: "entry_invalid" };
 
-  test("is refused with the attribute and the reason", async () => {
+  test("the error for an invalid write names the attribute and the reason", async () => {
     await expect(a.replica.create({ title: "untagged" })).rejects.toMatchObject({
       ...invalid,
       message: expect.stringContaining('"tags" is required'),
@@ -186,7 +187,7 @@ describe("a local write that breaks the schema", () => {
     expect(await shown(a, uuid)).toEqual({ tags: ["x"], email: "some@body" });
   });
 
-  test("undoes its transaction, and uses no change id", async () => {
+  test("an invalid write rolls back its transaction, and uses no change ID", async () => {
     const kept = await a.replica.create({ tags: ["x"] });
     const [before, digest] = [a.replica.ruv(), await a.replica.digest()];
     const writing = a.replica.transact(async (transaction) => {
@@ -200,7 +201,7 @@ describe("a local write that breaks the schema", () => {
     expect(await shown(a, kept)).toEqual({ tags: ["x"] });
   });
 
-  test("is checked when the transaction ends, not before", async () => {
+  test("the schema is checked only at the end of a transaction", async () => {
     const { result } = await a.replica.transact(async (transaction) => {
       const uuid = await transaction.create({ email: "nobody" });
       await transaction.modify(uuid, { tags: ["x"], email: "some@body" });
@@ -209,7 +210,7 @@ describe("a local write that breaks the schema", () => {
     expect(await shown(a, result)).toEqual({ tags: ["x"], email: "some@body" });
   });
 
-  test("does not fail the other writes of its commit", async () => {
+  test("an invalid write does not affect other transactions in the same commit", async () => {
     const writes = [{ tags: ["x"] }, { title: "untagged" }, { tags: ["y"] }];
     const outcomes = await Promise.allSettled(writes.map((write) => a.replica.create(write)));
     expect(outcomes.map(({ status }) => status)).toEqual(["fulfilled", "rejected", "fulfilled"]);
@@ -224,7 +225,7 @@ describe.each<readonly [name: string, validate: StandardSchema]>([
 ])("a validator %s", (_, validate) => {
   beforeEach(() => begin({ email: { validate } }));
 
-  test("refuses local writes, and lists invalid values of other nodes", async () => {
+  test("a validator rejects local writes, and lists invalid values from other nodes", async () => {
     const good = await a.replica.create({ email: "some@body.net" });
     for (const email of ["nobody", 7])
       await expect(a.replica.create({ email })).rejects.toMatchObject({ code: "entry_invalid" });
@@ -249,7 +250,7 @@ describe("a validator that gives no result", () => {
     ["is asynchronous", "synchronous validator", standard(() => Promise.resolve(accepted))],
     ["is asynchronous, and rejects", "synchronous validator", standard(() => Promise.reject(new Error("too late")))],
     ["has issues and names none", "rejected by its validator", standard(() => ({ issues: [] }))],
-  ])("because it %s refuses every value, and replication goes on", async (_, message, validate) => {
+  ])("a validator that %s rejects every value, and replication continues", async (_, message, validate) => {
     await a.replica.setSchema({ email: { validate } });
     const expected = expect.stringContaining(message);
     await expect(a.replica.create({ email: "x" })).rejects.toMatchObject({ code: "entry_invalid", message: expected });
@@ -264,7 +265,7 @@ describe("a validator that gives no result", () => {
 });
 
 describe("nodes whose schemas differ", () => {
-  test("in merge kinds converge, and each shows what its own can hold", async () => {
+  test("nodes with different merge types converge, and each returns what its own type can hold", async () => {
     await a.replica.setSchema({ tags: { merge: "set" } });
     await b.replica.setSchema({});
     await c.replica.setSchema({ tags: { merge: "counter" } });
@@ -279,7 +280,7 @@ describe("nodes whose schemas differ", () => {
     await c.replica.modify(uuid, { tags: { increment: 3 } });
     await heal(nodes);
     expect(await shownTags()).toEqual([["y", "text"], 3, 3]);
-    // Whoever writes a whole value replaces all that it had seen, of any kind.
+    // A complete value replaces everything that its writer had seen, of any merge type.
     for (const { clock } of nodes) clock.micros = c.clock.micros + 10_000;
     await a.replica.modify(uuid, { tags: ["z"] });
     await heal(nodes);
@@ -287,7 +288,7 @@ describe("nodes whose schemas differ", () => {
     for (const { replica } of nodes.slice(0, 2)) expect((await replica.conflicts()).conflicts).toEqual([]);
   });
 
-  test("in constraints show different views of the same data", async () => {
+  test("nodes with different constraints return different views of the same data", async () => {
     await a.replica.setSchema({ email: { unique: true } });
     await b.replica.setSchema({ parent: { reference: true } });
     await c.replica.setSchema({ title: { required: true } });
@@ -312,7 +313,7 @@ describe("nodes whose schemas differ", () => {
 });
 
 describe("the list of conflicts", () => {
-  test("pages through all kinds, with each conflict once, and finds each by its id", async () => {
+  test("the conflict list pages through all kinds of conflict, and each can be found by its ID", async () => {
     await begin({ email: { unique: true }, parent: { reference: true }, title: { required: true } });
     const gone = "3f2b8c1e-9d4a-4e6f-8a7b-5c0d1e2f3a4b";
     const uuid = await a.replica.create({ title: "one" });
@@ -339,7 +340,7 @@ describe("the list of conflicts", () => {
     for (const conflict of all) expect(await c.replica.conflict(conflict.id)).toEqual(conflict);
   });
 
-  test("refuses unknown ids", async () => {
+  test("rejects unknown conflict IDs", async () => {
     const uuid = await a.replica.create({ tags: ["x"] });
     const ids = [`invalid.${uuid}`, `invalid.${uuid}.x`, `reference.${uuid}.${uuid}.parent`, `reference.${uuid}`];
     for (const id of [...ids, `unique.${"0".repeat(40)}`, "unique.x", "invalid.x"]) {
@@ -350,7 +351,7 @@ describe("the list of conflicts", () => {
   });
 });
 
-test("a unique value that both entries require is resolved by writing another one", async () => {
+test("a conflict over a required unique value is resolved by writing another value", async () => {
   await begin({ email: { unique: true, required: true } });
   const [, second] = await apart([a, created({ email: "x" })], [b, created({ email: "x" })]);
   await heal(nodes);

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { ReplicaError } from "../index.js";
 import { closeAll, heal, pullOnce, type TestNode, topology } from "../testing/test-topology.js";
 
-/** One step of a history on real replicas, over connections that may break. */
+/** One step in a random history of real replicas, over connections that may break. */
 type Step =
   | {
       readonly kind: "write";
@@ -39,7 +39,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
       kind: fc.constant("pull" as const),
       at: node,
       from: node,
-      // Hello, Begin, then chunks of two entries. The stream breaks at any of these frames, or never.
+      // A stream has Hello, Begin, and then chunks of two entries. It breaks at any of these frames, or never.
       afterFrames: fc.option(fc.integer({ min: 2, max: 5 }), { nil: undefined }),
     }),
   },
@@ -53,7 +53,7 @@ interface Acknowledged {
   readonly changeId: ChangeId;
 }
 
-/** An entry changes after an interrupted pull has brought it. */
+/** An entry changes after an interrupted pull has delivered it. */
 const CHANGED_AFTER_THE_CUT: Step[] = [
   { kind: "write", at: 1, entry: 1, name: "a", clockStep: 0 },
   { kind: "pull", at: 2, from: 1, afterFrames: undefined },
@@ -66,7 +66,7 @@ const CHANGED_AFTER_THE_CUT: Step[] = [
 
 const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 
-test("replicas converge over broken connections, have all that they claim, and revive no deleted entry", async () => {
+test("replicas converge over unreliable connections, have every change that they cover, and revive no deleted entry", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 50, size: "max" }), async (steps) => {
       const nodes = await topology(["a", "b", "c", "d"]);
@@ -128,7 +128,7 @@ const play = async (
   }
 };
 
-/** Expects each claimed write, or a later one, to be there. */
+/** Expects each write that the version vector covers, or a later one, to be present. */
 const expectClaimsHeld = async (
   { name: nodeName, replica }: TestNode,
   writes: readonly Acknowledged[],

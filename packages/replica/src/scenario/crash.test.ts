@@ -16,7 +16,7 @@ interface Step {
   readonly name: string;
   readonly run: (node: TestNode, other: TestNode) => Promise<unknown>;
   readonly after: readonly string[];
-  /** A crash may leave it half done: a pull commits chunk by chunk. */
+  /** Whether a crash may leave the action half done, because a pull commits chunk by chunk. */
   readonly inParts?: boolean;
 }
 
@@ -36,7 +36,7 @@ const others = ["entry 0", "entry 1", "entry 2", "entry 3", "entry 4"];
 const pulled = ["pulled 0", "pulled 1", "pulled 2", "pulled 3", "pulled 4"];
 const group = ["two", "three", "four"];
 
-/** Every kind of action that writes to the disk. */
+/** Every type of action that writes to the disk. */
 const history: readonly Step[] = [
   { name: "creates", run: (node) => create(node, "one"), after: ["one"] },
   { name: "modifies", run: (node) => retitle(node, "one", "first"), after: ["first"] },
@@ -70,7 +70,9 @@ const history: readonly Step[] = [
 
 const CHANGES_DISK: ReadonlySet<StorageCall["operation"]> = new Set(["commit", "make_current", "drop", "open_store"]);
 
-/** What a crash leaves: the disk, the interrupted step (-1 for opening), and the newest change of each server. */
+/**
+ * What a crash leaves behind: the disk, the interrupted step (-1 for opening), and the newest change of each server.
+ */
 interface Remains {
   readonly disk: Storage;
   readonly other: TestNode;
@@ -79,9 +81,8 @@ interface Remains {
 }
 
 /**
- * Runs the history until the power fails at the `index`-th write to the disk.
- *
- * @returns `undefined` when the history ended first.
+ * Runs the history until the power fails at the disk write number `index`. Returns `undefined` if the history ends
+ * first.
  */
 const crashAt = async (index: number, applied: boolean): Promise<Remains | undefined> => {
   const disk = memoryStorage();
@@ -117,7 +118,7 @@ const titlesOf = async ({ replica }: TestNode): Promise<string[]> => {
   return titles.sort();
 };
 
-/** Expects every finished step to be there, and the interrupted one done or undone. */
+/** Expects every finished step to be durable, and the interrupted step to be either applied or not. */
 const expectPromisesKept = async (node: TestNode, { step }: Remains): Promise<void> => {
   const before = (history[step - 1]?.after ?? []).toSorted();
   const current = history[step];
@@ -139,7 +140,7 @@ const expectGoesOn = async (node: TestNode, { other, issued, disk }: Remains): P
 };
 
 for (const applied of [false, true]) {
-  test(`power lost at any write to the disk, with that write ${applied ? "done" : "undone"}: the replica opens, is sound, has every acknowledged write and goes on`, async () => {
+  test(`after a power failure at any disk write (${applied ? "applied" : "lost"}), the replica is intact and has every acknowledged write`, async () => {
     let crashes = 0;
     for (;;) {
       const remains = await crashAt(crashes + 1, applied);

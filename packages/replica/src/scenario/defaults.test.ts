@@ -55,7 +55,7 @@ const everywhere = async (expected: unknown): Promise<void> => {
   }
 };
 
-test("a choice stays when a node writes the defaults later", async () => {
+test("an explicit value is kept when another node writes the defaults later", async () => {
   await start(a);
   const chosen = { theme: "dark", columns: { add: ["phone"] }, sizes: { set: { font: 14 } }, budget: { increment: 5 } };
   await a.replica.modify(SETTINGS, chosen);
@@ -66,7 +66,7 @@ test("a choice stays when a node writes the defaults later", async () => {
   await everywhere({ ...DEFAULTS, theme: "dark", columns, sizes: { font: 14, margin: 1 }, budget: 95 });
 });
 
-test("a default that somebody has removed stays away", async () => {
+test("a default that was removed does not come back", async () => {
   await start(a);
   await a.replica.modify(SETTINGS, { note: undefined, columns: { remove: ["town"] }, sizes: { remove: ["margin"] } });
   for (const { clock } of nodes) clock.advance(8 * 86_400_000);
@@ -75,12 +75,12 @@ test("a default that somebody has removed stays away", async () => {
   await everywhere({ theme: "light", columns: ["name"], sizes: { font: 12 }, budget: 100 });
 });
 
-test("what a program creates or puts without saying so is a choice", async () => {
+test("values that are created or put without `defaults` count as explicit", async () => {
   await apart([a, ({ replica }) => replica.create({ theme: "dark", budget: 7 }, { uuid: SETTINGS })], [b, start]);
   await everywhere({ ...DEFAULTS, theme: "dark", budget: 107 });
 });
 
-test("defaults of two versions of a program are no conflict", async () => {
+test("different defaults from two versions of an application are not a conflict", async () => {
   await start(a);
   await start(b, { theme: "blue", language: "en", score: 3 });
   await heal(nodes);
@@ -91,7 +91,7 @@ test("defaults of two versions of a program are no conflict", async () => {
   await everywhere({ ...DEFAULTS, theme: "dark", language: "en", score: 4 });
 });
 
-test("a unique value is none: who had it keeps it", async () => {
+test("a unique value is not written as a default, so the entry that had it first keeps it", async () => {
   const first = await a.replica.create({ owner: "root" });
   b.clock.advance(1_000);
   await start(b, { owner: "root" });
@@ -100,7 +100,7 @@ test("a unique value is none: who had it keeps it", async () => {
   expect(await shown(c, SETTINGS)).toEqual({});
 });
 
-test("a default was written when its entry was created", async () => {
+test("a default is reported as written when its entry was created", async () => {
   await start(a);
   const found = await a.replica.lookup(SETTINGS);
   const { createdAt, written } = found.kind === "live" ? found.entry : {};

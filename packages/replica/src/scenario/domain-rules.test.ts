@@ -13,7 +13,8 @@ import {
 import { backupOf, inPieces } from "../testing/backups.js";
 import { closeAll, heal, pullOnce, refreshFrom, restart, type TestNode, testNode } from "../testing/test-topology.js";
 
-// The rules of a domain are one list, which programs with kinds and configurations state, and daemons go by.
+// A domain has one shared list of rules. Applications with kinds and configuration files publish to it, and daemons
+// enforce it.
 
 const price = { type: "number" } as const;
 const program = (name: string, kinds: Kinds): Promise<TestNode> => testNode(name, { attributes: {}, ...{ kinds } });
@@ -24,7 +25,7 @@ const schemaOf = ({ replica }: TestNode) =>
 const kindOf = ({ replica }: TestNode, kind: string) =>
   (replica as unknown as KindReplica<Kinds>).kinds[kind] as NonNullable<KindReplica<Kinds>["kinds"][string]>;
 
-test("a daemon learns the kinds of a program before their entries, and refuses what breaks them", async () => {
+test("a daemon learns an application's kinds before their entries, and rejects writes that violate them", async () => {
   const [shop, node] = [await program("shop", { product: { price } }), await daemon("daemon")];
   await refreshFrom(node, shop);
   await pullOnce(node, shop);
@@ -44,7 +45,7 @@ test("a daemon that learns kinds while its database is empty passes verification
   await closeAll([shop, node]);
 });
 
-test("a version that is upgraded changes the rules, and a mere restart of the other does not", async () => {
+test("upgrading an application changes the rules, but restarting the old version does not change them back", async () => {
   const first = { product: { price, code: { type: "string", unique: true, required: true } } } as const;
   const second = { product: { price: { type: "integer" }, total: { type: "integer" } } } as const;
   const [a, b] = [await program("a", first), await program("b", first)];
@@ -65,7 +66,7 @@ test("a version that is upgraded changes the rules, and a mere restart of the ot
   await closeAll([a, b, node]);
 });
 
-test("a configuration states its attributes, which hide on its node, and only refuse on others", async () => {
+test("configured attributes hide conflicting values on their own node, and only reject writes on other nodes", async () => {
   const [a, b] = [await daemon("a", { name: { unique: true } }), await daemon("b")];
   await refreshFrom(b, a);
   await b.replica.create({ name: "ann" });
@@ -82,7 +83,7 @@ test("a configuration states its attributes, which hide on its node, and only re
   await closeAll([a, b]);
 });
 
-test("the list is in a backup, and a node that joins another domain takes over the rules there", async () => {
+test("backups include the rules, and a node that joins another domain adopts that domain's rules", async () => {
   const a = await daemon("a", { name: { unique: true } });
   await a.replica.create({ name: "ann" });
   const restored = await daemon("restored");
@@ -96,7 +97,7 @@ test("the list is in a backup, and a node that joins another domain takes over t
   await closeAll([a, restored, other]);
 });
 
-test("a person sees how many entries a rule would find fault with, states it, and takes it back", async () => {
+test("an operator can count the entries that would violate a rule, add the rule, and remove it", async () => {
   const [shop, node] = [
     await program("shop", { product: { price, code: {}, maker: {} }, maker: {} }),
     await daemon("d"),
@@ -141,7 +142,7 @@ test("a person sees how many entries a rule would find fault with, states it, an
   await closeAll([shop, node]);
 });
 
-test("what a set shows together with a text of an earlier version is no conflict, there and in a daemon", async () => {
+test("a set that absorbs a string from an earlier version is not a conflict, in the application or in a daemon", async () => {
   const patient = (merge?: "set"): Kinds => ({ patient: { allergies: { type: "string", ...(merge && { merge }) } } });
   const [north, south] = [await program("north", patient()), await program("south", patient())];
   await refreshFrom(south, north);
@@ -158,18 +159,21 @@ test("what a set shows together with a text of an earlier version is no conflict
   await closeAll([north, south, node]);
 });
 
-test.each([{ unique: true }, { reference: true }])("a copy has the rows of the listed rule %o", async (rules) => {
-  const [a, b] = [await daemon("a"), await daemon("b")];
-  await domainRules(a.replica).state({ attribute: "other", rules });
-  await refreshFrom(b, a);
-  await pullOnce(b, a);
-  await a.replica.create({ other: await a.replica.create({}) });
-  await refreshFrom(b, a);
-  for (const { replica } of [a, b]) expect((await replica.verify()).problems).toEqual([]);
-  await closeAll([a, b]);
-});
+test.each([{ unique: true }, { reference: true }])(
+  "a refreshed copy has the index rows for the shared rule %o",
+  async (rules) => {
+    const [a, b] = [await daemon("a"), await daemon("b")];
+    await domainRules(a.replica).state({ attribute: "other", rules });
+    await refreshFrom(b, a);
+    await pullOnce(b, a);
+    await a.replica.create({ other: await a.replica.create({}) });
+    await refreshFrom(b, a);
+    for (const { replica } of [a, b]) expect((await replica.verify()).problems).toEqual([]);
+    await closeAll([a, b]);
+  },
+);
 
-test("a rule is refused that would make the list too long to be passed on", async () => {
+test("rejects a rule that would make the rule list too large to replicate", async () => {
   const [a, b] = [await daemon("a"), await daemon("b")];
   await refreshFrom(b, a);
   const state = (attribute: string): Promise<void> =>
@@ -186,7 +190,7 @@ test("a rule is refused that would make the list too long to be passed on", asyn
   await closeAll([a, b]);
 });
 
-test("a program whose kinds make the list too long opens, and says that it is not passed on", async () => {
+test("an application whose kinds are too large to replicate opens with a warning", async () => {
   const warn = vi.fn();
   const kinds = { page: { text: { default: "x".repeat(1_100_000) } } };
   const replica = await openReplica({ storage: memoryStorage(), kinds, log: { ...SILENT_LOG, warn } });
@@ -194,7 +198,7 @@ test("a program whose kinds make the list too long opens, and says that it is no
   await replica.close();
 });
 
-test("a node that has only learned of a unique attribute or a reference finds entries by them, too", async () => {
+test("a node can query by a unique attribute or reference that it has only learned from partners", async () => {
   const rules = { name: { unique: true }, boss: { reference: true } };
   const [a, b] = [await daemon("a", rules), await daemon("b")];
   await refreshFrom(b, a);
@@ -208,11 +212,11 @@ test("a node that has only learned of a unique attribute or a reference finds en
 const RULES = [{ required: true }, { required: false }, { type: "string" }, { index: true }, { unique: true }] as const;
 
 test.each(RULES.flatMap((first) => RULES.filter((one) => one !== first).map((next) => [first, next])))(
-  "making the rows for %o, and then for %o, comes to an end",
+  "building the indexes for %o and then for %o terminates",
   async (first, next) => {
     const node = await daemon("daemon");
     await node.replica.create({ mail: "a" });
-    // A loop without end would let no timer run.
+    // An endless loop would prevent any timer from running.
     const read = FORMER_ROWS.read.bind(FORMER_ROWS);
     const looks = vi.spyOn(FORMER_ROWS, "read").mockImplementation((store) => {
       if (looks.mock.calls.length > 50) throw new Error("no end");

@@ -1,6 +1,7 @@
 /*
- * A program declares kinds of entries, such as products and orders, and writes, finds and follows them by these. A kind
- * refuses what it does not accept from its own program. What other writers have left it shows, and lists as a conflict.
+ * An application declares kinds of entries, such as products and orders, and uses them to write, query and follow
+ * entries. A kind rejects invalid local writes. Invalid entries from other writers are still returned, and are listed
+ * as conflicts.
  */
 
 import { memoryStorage } from "@concordat/storage";
@@ -17,7 +18,7 @@ import {
 } from "../index.js";
 import { exposedStorage } from "../testing/raw-rows.js";
 
-// Lines that must not compile are marked; `pnpm check` fails where one does.
+// Lines that must not compile are marked, and `pnpm check` fails if one of them does.
 
 const kinds = defineKinds({
   product: {
@@ -67,7 +68,7 @@ afterEach(async () => {
 });
 
 describe("kinds of entries", () => {
-  test("have the orders in a page, with their products", async () => {
+  test("a query returns a page of orders with their included products", async () => {
     for (let day = 1; day <= 5; day += 1) await placeOrder(day, tea, 2);
     const { order } = shop.kinds;
     const asked = { orderBy: "placedAt", reverse: true, limit: 2, include: { product: true } } as const;
@@ -88,7 +89,7 @@ describe("kinds of entries", () => {
     expect(rest.entries.map(({ attributes }) => attributes.number)).toEqual(["3", "2"]);
   });
 
-  test("count and find by what they say, defaults included", async () => {
+  test("counts and queries on a kind take defaults into account", async () => {
     const first = await placeOrder(1);
     await placeOrder(2);
     const { order, product } = shop.kinds;
@@ -105,7 +106,7 @@ describe("kinds of entries", () => {
     expect(await order.count({ state: "open" })).toBe(2);
   });
 
-  test("refuse what they do not accept", async () => {
+  test("a kind rejects invalid writes", async () => {
     const { order, product } = shop.kinds;
     // @ts-expect-error a product needs a price
     await expect(product.create({ sku: "x", name: "x" })).rejects.toMatchObject({ code: "entry_invalid" });
@@ -128,7 +129,7 @@ describe("kinds of entries", () => {
     expect(await product.count()).toBe(1);
   });
 
-  test("tell a live reader of an order, and of its product", async () => {
+  test("a live query reports changes to an order and to its included product", async () => {
     await placeOrder(1);
     const stop = new AbortController();
     const live = shop.kinds.order.live({ orderBy: "placedAt", include: { product: true } }, stop.signal);
@@ -156,13 +157,13 @@ describe("kinds of entries", () => {
     stop.abort();
   });
 
-  test("show what they require, also where it breaks a rule, and list it", async () => {
+  test("a required value that violates a constraint stays visible, and is listed as a conflict", async () => {
     const other = await openReplica({ storage: memoryStorage(), kinds });
     const connection = connect(shop, other);
     await other.waitFor(shop.token());
     connection.disconnect();
     const first = await shop.kinds.product.create({ sku: "C1", name: "Coffee", price: 1 });
-    // The earlier of the two has the number.
+    // The earlier of the two entries holds the number.
     const createdAtMs = Date.now();
     await expect.poll(Date.now, { interval: 1 }).toBeGreaterThan(createdAtMs);
     await other.kinds.product.create({ sku: "C1", name: "Cocoa", price: 2 });
@@ -188,7 +189,7 @@ describe("kinds of entries", () => {
     await other.close();
   });
 
-  test("make an entry of a value that lost, where its unique values can stay behind", async () => {
+  test("a losing value can be restored as a new entry if the unique values are optional", async () => {
     const name = { type: "string" } as const;
     const people = defineKinds({
       guest: { name, card: { type: "string", unique: true } },
@@ -222,7 +223,7 @@ describe("kinds of entries", () => {
     await Promise.all([left.close(), right.close()]);
   });
 
-  test("show an empty value where they cannot read the one that they require, and keep that beside a write", async () => {
+  test("an unreadable required value is returned as an empty value, and survives a write", async () => {
     const program = await openReplica({ storage: memoryStorage() });
     connect(shop, program);
     await program.waitFor(shop.token());
@@ -244,7 +245,7 @@ describe("kinds of entries", () => {
     await program.close();
   });
 
-  test("name an attribute in errors as the caller does", async () => {
+  test("errors use the attribute name that the caller used", async () => {
     const mail = { type: "string", unique: true, required: true, stored: "email" } as const;
     const replica = await openReplica({ storage: memoryStorage(), kinds: defineKinds({ user: { mail } }) });
     const { user } = replica.kinds;
@@ -261,7 +262,7 @@ describe("kinds of entries", () => {
     await replica.close();
   });
 
-  test("name a renamed attribute in conflicts as entries do", async () => {
+  test("conflicts use the stored name of a renamed attribute", async () => {
     const program = await openReplica({ storage: memoryStorage() });
     for (const more of [{}, { email: "a" }, { email: "a" }]) await program.create({ kind: "user", ...more });
     const mail = { type: "string", unique: true, required: true, stored: "email" } as const;
@@ -276,7 +277,7 @@ describe("kinds of entries", () => {
     await Promise.all([program.close(), replica.close()]);
   });
 
-  test("refuse a new reference to an entry of another kind", async () => {
+  test("rejects a new reference to an entry of another kind", async () => {
     const { order, customer } = shop.kinds;
     const ada = await customer.create({ email: "a", name: "Ada" });
     const first = await placeOrder(1);
@@ -291,12 +292,12 @@ describe("kinds of entries", () => {
       await of.order.modify(first, { product: early });
       return of.product.create({ sku: "E", name: "Early", price: 1 }, { uuid: early });
     });
-    // It was there before its target, which is now of another kind: it stays as it is.
+    // The reference existed before its target, which turned out to be of another kind. It is left unchanged.
     await order.modify(first, { quantity: 2 });
     expect((await order.get(first))?.attributes).toMatchObject({ product: result, customer: early });
   });
 
-  test("remove a value whose type converts whatever it is given", async () => {
+  test("undefined removes a value even if its validator would convert it", async () => {
     const users = defineKinds({ user: { name: { type: z.coerce.string() } } });
     const replica = await openReplica({ storage: memoryStorage(), kinds: users });
     const { user } = replica.kinds;
@@ -306,7 +307,7 @@ describe("kinds of entries", () => {
     await replica.close();
   });
 
-  test("leave out what is undefined in a value, as JSON does", async () => {
+  test("undefined members of a value are omitted, as in JSON", async () => {
     const address = z.object({ street: z.string(), zip: z.string().optional() });
     const name = z.coerce.string();
     const users = defineKinds({
@@ -329,7 +330,7 @@ describe("kinds of entries", () => {
     await replica.close();
   });
 
-  test("take in the entries of an earlier program, and types and merge kinds of one's own", async () => {
+  test("kinds support entries without a kind, validators as types, and custom merge types", async () => {
     const storage = exposedStorage();
     const earlier = await openReplica({ storage, attributes: { title: { type: "string", ordered: true } } });
     const old = await earlier.create({ title: "hello" });
@@ -364,7 +365,7 @@ describe("kinds of entries", () => {
     await replica.close();
   });
 
-  test("explain how they find an entry", async () => {
+  test("explain reports which index a query on a kind uses", async () => {
     const { order } = shop.kinds;
     const indexOf = async (where: Parameters<typeof order.count>[0]): Promise<string | undefined> =>
       (await order.explain({ where })).index;
@@ -372,7 +373,7 @@ describe("kinds of entries", () => {
     await expect(shop.query({ where: { state: "open" } })).rejects.toThrow("Query one kind");
   });
 
-  test("find a map as a whole", async () => {
+  test("a query matches a map as a whole", async () => {
     const days = { merge: "map", type: "date" } as const;
     const replica = await openReplica({ storage: memoryStorage(), kinds: defineKinds({ plan: { days } }) });
     const { plan } = replica.kinds;
@@ -389,7 +390,7 @@ describe("kinds of entries", () => {
     await typed.close();
   });
 
-  test("have their rules in calls for entries of every kind, too", async () => {
+  test("the rules of a kind also apply to writes through the replica's own methods", async () => {
     const at = { type: "date", stored: "day" } as const;
     const files = defineKinds({
       file: { tags: { merge: "set" }, reads: { merge: "counter" }, at, body: { type: "json" } },
@@ -401,14 +402,14 @@ describe("kinds of entries", () => {
     expect((await replica.kinds.file.get(uuid))?.attributes).toEqual(shown);
     await replica.transact((tx) => tx.put(uuid, { kind: "file", reads: 3 }));
     expect((await replica.kinds.file.get(uuid))?.attributes).toEqual({ reads: 3 });
-    // Without its kind, what an attribute holds says how it merges.
+    // Without a kind, the attribute's stored merge type decides how a change is applied.
     await replica.modify(uuid, { kind: undefined, tags: { add: ["b"] } });
     expect((await replica.get(uuid))?.attributes.tags).toEqual(["b"]);
     await expect(replica.modify(uuid, { labels: { add: ["b"] } })).rejects.toThrow("is a register");
     await replica.close();
   });
 
-  test("show the null of a JSON document, whatever the default is", async () => {
+  test("a null in a JSON attribute is returned instead of the default", async () => {
     const json = { type: "json", index: true } as const;
     const files = defineKinds({ file: { body: { ...json, required: true }, rights: { ...json, default: "all" } } });
     const replica = await openReplica({ storage: memoryStorage(), kinds: files });
@@ -420,7 +421,7 @@ describe("kinds of entries", () => {
     await replica.close();
   });
 
-  test("are checked before anything is opened", () => {
+  test("invalid kinds are rejected before the storage is opened", () => {
     const refused = (given: object): string => {
       try {
         defineKinds(given as Kinds);

@@ -21,13 +21,13 @@ const pass = (ms: number): void => {
   for (const { clock } of nodes) clock.advance(ms);
 };
 
-/** All that readers get: entries with their versions and times, and conflicts. */
+/** Returns everything that readers see: entries with their versions and times, and conflicts. */
 const shownBy = async ({ replica }: TestNode): Promise<unknown> => {
   const { entries } = await replica.list({ limit: 100 });
   return { entries, conflicts: await replica.conflicts() };
 };
 
-/** Adds a node with the content of `from`. */
+/** Adds a node that is a copy of `from`. */
 const copyOf = async (from: TestNode): Promise<TestNode> => {
   const copy = await testNode("copy");
   copy.clock.micros = from.clock.micros;
@@ -41,7 +41,7 @@ const expectEqualViews = async (): Promise<void> => {
   for (const other of others) expect(other).toEqual(first);
 };
 
-test("a purge changes nothing that readers see, on whichever node, nor on one that is copied from it", async () => {
+test("a purge changes nothing that readers see, on any node or on a copy of it", async () => {
   nodes = await topology(["a", "b"]);
   const [a, b] = nodes as [TestNode, TestNode];
   const create = () => a.replica.create({ title: "stays", note: "goes", tags: ["x", "y"], settings: { k: 1, l: 2 } });
@@ -74,7 +74,7 @@ test("a purge changes nothing that readers see, on whichever node, nor on one th
   await expectEqualViews();
   await copyOf(a);
   await expectEqualViews();
-  // A condition of a reader from before the purge still holds.
+  // A version that was read before the purge is still valid for a conditional write.
   const { version } = (await b.replica.get(updated)) ?? {};
   await b.replica.purge();
   await b.replica.transact((transaction) =>
@@ -89,7 +89,7 @@ test("a purge changes nothing that readers see, on whichever node, nor on one th
   await expectConverged(nodes);
 });
 
-test("a node gets a conflict that its partner had forgotten when it was refreshed, and whoever copies it does, too", async () => {
+test("a refreshed node and its copies regain a conflict that the partner had already purged", async () => {
   nodes = await topology(["office", "shop", "store"], { mayDiscard: true });
   const [office, shop, store] = nodes as [TestNode, TestNode, TestNode];
   const customer = await office.replica.create({ name: "Smith" });

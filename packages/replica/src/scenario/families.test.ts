@@ -44,7 +44,7 @@ const openAlone = async (declared: Kinds): Promise<TestNode> => {
 };
 
 describe("a child", () => {
-  test("is created in the area of its parent, and follows it with its own children in the same commit", async () => {
+  test("a child is created in its parent's area, and follows the parent with its own children in one commit", async () => {
     const { hq, north, south, sync } = await openShops({ kinds });
     const patient = await at(hq).patient.create({ area: "north" });
     const visit = await at(hq).visit.create({ patient });
@@ -57,7 +57,7 @@ describe("a child", () => {
     expect([await north.replica.count(), await south.replica.count()]).toEqual([0, 3]);
   });
 
-  test("that a site wrote offline follows a parent that has moved meanwhile, even if the site gives nothing", async () => {
+  test("a child that a site wrote offline follows a parent that has moved, even if the site may not move entries", async () => {
     const { hq, north, south, sync } = await openShops({ kinds, rights: (site) => ({ ...rightsOf(site), gives: [] }) });
     const patient = await at(north).patient.create({});
     await sync();
@@ -69,7 +69,7 @@ describe("a child", () => {
     expect(await conflictKindsAt(hq)).toEqual([]);
   });
 
-  test("is not moved back by a node that gets it before the move of its parent", async () => {
+  test("a child is not moved back by a node that receives it before its parent's move", async () => {
     const { hq, hq2, north, sync } = await openShops({ kinds, chunk: { entriesMax: 1, bytesMax: 1_024 } });
     const patient = await at(hq).patient.create({ area: "north" });
     await sync();
@@ -85,7 +85,7 @@ describe("a child", () => {
     expect(Buffer.from(await backupOf(north)).includes("only for south")).toBe(false);
   });
 
-  test("that two full nodes move at once has no conflict", async () => {
+  test("a child that two full nodes move concurrently has no conflict", async () => {
     const { hq, hq2, sync } = await openShops({ kinds });
     const patient = await at(hq).patient.create({ area: "north" });
     await sync();
@@ -98,24 +98,27 @@ describe("a child", () => {
     expect(await pullOnce(hq, hq2)).toEqual({ kind: "up-to-date" });
   });
 
-  test.each(["create", "put", "modify"] as const)("reads within %s as it is stored", async (call) => {
-    const { hq } = await openShops({ kinds });
-    const [first, patient] = [
-      await at(hq).patient.create({ area: "north" }),
-      await at(hq).patient.create({ area: "south" }),
-    ];
-    const existing = await at(hq).visit.create({ patient: first });
-    const { result } = await transact(hq, async (transaction) => {
-      const { visit } = transaction.kinds;
-      if (call === "create") return transaction.get(await visit.create({ patient }));
-      await visit[call](existing, { patient });
-      return transaction.get(existing);
-    });
-    expect(result?.attributes.area).toBe("south");
-    expect(await hq.replica.get(result?.uuid as Uuid)).toEqual(result);
-  });
+  test.each(["create", "put", "modify"] as const)(
+    "a child reads the same within %s as after the commit",
+    async (call) => {
+      const { hq } = await openShops({ kinds });
+      const [first, patient] = [
+        await at(hq).patient.create({ area: "north" }),
+        await at(hq).patient.create({ area: "south" }),
+      ];
+      const existing = await at(hq).visit.create({ patient: first });
+      const { result } = await transact(hq, async (transaction) => {
+        const { visit } = transaction.kinds;
+        if (call === "create") return transaction.get(await visit.create({ patient }));
+        await visit[call](existing, { patient });
+        return transaction.get(existing);
+      });
+      expect(result?.attributes.area).toBe("south");
+      expect(await hq.replica.get(result?.uuid as Uuid)).toEqual(result);
+    },
+  );
 
-  test("cannot be given another area than its parent's, but can be moved together with its ancestors", async () => {
+  test("a child cannot be put into another area than its parent, but can move together with its ancestors", async () => {
     const { hq } = await openShops({ kinds });
     const patient = await at(hq).patient.create({ area: "north" });
     const visit = await at(hq).visit.create({ patient });
@@ -129,7 +132,7 @@ describe("a child", () => {
     expect(await areasAt(hq, [patient, visit, finding])).toEqual(["south", "south", "south"]);
   });
 
-  test("stays where it is if concurrent writes make a cycle", async () => {
+  test("children stay where they are if concurrent writes create a cycle", async () => {
     const { hq, hq2, sync } = await openShops({ kinds });
     const [one, other] = [await at(hq).folder.create({ area: "north" }), await at(hq).folder.create({ area: "south" })];
     await sync();
@@ -151,7 +154,7 @@ describe("existing children move to their parent", () => {
   const expectTogether = (node: TestNode, family: readonly Uuid[]): Promise<void> =>
     eventually(async () => expect(await areasAt(node, family)).toEqual(["south", "south", "south"]));
 
-  test("when `belongs` is first declared", async () => {
+  test("existing children move to their parent when `belongs` is first declared", async () => {
     const { hq, north } = await openShops({ kinds: withoutBelongs });
     const family = await scatter(hq);
     await restart(hq, { kinds });
@@ -159,14 +162,14 @@ describe("existing children move to their parent", () => {
     await expectTogether(hq, family);
   });
 
-  test("when the first site joins", async () => {
+  test("existing children move to their parent when the first site joins", async () => {
     const [node, site] = [await openAlone(kinds), await openAlone(kinds)];
     const family = await scatter(node);
     admit(node, [site]);
     await expectTogether(node, family);
   });
 
-  test("that were written before the node knew its sites again", async () => {
+  test("children that were written before the node knew its sites again move to their parent", async () => {
     const { hq, north, sync } = await openShops({ kinds });
     await sync();
     await restart(hq);
@@ -175,7 +178,7 @@ describe("existing children move to their parent", () => {
     await expectTogether(hq, family);
   });
 
-  test("after a refresh from a node that does not move them", async () => {
+  test("children move to their parent after a refresh from a node that does not move them", async () => {
     const source = await openAlone(kinds);
     const family = await scatter(source);
     const node = await testNode("hq", { attributes: {}, area: "area", ...{ kinds } });
@@ -186,7 +189,7 @@ describe("existing children move to their parent", () => {
 });
 
 describe("cascade", () => {
-  test("deletes all descendants, including uncommitted ones, and needs no sites", async () => {
+  test("a cascading deletion removes all descendants, including uncommitted ones, even without sites", async () => {
     const node = await openAlone(kinds);
     const visit = await at(node).visit.create({});
     const finding = await at(node).finding.create({ visit });
@@ -199,7 +202,7 @@ describe("cascade", () => {
     expect((await node.replica.list()).entries.map(({ uuid }) => uuid)).toEqual([other]);
   });
 
-  test("is not implied by `belongs: true`", async () => {
+  test("`belongs: true` does not cascade deletions", async () => {
     const node = await openAlone(kinds);
     const patient = await at(node).patient.create({});
     await at(node).visit.create({ patient });
@@ -207,7 +210,7 @@ describe("cascade", () => {
     expect(await at(node).visit.count()).toBe(1);
   });
 
-  test("keeps a child that the deleting node did not know, and lists it", async () => {
+  test("a cascading deletion keeps a child that the deleting node did not know, and lists it as a conflict", async () => {
     const { hq, north, sync } = await openShops({ kinds });
     const visit = await at(north).visit.create({});
     await sync();
@@ -219,14 +222,14 @@ describe("cascade", () => {
 });
 
 describe("initial", () => {
-  test("is written into new entries even before the first site exists, and never replaces a value", async () => {
+  test("an initial value is written into new entries even without sites, and never replaces a given value", async () => {
     const node = await openAlone(kinds);
     const [plain, own] = [await at(node).drug.create({}), await at(node).drug.create({ area: "north" })];
     await at(node).drug.modify(own, {});
     expect(await areasAt(node, [plain, own])).toEqual(["all", "north"]);
   });
 
-  test("takes precedence over the first area of a site", async () => {
+  test("an initial value takes precedence over a site's first area", async () => {
     const { north } = await openShops({ kinds });
     await expect(at(north).drug.create({})).rejects.toMatchObject({ code: "area_not_writable" });
   });

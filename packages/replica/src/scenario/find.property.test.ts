@@ -14,12 +14,12 @@ import {
   testNode,
 } from "../testing/test-topology.js";
 
-/** More than one row of an index holds, so that histories cross that limit both ways. */
+/** This is more than one index row can list, so that histories cross that limit in both directions. */
 const UUIDS: readonly Uuid[] = Array.from({ length: 40 }, (_, index) =>
   randomUuid<Uuid>(new Uint8Array(16).fill(index * 5 + 1)),
 );
 
-/** The indexed attributes and their kinds differ between the schemas. */
+/** The indexed attributes and their merge types differ between these schemas. */
 const SCHEMAS: readonly Schema[] = [
   { name: { index: true }, tags: { merge: "set", index: true } },
   { name: { index: true, unique: true }, tags: { merge: "set" }, parent: { reference: true, index: true } },
@@ -29,7 +29,7 @@ const SCHEMAS: readonly Schema[] = [
 
 const LONG = "a value that is longer than what is its own name in a key ".repeat(2);
 
-/** Values that a wrong equality would confuse or tell apart. */
+/** Values that a faulty equality check would wrongly treat as equal or as different. */
 const VALUES: readonly Value[] = [
   "x",
   "",
@@ -85,7 +85,7 @@ const step = fc.oneof(
 
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
 
-test("whatever was written, merged and deleted under whichever schema, an index finds what a full scan finds", async () => {
+test("after any writes, merges, deletions and schema changes, an index finds the same entries as a full scan", async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(step, { minLength: 3, maxLength: 20 }),
@@ -146,7 +146,7 @@ const play = async (nodes: readonly [TestNode, TestNode], one: Step): Promise<vo
   }
 };
 
-/** Creates absent entries; on two nodes that makes a conflict of one uuid. */
+/** Creates the entries that do not exist. If two nodes do so, one UUID has two creations. */
 const writeAll = async (
   { replica }: TestNode,
   uuids: readonly Uuid[],
@@ -189,7 +189,7 @@ const found = async ({ replica }: TestNode, attribute: string, value: Value, lim
   return all;
 };
 
-/** An independent comparison that knows no encoding. */
+/** An independent comparison that does not use the encoding. */
 const shows = (shown: Value | undefined, value: Value): boolean => {
   if (Array.isArray(shown)) return (shown as readonly Value[]).some((element) => isEqual(element, value));
   return shown !== undefined && isEqual(shown, value);
@@ -215,7 +215,7 @@ const expectRowsAsMadeAnew = async ({ name, replica }: TestNode, { store }: Expo
   try {
     await replica.setSchema(schema);
   } catch (error) {
-    // A partner with another schema may have written what this one cannot go on from.
+    // A partner with another schema may have written a value that this schema cannot modify.
     if (error instanceof ReplicaError && error.code === "invalid_schema") return;
     throw error;
   }

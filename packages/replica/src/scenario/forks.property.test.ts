@@ -6,14 +6,14 @@ import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { goBack, photographDisk } from "../testing/disks.js";
 import { closeAll, expectConverged, pullOnce, refreshFrom, type TestNode, topology } from "../testing/test-topology.js";
 
-/** One step of a history in which any disk may go back to an earlier state, repeatedly. */
+/** One step in a random history in which any disk may be rolled back, even repeatedly. */
 type Step =
   | { readonly kind: "create" | "tag" | "retitle"; readonly at: number }
   | { readonly kind: "pull"; readonly at: number; readonly from: number }
   | { readonly kind: "photograph" | "go-back"; readonly at: number };
 
 const NODES = 3;
-/** More than the first change after a start may be ahead of the clock. */
+/** This is more than the first change ID after a start can be ahead of the clock. */
 const LEAP_MS = Math.ceil(REPLICA_LIMITS.startLeapMicrosMax / 1_000);
 const node = fc.nat(NODES - 1);
 const kinds = <K extends Step["kind"]>(...all: K[]) => fc.record({ kind: fc.constantFrom(...all), at: node });
@@ -36,11 +36,11 @@ interface Photograph {
   readonly server: ServerUuid;
 }
 
-/** A disk that went back after other nodes had seen later changes of it. */
+/** A disk that was rolled back after other nodes had seen its later changes. */
 interface Fork {
   readonly server: ServerUuid;
   readonly sinceMicros: number;
-  /** Lineages, known to other nodes, of the changes that it lost. */
+  /** The lineages of the lost changes that other nodes know. */
   readonly lost: ReadonlySet<bigint>;
 }
 
@@ -75,23 +75,25 @@ class History {
     return this.forks.filter(({ server }) => this.nodes.some(({ replica }) => replica.serverUuid === server));
   }
 
-  /** One open fork at a time, and each server once: only the disk itself knows of its healing. */
+  /**
+   * Allows only one unhealed fork at a time, and one per server, because only the disk itself knows that it was healed.
+   */
   mayGoBackTo({ server }: Photograph): boolean {
     return this.#openForks.length === 0 && !this.forks.some((fork) => fork.server === server);
   }
 
   /**
-   * Whether `node` went back and has met no node that could show it. A refresh would now erase the evidence (model,
-   * section 6).
+   * Returns whether `node` was rolled back and has not yet met a node that could reveal it. A refresh would now erase
+   * the evidence. See section 6 of the data model.
    */
   isNotFoundOut({ replica }: TestNode): boolean {
     return this.#openForks.some(({ server }) => server === replica.serverUuid);
   }
 
   /**
-   * Whether the model promises nothing for this pull (section 6, what this cannot do). Either the two know different
-   * histories of a server whose fork is undetected, and neither is that server; or the consumer would detect the fork,
-   * and the server cannot ask it here where the histories parted.
+   * Returns whether the data model guarantees nothing for this pull (see section 6). That is the case if two other
+   * nodes know different histories of a server whose fork is undetected. It is also the case if the consumer would
+   * detect the fork, but the server cannot ask it for the fork point.
    */
   isBeyondPromise(consumer: TestNode, supplier: TestNode): boolean {
     return this.#openForks.some((fork) => {
@@ -103,14 +105,14 @@ class History {
   }
 }
 
-/** Which history of the forked server `node` has seen beyond the common part. */
+/** Returns which history of the forked server `node` has seen after the fork point. */
 const historyOf = ({ replica }: TestNode, { server, sinceMicros, lost }: Fork): "both" | "lost" | "written-again" => {
   const lineage = replica.ruv().get(server)?.lineage;
   if (lineage === undefined || lineage.at <= sinceMicros) return "both";
   return lost.has(lineage.hash) ? "lost" : "written-again";
 };
 
-/** A founder that goes back shares only its own history with its witness. */
+/** A founder that is rolled back has only its own history in common with the witness. */
 const NOTHING_ELSE_IN_COMMON: Step[] = [
   { kind: "create", at: 2 },
   { kind: "pull", at: 0, from: 2 },
@@ -128,7 +130,7 @@ const NOTHING_ELSE_IN_COMMON: Step[] = [
   { kind: "create", at: 1 },
 ];
 
-/** The node that went back must be refreshed because of a history that another node withdrew. */
+/** The rolled-back node needs a refresh because of a history that another node has withdrawn. */
 const REFRESHED_BEFORE_IT_IS_FOUND_OUT: Step[] = [
   { kind: "retitle", at: 1 },
   { kind: "pull", at: 0, from: 1 },
@@ -145,7 +147,7 @@ const REFRESHED_BEFORE_IT_IS_FOUND_OUT: Step[] = [
   { kind: "create", at: 0 },
 ];
 
-/** A partner still claims what the healed server has withdrawn. */
+/** A partner still covers changes that the healed server has withdrawn. */
 const CLAIMED_AFTER_ITS_WITHDRAWAL: Step[] = [
   { kind: "create", at: 2 },
   { kind: "pull", at: 0, from: 2 },
@@ -158,7 +160,7 @@ const CLAIMED_AFTER_ITS_WITHDRAWAL: Step[] = [
 
 const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 
-test("after disks went back in time, every acknowledged write that any node still has reaches all nodes", async () => {
+test("after disks are rolled back, every acknowledged write that any node still has reaches all nodes", async () => {
   let stuck = 0;
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 50, size: "max" }), async (steps) => {
@@ -189,7 +191,7 @@ test("after disks went back in time, every acknowledged write that any node stil
       examples: [[NOTHING_ELSE_IN_COMMON], [REFRESHED_BEFORE_IT_IS_FOUND_OUT], [CLAIMED_AFTER_ITS_WITHDRAWAL]],
     },
   );
-  // Happens once in some thousands of runs.
+  // This happens once in several thousand runs.
   expect(stuck).toBeLessThan(3);
 });
 
@@ -215,8 +217,8 @@ const play = async (history: History, item: Step, value: number): Promise<void> 
     case "go-back": {
       const photograph = history.photographs[item.at];
       if (photograph === undefined || !history.mayGoBackTo(photograph)) return;
-      // Advance the clock: new ids below the lost ones would never be requested, and the model promises nothing then
-      // (section 6).
+      // Advance the clock, because new change IDs below the lost ones would never be requested. The data model
+      // guarantees nothing in that case (see section 6).
       for (const { clock } of history.nodes) clock.advance(LEAP_MS);
       history.nodes[item.at] = await goBack(history.at(item.at), photograph.disk);
       history.noteFork(item.at);
@@ -231,10 +233,10 @@ const photographOf = async (node: TestNode): Promise<Photograph> => ({
 });
 
 /**
- * One pull as a link makes it: it repeats after a detected fork, and refreshes where that is required.
+ * Pulls as a link does: it retries after a fork is detected, and refreshes if that is required.
  *
- * @returns whether the pair is stuck: the consumer must meet another node before its refresh, or the supplier would
- * have to ask the consumer where the histories parted.
+ * @returns whether the pair is stuck, because the consumer must meet another node first or the supplier cannot ask it
+ * for the fork point.
  */
 const meet = async (history: History, at: number, from: number): Promise<boolean> => {
   const [consumer, supplier] = [history.at(at), history.at(from)];
@@ -247,7 +249,7 @@ const meet = async (history: History, at: number, from: number): Promise<boolean
   return false;
 };
 
-/** @returns whether any pair is stuck. */
+/** Lets all nodes pull from each other, and returns whether any pair is stuck. */
 const meetAll = async (history: History): Promise<boolean> => {
   let isStuck = false;
   for (let at = 0; at < NODES; at += 1) {
@@ -261,7 +263,7 @@ const forgetWhatNobodyHas = async (history: History): Promise<void> => {
   history.acknowledged = history.acknowledged.filter((write) => held.some((of) => of.has(nameOf(write))));
 };
 
-/** What `replica` has of all writes. An entry that lost its uuid in the healing is listed, and counts as held. */
+/** Returns the writes that `replica` has. An entry that moved to another UUID during fork recovery still counts. */
 const holdings = async (replica: TestNode["replica"]): Promise<Set<string>> => {
   const held = new Set<string>();
   for await (const { uuid, conflictOf, attributes } of replica.entries()) {

@@ -1,8 +1,11 @@
 /*
- * Two histories under one server uuid. A, B and C are equal, and A's disk is photographed. A writes, B pulls that, and
- * then A's disk goes back to the photograph, or a copy of it starts elsewhere. A writes again. When it meets a partner
- * with the other history, it finds where they parted, and gives its later changes to a new server uuid. Each test
- * varies who has pulled or purged what by then. In the end all nodes must be equal. Model, section 6.
+ * These tests cover two histories under one server UUID. A, B and C start out equal, and a snapshot of A's disk is
+ * taken. A writes, and B pulls that write. Then A's disk is rolled back to the snapshot, or a clone starts from it, and
+ * A writes again.
+ *
+ * When A meets a partner with the other history, it finds the fork point, and moves its later changes to a new server
+ * UUID. Each test varies who has pulled or purged what by then. In the end, all nodes must be equal. See section 6 of
+ * the data model.
  */
 
 import type { ServerUuid, Uuid } from "@concordat/crdt";
@@ -31,13 +34,13 @@ import {
 
 const DAY_MS = 86_400_000;
 
-/** Three replicas of one domain. The disk of A goes back in time. */
+/** Three replicas in one domain. A's disk is the one that is rolled back. */
 let a: TestNode;
 let b: TestNode;
 let c: TestNode;
 let shared: Uuid;
 let photograph: Storage;
-/** A's server uuid at the time of the photograph. */
+/** A's server UUID at the time of the snapshot. */
 let former: ServerUuid;
 
 beforeEach(async () => {
@@ -67,7 +70,7 @@ const shown = async ({ replica }: TestNode, uuid: Uuid): Promise<unknown> => (aw
 const conflictKinds = async ({ replica }: TestNode): Promise<string[]> =>
   (await replica.conflicts()).conflicts.map(({ kind }) => kind);
 
-/** A makes a change, B pulls it, and then A's disk goes back. */
+/** A makes a change, B pulls it, and then A's disk is rolled back. */
 const forgetAfter = async (change: () => Promise<unknown>): Promise<void> => {
   pass(1_000);
   await change();
@@ -76,8 +79,8 @@ const forgetAfter = async (change: () => Promise<unknown>): Promise<void> => {
   pass(1_000);
 };
 
-describe("a disk that went back in time", () => {
-  test("is detected at the first pull, before any write; the node takes a new server uuid and gets everything back", async () => {
+describe("a disk that was rolled back", () => {
+  test("a rollback is detected at the first pull, and the node takes a new server UUID and recovers everything", async () => {
     let forgotten: Uuid[] = [];
     await forgetAfter(async () => {
       forgotten = await createEntries(a, 3, "forgotten");
@@ -93,7 +96,7 @@ describe("a disk that went back in time", () => {
     await expectConverged([a, b]);
   });
 
-  test("loses neither what it forgot nor what was written before it met a partner", async () => {
+  test("a rolled-back node keeps both its lost writes and those that it made before meeting a partner", async () => {
     let forgotten: Uuid[] = [];
     await forgetAfter(async () => {
       forgotten = await createEntries(a, 2, "forgotten");
@@ -116,7 +119,7 @@ describe("a disk that went back in time", () => {
     }
   });
 
-  test("moves version vectors as the timeline in docs/internals/data-model.md shows", async () => {
+  test("fork recovery changes version vectors as the timeline in docs/internals/data-model.md shows", async () => {
     const seen = ({ replica }: TestNode, server: ServerUuid) => replica.status().ruv.get(server)?.seen ?? 0;
     const parting = seen(a, former);
     await forgetAfter(() => a.replica.create({ title: "b" }));
@@ -133,7 +136,7 @@ describe("a disk that went back in time", () => {
     expect(seen(b, successor)).toBe(seen(a, successor));
   });
 
-  test("lists a conflict with both values if both histories wrote an attribute", async () => {
+  test("an attribute that both histories wrote is listed as a conflict with both values", async () => {
     await forgetAfter(() => a.replica.modify(shared, { title: "forgotten" }));
     await a.replica.modify(shared, { title: "again" });
     await pullOnce(a, b);
@@ -149,7 +152,7 @@ describe("a disk that went back in time", () => {
     }
   });
 
-  test("adds up a counter that both histories incremented", async () => {
+  test("increments of a counter in both histories add up", async () => {
     await forgetAfter(() => a.replica.modify(shared, { hits: { increment: 10 } }));
     await a.replica.modify(shared, { hits: { increment: 100 } });
     await a.replica.modify(shared, { hits: { increment: -1 } });
@@ -158,7 +161,7 @@ describe("a disk that went back in time", () => {
     for (const node of [a, b, c]) expect(await shown(node, shared)).toMatchObject({ hits: 114 });
   });
 
-  test("gives a counter the same sum on all nodes, though no partner had acknowledged its last increments", async () => {
+  test("a counter converges after a fork even if no partner had acknowledged its last increments", async () => {
     pass(1_000);
     await a.replica.modify(shared, { hits: { increment: 1 } });
     const young = await a.replica.create({ hits: 3 });
@@ -169,14 +172,14 @@ describe("a disk that went back in time", () => {
     await a.replica.modify(young, { hits: { increment: 100 } });
     expect(kindOf(await pullOnce(a, b))).toBe("forked");
     await heal([a, b, c]);
-    // Increments between the last acknowledgement and the parting count twice.
+    // Increments between the last acknowledgement and the fork point count twice.
     for (const node of [a, b, c]) {
       expect(await shown(node, shared)).toMatchObject({ hits: 107 });
       expect(await shown(node, young)).toMatchObject({ hits: 106 });
     }
   });
 
-  test("keeps both deletions, the forgotten one and the repeated one", async () => {
+  test("both a lost deletion and its repetition after the rollback are kept", async () => {
     const [one, two] = (await createEntries(a, 2, "to go")) as [Uuid, Uuid];
     await heal([a, b, c]);
     await heal([a, b, c]);
@@ -191,7 +194,7 @@ describe("a disk that went back in time", () => {
     }
   });
 
-  test("is detected by its node as a supplier, from the consumer's version vector, and supplies nothing under the old uuid", async () => {
+  test("a supplier detects its rollback from the consumer's version vector, and supplies nothing under the old UUID", async () => {
     await forgetAfter(() => createEntries(a, 2, "forgotten"));
     const again = await createEntries(a, 2, "again");
     const before = b.replica.ruv().get(former);
@@ -202,7 +205,7 @@ describe("a disk that went back in time", () => {
     expect(await b.replica.getMany(again)).not.toContain(undefined);
   });
 
-  test("without writes of its own and without a connection to its consumer, still passes on what others wrote", async () => {
+  test("a rolled-back node without own writes still relays other nodes' writes, even if it cannot connect to its consumer", async () => {
     const server = a.replica.serverUuid;
     await forgetAfter(() => createEntries(a, 1, "forgotten"));
     await createEntries(c, 1, "of C");
@@ -213,16 +216,16 @@ describe("a disk that went back in time", () => {
     await eventually(() => expect(a.replica.serverUuid).not.toBe(server));
     b.replica.setPartners([partner(b, a)]);
     await becomes(b, a, "in-sync");
-    // A pulls again what it no longer claims.
+    // A pulls the changes again that its version vector no longer covers.
     await pullOnce(a, c);
     await eventually(async () => expect(await shown(b, shared)).toMatchObject({ note: "of C" }));
     b.replica.setPartners([]);
   });
 
-  test("without a partner that knows the parting, claims no changes of others that it lacks", async () => {
-    // The order of the old and the new server uuid decides which creation of an entry stays: draw several.
+  test("if no partner knows the fork point, the node does not cover other nodes' changes that it lacks", async () => {
+    // The order of the old and the new server UUID decides which creation is first, so try several random UUIDs.
     for (let draw = 0; draw < 12; draw += 1) {
-      // At the time of the copy, D knew only that the others had seen its founding.
+      // At the time of the copy, D only knew that the others had seen its founding change.
       const [d, e, f] = (await topology(["d", "e", "f"])) as [TestNode, TestNode, TestNode];
       const old = await d.replica.create({ title: "old" });
       for (const each of [e, f]) await pullOnce(each, d);
@@ -243,7 +246,7 @@ describe("a disk that went back in time", () => {
       await eventually(() => expect(back.replica.serverUuid).not.toBe(server));
       expect(kindOf(await pullOnce(f, back))).toBe("applied");
       for (const other of [e, f]) await pullOnce(back, other);
-      // It does not know that E has nothing of what was withdrawn.
+      // The node cannot know that E has none of the withdrawn changes.
       expect(kindOf(await pullOnce(e, back))).toBe("refresh-required");
       await refreshFrom(e, back);
       await heal([back, e, f]);
@@ -253,7 +256,7 @@ describe("a disk that went back in time", () => {
     }
   });
 
-  test("of a node that only supplies: status reports the fork until the node pulls, which heals it", async () => {
+  test("a supply-only node reports its fork until it pulls, which heals the fork", async () => {
     const d = await testNode("d");
     const before = await photographDisk(d);
     const e = await testNode("e");
@@ -278,7 +281,7 @@ describe("a disk that went back in time", () => {
     await closeAll([back, e]);
   });
 
-  test("is detected through a partner that never pulls, or one that has the changes from others", async () => {
+  test("a fork is detected through a partner that never pulls, or that received the changes indirectly", async () => {
     await forgetAfter(() => createEntries(a, 2, "forgotten"));
     await pullOnce(c, b);
     await createEntries(a, 1, "again");
@@ -287,7 +290,7 @@ describe("a disk that went back in time", () => {
     expect(kindOf(await pullOnce(a, c))).toBe("applied");
   });
 
-  test("matches a creation that no partner had seen with its copy, and makes no second entry", async () => {
+  test("fork recovery does not duplicate an entry whose creation no partner had acknowledged", async () => {
     const [unseen] = (await createEntries(a, 1, "in both histories")) as [Uuid];
     await a.replica.modify(shared, { title: "in both histories" });
     photograph = await photographDisk(a);
@@ -301,7 +304,7 @@ describe("a disk that went back in time", () => {
     }
   });
 
-  test("requires a refresh of a partner that applied the second history before the fork was detected", async () => {
+  test("a partner that applied the second history before the fork was detected needs a refresh", async () => {
     let forgotten: Uuid[] = [];
     await forgetAfter(async () => {
       forgotten = await createEntries(a, 2, "forgotten");
@@ -313,7 +316,7 @@ describe("a disk that went back in time", () => {
     await pullOnce(a, b);
     await pullOnce(c, b);
     expect(await c.replica.getMany(forgotten)).toContain(undefined);
-    // A first pulls what only C may have, if C is its partner.
+    // If C is its partner, A first pulls the changes that only C may have.
     a.replica.setPartners([partner(a, c, { connect: () => new Promise(() => undefined) })]);
     expect(await pullOnce(c, a)).toMatchObject({ kind: "unwilling", reason: "refreshing" });
     a.replica.setPartners([]);
@@ -325,7 +328,7 @@ describe("a disk that went back in time", () => {
     for (const node of [a, c]) expect(await node.replica.getMany([...forgotten, ...again])).not.toContain(undefined);
   });
 
-  test("is detected though the partner gets the second history before the histories are compared", async () => {
+  test("a fork is detected even if the partner receives the second history before the comparison", async () => {
     let forgotten: Uuid[] = [];
     await forgetAfter(async () => {
       forgotten = await createEntries(a, 2, "forgotten");
@@ -342,7 +345,7 @@ describe("a disk that went back in time", () => {
     for (const node of [a, b, c]) expect(await node.replica.getMany([...forgotten, ...again])).not.toContain(undefined);
   });
 
-  test("remembers withdrawn changes over a restart", async () => {
+  test("withdrawn changes are remembered across a restart", async () => {
     await forgetAfter(() => createEntries(a, 2, "forgotten"));
     await createEntries(a, 2, "again");
     await pullOnce(c, a);
@@ -354,7 +357,7 @@ describe("a disk that went back in time", () => {
     await expectConverged([a, b, c]);
   });
 
-  test("a partner that was refreshed for a withdrawn claim does not adopt it again from another, which must be refreshed, too", async () => {
+  test("a partner that was refreshed for withdrawn changes does not pull them again from a third node", async () => {
     const d = await testNode("d");
     await refreshFrom(d, b);
     await forgetAfter(() => createEntries(a, 2, "forgotten"));
@@ -376,7 +379,7 @@ describe("a disk that went back in time", () => {
     await d.replica.close();
   });
 
-  test("once healed, does not adopt a partner's claim to a history that neither has", async () => {
+  test("a healed node does not adopt a partner's version vector row for a history that neither of them has", async () => {
     let forgotten: Uuid[] = [];
     await forgetAfter(async () => {
       forgotten = await createEntries(a, 2, "forgotten");
@@ -389,11 +392,11 @@ describe("a disk that went back in time", () => {
     await pullOnce(a, b);
     expect(await a.replica.getMany([...forgotten, ofC])).not.toContain(undefined);
     await refreshFrom(c, a, { discardLocalChanges: true });
-    // A wrote nothing under its old uuid that B would request, and yet B gets everything.
+    // A wrote nothing under its old UUID that B would request, but B must still get everything.
     for (const node of [b, c]) await pullOnce(node, a);
   });
 
-  test("passes on withdrawn changes that a partner returns, also to a consumer that was up to date", async () => {
+  test("withdrawn changes that a partner returns are relayed, even to a consumer that was in sync", async () => {
     await forgetAfter(() => createEntries(a, 1, "forgotten"));
     await createEntries(a, 1, "again");
     await pullOnce(c, a);
@@ -406,12 +409,12 @@ describe("a disk that went back in time", () => {
     await refreshFrom(c, a, { discardLocalChanges: true });
   });
 
-  test("heals though the partner has purged beyond the last acknowledgement", async () => {
+  test("a fork is healed even if the partner has purged beyond the last acknowledgement", async () => {
     const [d, e, f] = (await topology(["d", "e", "f"])) as [TestNode, TestNode, TestNode];
     const advance = (ms: number): void => {
       for (const { clock } of [d, e, f]) clock.advance(ms);
     };
-    // At the time of the photograph, F has acknowledged nothing of E's.
+    // At the time of the snapshot, F has acknowledged none of E's changes.
     const [gone] = (await createEntries(e, 1, "gone")) as [Uuid];
     await e.replica.delete(gone);
     const [kept] = (await createEntries(e, 1, "kept")) as [Uuid];
@@ -433,7 +436,7 @@ describe("a disk that went back in time", () => {
     await closeAll([d, back, f]);
   });
 
-  test("gets its forgotten change back completely, after a partner returned only a part of it", async () => {
+  test("a lost change is recovered completely after a partner has returned only part of it", async () => {
     const ofC = await createEntries(c, 2, "of C");
     await pullOnce(a, c);
     await a.replica.transact(async (transaction) => {
@@ -451,9 +454,10 @@ describe("a disk that went back in time", () => {
     for (const node of [a, b, c]) expect(await shown(node, shared)).not.toHaveProperty("title");
   });
 
-  test("does not reuse the ids of forgotten changes, though its clock is behind", async () => {
+  test("a rolled-back node with a slow clock does not reuse the IDs of lost changes", async () => {
     const leaping = (fraction: number) => ({ random: { ...seededRandom(nextSeed()), fraction: () => fraction } });
-    // The shorter leap comes first: ids below forgotten ones are a known limit (docs/internals/guarantees.md, "Known limitations").
+    // The smaller jump comes first, because IDs below the lost ones are a known limitation (see
+    // docs/internals/guarantees.md).
     await restart(a, leaping(0.1));
     pass(-60_000);
     const forgotten = await createEntries(a, 3, "forgotten");
@@ -468,13 +472,13 @@ describe("a disk that went back in time", () => {
     for (const node of [a, b, c]) expect(await node.replica.getMany([...forgotten, ...again])).not.toContain(undefined);
   });
 
-  test("purges a withdrawn deletion that a partner returns, together with its copy under the new server uuid", async () => {
+  test("a withdrawn deletion that a partner returns is purged together with its republished copy", async () => {
     await forgetAfter(() => createEntries(a, 1, "forgotten"));
     await a.replica.delete(shared);
     await pullOnce(c, a);
     expect(kindOf(await pullOnce(a, b))).toBe("forked");
     await heal([a, b]);
-    // A now has the deletion under both server uuids, and no node will ever claim it under the old one.
+    // A now has the deletion under both server UUIDs, and no version vector will ever cover it under the old one.
     await pullOnce(a, c);
     pass(15 * DAY_MS);
     for (const { replica } of [a, b]) await replica.purge();
@@ -483,7 +487,7 @@ describe("a disk that went back in time", () => {
     for (const { replica } of [a, b, c]) expect((await replica.lookup(shared)).kind).toBe("absent");
   });
 
-  test("without writes of its own, still supplies everything to a consumer from before", async () => {
+  test("a rolled-back node without own writes still supplies everything to an earlier consumer", async () => {
     const [d, e, f, g] = (await topology(["d", "e", "f", "g"])) as [TestNode, TestNode, TestNode, TestNode];
     const before = await photographDisk(e);
     await createEntries(f, 2, "of F");
@@ -500,7 +504,7 @@ describe("a disk that went back in time", () => {
     await closeAll([d, back, f, g]);
   });
 
-  test("heals by itself through its links, and is in sync", async () => {
+  test("a fork is healed automatically over the links, and the nodes end up in sync", async () => {
     const forgotten: Uuid[] = [];
     await forgetAfter(async () => forgotten.push(...(await createEntries(a, 3, "forgotten"))));
     await createEntries(a, 2, "again");
@@ -514,7 +518,7 @@ describe("a disk that went back in time", () => {
     for (const { replica } of [a, b]) replica.setPartners([]);
   });
 
-  test("is detected at the start, before any write, when a partner can be reached", async () => {
+  test("a rollback is detected at startup, before any write, if a partner is reachable", async () => {
     await forgetAfter(() => createEntries(a, 2, "forgotten"));
     await restart(a, { partners: [partner(a, b)] });
     const { changeId } = await a.replica.transact((transaction) =>
@@ -525,7 +529,7 @@ describe("a disk that went back in time", () => {
     a.replica.setPartners([]);
   });
 
-  test("does not keep its node from writing when no partner can be reached", async () => {
+  test("a node can write after startup even if no partner is reachable", async () => {
     await forgetAfter(() => createEntries(a, 2, "forgotten"));
     await restart(a, { partners: [partner(a, b, { connect: () => Promise.reject(new Error("no route")) })] });
     const { changeId } = await a.replica.transact((transaction) => transaction.create({ title: "alone" }));
@@ -534,7 +538,7 @@ describe("a disk that went back in time", () => {
     await pullOnce(a, b);
   });
 
-  test("delays the first write by at most two seconds when a partner does not answer", async () => {
+  test("the first write is delayed by at most two seconds if a partner does not answer", async () => {
     await restart(a, { partners: [partner(a, b, { connect: () => new Promise(() => undefined) })] });
     const writing = a.replica.create({ title: "late" });
     a.clock.advance(2_000);
@@ -542,8 +546,8 @@ describe("a disk that went back in time", () => {
     a.replica.setPartners([]);
   });
 
-  test("does not bring back what others had, deleted and purged, though its partner has another server uuid now", async () => {
-    // A stores with its next commit that the others have the shared entry.
+  test("a rollback does not revive a purged entry, even if the partner now has another server UUID", async () => {
+    // With its next commit, A records that the other nodes have the shared entry.
     await createEntries(b, 1, "of B");
     await pullOnce(a, b);
     photograph = await photographDisk(a);
@@ -559,8 +563,8 @@ describe("a disk that went back in time", () => {
     for (const { name, replica } of [a, b, c]) expect((await replica.lookup(shared)).kind, name).toBe("absent");
   });
 
-  test("does not bring back the last entry of an idle node, which others had, deleted and purged", async () => {
-    // As in a snapshot of the running machine, the disk lacks what a close writes.
+  test("a rollback does not revive an idle node's last entry after the others have deleted and purged it", async () => {
+    // As in a snapshot of a running machine, the disk lacks what closing the replica would write.
     let isClosing = false;
     const storage = faultyStorage(a.options.storage, ({ operation }) =>
       isClosing && operation === "commit" ? { kind: "error", code: "store_io" } : undefined,
@@ -582,11 +586,11 @@ describe("a disk that went back in time", () => {
     for (const { name, replica } of [a, b, c]) expect((await replica.lookup(last)).kind, name).toBe("absent");
   });
 
-  // A and B know the same in both cases. So an entry that B had, deleted and purged lives again.
+  // A and B have the same information in both cases, so an entry that B has deleted and purged comes back.
   test.each([
     ["only it had", false],
     ["a partner had, unknown to its disk", true],
-  ])("keeps an entry that %s, though the partner has purged a later deletion", async (_, isShared) => {
+  ])("fork recovery keeps an entry that %s, even if the partner has purged a later deletion", async (_, isShared) => {
     pass(1_000);
     const [entry] = (await createEntries(a, 1, "unconfirmed")) as [Uuid];
     const later = await photographDisk(a);
@@ -604,7 +608,7 @@ describe("a disk that went back in time", () => {
     for (const { name, replica } of [a, b, c]) expect((await replica.lookup(entry)).kind, name).toBe("live");
   });
 
-  test("finds the parting by an entry whose uuid it has given to an earlier creation since", async () => {
+  test("the fork point is found through a creation that has since moved to a derived UUID", async () => {
     pass(1_000);
     const uuid = await b.replica.create({ title: "of B" });
     pass(1_000);
@@ -619,20 +623,20 @@ describe("a disk that went back in time", () => {
     for (const node of [a, b, c]) expect(await shown(node, uuid)).toEqual({ title: "of A", hits: 5 });
   });
 
-  test("deletes again what was deleted elsewhere, and it announced anew because no partner knew the parting", async () => {
+  test("an entry that was republished because the fork point was unknown is deleted again if it was deleted elsewhere", async () => {
     const entry = await a.replica.create({ title: "deleted", note: "known" });
     for (const node of [b, c]) await pullOnce(node, a);
     photograph = await photographDisk(a);
     await forgetAfter(() => createEntries(a, 1, "forgotten"));
     await b.replica.delete(entry);
-    // C lacks the deletion, and does not supply.
+    // C lacks the deletion, and therefore does not supply.
     expect(kindOf(await pullOnce(b, a))).toBe("unwilling");
     await eventually(() => expect(a.replica.serverUuid).not.toBe(former));
     await heal([a, b, c]);
     for (const { name, replica } of [a, b, c]) expect((await replica.lookup(entry)).kind, name).toBe("tombstone");
   });
 
-  test("removes again what a partner removed from an entry that it had pulled before it was announced anew", async () => {
+  test("a value that a partner removed before the entry was republished is removed again", async () => {
     await forgetAfter(() => createEntries(a, 1, "forgotten"));
     const entry = await a.replica.create({ title: "again", note: "n", tags: ["x", "y"], settings: { k: 1, l: 2 } });
     await pullOnce(c, a);
@@ -653,7 +657,7 @@ describe("a disk that went back in time", () => {
       expect(await shown(node, entry), node.name).toEqual({ note: "unknown to C", tags: ["y"], settings: { l: 2 } });
   });
 
-  test("takes back from a partner no change that it has withdrawn, but what the partner added", async () => {
+  test("a node accepts a partner's additions, but not its own withdrawn changes", async () => {
     await forgetAfter(() => createEntries(a, 1, "forgotten"));
     const [counted, deleted] = [await a.replica.create({ hits: 3 }), await a.replica.create({ title: "deleted" })];
     await a.replica.modify(shared, { hits: { increment: 10 } });
@@ -670,7 +674,7 @@ describe("a disk that went back in time", () => {
     }
   });
 
-  test("requires a refresh when the partner has purged beyond the parting, and keeps what only this node has", async () => {
+  test("a refresh is required if the partner has purged beyond the fork point, and it keeps the local changes", async () => {
     await forgetAfter(() => a.replica.delete(shared));
     await pullOnce(c, b);
     pass(8 * DAY_MS);
@@ -685,8 +689,8 @@ describe("a disk that went back in time", () => {
   });
 });
 
-describe("a disk that was copied", () => {
-  test("runs twice with partners: one copy takes a new server uuid, and nothing is lost", async () => {
+describe("a disk that was cloned", () => {
+  test("when two clones replicate with partners, one takes a new server UUID, and nothing is lost", async () => {
     const twin = await cloneOf(photograph, a, "twin");
     pass(1_000);
     const mine = await createEntries(a, 2, "of the original");
@@ -705,21 +709,24 @@ describe("a disk that was copied", () => {
     await closeAll([twin]);
   });
 
-  test.each(["partner", "original"])("loses no write if it is refreshed before it has met its %s", async (from) => {
-    const twin = await cloneOf(photograph, a, "twin");
-    pass(1_000);
-    const theirs = await createEntries(twin, 2, "of the copy");
-    pass(1_000);
-    const mine = await createEntries(a, 2, "of the original");
-    await pullOnce(b, a);
-    expect(await refreshFrom(twin, from === "partner" ? b : a)).toMatchObject({ kind: "refreshed", discarded: 0 });
-    await heal([a, b, c, twin]);
-    for (const node of [a, b, c, twin])
-      expect(await node.replica.getMany([...mine, ...theirs]), node.name).not.toContain(undefined);
-    await closeAll([twin]);
-  });
+  test.each(["partner", "original"])(
+    "a clone loses no write if it is refreshed before it has met its %s",
+    async (from) => {
+      const twin = await cloneOf(photograph, a, "twin");
+      pass(1_000);
+      const theirs = await createEntries(twin, 2, "of the copy");
+      pass(1_000);
+      const mine = await createEntries(a, 2, "of the original");
+      await pullOnce(b, a);
+      expect(await refreshFrom(twin, from === "partner" ? b : a)).toMatchObject({ kind: "refreshed", discarded: 0 });
+      await heal([a, b, c, twin]);
+      for (const node of [a, b, c, twin])
+        expect(await node.replica.getMany([...mine, ...theirs]), node.name).not.toContain(undefined);
+      await closeAll([twin]);
+    },
+  );
 
-  test("ends equal, though a partner has withdrawn changes whose times the copy covers with its own", async () => {
+  test("clones converge even if a partner has withdrawn changes in a time range that one clone covers", async () => {
     const twin = await cloneOf(photograph, a, "twin");
     pass(1_000);
     const mine = await createEntries(a, 2, "of the original");
@@ -736,7 +743,7 @@ describe("a disk that was copied", () => {
     await closeAll([twin]);
   });
 
-  test("meets its original: the consumer takes a new server uuid", async () => {
+  test("when a clone meets its original, the consumer takes a new server UUID", async () => {
     const twin = await cloneOf(photograph, a, "twin");
     pass(1_000);
     const mine = await createEntries(a, 2, "of the original");
@@ -753,7 +760,7 @@ describe("a disk that was copied", () => {
     await closeAll([twin]);
   });
 
-  test("does not bring back what was deleted and purged meanwhile, though the original had heard from nobody who had it", async () => {
+  test("a clone does not revive a purged entry, even if the original had no acknowledgement for it", async () => {
     pass(1_000);
     const [gone] = (await createEntries(a, 1, "gone")) as [Uuid];
     await pullOnce(b, a);
@@ -772,7 +779,7 @@ describe("a disk that was copied", () => {
     await closeAll([twin]);
   });
 
-  test("announces nothing anew that both copies have, though a deletion of another server was purged before", async () => {
+  test("a clone republishes nothing that both copies have, even after another server's deletion was purged", async () => {
     const [gone] = (await createEntries(b, 1, "gone")) as [Uuid];
     pass(1_000);
     await b.replica.delete(gone);
@@ -794,24 +801,27 @@ describe("a disk that was copied", () => {
   test.each([
     ["new", 0],
     ["older than the recorded commits", 8 * DAY_MS],
-  ])("of a founder that never wrote, %s: all replicas still have the founding in common", async (_, laterMs) => {
-    const [d, e] = (await topology(["d", "e"])) as [TestNode, TestNode];
-    for (const { clock } of [d, e]) clock.advance(laterMs);
-    await d.replica.purge();
-    const founder = d.replica.serverUuid;
-    const twin = await cloneOf(await photographDisk(d), d, "twin");
-    expect(kindOf(await pullOnce(twin, d))).toBe("forked");
-    expect(twin.replica.serverUuid).not.toBe(founder);
-    expect(twin.replica.ruv().get(founder)).toEqual(e.replica.ruv().get(founder));
-    const uuids: Uuid[] = [];
-    for (const node of [d, e, twin]) uuids.push(...(await createEntries(node, 1, node.name)));
-    await heal([d, e, twin]);
-    for (const { replica } of [d, e, twin]) expect(await replica.getMany(uuids)).not.toContain(undefined);
-    await expectConverged([d, e, twin]);
-    await closeAll([d, e, twin]);
-  });
+  ])(
+    "replicas keep the founding change in common when a founder that never wrote is cloned: %s",
+    async (_, laterMs) => {
+      const [d, e] = (await topology(["d", "e"])) as [TestNode, TestNode];
+      for (const { clock } of [d, e]) clock.advance(laterMs);
+      await d.replica.purge();
+      const founder = d.replica.serverUuid;
+      const twin = await cloneOf(await photographDisk(d), d, "twin");
+      expect(kindOf(await pullOnce(twin, d))).toBe("forked");
+      expect(twin.replica.serverUuid).not.toBe(founder);
+      expect(twin.replica.ruv().get(founder)).toEqual(e.replica.ruv().get(founder));
+      const uuids: Uuid[] = [];
+      for (const node of [d, e, twin]) uuids.push(...(await createEntries(node, 1, node.name)));
+      await heal([d, e, twin]);
+      for (const { replica } of [d, e, twin]) expect(await replica.getMany(uuids)).not.toContain(undefined);
+      await expectConverged([d, e, twin]);
+      await closeAll([d, e, twin]);
+    },
+  );
 
-  test("a node whose partner is itself reports that, and takes only one new server uuid", async () => {
+  test("a node that has itself as a partner reports that, and takes only one new server UUID", async () => {
     a.replica.setPartners([partner(a, a)]);
     await becomes(a, a, "duplicate-server-uuid");
     await eventually(() => expect(a.replica.serverUuid).not.toBe(former));
@@ -826,8 +836,8 @@ describe("a disk that was copied", () => {
   });
 });
 
-describe("a restore", () => {
-  test("takes a new server uuid and pulls back what partners still have", async () => {
+describe("renewServerUuid", () => {
+  test("a manually restored node takes a new server UUID, and pulls what its partners still have", async () => {
     pass(1_000);
     const lost = await createEntries(a, 3, "after the backup");
     await pullOnce(b, a);
@@ -841,7 +851,7 @@ describe("a restore", () => {
     expect(changeId?.server).toBe(renewed);
   });
 
-  test("continues under the new server uuid, though the disk cannot be read right after that commit", async () => {
+  test("a node continues under its new server UUID even if the disk fails right after that commit", async () => {
     let commits = -1;
     const storage = faultyStorage(memoryStorage(), ({ operation }) => {
       if (operation === "commit" && commits >= 0) commits += 1;
@@ -861,7 +871,7 @@ describe("a restore", () => {
     await node.replica.close();
   });
 
-  test("of an empty replica changes only its server uuid", async () => {
+  test("renewing the server UUID of an empty replica changes nothing else", async () => {
     await refreshFrom(c, b);
     const before = await c.replica.digest();
     const renewed = await c.replica.renewServerUuid();

@@ -49,14 +49,14 @@ describe.each([{}, { index: true }, { ordered: true }])("a placeholder for a mis
     return { voucher: office.kinds.voucher, expired, old };
   };
 
-  test("is displayed, but matches no condition of a bulk write", async () => {
+  test("a placeholder is displayed, but matches no condition of a bulk write", async () => {
     const { voucher, old } = await officeWithOldVoucher();
     expect(await voucher.modifyAll({ uses: 0 }, { amount: 0 })).toBe(0);
     expect(await voucher.deleteAll({ expiresAt: { lt: new Date("2021-01-01") } })).toBe(1);
     expect((await voucher.get(old))?.attributes).toMatchObject({ amount: 50, uses: 0, expiresAt: new Date(0) });
   });
 
-  test("is not found, counted or totalled, unlike a declared default", async () => {
+  test("a placeholder is not found, counted or summed, unlike a declared default", async () => {
     const { voucher, expired } = await officeWithOldVoucher();
     expect((await voucher.query({ where: { uses: { lt: 5 } } })).entries.map(({ uuid }) => uuid)).toEqual([expired]);
     expect((await voucher.query({ search: "1970" })).entries).toEqual([]);
@@ -69,7 +69,7 @@ describe.each([{}, { index: true }, { ordered: true }])("a placeholder for a mis
 });
 
 describe("a value that is written back unchanged", () => {
-  test("does not pass through the schema's transform again", async () => {
+  test("an unchanged value does not pass through the schema's transform again", async () => {
     const cents = z.number().transform((euros) => Math.round(euros * 100));
     const kinds = defineKinds({
       product: {
@@ -93,7 +93,7 @@ describe("a value that is written back unchanged", () => {
   });
 
   test.each([[["office@", "ada@"]], [{ add: ["office@", "ada@"] }]])(
-    "keeps its owner if it is unique and the attribute has become a set: %j",
+    "an unchanged unique value keeps its owner after the attribute has become a set: %j",
     async (mail) => {
       const open = () => track(openReplica({ storage: memoryStorage(), attributes: { mail: { unique: true } } }));
       const [left, right] = [(await open()) as Replica, (await open()) as Replica];
@@ -138,7 +138,7 @@ describe.each(["an existing entry", "an entry that both create"])("setting the c
   const valuesOf = ([conflict]: readonly Conflict[]) =>
     [conflict?.winner, ...(conflict?.losers ?? [])].map((side) => side?.value).sort();
 
-  test("on two nodes at once is a conflict, which both can resolve at once", async () => {
+  test("setting a counter on two nodes concurrently is a conflict, which both can resolve concurrently", async () => {
     const { a, b, set, merged } = await twoNodes();
     await set(a, 10);
     await set(b, 10);
@@ -150,7 +150,7 @@ describe.each(["an existing entry", "an entry that both create"])("setting the c
     expect(await merged()).toEqual({ stock: 10, conflicts: [] });
   });
 
-  test("keeps increments when the conflict is resolved", async () => {
+  test("resolving concurrent counter assignments keeps the increments", async () => {
     const { a, b, set, merged } = await twoNodes();
     await set(a, 10);
     const uuid = await set(a, 12);
@@ -165,7 +165,7 @@ describe.each(["an existing entry", "an entry that both create"])("setting the c
     expect(after.stock).toBe((conflicts[0]?.losers[0]?.value as number) - 2);
   });
 
-  test("again resolves the conflict, and setting it in turns is none", async () => {
+  test("setting a counter again resolves the conflict, and sequential assignments do not conflict", async () => {
     const { a, b, set, merged } = await twoNodes();
     await set(a, 10);
     await set(b, 10);

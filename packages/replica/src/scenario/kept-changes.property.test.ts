@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { closeAll, expectConverged, pullOnce, refreshFrom, type TestNode, testNode } from "../testing/test-topology.js";
 
-/** One step of a history in which any node is refreshed from any other at any time, and removals are purged early. */
+/** One step in a random history in which any node can be refreshed from any other, and removals are purged early. */
 type Step =
   | { readonly kind: "create"; readonly at: number }
   | { readonly kind: "write"; readonly at: number; readonly entry: number; readonly change: "count" | "add" | "remove" }
@@ -44,12 +44,12 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 2, arbitrary: fc.record({ kind: fc.constant("pass" as const), ms: fc.integer({ min: 1, max: 25 }) }) },
 );
 
-/** Acknowledged writes to one entry, on any node. */
+/** The acknowledged writes to one entry, on any node. */
 interface Acknowledged {
   readonly uuid: Uuid;
   hits: number;
   readonly tags: Set<number>;
-  /** Removed by a write that had seen them. */
+  /** The tags that were removed by a write that had seen them. */
   readonly removedTags: Set<number>;
   isDeleted: boolean;
 }
@@ -57,11 +57,11 @@ interface Acknowledged {
 interface History {
   readonly nodes: readonly TestNode[];
   readonly entries: Acknowledged[];
-  /** Entries of which a refresh has discarded something. */
+  /** The entries from which a refresh has discarded something. */
   readonly handedOver: Set<Uuid>;
 }
 
-/** A node is refreshed by one that has not seen a deletion that it has purged. */
+/** A node is refreshed from a partner that has not seen a deletion which the node has already purged. */
 const PURGED_BEFORE_THE_REFRESH: Step[] = [
   { kind: "create", at: 2 },
   { kind: "pull", at: 1, from: 2, afterFrames: undefined },
@@ -74,7 +74,7 @@ const PURGED_BEFORE_THE_REFRESH: Step[] = [
 
 const numRuns = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 
-test("refreshes between any nodes keep each acknowledged write once, and each deletion", async () => {
+test("arbitrary refreshes keep every acknowledged write exactly once, and every deletion", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 50, size: "max" }), async (steps) => {
       const history = await begin();

@@ -34,7 +34,7 @@ afterEach(async () => {
   await shop.close();
 });
 
-test("save changes the entry with a unique value, or creates it", async () => {
+test("save updates the entry with the same unique value, or creates it", async () => {
   const { product } = shop.kinds;
   const tea = await product.save({ name: "Tea", price: 4, tags: ["hot"] });
   expect(await product.save({ name: "Tea", price: 5 })).toBe(tea);
@@ -42,7 +42,7 @@ test("save changes the entry with a unique value, or creates it", async () => {
   await product.save({ name: "Green tea", code: "T1" }, { by: "name" });
   const green = await product.save({ name: "Matcha", code: "T1" }, { by: "code" });
   expect((await product.get(green))?.attributes.name).toBe("Matcha");
-  // Its first name is free again, and its uuid is not.
+  // The entry's first name is free again, but the UUID derived from that name is not.
   expect(await product.save({ name: "Green tea" })).not.toBe(green);
   await product.delete(tea);
   expect(await product.save({ name: "Tea" })).not.toBe(tea);
@@ -55,7 +55,7 @@ test("save changes the entry with a unique value, or creates it", async () => {
   });
 });
 
-test("save on two nodes at once makes one entry", async () => {
+test("concurrent saves on two nodes create one entry", async () => {
   const other = await open();
   connect(other, shop);
   await other.waitFor(shop.token());
@@ -66,7 +66,7 @@ test("save on two nodes at once makes one entry", async () => {
   await other.close();
 });
 
-test("totals are those of a plain loop, by groups too, also in a transaction", async () => {
+test("aggregates match a plain loop, with and without grouping, and inside a transaction", async () => {
   const orders = fc.array(
     fc.record(
       {
@@ -119,7 +119,7 @@ const byStatus = <T extends { readonly status: string }>(all: readonly T[]): Map
   return groups;
 };
 
-test("totals refuse what is no number or no attribute", async () => {
+test("aggregates reject non-numeric values and unknown attributes", async () => {
   const { product } = shop.kinds;
   await product.create({ name: "Tea" });
   // @ts-expect-error it is a text
@@ -130,7 +130,7 @@ test("totals refuse what is no number or no attribute", async () => {
   await expect(product.max("price", { name: "Tea" })).rejects.toThrow("`where: { name: … }`");
 });
 
-test("a change or a deletion of all that match is one transaction", async () => {
+test("modifyAll and deleteAll each run as one transaction", async () => {
   const { order } = shop.kinds;
   for (let total = 0; total < 10; total += 1) await order.create({ total, status: total % 2 ? "paid" : "open" });
   expect(await order.modifyAll({ status: "paid", total: { lt: 6 } }, { status: "sent" })).toBe(3);
@@ -142,7 +142,7 @@ test("a change or a deletion of all that match is one transaction", async () => 
   expect(await order.count()).toBe(2);
 });
 
-test("a search finds what one reads, without regard to capitals and accents", async () => {
+test("search matches the visible values, ignoring case and accents", async () => {
   const { order, product } = shop.kinds;
   await product.create({ name: "Käsekuchen Straße Łódź", price: 1234.5, tags: ["Süß", "Über"] });
   const found = async (search: string): Promise<number> => (await product.query({ search })).entries.length;
@@ -156,7 +156,7 @@ test("a search finds what one reads, without regard to capitals and accents", as
   await expect(order.query({ search: 1 })).rejects.toMatchObject({ code: "invalid_argument" });
 });
 
-test("an entry brings along those that refer to it, also live", async () => {
+test("include loads the entries that refer to a result, in live queries too", async () => {
   const { order, product } = shop.kinds;
   const [tea, cup] = [await product.create({ name: "Tea" }), await product.create({ name: "Cup" })];
   const first = await order.create({ product: tea, total: 1 });

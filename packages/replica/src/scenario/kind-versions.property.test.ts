@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { KindAttribute, Uuid, Value } from "../index.js";
 import { closeAll, expectConverged, heal, refreshFrom, type TestNode, testNode } from "../testing/test-topology.js";
 
-// Versions of one program, side by side: none takes away what it cannot read.
+// Several versions of one application run side by side. None may remove data that it cannot read.
 
 const TYPES: readonly (KindAttribute | undefined)[] = [
   { type: "string" },
@@ -26,7 +26,7 @@ const version = fc.record({ x: rules, y: rules });
 type Version = Readonly<Record<(typeof NAMES)[number], KindAttribute | undefined>>;
 const step = fc.record({ at: fc.nat(2), entry: fc.nat(6), gives: fc.record({ x: fc.boolean(), y: fc.boolean() }) });
 
-/** A value that suits the attribute and is found in any text that has it; a boolean is like every other. */
+/** Returns a value of the attribute's type that can be traced by searching for it. Booleans cannot be traced. */
 const markedValue = ({ type, merge }: KindAttribute, mark: number): Value => {
   if (merge === "set") return [`s${mark}`, `t${mark}`];
   if (merge === "map") return { k: `m${mark}` };
@@ -51,7 +51,7 @@ const openVersion = (name: string, own: Version): Promise<TestNode> => {
   return testNode(name, { attributes: {}, ...{ kinds } });
 };
 
-test("every version shows every entry, and loses nothing that it did not show", async () => {
+test("every application version can read every entry, and never removes values that it cannot read", async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.tuple(version, version, version),
@@ -61,7 +61,9 @@ test("every version shows every entry, and loses nothing that it did not show", 
         const [first, ...others] = nodes as [TestNode, ...TestNode[]];
         for (const one of others) await refreshFrom(one, first);
         const uuids: Uuid[] = [];
-        /** By entry and attribute: what somebody wrote, and nobody replaced who had it before them. */
+        /**
+         * For each entry and attribute, the written values that have not been replaced by a writer who could see them.
+         */
         const due = new Map<string, Set<string>>();
         let mark = 1_000;
         for (const { at, entry, gives } of steps) {

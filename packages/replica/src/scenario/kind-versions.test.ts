@@ -4,7 +4,7 @@ import { connect, defineKinds, type KindReplica, type Kinds, openReplica, type R
 import { exposedStorage } from "../testing/raw-rows.js";
 import { closeAll, pullOnce, refreshFrom, restart, testNode } from "../testing/test-topology.js";
 
-// Versions 1 and 2 of a program, each with its own kinds, side by side for as long as it takes.
+// Versions 1 and 2 of an application, each with its own kinds, run side by side indefinitely.
 
 const first = defineKinds({
   product: {
@@ -57,8 +57,8 @@ afterEach(async () => {
   }
 });
 
-describe("beside version 1, version 2", () => {
-  test("adds an attribute, which version 1 neither sees nor deletes", async () => {
+describe("version 2 of an application alongside version 1", () => {
+  test("version 2 adds an attribute, which version 1 neither sees nor deletes", async () => {
     await young.kinds.product.modify(tea, { weight: 0.5 });
     await meet();
     const before = await old.kinds.product.get(tea);
@@ -75,7 +75,7 @@ describe("beside version 1, version 2", () => {
     });
   });
 
-  test("requires an attribute with a default, which entries of version 1 show", async () => {
+  test("version 2 requires an attribute with a default, which it returns for entries from version 1", async () => {
     const coffee = await old.kinds.product.create({ sku: "C1", title: "Coffee", price: 900 });
     await meet();
     await young.kinds.product.modify(tea, { vat: 0.07 });
@@ -86,33 +86,33 @@ describe("beside version 1, version 2", () => {
     ]);
     expect(await young.kinds.product.count({ vat: { gt: 0.1 } })).toBe(1);
     expect((await young.conflicts()).conflicts).toEqual([]);
-    // What shows can be written back, and the default stays one.
+    // The returned attributes can be written back, and the default is still not stored.
     const shown = await young.kinds.product.get(coffee);
     await young.kinds.product.put(coffee, shown?.attributes ?? { sku: "", name: "", price: 0 });
     expect((await young.get(coffee))?.attributes).not.toHaveProperty("vat");
   });
 
-  test("removes an attribute, with which version 1 goes on", async () => {
+  test("version 2 removes an attribute, which version 1 continues to use", async () => {
     await young.kinds.product.put(tea, { sku: "T1", name: "Tea", price: 1 });
     await meet();
     expect((await old.kinds.product.get(tea))?.attributes.color).toBe("green");
   });
 
-  test("renames an attribute, which is one value", async () => {
+  test("version 2 renames an attribute, and both versions share its value", async () => {
     await young.kinds.product.modify(tea, { name: "Green tea" });
     expect((await young.kinds.product.first({ orderBy: "name" }))?.attributes.name).toBe("Green tea");
     await meet();
     expect((await old.kinds.product.first({ where: { title: { startsWith: "G" } } }))?.uuid).toBe(tea);
   });
 
-  test("takes a new name for another type, beside which version 1 goes on", async () => {
+  test("version 2 stores a changed type under a new name, while version 1 keeps the old one", async () => {
     await young.kinds.product.modify(tea, { cents: 48_000 });
     await old.kinds.product.modify(tea, { price: 490 });
     await meet();
     expect((await young.kinds.product.get(tea))?.attributes).toMatchObject({ price: 490, cents: 48_000 });
   });
 
-  test("counts in what was a number, which version 1 reads and writes", async () => {
+  test("version 2 turns a number into a counter, which version 1 can still read and write", async () => {
     await young.kinds.product.modify(tea, { stock: { increment: 2 } });
     await meet();
     expect((await old.kinds.product.get(tea))?.attributes.stock).toBe(5);
@@ -123,7 +123,7 @@ describe("beside version 1, version 2", () => {
     expect((await old.kinds.product.get(tea))?.attributes.stock).toBe(9);
   });
 
-  test("makes values unique: those that break it stay, and new ones are refused there", async () => {
+  test("version 2 makes an attribute unique, which keeps existing duplicates and rejects new ones", async () => {
     await old.kinds.product.create({ sku: "A", title: "Oats", price: 1, maker: "Ann" });
     await meet();
     const makers = (await young.kinds.product.query()).entries.map(({ attributes }) => attributes.maker);
@@ -134,18 +134,18 @@ describe("beside version 1, version 2", () => {
   });
 });
 
-describe("a database that is opened by another version", () => {
+describe("a database that is opened by another version of the application", () => {
   const reopened = async <const K extends Kinds>(storage: ReturnType<typeof exposedStorage>, kinds: K) =>
     openReplica({ storage, kinds });
 
-  test("gets the rows of changed rules alone, while writes go on", async () => {
+  test("only the indexes of changed rules are rebuilt, while writes continue", async () => {
     const storage = exposedStorage();
     const before = await reopened(storage, first);
     const uuids = await fill(before, 1_000);
     await before.close();
     const after = await reopened(storage, second);
     const { product } = after.kinds;
-    // Before all rows are made, and in entries that the change has reached or not.
+    // Write before the indexes are complete, both to entries that are already converted and to those that are not.
     const writes = uuids.map((uuid, at) => at % 50 === 0 && product.modify(uuid, { weight: at, vat: at / 1_000 }));
     expect(await product.count()).toBe(1_000);
     expect((await product.query({ orderBy: "vat", limit: 2 })).entries).toHaveLength(2);
@@ -157,25 +157,25 @@ describe("a database that is opened by another version", () => {
     expect(await product.count({ vat: 0.19 })).toBe(980);
     expect(await product.count({ weight: 950 })).toBe(1);
     await after.close();
-    // And back.
+    // Switch back to the first version.
     const again = await reopened(storage, first);
     expect((await again.verify()).problems).toEqual([]);
     expect((await again.kinds.product.query({ orderBy: "title", limit: 2 })).entries).toHaveLength(2);
     await again.close();
   });
 
-  test("goes on with its rows after a crash, by whichever version opens it then", async () => {
+  test("an index change resumes after a crash, whichever version opens the database next", async () => {
     for (const next of [first, second, { product: { ...first.product, maker: { index: true } } }] as const) {
       const storage = exposedStorage();
       const before = await reopened(storage, first);
       const uuids = await fill(before, 1_000);
       await before.close();
-      // Closes before the last rows are made.
+      // Close the replica before the indexes are complete.
       await (await reopened(storage, second)).close();
       const after = await reopened(storage, next as typeof first);
       const { product } = after.kinds;
       expect((await after.verify()).problems).toEqual([]);
-      // The rows change over between these.
+      // The indexes are converted between these schemas.
       for (const uuid of uuids.slice(0, 30)) await product.modify(uuid, { price: -1 });
       expect(await product.count()).toBe(1_000);
       expect(await product.first({ where: { sku: "s7" } })).toMatchObject({ attributes: { price: -1 } });
@@ -184,7 +184,7 @@ describe("a database that is opened by another version", () => {
     }
   });
 
-  test("opens whatever its entries have, and shows an empty value where it cannot read them", async () => {
+  test("a database opens whatever its entries contain, and returns empty values for unreadable ones", async () => {
     const storage = exposedStorage();
     const before = await reopened(storage, first);
     await fill(before, 3);
@@ -207,7 +207,7 @@ describe("a database that is opened by another version", () => {
     await after.close();
   });
 
-  test("is told which attributes earlier versions still require", async () => {
+  test("opening logs which dropped attributes earlier versions still require", async () => {
     const storage = exposedStorage();
     await (await reopened(storage, first)).close();
     const warned: unknown[] = [];
@@ -219,7 +219,7 @@ describe("a database that is opened by another version", () => {
     await after.close();
   });
 
-  test("opens again after a refresh that brought what its version does not read", async () => {
+  test("a database reopens after a refresh has brought values that this version cannot read", async () => {
     const tools = await testNode("tools");
     await tools.replica.create({ kind: "product", sku: "half" });
     const till = await testNode("till", { storage: exposedStorage(), ...{ kinds: second } });
@@ -229,7 +229,7 @@ describe("a database that is opened by another version", () => {
     await closeAll([tools, till]);
   });
 
-  test("asks the entry that readers see, not each of its creations", async () => {
+  test("validation uses the combined entry, not each of its creations", async () => {
     const nodes = [await testNode("a", { storage: exposedStorage() }), await testNode("b")] as const;
     const [a, b] = nodes;
     await refreshFrom(b, a);

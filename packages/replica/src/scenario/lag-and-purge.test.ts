@@ -1,8 +1,8 @@
 /*
- * What a node may forget. Three nodes delete entries and values, a week passes, and some of them purge. A purge waits
- * for a partner's clock, for what a cut pull has left uncovered, and for open conflicts. A node that has missed purged
- * deletions pulls everything; one that has seen them goes on as ever. Nothing that was deleted may return. Model,
- * section 7.
+ * These tests cover what a node may forget. Three nodes delete entries and values, a week passes, and some of them
+ * purge. A purge waits for a partner's clock, for changes that an interrupted pull has left uncovered, and for open
+ * conflicts. A node that has missed purged deletions pulls a full copy, and other nodes continue normally. Nothing that
+ * was deleted may come back. See section 7 of the data model.
  */
 
 import type { Uuid } from "@concordat/crdt";
@@ -32,7 +32,7 @@ import { cutAfter, held } from "../testing/wire.js";
 const DAY_MS = 86_400_000;
 const WEEK_MS = 7 * DAY_MS;
 
-/** Three replicas of one domain that keep deletions for a week. Their clocks advance together. */
+/** Three replicas in one domain that keep deletions for a week. Their clocks advance together. */
 let a: TestNode;
 let b: TestNode;
 let c: TestNode;
@@ -68,7 +68,7 @@ const purgedRow = ({ replica }: TestNode, server: TestNode): number =>
   replica.ruv().get(server.replica.serverUuid)?.purged ?? 0;
 
 describe("a purge", () => {
-  test("removes a tombstone after a week on every node, and raises `purged", async () => {
+  test("a purge removes a week-old tombstone on every node, and advances `purged`", async () => {
     const [uuid] = (await createEntries(a, 1)) as [Uuid];
     await heal([a, b, c]);
     await a.replica.delete(uuid);
@@ -87,7 +87,7 @@ describe("a purge", () => {
     await expectConverged([a, b, c]);
   });
 
-  test("removes the marks of removed attributes, elements and keys, and leaves the entry at its place in the feed", async () => {
+  test("a purge removes the tombstones of attributes, elements and keys, without moving the entry in the feed", async () => {
     const uuid = await a.replica.create({ title: "stays", note: "goes", tags: ["x", "y"], settings: { k: 1, l: 2 } });
     await a.replica.modify(uuid, { note: undefined, tags: { remove: ["x"] }, settings: { remove: ["k"] } });
     await heal([a, b, c]);
@@ -101,7 +101,7 @@ describe("a purge", () => {
     expect(kindOf(await pullOnce(b, a))).toBe("up-to-date");
   });
 
-  test("finds nothing the second time, also after a restart", async () => {
+  test("a second purge finds nothing, even after a restart", async () => {
     const [uuid] = (await createEntries(a, 1)) as [Uuid];
     await a.replica.delete(uuid);
     await both(a, b);
@@ -113,7 +113,7 @@ describe("a purge", () => {
     expect(purgedRow(a, a)).toBeGreaterThan(0);
   });
 
-  test("takes several commits, with other writes between them", async () => {
+  test("a large purge takes several commits, and lets other writes run between them", async () => {
     const uuids = await createEntries(a, 600);
     await a.replica.transact(async (transaction) => {
       for (const uuid of uuids) await transaction.delete(uuid);
@@ -127,7 +127,7 @@ describe("a purge", () => {
     expect(a.replica.status().totals.tombstones).toBe(0);
   });
 
-  test("keeps tombstones from an interrupted pull until the node claims them", async () => {
+  test("a purge keeps tombstones from an interrupted pull until the version vector covers them", async () => {
     const uuids = await createEntries(a, 5);
     await heal([a, b, c]);
     for (const uuid of uuids) await a.replica.delete(uuid);
@@ -142,7 +142,7 @@ describe("a purge", () => {
     expect(c.replica.status().totals.tombstones).toBe(0);
   });
 
-  test("keeps the deletion of an entry from an interrupted pull until the node claims it, so that no partner brings the entry back", async () => {
+  test("a purge keeps the deletion of an uncovered entry, so that no partner can bring the entry back", async () => {
     const uuids = await createEntries(a, 5);
     expect(await pullOnce(c, a, { afterFrames: 5 })).toBe("cut");
     const [early] = (await c.replica.list()).entries;
@@ -159,7 +159,7 @@ describe("a purge", () => {
     expect(await kindAt(c, early.uuid)).toBe("absent");
   });
 
-  test("keeps a removal until all that it removed is covered, so that nothing of it comes again", async () => {
+  test("a purge keeps a removal until everything that it removed is covered, so that nothing comes back", async () => {
     const uuids = await createEntries(a, 5);
     expect(await pullOnce(c, a, { afterFrames: 5 })).toBe("cut");
     const [early] = (await c.replica.list()).entries;
@@ -175,7 +175,7 @@ describe("a purge", () => {
     expect((await a.replica.get(early.uuid))?.attributes).toEqual({ note: "new" });
   });
 
-  test("keeps what no partner has, until it is twice as old", async () => {
+  test("a purge keeps a deletion that no partner has until it reaches twice the retention period", async () => {
     const [uuid] = (await createEntries(a, 1)) as [Uuid];
     await both(a, b);
     await a.replica.delete(uuid);
@@ -188,7 +188,7 @@ describe("a purge", () => {
     expect(await purged(a)).toBe(1);
   });
 
-  test("runs by itself", async () => {
+  test("the purge runs automatically", async () => {
     const [uuid] = (await createEntries(a, 1)) as [Uuid];
     await a.replica.delete(uuid);
     await both(a, b);
@@ -196,7 +196,7 @@ describe("a purge", () => {
     for (const node of [a, b]) await eventually(async () => expect(await kindAt(node, uuid)).toBe("absent"));
   });
 
-  test("keeps a tombstone that holds a losing update until that is settled", async () => {
+  test("a purge keeps a tombstone with a lost update until that conflict is resolved", async () => {
     const uuid = await a.replica.create({ title: "one" });
     await heal([a, b, c]);
     await a.replica.delete(uuid);
@@ -214,8 +214,8 @@ describe("a purge", () => {
   });
 });
 
-describe("a purge by clocks that differ", () => {
-  test("removes nothing early when the own clock jumps ahead by a month", async () => {
+describe("a purge when clocks differ", () => {
+  test("nothing is purged early when the local clock jumps ahead by a month", async () => {
     const [uuid] = (await createEntries(a, 1)) as [Uuid];
     await a.replica.delete(uuid);
     await both(a, b);
@@ -230,7 +230,7 @@ describe("a purge by clocks that differ", () => {
     expect(await kindAt(a, uuid)).toBe("absent");
   });
 
-  test("removes nothing early when a partner's clock is far ahead", async () => {
+  test("nothing is purged early when a partner's clock is far ahead", async () => {
     const [uuid] = (await createEntries(a, 1)) as [Uuid];
     await a.replica.delete(uuid);
     b.clock.micros += 30 * DAY_MS * 1_000;
@@ -238,7 +238,7 @@ describe("a purge by clocks that differ", () => {
     expect(await purged(a)).toBe(0);
   });
 
-  test("removes nothing while no partner has answered since the start", async () => {
+  test("nothing is purged until a partner has answered after startup", async () => {
     const [uuid] = (await createEntries(a, 1)) as [Uuid];
     await a.replica.delete(uuid);
     await both(a, b);
@@ -251,7 +251,7 @@ describe("a purge by clocks that differ", () => {
     expect(await kindAt(a, uuid)).toBe("absent");
   });
 
-  test("follows the own clock on a node without partners", async () => {
+  test("a node without partners purges by its own clock", async () => {
     const alone = await testNode("alone");
     const [uuid] = (await createEntries(alone, 1)) as [Uuid];
     await alone.replica.delete(uuid);
@@ -262,8 +262,8 @@ describe("a purge by clocks that differ", () => {
   });
 });
 
-describe("a node that was away for too long", () => {
-  /** A and B make `change` and purge it while C is away for more than a week. */
+describe("a node that was offline for longer than the retention period", () => {
+  /** A and B make `change` and purge it while C is offline for more than a week. */
   const without = async (change: () => Promise<unknown>): Promise<void> => {
     await change();
     await both(a, b);
@@ -271,7 +271,7 @@ describe("a node that was away for too long", () => {
     for (const node of [a, b]) await purged(node);
   };
 
-  test("gets what it missed by pulling, and nothing that was removed returns", async () => {
+  test("a node that was offline too long catches up by pulling, and no deleted data comes back", async () => {
     const [uuid] = (await createEntries(a, 1)) as [Uuid];
     const other = await a.replica.create({ title: "one", note: "two" });
     await heal([a, b, c]);
@@ -292,7 +292,7 @@ describe("a node that was away for too long", () => {
     await expectConverged([a, b, c]);
   });
 
-  test("supplies only once it to pull the changes that it missed, and its partner waits for that", async () => {
+  test("a node that was offline too long supplies only after it has caught up, and its partner waits for that", async () => {
     const [uuid] = (await createEntries(a, 1)) as [Uuid];
     await heal([a, b, c]);
     await without(() => a.replica.delete(uuid));
@@ -307,7 +307,7 @@ describe("a node that was away for too long", () => {
     expect(await kindAt(a, uuid)).toBe("absent");
   });
 
-  test("that never catches up is reported, with what to do", async () => {
+  test("a partner that never catches up is reported with a remedy", async () => {
     const [uuid] = (await createEntries(a, 1)) as [Uuid];
     await heal([a, b, c]);
     await without(() => a.replica.delete(uuid));
@@ -320,7 +320,7 @@ describe("a node that was away for too long", () => {
     expect(statusOf(a).remedy).toContain("refresh repl://c from this node");
   });
 
-  test("supplies a node that it never pulls from, though it does not know what was deleted there", async () => {
+  test("a node that missed purged deletions still supplies a partner that it never pulls from", async () => {
     const [gone, changed, updated] = (await createEntries(c, 3)) as [Uuid, Uuid, Uuid];
     await c.replica.modify(changed, { tags: ["x", "y"] });
     await heal([a, b, c]);
@@ -339,7 +339,7 @@ describe("a node that was away for too long", () => {
     expect((await a.replica.conflicts()).conflicts).toMatchObject([{ kind: "deletion", uuid: updated }]);
   });
 
-  test("has no overlap with its partner: one domain, two histories", async () => {
+  test("two nodes in one domain with no common history report no-overlap", async () => {
     const sameDomain = (server: number) => ({
       fraction: () => 0.5,
       bytes: (length: number) => {
@@ -361,8 +361,8 @@ describe("a node that was away for too long", () => {
   });
 });
 
-describe("a node that was away for less", () => {
-  test("has seen exactly what is purged", async () => {
+describe("a node that was offline for less than the retention period", () => {
+  test("a node that has seen exactly the purged changes needs no full copy", async () => {
     const uuids = await createEntries(a, 3);
     await heal([a, b, c]);
     await a.replica.delete(uuids[0] as Uuid);
@@ -374,7 +374,7 @@ describe("a node that was away for less", () => {
     expect(await pullOnce(a, b)).toEqual({ kind: "up-to-date" });
   });
 
-  test("has not purged yet: it applies its supplier's purge before anything else", async () => {
+  test("a node applies its supplier's purge before any of the supplier's changes", async () => {
     const [uuid] = (await createEntries(a, 1)) as [Uuid];
     await heal([a, b, c]);
     await a.replica.delete(uuid);
@@ -387,7 +387,7 @@ describe("a node that was away for less", () => {
     expect(purgedRow(b, a)).toBe(purgedRow(a, a));
   });
 
-  test("gets a uuid that is created again after the purge", async () => {
+  test("a node receives a UUID that is created again after the purge", async () => {
     const [uuid] = (await createEntries(a, 1)) as [Uuid];
     await heal([a, b, c]);
     await a.replica.delete(uuid);
@@ -403,7 +403,7 @@ describe("a node that was away for less", () => {
     await expectConverged([a, b, c]);
   });
 
-  test("gets a uuid that is created again after two nodes deleted it concurrently", async () => {
+  test("a node receives a UUID that is created again after two nodes deleted it concurrently", async () => {
     const apartMs = 1_800_000;
     const [uuid, other] = (await createEntries(a, 2)) as [Uuid, Uuid];
     await heal([a, b, c]);
@@ -413,7 +413,7 @@ describe("a node that was away for less", () => {
     await b.replica.delete(uuid);
     await heal([a, b, c]);
     pass(WEEK_MS - apartMs + 1);
-    // Each node has now purged a deletion by A that is later than the one waiting for B's.
+    // Each node has now purged a deletion by A that is later than the one that waits for B's deletion.
     for (const node of [a, b, c]) await purged(node);
     for (const node of [a, b, c]) expect(await kindAt(node, other)).toBe("absent");
     pass(apartMs);
@@ -427,7 +427,7 @@ describe("a node that was away for less", () => {
     await expectConverged([a, b, c]);
   });
 
-  test("writes nothing for a year while others do", async () => {
+  test("a node that writes nothing for a year stays in sync", async () => {
     for (let week = 0; week < 53; week += 1) {
       const [gone] = (await createEntries(a, 1, `week ${week}`)) as [Uuid];
       await both(a, b);
@@ -445,7 +445,7 @@ describe("a node that was away for less", () => {
     await expectConverged([a, b, c]);
   });
 
-  test("shares its domain with a server that is gone for good", async () => {
+  test("nodes stay in sync after a server has left the domain permanently", async () => {
     const [uuid] = (await createEntries(c, 1)) as [Uuid];
     await heal([a, b, c]);
     await a.replica.delete(uuid);
@@ -461,7 +461,7 @@ describe("a node that was away for less", () => {
 });
 
 describe("an interrupted refresh", () => {
-  test("starts over when its supplier has purged meanwhile, so that the copy keeps nothing of that", async () => {
+  test("an interrupted refresh starts over if the supplier has purged since, so that the copy keeps no purged data", async () => {
     const d = await testNode("d");
     const uuids = await createEntries(a, 6);
     await both(a, b);
@@ -480,7 +480,7 @@ describe("an interrupted refresh", () => {
   });
 });
 
-test("a pull during a purge does not revive the entry, though the supplier has not seen the deletion", async () => {
+test("a pull during a purge does not revive the entry, even if the supplier has not seen the deletion", async () => {
   const [deleted, kept] = (await createEntries(a, 2)) as [Uuid, Uuid];
   await a.replica.modify(kept, { note: "gone" });
   await both(a, b);
@@ -502,7 +502,7 @@ test("a pull during a purge does not revive the entry, though the supplier has n
   await expectConverged([a, b]);
 });
 
-test("a pull during a purge does not bring back the tombstone, though the supplier still has it", async () => {
+test("a pull during a purge does not bring back the tombstone, even if the supplier still has it", async () => {
   const [uuid] = (await createEntries(a, 1)) as [Uuid];
   await heal([a, b, c]);
   await a.replica.delete(uuid);
@@ -523,7 +523,7 @@ test("a pull during a purge does not bring back the tombstone, though the suppli
   await expectConverged([a, b, c]);
 });
 
-test("a node completes its interrupted purge as its supplier did, and then gets a uuid that was created again", async () => {
+test("a node finishes an interrupted purge before it receives a UUID that was created again", async () => {
   let commits = Number.NEGATIVE_INFINITY;
   const storage = faultyStorage(memoryStorage(), ({ operation }) => {
     if (operation !== "commit") return undefined;
@@ -531,7 +531,7 @@ test("a node completes its interrupted purge as its supplier did, and then gets 
     return commits > 1 ? { kind: "error", code: "store_io" } : undefined;
   });
   const d = await testNode("d", { storage });
-  // One more than one commit purges, and all in one change.
+  // Delete one more entry than a single commit purges, all in one change.
   const uuids = (await createEntries(a, REPLICA_LIMITS.purgedEntriesMax + 1)).sort();
   const last = uuids.at(-1) as Uuid;
   await refreshFrom(d, a);

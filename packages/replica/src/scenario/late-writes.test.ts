@@ -2,7 +2,7 @@ import { memoryStorage } from "@concordat/storage";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { defineKinds, openReplica, type Replica, type Uuid } from "../index.js";
 
-/** What a page had read before it lost its network, and what it makes of that. */
+/** What a web client had read before it went offline, and the values that it writes afterwards. */
 const SEEN = { title: "plan", owner: "Ann", tags: ["a", "b"], votes: 3, rooms: { x: 1, y: 2 } };
 const EDITED = { title: "plan B", owner: "Ann", tags: ["b", "c"], votes: 5, rooms: { x: 9 } };
 
@@ -23,7 +23,7 @@ afterEach(async () => {
 
 const shown = async (): Promise<unknown> => (await replica.get(uuid))?.attributes;
 
-test("a late write changes what its writer had changed, and nothing else", async () => {
+test("a late write changes only what its client had changed", async () => {
   await replica.modify(uuid, {
     owner: "Bob",
     tags: { add: ["d"] },
@@ -40,14 +40,14 @@ test("a late write changes what its writer had changed, and nothing else", async
   });
 });
 
-test("the same write again changes nothing", async () => {
+test("repeating a late write changes nothing", async () => {
   await replica.modify(uuid, { title: "plan B", tags: ["c"] }, { seen: SEEN });
   const { version } = (await replica.get(uuid)) ?? {};
   await replica.modify(uuid, { title: "plan B", tags: ["c"] }, { seen: SEEN });
   expect((await replica.get(uuid))?.version).toBe(version);
 });
 
-test("a value that both have changed is refused, and nothing else is written", async () => {
+test("a late write is rejected entirely if another writer has changed the same value", async () => {
   await replica.modify(uuid, { title: "plan A" });
   for (const title of ["plan B", undefined])
     await expect(replica.modify(uuid, { tags: ["x"], title }, { seen: SEEN })).rejects.toMatchObject({
@@ -57,7 +57,7 @@ test("a value that both have changed is refused, and nothing else is written", a
   expect(await shown()).toEqual({ ...SEEN, title: "plan A" });
 });
 
-test("a kind takes what was seen by its own names", async () => {
+test("a kind accepts `seen` values under its declared attribute names", async () => {
   const kinds = defineKinds({
     task: { name: { type: "string", required: true, stored: "title" }, due: { type: "date" } },
   });

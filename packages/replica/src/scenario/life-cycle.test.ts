@@ -10,7 +10,7 @@ import {
   topology,
 } from "../testing/test-topology.js";
 
-/** Two replicas of one domain that pull only on request. */
+/** Two replicas in one domain that pull only on request. */
 let a: TestNode;
 let b: TestNode;
 
@@ -38,14 +38,14 @@ const expectDeleted = async (uuid: Uuid): Promise<void> => {
   for (const { name, replica } of [a, b]) expect((await replica.lookup(uuid)).kind, name).toBe("tombstone");
 };
 
-describe("changes one way", () => {
-  test("bring an entry to B unchanged, byte by byte", async () => {
+describe("replication in one direction", () => {
+  test("an entry arrives on B byte for byte", async () => {
     const uuid = await a.replica.create({ title: "one", tags: ["x", "y"], settings: { colour: "red" }, hits: 3 });
     await pullOnce(b, a);
     await expectShown(uuid, { title: "one", tags: ["x", "y"], settings: { colour: "red" }, hits: 3 });
   });
 
-  test("bring a creation, a change and a deletion, each with its pull", async () => {
+  test("a creation, an update and a deletion each arrive with the next pull", async () => {
     const uuid = await a.replica.create({ title: "one" });
     await pullOnce(b, a);
     await a.replica.modify(uuid, { title: "two", note: "new" });
@@ -56,14 +56,14 @@ describe("changes one way", () => {
     await expectDeleted(uuid);
   });
 
-  test("bring an entry that was created and deleted between two pulls as deleted", async () => {
+  test("an entry that was created and deleted between two pulls arrives as deleted", async () => {
     const uuid = await a.replica.create({ title: "short-lived" });
     await a.replica.delete(uuid);
     await pullOnce(b, a);
     await expectDeleted(uuid);
   });
 
-  test("change nothing when there is nothing new", async () => {
+  test("a pull changes nothing when there is nothing new", async () => {
     await a.replica.create({ title: "one" });
     await pullOnce(b, a);
     const before = b.replica.ruv();
@@ -72,15 +72,15 @@ describe("changes one way", () => {
   });
 });
 
-describe("changes both ways", () => {
-  test("give both nodes all entries", async () => {
+describe("replication in both directions", () => {
+  test("both nodes end up with all entries", async () => {
     const [mine, theirs] = [await a.replica.create({ title: "a" }), await b.replica.create({ title: "b" })];
     await both();
     await expectShown(mine, { title: "a" });
     await expectShown(theirs, { title: "b" });
   });
 
-  test("keep both when they are to different attributes of one entry", async () => {
+  test("concurrent writes to different attributes of one entry are both kept", async () => {
     const uuid = await a.replica.create({ title: "shared" });
     await pullOnce(b, a);
     await a.replica.modify(uuid, { left: 1 });
@@ -89,7 +89,7 @@ describe("changes both ways", () => {
     await expectShown(uuid, { title: "shared", left: 1, right: 2 });
   });
 
-  test("show the later of two concurrent writes to one attribute", async () => {
+  test("the later of two concurrent writes to one attribute wins", async () => {
     const uuid = await a.replica.create({ title: "shared" });
     await pullOnce(b, a);
     b.clock.micros += 1_000;
@@ -99,7 +99,7 @@ describe("changes both ways", () => {
     await expectShown(uuid, { title: "later" });
   });
 
-  test("follow an entry through its life: created on A, changed on B, then on A, deleted on B", async () => {
+  test("an entry can be created on A, updated on B and A, and deleted on B", async () => {
     const uuid = await a.replica.create({ title: "one" });
     await pullOnce(b, a);
     await b.replica.modify(uuid, { title: "two" });
@@ -112,7 +112,7 @@ describe("changes both ways", () => {
     await expectDeleted(uuid);
   });
 
-  test("delete an entry once when both nodes delete it", async () => {
+  test("an entry that both nodes delete ends up as one tombstone", async () => {
     const uuid = await a.replica.create({ title: "one" });
     await pullOnce(b, a);
     await a.replica.delete(uuid);
@@ -122,7 +122,7 @@ describe("changes both ways", () => {
     expect(await a.replica.lookup(uuid)).toEqual(await b.replica.lookup(uuid));
   });
 
-  test("let a node with a slow clock overwrite what it has read", async () => {
+  test("a node with a slow clock can overwrite a value that it has read", async () => {
     b.clock.micros -= 60_000_000;
     const uuid = await a.replica.create({ title: "fast" });
     await pullOnce(b, a);
@@ -133,7 +133,7 @@ describe("changes both ways", () => {
 });
 
 describe("a removed attribute", () => {
-  test("is removed on the other node", async () => {
+  test("the removal of an attribute replicates", async () => {
     const uuid = await a.replica.create({ title: "kept", note: "goes" });
     await pullOnce(b, a);
     await a.replica.modify(uuid, { note: undefined });
@@ -141,7 +141,7 @@ describe("a removed attribute", () => {
     await expectShown(uuid, { title: "kept" });
   });
 
-  test("can be written again by a node that has seen the removal", async () => {
+  test("a removed attribute can be written again by a node that has seen the removal", async () => {
     const uuid = await a.replica.create({ title: "kept", note: "goes" });
     await pullOnce(b, a);
     await a.replica.modify(uuid, { note: undefined });
@@ -151,7 +151,7 @@ describe("a removed attribute", () => {
     await expectShown(uuid, { title: "kept", note: "back" });
   });
 
-  test("shows the later of a concurrent removal and write", async () => {
+  test("the later of a concurrent removal and write wins", async () => {
     const uuid = await a.replica.create({ note: "first" });
     await pullOnce(b, a);
     await b.replica.modify(uuid, { note: "second" });
@@ -162,10 +162,10 @@ describe("a removed attribute", () => {
   });
 });
 
-describe("sets of sessions, value by value", () => {
+describe("a set of login sessions", () => {
   const session = (id: string, issuedBy: string) => ({ [id]: { issuedBy } });
 
-  test("stay open when two nodes open them for one account concurrently", async () => {
+  test("sessions that two nodes add to one account concurrently are both kept", async () => {
     const uuid = await a.replica.create({ name: "ada" });
     await pullOnce(b, a);
     await a.replica.modify(uuid, { settings: { set: session("s1", "a") } });
@@ -174,7 +174,7 @@ describe("sets of sessions, value by value", () => {
     await expectShown(uuid, { name: "ada", settings: { ...session("s1", "a"), ...session("s2", "b") } });
   });
 
-  test("are revoked one by one while another node opens new ones", async () => {
+  test("sessions can be revoked individually while another node adds new ones", async () => {
     const uuid = await a.replica.create({ name: "ada", settings: session("s1", "a") });
     await pullOnce(b, a);
     await a.replica.modify(uuid, { settings: { remove: ["s1"] } });
@@ -183,7 +183,7 @@ describe("sets of sessions, value by value", () => {
     await expectShown(uuid, { name: "ada", settings: session("s2", "b") });
   });
 
-  test("contain an element that A removes and B adds again later", async () => {
+  test("a set contains an element that A removes and B adds again later", async () => {
     const uuid = await a.replica.create({ tags: ["s1"] });
     await pullOnce(b, a);
     await a.replica.modify(uuid, { tags: { remove: ["s1"] } });
@@ -205,7 +205,7 @@ describe("sets of sessions, value by value", () => {
 });
 
 describe("a new node", () => {
-  test("joins by a refresh, has everything, and supplies what it writes", async () => {
+  test("a new node joins by a refresh, receives everything, and supplies its own writes", async () => {
     const uuid = await a.replica.create({ title: "before" });
     const gone = await a.replica.create({ title: "gone before" });
     await a.replica.delete(gone);
@@ -221,7 +221,7 @@ describe("a new node", () => {
     await closeAll([c]);
   });
 
-  test("with data of its own is refused by its domain, until it is refreshed", async () => {
+  test("a new node with its own data gets a domain mismatch until it is refreshed", async () => {
     await a.replica.create({ title: "one" });
     const c = await testNode("c");
     await c.replica.create({ title: "another database" });
@@ -234,7 +234,7 @@ describe("a new node", () => {
     await closeAll([c]);
   });
 
-  test("takes a new server uuid when it is refreshed again, and keeps its writes unless it becomes a plain copy", async () => {
+  test("a second refresh gives a new server UUID, and keeps local writes unless they are discarded", async () => {
     await a.replica.create({ title: "one" });
     const own = await b.replica.create({ title: "only here" });
     const before = b.replica.serverUuid;
@@ -247,7 +247,7 @@ describe("a new node", () => {
   });
 });
 
-test("a relay sends on what it merged from another node, though its own change is newer", async () => {
+test("a relay forwards an older change from another node even if its own change is newer", async () => {
   const c = await testNode("c");
   await refreshFrom(c, a);
   const uuid = await a.replica.create({ tags: ["first"] });
@@ -256,11 +256,11 @@ test("a relay sends on what it merged from another node, though its own change i
   await a.replica.modify(uuid, { tags: { add: ["x"] } });
   b.clock.micros += 1_000;
   await b.replica.modify(uuid, { tags: { add: ["y"] } });
-  // C has seen all of B; then B merges A's x, which is older than its own y. C must get x all the same.
+  // C has seen everything from B. B then merges A's x, which is older than its own y, and C must still get x.
   await pullOnce(c, b);
   await pullOnce(b, a);
   await pullOnce(c, b);
-  // Ordered by encoding, the shorter text first.
+  // Set elements are sorted by their encoding, which puts the shorter string first.
   expect(await shown(c, uuid)).toEqual({ tags: ["x", "y", "first"] });
   await pullOnce(a, c);
   await both();

@@ -15,7 +15,7 @@ import {
   testNode,
 } from "../testing/test-topology.js";
 
-/** More rows than a complete version vector may have on the wire. */
+/** This is more rows than a complete version vector may have on the wire. */
 const GONE = 2_500;
 
 let a: TestNode;
@@ -32,7 +32,7 @@ afterEach(() => closeAll([a, b]));
 describe("a domain that has had thousands of servers", () => {
   beforeEach(() => addGoneServers(a, GONE));
 
-  test("refreshes a new node, and both replicate", async () => {
+  test("a domain with thousands of former servers can refresh a new node and replicate with it", async () => {
     expect(await refreshFrom(b, a)).toMatchObject({ kind: "refreshed" });
     a.replica.setPartners([partner(a, b)]);
     b.replica.setPartners([partner(b, a)]);
@@ -47,18 +47,18 @@ describe("a domain that has had thousands of servers", () => {
     await expectConverged([a, b]);
   });
 
-  test("sends only the changed rows of the version vector and of the server table", async () => {
+  test("a pull sends only the changed rows of the version vector and the server table", async () => {
     await refreshFrom(b, a);
     await pullOnce(b, a);
     await createEntries(a, 1);
     const channel = dial(b, a);
     expect(await b.replica.pullFrom(channel)).toMatchObject({ kind: "applied" });
-    // A row has 48 bytes: these limits hold the changed rows, but not all 2,500.
+    // A row has 48 bytes, so these limits allow the changed rows but not all 2,500.
     expect(channel.traffic.bytesReceived).toBeLessThan(3_000);
     expect(channel.traffic.bytesSent).toBeLessThan(3_000);
   });
 
-  test("supplies a consumer that knows none of its servers, and lacks more than a request holds", async () => {
+  test("a consumer that lacks more version vector rows than fit into one request is still supplied", async () => {
     await refreshFrom(b, a);
     await addGoneServers(b, 2 * GONE);
     await createEntries(b, 1);
@@ -68,7 +68,7 @@ describe("a domain that has had thousands of servers", () => {
     await expectConverged([a, b]);
   });
 
-  test("refuses a node of an earlier version that cannot read it, and names the remedy", async () => {
+  test("an older node that cannot handle so many servers is rejected with a remedy", async () => {
     const [near, far] = channelPair({ partners: ["repl://a", "repl://old"] });
     void a.replica.accept(far);
     const conversation = openConversation(near, { role: "consumer", limits: DEFAULT_LIMITS });
@@ -84,13 +84,11 @@ describe("a domain that has had thousands of servers", () => {
       limits: DEFAULT_LIMITS,
     });
     await conversation.send({ type: "refresh", cursor: undefined });
-    await expect(conversation.receive()).rejects.toThrow(
-      /2501 servers, but concordat 0.1.0 supports only 1000/,
-    );
+    await expect(conversation.receive()).rejects.toThrow(/2501 servers, but concordat 0.1.0 supports only 1000/);
   });
 });
 
-test("the token of a write stays short, however many servers the domain has had", async () => {
+test("a token stays short, however many servers the domain has had", async () => {
   await createEntries(a, 1);
   const { length } = a.replica.token();
   await addGoneServers(a, GONE);

@@ -34,19 +34,19 @@ afterEach(async () => {
   await closeAll([a, b]);
 });
 
-/** Counts of a supplier's frames: queued for sending, sent, and received by the consumer. */
+/** The numbers of a supplier's frames that were queued, sent, and received by the consumer. */
 interface Frames {
   requested: number;
   sent: number;
   taken: number;
-  /** The largest numbers of frames in transit and waiting. */
+  /** The largest numbers of frames that were in transit and waiting at one time. */
   onTheirWay: number;
   waiting: number;
 }
 
 const QUEUE = 2;
 
-/** A connection with a short queue that counts frames. */
+/** Opens a connection that has a short queue, and counts its frames. */
 const countedDial = (consumer: TestNode, supplier: TestNode, frames: Frames): Channel => {
   const partners = [originOf(supplier), originOf(consumer)] as const;
   const [near, far] = channelPair({ partners, queueFramesMax: QUEUE });
@@ -71,14 +71,14 @@ const countedDial = (consumer: TestNode, supplier: TestNode, frames: Frames): Ch
 };
 
 describe("a stream of many chunks", () => {
-  test("waits for its consumer with a few frames in transit, whatever the size of the database", async () => {
+  test("backpressure keeps only a few frames in transit, whatever the size of the database", async () => {
     await createEntries(a, 300);
     const frames: Frames = { requested: 0, sent: 0, taken: 0, onTheirWay: 0, waiting: 0 };
     const gate = new Gate();
     const over = held(countedDial(b, a, frames), ({ type }) => (type === "begin" ? gate.pass() : undefined));
     const refreshing = refreshFrom(b, a, { over });
     await gate.reached;
-    // Hello and Begin have arrived; what follows fills the queue and stops.
+    // Hello and Begin have arrived. The following frames fill the queue, and then the supplier stops.
     await vi.waitFor(() => expect(frames.requested).toBe(2 + QUEUE), { interval: 2 });
     gate.open();
     expect(await refreshing).toMatchObject({ kind: "refreshed", entries: 300 });
@@ -88,7 +88,7 @@ describe("a stream of many chunks", () => {
     await expectConverged([a, b]);
   });
 
-  test("is applied before the consumer reads on", async () => {
+  test("a consumer applies chunks before it reads further ones", async () => {
     await createEntries(a, 40);
     await refreshFrom(b, a);
     await createEntries(a, 40, "new");
@@ -101,13 +101,13 @@ describe("a stream of many chunks", () => {
       ahead = Math.max(ahead, taken - applied());
     });
     await b.replica.pullFrom(over);
-    // One group is being committed while the next arrives, and the last chunk waits until its successor shows that it
-    // is not the final one.
+    // One group is being committed while the next arrives. The last chunk waits until the next message shows that it is
+    // not the final one.
     expect(ahead).toBeLessThanOrEqual((2 * REPLICA_LIMITS.chunksAppliedMax + 1) * 2);
     await expectConverged([a, b]);
   });
 
-  test("counts small changes of large entries as large, since merging reads the entries", async () => {
+  test("a small change to a large entry counts as large, because merging reads the whole entry", async () => {
     const large = await testNode("large", { chunk: { entriesMax: 2_000, bytesMax: 1 << 20 } });
     const text = "x".repeat(200_000);
     const uuids = await Promise.all(Array.from({ length: 12 }, () => large.replica.create({ text })));
@@ -124,7 +124,7 @@ describe("a stream of many chunks", () => {
   });
 });
 
-describe("a supplier that walks its feed", () => {
+describe("a supplier that reads its feed", () => {
   let storage: ExposedStorage;
   let node: TestNode;
 
@@ -145,7 +145,7 @@ describe("a supplier that walks its feed", () => {
     return sizes;
   };
 
-  test("reads many small entries at a time, and few large ones", async () => {
+  test("a supplier reads many small entries at a time, but few large ones", async () => {
     await createEntries(node, 300);
     expect(await readSizes()).toEqual([16, 128, 112, 44]);
     const text = "x".repeat(1 << 16);
@@ -153,7 +153,7 @@ describe("a supplier that walks its feed", () => {
     for (const size of (await readSizes()).slice(5)) expect(size).toBeLessThanOrEqual(16);
   });
 
-  test("reports its position when it has nothing to send", async () => {
+  test("a supplier reports its position when it has nothing to send for a while", async () => {
     await createEntries(node, 100);
     const limits = storedEntryLimits();
     const database = await Database.open("", storage.store, limits);

@@ -13,12 +13,12 @@ import {
 } from "../testing/test-topology.js";
 import { conflictsOf, expectSameViews } from "../testing/views.js";
 
-/** One step of a history in which some nodes have the next schema of a program, and others the previous one. */
+/** One step in a random history in which some nodes have the new schema and others the old one. */
 type Step =
   | { readonly kind: "count"; readonly at: number; readonly amount: number }
   | { readonly kind: "element"; readonly at: number; readonly element: string; readonly isPresent: boolean }
   | { readonly kind: "key"; readonly at: number; readonly key: string; readonly value: number | undefined }
-  /** The first write of an attribute, on nodes of either schema. */
+  /** The first write to an attribute, on a node with either schema. */
   | { readonly kind: "first"; readonly at: number; readonly element: string }
   | { readonly kind: "pull"; readonly at: number; readonly from: number }
   | { readonly kind: "turn"; readonly at: number };
@@ -59,8 +59,8 @@ const NEXT: Schema = {
 };
 
 /**
- * The expected values: writes by nodes with the new kinds, on top of the previous value. The newest write of an element
- * or key counts.
+ * The expected values, which are the writes with the new merge types applied to the previous value. The newest write of
+ * an element or key wins.
  */
 class Expected {
   hits = 41;
@@ -104,7 +104,7 @@ const write = async (node: TestNode, uuid: Uuid, step: Step, expected: Expected)
 
 const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 
-test("an attribute with a new merge kind starts from the value that it showed, once, whichever node writes first", async () => {
+test("an attribute with a new merge type includes its previous value exactly once, whichever node writes first", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 3, maxLength: 30, size: "max" }), async (steps) => {
       const nodes = await topology(["a", "b", "c"], { attributes: BEFORE });
@@ -133,7 +133,7 @@ test("an attribute with a new merge kind starts from the value that it showed, o
       expect(hits).toBe(expected.hits);
       expect([...tags].sort()).toEqual(expected.all("tag").map(([element]) => element));
       expect(Object.entries(settings).sort()).toEqual(expected.all("key"));
-      // A refreshed node shows the same as one that pulled.
+      // A refreshed node must return the same values as one that pulled.
       await refreshFrom(nodes[1] as TestNode, first);
       await expectSameViews(nodes);
       for (const { kind, attribute, key } of await conflictsOf(first))

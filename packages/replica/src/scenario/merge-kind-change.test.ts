@@ -1,6 +1,7 @@
 /*
- * The next version of a program makes a register a set, a map or a counter, while a node with the old schema goes on
- * writing. The new kind starts from the value that showed, once, and lists what it cannot hold. Model, section 2.
+ * A new version of an application turns a register into a set, a map or a counter, while a node with the old schema
+ * keeps writing. The new merge type starts from the previous value exactly once, and lists values that it cannot hold
+ * as conflicts. See section 2 of the data model.
  */
 
 import type { Uuid, Value } from "@concordat/crdt";
@@ -9,12 +10,12 @@ import { type AttributeChange, defineMergeKind, type Schema } from "../index.js"
 import { closeAll, expectConverged, heal, type TestNode, topology } from "../testing/test-topology.js";
 import { conflictsOf, expectSameViews, only, shown } from "../testing/views.js";
 
-/** The merge kinds in the next version of a program. */
+/** The merge types in the new version of the application. */
 const next: Schema = { tags: { merge: "set" }, settings: { merge: "map" }, hits: { merge: "counter" } };
 
 /**
- * `old` keeps the first schema. The nodes pull only on request. In the end all have the same states, and those with the
- * same schema show the same.
+ * The nodes pull only on request, and `old` keeps the first schema. After each test, all nodes must have the same
+ * states, and nodes with the same schema the same views.
  */
 let a: TestNode;
 let b: TestNode;
@@ -41,7 +42,7 @@ const before = async (attribute: string, value: Value): Promise<Uuid> => {
   return uuid;
 };
 
-/** The value that every node with the new schema shows after all have pulled. */
+/** Returns the value on which all nodes with the new schema agree after replication. */
 const everywhere = async (uuid: Uuid, attribute: string): Promise<Value | undefined> => {
   await heal(nodes);
   const [value, other] = await Promise.all(
@@ -54,7 +55,7 @@ const everywhere = async (uuid: Uuid, attribute: string): Promise<Value | undefi
 type Write = readonly [node: () => TestNode, change: AttributeChange];
 const [onA, onB, onOld] = [() => a, () => b, () => old];
 
-/** Concurrent writes, in this order of time. */
+/** Concurrent writes, in the order of their timestamps. */
 const apart: readonly (readonly [string, string, Value, readonly Write[], Value | undefined])[] = [
   [
     "counts on",
@@ -190,7 +191,7 @@ const apart: readonly (readonly [string, string, Value, readonly Write[], Value 
   ],
 ];
 
-describe("an attribute of a new merge kind that nodes write concurrently", () => {
+describe("concurrent writes to an attribute with a new merge type", () => {
   test.each(apart)("%s: %s %j", async (_, attribute, value, writes, expected) => {
     const uuid = await before(attribute, value);
     expect(await everywhere(uuid, attribute)).toEqual(Array.isArray(value) ? [...value].sort() : value);
@@ -205,7 +206,7 @@ describe("an attribute of a new merge kind that nodes write concurrently", () =>
   });
 });
 
-/** Sequential writes; each has seen the ones before. */
+/** Sequential writes, each of which has seen the previous ones. */
 const inTurn: readonly (readonly [string, string, Value, readonly Write[], Value | undefined])[] = [
   [
     "an old node sets a count",
@@ -306,7 +307,7 @@ const inTurn: readonly (readonly [string, string, Value, readonly Write[], Value
   ],
 ];
 
-describe("an attribute of a new merge kind that nodes write in turn", () => {
+describe("sequential writes to an attribute with a new merge type", () => {
   test.each(inTurn)("%s: %s %j", async (_, attribute, value, writes, expected) => {
     const uuid = await before(attribute, value);
     for (const [node, change] of writes) {
@@ -318,7 +319,7 @@ describe("an attribute of a new merge kind that nodes write in turn", () => {
   });
 });
 
-test("a program's own kind joins the previous value, and omits what it does not accept", async () => {
+test("a custom merge type joins the previous value, and omits one that it rejects", async () => {
   const uuid = await before("best", 41);
   await old.replica.modify(uuid, { title: "text" });
   await heal(nodes);
@@ -339,7 +340,7 @@ test("a program's own kind joins the previous value, and omits what it does not 
   expect([await everywhere(uuid, "best"), await everywhere(uuid, "title")]).toEqual([50, 1]);
 });
 
-test("a value written back as nodes of both schemas read it changes nothing", async () => {
+test("writing back a value that was read under either schema changes nothing", async () => {
   const uuid = await before("hits", 41);
   await old.replica.modify(uuid, { tags: ["b", "a"], settings: { k: 1 } });
   await heal(nodes);
@@ -352,7 +353,7 @@ test("a value written back as nodes of both schemas read it changes nothing", as
   }
 });
 
-test("a long list is not stored twice", async () => {
+test("converting a long array to a set does not store it twice", async () => {
   const list = Array.from({ length: 1_000 }, (_, index) => `${index}`.padStart(100, "x")).sort();
   const uuid = await before("tags", list);
   const bytes = a.replica.status().totals.recordBytes;
@@ -363,7 +364,7 @@ test("a long list is not stored twice", async () => {
   expect(a.replica.status().totals.recordBytes).toBeLessThan(bytes + 1_000);
 });
 
-test("a value that the kind cannot hold is a conflict, which a whole value or a resolution settles", async () => {
+test("a value that the merge type cannot hold is a conflict until it is overwritten or resolved", async () => {
   const uuid = await before("title", "text");
   const written = { hits: "many", settings: [1] };
   await old.replica.modify(uuid, written);
@@ -382,7 +383,7 @@ test("a value that the kind cannot hold is a conflict, which a whole value or a 
   for (const node of nodes) expect(await conflictsOf(node)).toEqual([]);
 });
 
-describe("a node without the new schema shows the newest write, and lists what that cannot hold", () => {
+describe("a node with the old schema returns the newest write, and lists the others as conflicts", () => {
   const collisions: readonly (readonly [string, Write, Write, Value, Value, Value])[] = [
     ["a text beside elements", [onA, { add: ["b"] }], [onOld, "none"], "none", ["b"], ["b", "none"]],
     ["an object beside keys", [onA, { add: ["b"] }], [onOld, { k: 1 }], { k: 1 }, ["b"], [{ k: 1 }, "b"]],
@@ -413,7 +414,7 @@ test.each([
   ["tags", { add: ["b"] }, ["b", null], []],
   ["settings", { set: { k: 1 } }, { k: 1 }, [null]],
   ["hits", { increment: 1 }, 1, [null]],
-] as const)("the null of a JSON document beside %s is a value like any other", async (name, change, value, lost) => {
+] as const)("a JSON null alongside %s is treated like any other value", async (name, change, value, lost) => {
   const uuid = await before("other", 1);
   await old.replica.setSchema({ other: { type: "json" }, [name]: { type: "json" } });
   await old.replica.modify(uuid, { [name]: null });

@@ -23,7 +23,7 @@ beforeEach(async () => {
 
 afterEach(() => closeAll(nodes));
 
-test("an entry says when and where each value was written", async () => {
+test("lookup reports when and where each value was written", async () => {
   const uuid = await a.replica.create({ title: "first", floor: 1, gone: true });
   await heal(nodes);
   const { changeId: second } = await b.replica.transact((tx) => tx.modify(uuid, { floor: 2, gone: undefined }));
@@ -35,7 +35,7 @@ test("an entry says when and where each value was written", async () => {
   }
 });
 
-test("that includes values that the schema hides, and sets", async () => {
+test("lookup also reports the writes of hidden values and sets", async () => {
   const target = await a.replica.create({ title: "target" });
   const uuid = await a.replica.create({ title: "x", parent: target, members: [target] });
   const { changeId } = await a.replica.transact((tx) => tx.modify(uuid, { members: { add: [uuid] } }));
@@ -46,7 +46,7 @@ test("that includes values that the schema hides, and sets", async () => {
   expect(entry?.written).toEqual({ title: entry?.createdAt, parent: entry?.createdAt, members: changeId });
 });
 
-test("the conflicts of an entry are those of the list in which it takes part", async () => {
+test("conflicts({ uuid }) returns exactly the listed conflicts that involve the entry", async () => {
   const target = await a.replica.create({ title: "target" });
   const [first, second, third] = [
     await a.replica.create({ title: "1", parent: target }),
@@ -71,7 +71,7 @@ test("the conflicts of an entry are those of the list in which it takes part", a
   }
 });
 
-test("references are found without an index of their own, also a page at a time", async () => {
+test("references can be queried and paginated without a separate index", async () => {
   const target = await a.replica.create({ title: "target" });
   const referrers: Uuid[] = [];
   for (let count = 0; count < 5; count += 1)
@@ -89,7 +89,7 @@ test("references are found without an index of their own, also a page at a time"
   expect(await a.replica.count({ parent: "no uuid" })).toBe(0);
 });
 
-test("kinds are told to tools by the names in entries, and open again without new rows", async () => {
+test("tools see kinds by their stored names, and can reopen the database without rebuilding indexes", async () => {
   const storage = memoryStorage();
   const kinds = defineKinds({
     product: {
@@ -131,7 +131,7 @@ const rowsIn = async (storage: Storage) => {
   return description;
 };
 
-test("the schema of a closed database can be read", async () => {
+test("storedSchema reads the schema of a closed database", async () => {
   const storage = memoryStorage();
   expect(await storedSchema(storage)).toBeUndefined();
   await (await openReplica({ storage, attributes })).close();

@@ -1,7 +1,7 @@
 /*
- * Random histories in which nodes write, delete, pull, are cut off and purge within milliseconds, so that they often
- * lag. No node may purge early, show an entry whose deletion it has seen, or lose a write that it covers. Model,
- * section 7.
+ * In these random histories, nodes write, delete, pull, disconnect and purge within milliseconds, so they often fall
+ * behind. No node may purge early, return an entry whose deletion it has seen, or lose a write that its version vector
+ * covers. See section 7 of the data model.
  */
 
 import type { ChangeId, Ruv, Uuid } from "@concordat/crdt";
@@ -20,7 +20,7 @@ import {
 } from "../testing/test-topology.js";
 import { wordsIn, words as wordsKind } from "../testing/users-kinds.js";
 
-/** One step of a history in which deletions are purged within milliseconds. */
+/** One step in a random history in which deletions are purged within milliseconds. */
 type Step =
   | { readonly kind: "write"; readonly at: number; readonly entry: number; readonly change: number }
   | { readonly kind: "delete"; readonly at: number; readonly entry: number }
@@ -47,7 +47,7 @@ const CHANGES: readonly Change[] = [
 
 const USERS_CHANGES: readonly Change[] = [(value) => ({ words: `w${value}` }), () => ({ words: undefined })];
 
-/** The last node does not know the program's own kind. */
+/** The schema with the custom merge type, which the last node does not have. */
 const KNOWN: Schema = { ...SCHEMA, words: { merge: wordsKind } };
 const SCHEMAS = [KNOWN, KNOWN, SCHEMA];
 
@@ -68,7 +68,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
       kind: fc.constant("pull" as const),
       at: node,
       from: node,
-      // A consumer applies the first chunk once it has received the second.
+      // A consumer applies the first chunk only once it has received the second.
       afterFrames: fc.option(fc.integer({ min: 4, max: 5 }), { nil: undefined, freq: 2 }),
     }),
   },
@@ -76,7 +76,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 3, arbitrary: fc.record({ kind: fc.constant("pass" as const), ms: fc.integer({ min: 1, max: 25 }) }) },
 );
 
-/** Creations are numbered, since a uuid may be created again after a purge. */
+/** Creations are numbered, because a UUID may be created again after a purge. */
 interface Deletion {
   readonly born: number;
   readonly changeId: ChangeId;
@@ -85,9 +85,9 @@ interface Deletion {
 interface TitleWrite {
   readonly uuid: Uuid;
   readonly born: number;
-  /** `undefined` when it was removed. */
+  /** The written value, or `undefined` for a removal. */
   readonly value: number | undefined;
-  /** The titles that its writer saw, shown or listed. */
+  /** The titles that the writer had seen, either as the value or in a conflict. */
   readonly replaced: ReadonlySet<unknown>;
   readonly changeId: ChangeId;
 }
@@ -105,11 +105,11 @@ interface History {
   readonly deletions: Deletion[];
   readonly titles: TitleWrite[];
   readonly words: WordWrite[];
-  /** Words that a removal of the attribute had seen. */
+  /** The words that a removal of the attribute had seen. */
   readonly removedWords: Set<string>;
 }
 
-/** A deletion of an entry that lost its uuid comes with an interrupted pull, and no node ever claims it. */
+/** The deletion of a later creation arrives with an interrupted pull, and no version vector ever covers it. */
 const LOST_UUID_AND_CUT: Step[] = [
   { kind: "write", at: 1, entry: 1, change: 0 },
   { kind: "write", at: 0, entry: 1, change: 0 },
@@ -128,7 +128,7 @@ const LOST_UUID_AND_CUT: Step[] = [
   { kind: "purge", at: 0 },
 ];
 
-/** One of two deletions comes with an interrupted pull, unclaimed, to a node that has purged the other. */
+/** One of two deletions arrives with an interrupted pull at a node that has already purged the other. */
 const PURGED_AND_DELETED_AGAIN: Step[] = [
   { kind: "write", at: 0, entry: 0, change: 0 },
   { kind: "write", at: 2, entry: 2, change: 0 },
@@ -176,15 +176,15 @@ const PURGED_BEFORE_ITS_CREATOR_SAW_IT: Step[] = [
   { kind: "write", at: 0, entry: 0, change: 0 },
 ];
 
-test("a purge revives no deleted entry and loses no write, whichever nodes lag, and all converge by pulling", async () => {
+test("a purge revives no deleted entry and loses no write, and lagging nodes converge by pulling", async () => {
   await holdsWhateverIsPurged(CHANGES, 40);
 });
 
-test("a purge revives no value of a program's merge kind, which only some nodes have", async () => {
+test("a purge revives no value of a custom merge type that only some nodes know", async () => {
   await holdsWhateverIsPurged(USERS_CHANGES, 20);
 });
 
-/** @param runs how many histories are drawn: rare mistakes need so many */
+/** @param runs the number of random histories. Rare bugs only show up with many. */
 const holdsWhateverIsPurged = (changes: readonly Change[], runs: number): Promise<void> =>
   fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 60, size: "max" }), async (steps) => {
@@ -265,11 +265,11 @@ const write = async (
   const uuid = uuids[item.entry] as Uuid;
   const found = await replica.lookup(uuid);
   if (found.kind === "tombstone" || (found.kind === "absent" && item.kind === "delete")) return;
-  // Each uuid is created by one node: entries of several creations have tests of their own.
+  // Each UUID is created by only one node, because entries with several creations have their own tests.
   if (found.kind === "absent" && item.entry % NODES !== item.at) return;
   const born = found.kind === "live" ? Number(found.entry.attributes.born) : value;
   const changes = item.kind === "write" ? all[item.change % all.length]?.(value) : undefined;
-  // A node that does not know the kind would create the attribute with another.
+  // A node that does not know the merge type would create the attribute with a different one.
   if (changes?.words !== undefined && replica.schema !== KNOWN) return;
   const replaced = await titlesInFront(replica, found);
   const { changeId } = await replica
@@ -295,7 +295,7 @@ const titlesInFront = async (replica: Replica, found: Lookup): Promise<Set<unkno
   return new Set([attributes.title, ...listed.flatMap(({ losers }) => losers.map(({ value }) => value))]);
 };
 
-/** Removing an absent value is refused, and changes nothing. */
+/** Ignores the error from removing a value that does not exist, which changes nothing. */
 const onlyInvalid = (error: unknown): { changeId: undefined } => {
   if (error instanceof ReplicaError && error.code === "invalid_change") return { changeId: undefined };
   throw error;
@@ -310,7 +310,7 @@ const expectRisen = (before: Ruv | undefined, after: Ruv): void => {
     expect(purged, "purged what it does not claim").toBeLessThanOrEqual(seen);
 };
 
-/** Expects no purge before the changelog age. The clocks agree here. */
+/** Expects that nothing was purged before the retention period. The clocks agree in this test. */
 const expectOfAge = (ruv: Ruv, nodes: readonly TestNode[]): void => {
   const { clock } = nodes[0] as TestNode;
   for (const { purged } of ruv.values())
@@ -320,11 +320,11 @@ const expectOfAge = (ruv: Ruv, nodes: readonly TestNode[]): void => {
 const hasSeen = ({ replica }: TestNode, { ts, server }: ChangeId): boolean =>
   (replica.ruv().get(server)?.seen ?? 0) >= ts;
 
-/** Expects no node to show an entry whose deletion it has seen. */
+/** Expects that no node returns an entry whose deletion it has seen. */
 const expectNoZombies = async ({ nodes, deletions }: History): Promise<void> => {
   for (const each of nodes) {
     for await (const { uuid, attributes } of each.replica.entries()) {
-      // Without this attribute, the entry would be a remainder of a deleted one.
+      // An entry without this attribute would be a leftover of a deleted one.
       expect(attributes.born, `${each.name} shows a part of ${uuid}`).toBeDefined();
       const dead = deletions.find(({ born, changeId }) => born === attributes.born && hasSeen(each, changeId));
       expect(dead, `${each.name} shows what was deleted`).toBeUndefined();
@@ -332,7 +332,10 @@ const expectNoZombies = async ({ nodes, deletions }: History): Promise<void> => 
   }
 };
 
-/** Expects every claimed title to be shown, listed, replaced by a write that had seen it, or deleted with its entry. */
+/**
+ * Expects every covered title to be visible, listed in a conflict, replaced by a write that had seen it, or deleted
+ * with its entry.
+ */
 const expectNothingLost = async ({ nodes, titles, deletions }: History): Promise<void> => {
   for (const each of nodes) {
     const listed = JSON.stringify(await each.replica.conflicts({ limit: 1_000 }));
@@ -342,11 +345,11 @@ const expectNothingLost = async ({ nodes, titles, deletions }: History): Promise
       if (value === undefined) continue;
       const deleted = deletions.filter((deletion) => deletion.born === born);
       if (deleted.some(({ changeId }) => hasSeen(each, changeId))) continue;
-      // A refresh also copies what the supplier has from an interrupted pull and does not claim.
+      // A refresh also copies changes from an interrupted pull, which the supplier's version vector does not cover.
       if (deleted.length > 0 && (await each.replica.lookup(uuid)).kind === "tombstone") continue;
       const entry = await entryBorn(each, born);
       expect(entry, `${each.name} claims title ${value} of creation ${born} and has no such entry`).toBeDefined();
-      // Replaced by a write that is claimed, or by an unclaimed one that is shown or replaced itself.
+      // The title may be replaced by a covered write, or by an uncovered write that is visible or itself replaced.
       const isReplaced = (title: TitleWrite): boolean =>
         titles.some(
           (later) =>
@@ -361,7 +364,7 @@ const expectNothingLost = async ({ nodes, titles, deletions }: History): Promise
   }
 };
 
-/** Expects every claimed word, unless it was removed or its entry deleted. */
+/** Expects every covered word to be present, unless it was removed or its entry was deleted. */
 const expectWords = async ({ nodes, words, removedWords, deletions }: History): Promise<void> => {
   for (const each of nodes) {
     for (const { born, word, changeId } of words) {

@@ -20,7 +20,7 @@ const attributes: Schema = {
   email: { unique: true },
 };
 
-/** Three replicas of one domain that pull only on request. Each test ends with equal views. */
+/** Three replicas in one domain that pull only on request. After each test, their views must be equal. */
 let a: TestNode;
 let b: TestNode;
 let c: TestNode;
@@ -38,7 +38,7 @@ afterEach(async () => {
   await closeAll(nodes);
 });
 
-/** Creates an entry that every node has. */
+/** Creates an entry, and replicates it to every node. */
 const shared = async (title: string): Promise<Uuid> => {
   const uuid = await a.replica.create({ title });
   await heal(nodes);
@@ -65,25 +65,28 @@ describe("a reference to an entry that another node deletes concurrently", () =>
     return [target, referrer as Uuid];
   };
 
-  test.each(orders)("is hidden and listed, not removed: %s", async (_, referenceFirst) => {
-    const [target, referrer] = await collide();
-    for (const supplier of referenceFirst ? [b, a] : [a, b]) await pullOnce(c, supplier);
-    expect(await shown(c, referrer)).toEqual({ title: "referrer" });
-    expect(await hidden(c, referrer)).toEqual(["parent"]);
-    const conflict = only(await conflictsOf(c));
-    expect(conflict).toMatchObject({
-      id: `reference.${target}.${referrer}.parent`,
-      kind: "reference",
-      uuid: referrer,
-      attribute: "parent",
-      winner: undefined,
-      losers: [{ uuid: referrer, value: target, changeId: { server: b.replica.serverUuid } }],
-      resolutions: ["keep-winner"],
-    });
-    expect(await c.replica.conflict(conflict.id)).toEqual(conflict);
-  });
+  test.each(orders)(
+    "a reference to a concurrently deleted entry is hidden and listed, but not removed: %s",
+    async (_, referenceFirst) => {
+      const [target, referrer] = await collide();
+      for (const supplier of referenceFirst ? [b, a] : [a, b]) await pullOnce(c, supplier);
+      expect(await shown(c, referrer)).toEqual({ title: "referrer" });
+      expect(await hidden(c, referrer)).toEqual(["parent"]);
+      const conflict = only(await conflictsOf(c));
+      expect(conflict).toMatchObject({
+        id: `reference.${target}.${referrer}.parent`,
+        kind: "reference",
+        uuid: referrer,
+        attribute: "parent",
+        winner: undefined,
+        losers: [{ uuid: referrer, value: target, changeId: { server: b.replica.serverUuid } }],
+        resolutions: ["keep-winner"],
+      });
+      expect(await c.replica.conflict(conflict.id)).toEqual(conflict);
+    },
+  );
 
-  test("is settled by a reference to another entry", async () => {
+  test("changing a dangling reference to another entry resolves the conflict", async () => {
     const [, referrer] = await collide();
     await heal(nodes);
     const other = await shared("other");
@@ -95,7 +98,7 @@ describe("a reference to an entry that another node deletes concurrently", () =>
     }
   });
 
-  test("is settled when the referring entry is deleted", async () => {
+  test("deleting the referring entry resolves the conflict", async () => {
     const [, referrer] = await collide();
     await heal(nodes);
     await c.replica.delete(referrer);
@@ -103,7 +106,7 @@ describe("a reference to an entry that another node deletes concurrently", () =>
     for (const node of nodes) expect(await conflictsOf(node)).toEqual([]);
   });
 
-  test("is removed on every node when it is resolved; no other action is offered", async () => {
+  test("the only resolution of a dangling reference removes it on every node", async () => {
     const [target, referrer] = await collide();
     await heal(nodes);
     const id = `reference.${target}.${referrer}.parent`;
@@ -118,7 +121,7 @@ describe("a reference to an entry that another node deletes concurrently", () =>
     }
   });
 
-  test("stays hidden after a refresh", async () => {
+  test("a dangling reference stays hidden after a refresh", async () => {
     const [, referrer] = await collide();
     await heal(nodes);
     const d = await testNode("d", { attributes });
@@ -130,10 +133,10 @@ describe("a reference to an entry that another node deletes concurrently", () =>
   });
 });
 
-describe("a reference to an absent entry", () => {
+describe("a reference to a missing entry", () => {
   const target = "3f2b8c1e-9d4a-4e6f-8a7b-5c0d1e2f3a4b" as Uuid;
 
-  test("is hidden until its target arrives", async () => {
+  test("a reference is hidden until its target arrives", async () => {
     await b.replica.create({ title: "target" }, { uuid: target });
     const referrer = await a.replica.create({ parent: target });
     await pullOnce(c, a);
@@ -144,7 +147,7 @@ describe("a reference to an absent entry", () => {
     expect(await conflictsOf(c)).toEqual([]);
   });
 
-  test("is listed once for each attribute, also in pages, and each is settled alone", async () => {
+  test("a dangling reference is listed once per attribute, even across pages, and each is resolved separately", async () => {
     const referrer = await a.replica.create({ parent: target, owner: target, members: [target] });
     const ids = ["members", "owner", "parent"].map((name) => `reference.${target}.${referrer}.${name}`);
     expect((await conflictsOf(a)).map(({ id }) => id)).toEqual(ids);
@@ -159,7 +162,7 @@ describe("a reference to an absent entry", () => {
     expect(await shown(a, referrer)).toEqual({ parent: target, members: [target] });
   });
 
-  test("is accepted when one transaction creates both, in any order", async () => {
+  test("a transaction can create a reference and its target in either order", async () => {
     const { result: referrer } = await a.replica.transact(async (transaction) => {
       const uuid = await transaction.create({ parent: target });
       await transaction.create({ title: "target" }, { uuid: target });
@@ -168,14 +171,14 @@ describe("a reference to an absent entry", () => {
     expect(await shown(a, referrer)).toEqual({ parent: target });
   });
 
-  test("is refused when it is no uuid", async () => {
+  test("rejects a reference that is not a UUID", async () => {
     const invalid = { code: "entry_invalid", message: expect.stringContaining('"parent"') };
     for (const parent of ["nonsense", 7, ["x"]])
       await expect(a.replica.create({ parent })).rejects.toMatchObject(invalid);
     await expect(a.replica.create({ members: ["nonsense"] })).rejects.toMatchObject({ code: "entry_invalid" });
   });
 
-  test("is hidden and listed when it is no uuid, and comes from a node without the schema", async () => {
+  test("a non-UUID reference from a node without the schema is hidden and listed", async () => {
     await b.replica.setSchema({});
     const referrer = await b.replica.create({ parent: "nonsense", title: "referrer" });
     await pullOnce(a, b);
@@ -187,7 +190,7 @@ describe("a reference to an absent entry", () => {
     await b.replica.setSchema(attributes);
   });
 
-  test("is not removed when its target arrives at the same moment", async () => {
+  test("resolving a conflict does not remove a reference whose target arrives at the same moment", async () => {
     const referrer = await a.replica.create({ parent: target });
     const { id } = only(await conflictsOf(a));
     const [, resolving] = await Promise.allSettled([
@@ -199,8 +202,8 @@ describe("a reference to an absent entry", () => {
   });
 });
 
-describe("references of a set", () => {
-  test("hides the one without a target, and shows the others", async () => {
+describe("a set of references", () => {
+  test("a set of references hides only the element whose target is missing", async () => {
     const [first, second] = [await shared("first"), await shared("second")];
     const [referrer] = await apart<Uuid | undefined>(
       [b, created({ members: [first, second] })],
@@ -218,8 +221,8 @@ describe("references of a set", () => {
   });
 });
 
-describe("a hidden value does not hide others", () => {
-  test("a target with a hidden attribute can be referred to", async () => {
+describe("hiding does not cascade", () => {
+  test("an entry with a hidden attribute is still a valid target", async () => {
     const [, target] = await apart([a, created({ email: "x" })], [b, created({ email: "x", title: "target" })]);
     await heal(nodes);
     const referrer = await c.replica.create({ parent: target as Uuid });
@@ -227,7 +230,7 @@ describe("a hidden value does not hide others", () => {
     expect(await shown(c, referrer)).toEqual({ parent: target });
   });
 
-  test("a target whose own reference is hidden can be referred to, and so can two that refer to each other, and one to itself", async () => {
+  test("targets with hidden references, mutual references and self-references are all valid", async () => {
     const [gone, middle, self] = [await shared("gone"), await shared("middle"), await shared("self")];
     await a.replica.modify(middle, { parent: gone });
     await a.replica.modify(self, { parent: self, owner: middle });

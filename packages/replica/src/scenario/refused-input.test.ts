@@ -55,7 +55,7 @@ const POSSIBLE: readonly Where[] = [
 ];
 
 describe("a condition", () => {
-  test.each(IMPOSSIBLE)("that nothing could meet is refused by name: %j", async (where) => {
+  test.each(IMPOSSIBLE)("rejects a condition that can never match, and names the attribute: %j", async (where) => {
     const { order } = shop.kinds;
     const refusal = invalid(new RegExp(`"${Object.keys(where)[0]}"`));
     const given = where as object;
@@ -68,7 +68,7 @@ describe("a condition", () => {
     await expect(shop.transact((tx) => tx.kinds.order.first({ where: given }))).rejects.toMatchObject(refusal);
   });
 
-  test("by another type than the schema's finds what an older one has stored, and is refused where there is none", async () => {
+  test("a condition of the wrong type matches values from an older schema, and is rejected if there are none", async () => {
     const replica: Replica = await openReplica({ storage: memoryStorage(), attributes: { number: { index: true } } });
     const uuid = await replica.create({ number: "7" });
     await replica.setSchema({ number: { type: "integer", index: true } });
@@ -79,7 +79,7 @@ describe("a condition", () => {
     await replica.close();
   });
 
-  test.each(POSSIBLE)("that a value can meet finds it: %o", async (where) => {
+  test.each(POSSIBLE)("a valid condition finds its entry: %o", async (where) => {
     expect(await shop.kinds.order.count(where as object)).toBe(1);
     expect((await shop.kinds.order.query({ where: where as object })).entries).toHaveLength(1);
   });
@@ -92,7 +92,7 @@ test.each([
   [{ orderBy: ["at"] }, /orderBy: "name", reverse: true/],
   [{ filter: { number: 7 } }, /where/],
   [{ include: ["customer"] }, /include/],
-])("an option that a query does not know is refused with the remedy: %j", async (options, message) => {
+])("rejects an unknown query option with advice: %j", async (options, message) => {
   const { order } = shop.kinds;
   const given = options as object;
   for (const call of [() => order.query(given), () => order.first(given), () => order.explain(given)])
@@ -100,7 +100,7 @@ test.each([
   if (!("include" in options)) await expect(shop.query(given)).rejects.toMatchObject(invalid(message));
 });
 
-test("what a schema makes of a value is stored and found, and so is what was stored before", async () => {
+test("queries find both the output of a schema's transform and values that were stored before it", async () => {
   const storage = memoryStorage();
   const address = z.object({ town: z.string().trim(), land: z.string().default("AT") });
   const email = z.string().trim().toLowerCase();
@@ -129,14 +129,14 @@ test("what a schema makes of a value is stored and found, and so is what was sto
   await replica.close();
 });
 
-describe.each([Number.NaN, "\ud800"])("%o, which no attribute can hold,", (value) => {
+describe.each([Number.NaN, "\ud800"])("the value %o, which no attribute can hold,", (value) => {
   const refusal = {
     name: "ReplicaError",
     code: "invalid_change",
     message: expect.stringMatching(/^Invalid value for attribute "a": /),
   };
 
-  test("is refused as an invalid change wherever a write names it", async () => {
+  test("an unstorable value is rejected with invalid_change anywhere in a write", async () => {
     const uuid = await shop.create({ a: 1 });
     await expect(shop.modify(uuid, { a: value })).rejects.toMatchObject(refusal);
     await expect(shop.modify(uuid, { a: value }, { seen: { a: 1 } })).rejects.toMatchObject(refusal);

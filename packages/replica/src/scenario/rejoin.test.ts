@@ -1,7 +1,8 @@
 /*
- * A node comes back. While C is cut off and takes writes, A and B delete entries and values, and purge those deletions.
- * C then merges a whole copy into its own database. It removes what the others have deleted, and keeps what only it has
- * written. Later tests cut that copy, or move entries while it runs. Model, section 6.
+ * These tests cover a node that returns after a long time offline. While C is disconnected and accepts writes, A and B
+ * delete entries and values, and purge those deletions. C then merges a full copy into its database. It removes what
+ * the others have deleted, and keeps what only it has written. Later tests interrupt the copy, or move entries while it
+ * runs. See section 6 of the data model.
  */
 
 import type { Uuid } from "@concordat/crdt";
@@ -52,7 +53,7 @@ const expectEqual = async (): Promise<void> => {
   await expectConverged(nodes);
 };
 
-test("a node that was away just pulls: nothing is lost, and nothing that was deleted returns", async () => {
+test("a node that was offline too long rejoins by pulling, loses nothing, and revives no deleted data", async () => {
   const [a, b, c] = await begin();
   const uuids = await createEntries(a, 40);
   const [gone, updated, changed, removed] = uuids as [Uuid, Uuid, Uuid, Uuid];
@@ -81,7 +82,7 @@ test("a node that was away just pulls: nothing is lost, and nothing that was del
   await expectEqual();
 });
 
-test("what was written while away shows on all nodes, though one of them still has a later removal of it", async () => {
+test("a write made while offline is visible on all nodes, even if one of them still has a later removal of it", async () => {
   const [a, b, c] = await begin();
   const uuid = await a.replica.create({ title: "old", tags: ["x"], settings: { k: 1 } });
   await heal(nodes);
@@ -103,7 +104,7 @@ test("what was written while away shows on all nodes, though one of them still h
   await expectEqual();
 });
 
-test("two nodes that each lack deletions of the other rejoin each other", async () => {
+test("two nodes that have each missed the other's purged deletions rejoin each other", async () => {
   const [a, b, c] = await begin();
   const [one, two, three] = (await createEntries(a, 12)) as [Uuid, Uuid, Uuid];
   await heal(nodes);
@@ -118,7 +119,7 @@ test("two nodes that each lack deletions of the other rejoin each other", async 
   await expectEqual();
 });
 
-test("an entry has its own uuid again on a node that still had an earlier one there", async () => {
+test("a recreated entry takes over its UUID on a node that still had the earlier creation", async () => {
   const [a, b, c] = await begin();
   await heal(nodes);
   const uuid = await c.replica.create({ title: "deleted long ago" });
@@ -135,7 +136,7 @@ test("an entry has its own uuid again on a node that still had an earlier one th
   await expectEqual();
 });
 
-test("what nodes still keep below a deletion is equal, wherever the deletion was purged before", async () => {
+test("nodes agree on the lost updates under a tombstone, wherever the deletion was purged before", async () => {
   const [a, b, c] = await begin();
   const [uuid] = (await createEntries(a, 1)) as [Uuid];
   await a.replica.modify(uuid, { settings: { k: 1 } });
@@ -156,7 +157,7 @@ test("what nodes still keep below a deletion is equal, wherever the deletion was
   await expectEqual();
 });
 
-test("a copy that is cut at any frame goes on, or begins anew after a restart", async () => {
+test("a full copy that is interrupted at any frame resumes, or starts over after a restart", async () => {
   for (const isRestarted of [false, true]) {
     const [a, b, c] = await begin();
     const uuids = await createEntries(a, 30);
@@ -182,7 +183,7 @@ test("a copy that is cut at any frame goes on, or begins anew after a restart", 
   }
 });
 
-test("a deletion reaches an entry that a cut copy has moved from its uuid", async () => {
+test("a deletion reaches a creation that an interrupted copy has moved to a derived UUID", async () => {
   const [a, b, c] = await begin();
   const [uuid] = (await createEntries(a, 1)) as [Uuid];
   await createEntries(a, 30, "others");
@@ -198,7 +199,7 @@ test("a deletion reaches an entry that a cut copy has moved from its uuid", asyn
     expect(await pullOnce(c, a, { afterFrames: frames })).toBe("cut");
     frames += 1;
   }
-  // This node still has the deletion, and the new entry not yet.
+  // This node still has the deletion, and does not have the new entry yet.
   await pullOnce(c, b);
   await heal(nodes);
   for (const { replica } of nodes) {
@@ -208,7 +209,7 @@ test("a deletion reaches an entry that a cut copy has moved from its uuid", asyn
   await expectEqual();
 });
 
-test("a creation stays that takes its uuid from a later one before the copy gets there", async () => {
+test("a creation survives if it takes over its UUID from a later creation before the copy reaches it", async () => {
   const [p, q, n] = await begin();
   const uuid = "ffffffff-0000-4000-8000-000000000000" as Uuid;
   const [deleted] = (await createEntries(p, 60)) as [Uuid];
@@ -225,9 +226,9 @@ test("a creation stays that takes its uuid from a later one before the copy gets
   expect((await n.replica.get(uuid))?.attributes).toEqual({ by0: true, by1: true, by2: true });
 });
 
-test("a deleted entry stays deleted, though another pull moves it to a uuid that the cut copy has passed", async () => {
+test("a deleted entry stays deleted even if another pull moves it to a UUID that the interrupted copy has passed", async () => {
   const [p, q, n] = await begin();
-  // Their derived uuids lie anywhere, mostly before these.
+  // The derived UUIDs are random, so most of them sort before these.
   const uuids = Array.from({ length: 10 }, (_, index) => `ffffffff-0000-4000-8000-00000000000${index}` as Uuid);
   await createEntries(p, 20);
   await heal(nodes);

@@ -71,7 +71,7 @@ describe("where", () => {
     return { person, names };
   };
 
-  test("finds entries without a value, with another value, and by alternatives", async () => {
+  test("where matches missing values, unequal values and alternatives", async () => {
     const { person, names } = await people();
     expect(await names({ mail: { present: false } })).toEqual(["Ben", "Cy"]);
     expect(await names({ mail: { ne: "ADA@example.org" } })).toEqual(["Ben", "Cy"]);
@@ -92,7 +92,7 @@ describe("where", () => {
     await expect(person.count({ or: Array(1_001).fill({ name: "Cy" }) })).rejects.toMatchObject(INVALID);
   });
 
-  test("prefers a declared attribute named or", async () => {
+  test('a declared attribute named "or" takes precedence over the operator', async () => {
     const { gate } = (await open({ gate: { or: { type: "string" } } })).kinds;
     await gate.create({ or: "7432" });
     expect([await gate.count({ or: "7432" }), await gate.count({ or: { ne: "7432" } })]).toEqual([1, 0]);
@@ -110,7 +110,7 @@ describe("where", () => {
 });
 
 describe("search", () => {
-  test("reads strings, numbers and dates, but no UUIDs, booleans or kinds", async () => {
+  test("search covers strings, numbers and dates, but not UUIDs, booleans or kind names", async () => {
     const replica = await open({ order: { number: {}, on: { type: "date" }, paid: {}, product: { type: "uuid" } } });
     const product = "abcdef42-0000-4000-8000-000000000000" as Uuid;
     await replica.kinds.order.create({ number: 1_234.5, on: hour(0), paid: false, product });
@@ -128,14 +128,14 @@ describe("search", () => {
     ["काम", "काम"],
     ["мой", "Мой"],
     ["zurich strasse", "Zürich, Bahnhofstraße"],
-  ])("for %s finds only %s", async (search, found) => {
+  ])("a search for %s finds only %s", async (search, found) => {
     const { note } = (await open({ note: { text: { type: "string" } } })).kinds;
     for (const text of ["Θεσσαλονίκη", "काम", "कम", "कीमा", "Мой", "мои", "Zürich, Bahnhofstraße"])
       await note.create({ text });
     expect((await note.query({ search })).entries.map(({ attributes }) => attributes.text)).toEqual([found]);
   });
 
-  test("rejects too many words", async () => {
+  test("rejects a search with too many words", async () => {
     const { note } = (await open({ note: {} })).kinds;
     const search = Array.from({ length: 101 }, (_, at) => at).join(" ");
     await expect(note.query({ search })).rejects.toMatchObject(INVALID);
@@ -161,8 +161,8 @@ const chain = async (order: typeof ORDER | typeof COMPOUND, storage?: Storage) =
 
 const NEWEST = { where: { shop: "s1" }, orderBy: "at", reverse: true, limit: 20 } as const;
 
-describe("a total", () => {
-  test("reads each entry of its narrowest condition once, and none if an index has the answer", async () => {
+describe("an aggregate", () => {
+  test("an aggregate reads each candidate of its narrowest condition once, and none if an index has the answer", async () => {
     const { order } = (await chain(ORDER)).kinds;
     const sum = (from: number) => () => order.sum("cents", { where: { shop: "s1", at: { gte: hour(from) } } });
     expect(await readsOf(sum(0))).toMatchObject({ entries: 600 });
@@ -170,7 +170,7 @@ describe("a total", () => {
     expect(await readsOf(() => order.countBy("shop"))).toEqual({ entries: 0, others: 5 });
   });
 
-  test("is grouped by several attributes and by local days", async () => {
+  test("an aggregate can be grouped by several attributes and by local days", async () => {
     const { order } = (await chain(ORDER)).kinds;
     const by = ["shop", { attribute: "at", per: "day", timeZone: "Asia/Tokyo" }] as const;
     const rows = await order.totals({ of: "cents", by, where: { shop: "s1", at: { lt: hour(24) } } });
@@ -182,7 +182,7 @@ describe("a total", () => {
     expectTypeOf<(typeof rows)[number]["group"]["at"]>().toEqualTypeOf<string | undefined>();
   });
 
-  test("rejects options that it would otherwise ignore", async () => {
+  test("an aggregate rejects options that it would otherwise ignore", async () => {
     const { order } = (await open({ order: ORDER })).kinds;
     // @ts-expect-error sum groups by one attribute
     await expect(order.sum("cents", { by: ["shop", "at"] })).rejects.toThrow("call totals()");
@@ -193,7 +193,7 @@ describe("a total", () => {
     await expect(order.totals({ by: { attribute: "at", per: "day", timeZone: "Mars" } })).rejects.toThrow("time zone");
   });
 
-  test("of a large set by itself takes one step for each element, and two large sets are rejected", async () => {
+  test("grouping a large set by itself takes linear time, and grouping by two large sets is rejected", async () => {
     const { team } = (await open({ team: { members: { merge: "set" }, guests: { merge: "set" } } })).kinds;
     const members = Array.from({ length: 5_000 }, (_, at) => at);
     await team.create({ members, guests: members });
@@ -202,7 +202,7 @@ describe("a total", () => {
     await expect(team.totals({ by: ["members", "guests"] })).rejects.toMatchObject(INVALID);
   });
 
-  test("that is live reads only the entries that change", async () => {
+  test("a live aggregate reads only the entries that change", async () => {
     const { order } = (await chain(ORDER)).kinds;
     const stopping = new AbortController();
     const results = order.liveTotals({ of: "cents", by: "shop" }, stopping.signal)[Symbol.asyncIterator]();
@@ -218,7 +218,7 @@ describe("a total", () => {
 });
 
 describe("a compound index", () => {
-  test("is suggested, serves a page in order, and covers totals", async () => {
+  test("explain suggests a compound index, which then serves sorted pages and aggregates", async () => {
     const { order: plain } = (await chain(ORDER)).kinds;
     expect((await plain.explain(NEWEST)).suggestedIndex).toEqual({ shop: { indexWith: ["at"] } });
     expect((await plain.explain({ orderBy: "cents" })).suggestedIndex).toEqual({ cents: { ordered: true } });
@@ -237,7 +237,7 @@ describe("a compound index", () => {
     expect(await readsOf(() => order.count(where))).toEqual({ entries: 0, others: 100 });
   });
 
-  test("is built, changed and removed when the schema changes", async () => {
+  test("a compound index is built, changed and removed when the schema changes", async () => {
     const storage = countingStorage();
     await chain(ORDER, storage);
     for (const indexWith of [["at"], ["cents", "at"], undefined]) {
@@ -252,14 +252,14 @@ describe("a compound index", () => {
     }
   });
 
-  test("is part of the stored schema", async () => {
+  test("a compound index is part of the stored schema", async () => {
     const storage = memoryStorage();
     await (await open({ order: COMPOUND }, storage)).kinds.order.create({});
     await opened.pop()?.close();
     expect((await storedSchema(storage))?.kinds).toEqual({ order: COMPOUND });
   });
 
-  test.each([[["nope"]], [[]], [["tags"]], [["shop"]]])("with %j is rejected", (indexWith) => {
+  test.each([[["nope"]], [[]], [["tags"]], [["shop"]]])("rejects a compound index with %j", (indexWith) => {
     const order = { shop: { indexWith }, tags: { merge: "set" } } as const;
     expect(() => defineKinds({ order })).toThrow(expect.objectContaining({ code: "invalid_schema" }));
   });

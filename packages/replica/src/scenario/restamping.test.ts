@@ -1,7 +1,7 @@
 /*
- * A node writes while its clock is a year ahead, so that no partner takes its changes. Once the clock is right and a
- * partner confirms that, the node gives those changes the present time, under a new server uuid. It must not do so if
- * another node has them, or if it is its clock now that is wrong. Model, section 1.
+ * A node writes while its clock is a year ahead, so no partner accepts its changes. Once the clock is correct and a
+ * partner confirms that, the node gives those changes the current time under a new server UUID. It must not do so if
+ * another node already has them, or if its current clock is the wrong one. See section 1 of the data model.
  */
 
 import type { Uuid } from "@concordat/crdt";
@@ -38,7 +38,7 @@ beforeEach(async () => {
   [a, b, c] = (await topology(["a", "b", "c"])) as [TestNode, TestNode, TestNode];
 });
 
-/** Expects equal and sound nodes, and no clock further ahead than the writes took. */
+/** Expects all nodes to be equal and intact, with no clock further ahead than the writes explain. */
 afterEach(async () => {
   for (const { replica } of [a, b, c]) replica.setPartners([]);
   for (const { clock } of [a, b, c]) clock.advance(1_000);
@@ -63,8 +63,8 @@ const shown = async ({ replica }: TestNode, uuid: Uuid) => (await replica.get(uu
 
 const conflictsOf = async ({ replica }: TestNode) => (await replica.conflicts()).conflicts;
 
-describe("writes by a clock that was a year ahead", () => {
-  test("reach other nodes in one pull, whatever their kind, in their order, and conflict with nothing that they had seen", async () => {
+describe("writes from a clock that was a year ahead", () => {
+  test("restamped writes of every merge type replicate in order, and do not conflict with values that they had seen", async () => {
     const before = { title: "one", tags: ["x", "y"], settings: { k: 1 }, hits: 3 };
     const uuid = await a.replica.create(before);
     const gone = await a.replica.create({ title: "to be deleted" });
@@ -81,7 +81,7 @@ describe("writes by a clock that was a year ahead", () => {
       await a.replica.delete(gone);
       return a.replica.create({ title: "new", hits: 1 });
     });
-    // Writes by the right clock, over values with a future time.
+    // These writes use the correct clock, and overwrite values with future timestamps.
     await a.replica.modify(uuid, { title: "three", tags: { remove: ["z"], add: ["x"] }, hits: { increment: 5 } });
     await a.replica.modify(created, { hits: { increment: 1 } });
     expect(await pullOnce(c, a)).toMatchObject({ kind: "applied" });
@@ -93,11 +93,11 @@ describe("writes by a clock that was a year ahead", () => {
     }
   });
 
-  test("count once, also when a partner has an earlier total than this node knows of", async () => {
+  test("restamped increments count once, even if a partner has a total that it has not acknowledged", async () => {
     const uuid = await a.replica.create({ hits: 1 });
     await heal([a, b, c]);
     await a.replica.modify(uuid, { hits: { increment: 2 } });
-    // B has it, and has not acknowledged it to A.
+    // B has this increment, but has not acknowledged it to A.
     await pullOnce(b, a);
     await a.replica.modify(uuid, { hits: { increment: 4 } });
     await whileAhead(a, () => a.replica.modify(uuid, { hits: { increment: 8 } }));
@@ -105,7 +105,7 @@ describe("writes by a clock that was a year ahead", () => {
     for (const node of [a, b]) expect(await shown(node, uuid)).toEqual({ hits: 15 });
   });
 
-  test("show the same when an attribute has changed its kind, and when a reference names one of two creations", async () => {
+  test("restamping preserves changed merge types, and references to one of two creations", async () => {
     const schema = { ...a.replica.schema, owner: { reference: true } };
     for (const { replica } of [a, b, c]) await replica.setSchema(schema);
     const target = "0b1c2d3e-0000-4000-8000-00000000000a" as Uuid;
@@ -123,7 +123,7 @@ describe("writes by a clock that was a year ahead", () => {
     for (const node of [a, c]) expect(await shown(node, uuid)).toEqual({ hits: 8, owner: target });
   });
 
-  test("conflict with concurrent writes of other nodes as usual", async () => {
+  test("restamped writes conflict with concurrent writes of other nodes as usual", async () => {
     const uuid = await a.replica.create({ title: "one" });
     await heal([a, b, c]);
     await whileAhead(a, () => a.replica.modify(uuid, { title: "of A" }));
@@ -137,7 +137,7 @@ describe("writes by a clock that was a year ahead", () => {
     }
   });
 
-  test("are restamped after a restart, too", async () => {
+  test("future timestamps are corrected after a restart too", async () => {
     const uuid = await whileAhead(a, async () => {
       const created = await a.replica.create({ title: "of next year", hits: 1 });
       await restart(a);
@@ -149,7 +149,7 @@ describe("writes by a clock that was a year ahead", () => {
     expect(await shown(b, uuid)).toEqual({ title: "of next year", hits: 2 });
   });
 
-  test("are restamped when the node pulls, though its partner never does", async () => {
+  test("future timestamps are corrected when the node pulls, even if its partner never does", async () => {
     const server = a.replica.serverUuid;
     await whileAhead(a, () => createEntries(a, 2));
     await pullOnce(a, b);
@@ -157,7 +157,7 @@ describe("writes by a clock that was a year ahead", () => {
     expect(a.replica.ruv().get(a.replica.serverUuid)?.seen).toBeLessThan(a.clock.micros + 1_000);
   });
 
-  test("are purged a week after the clock was set right, if they are deletions", async () => {
+  test("restamped deletions are purged a week after the clock was corrected", async () => {
     const [first, second] = (await createEntries(a, 2)) as [Uuid, Uuid];
     await heal([a, b, c]);
     await whileAhead(a, async () => {
@@ -173,7 +173,7 @@ describe("writes by a clock that was a year ahead", () => {
     }
   });
 
-  test("join the entry that another node created earlier, on every node alike", async () => {
+  test("a restamped creation merges with another node's earlier creation in the same way on every node", async () => {
     const uuid = "77777777-7777-4777-8777-777777777777" as Uuid;
     await b.replica.create({ title: "earlier" }, { uuid });
     a.clock.advance(1_000);
@@ -188,7 +188,7 @@ describe("writes by a clock that was a year ahead", () => {
     }
   });
 
-  test("keep their order, however often the clock jumped", async () => {
+  test("restamped writes keep their order, however often the clock jumped", async () => {
     const uuid = await a.replica.create({ tags: ["x"] });
     await heal([a, b, c]);
     for (const [round, years] of [1, 20, 3, 0, 50].entries())
@@ -202,7 +202,7 @@ describe("writes by a clock that was a year ahead", () => {
   });
 });
 
-test("a power failure before the new stamps are durable undoes them all, and the next pull restamps again", async () => {
+test("a power failure during restamping undoes it completely, and the next pull restamps again", async () => {
   const uuid = await whileAhead(a, () => a.replica.create({ hits: 1 }));
   const server = a.replica.serverUuid;
   const photograph = await photographDisk(a);
@@ -214,7 +214,7 @@ test("a power failure before the new stamps are durable undoes them all, and the
   expect(await shown(b, uuid)).toEqual({ hits: 1 });
 });
 
-test("a domain of one node, founded while its clock was ahead, accepts its first partner at once", async () => {
+test("a single node that founded its domain while its clock was ahead accepts its first partner immediately", async () => {
   const clock = manualClock(1_700_000_000_000_000 + YEAR_MICROS);
   const alone = { ...(await testNode("alone", { clock })), clock };
   const uuid = await alone.replica.create({ hits: 1 });
@@ -229,8 +229,8 @@ test("a domain of one node, founded while its clock was ahead, accepts its first
   await closeAll([alone, joining]);
 });
 
-describe("two nodes whose clocks were ahead together", () => {
-  /** A and B have each other's changes of next year. */
+describe("two nodes whose clocks were both ahead", () => {
+  /** Gives A and B each other's changes with next year's timestamps. */
   const together = async (): Promise<Uuid> => {
     const uuid = await a.replica.create({ hits: 1 });
     await heal([a, b, c]);
@@ -247,7 +247,7 @@ describe("two nodes whose clocks were ahead together", () => {
     for (const { clock } of [a, b, c]) clock.advance(YEAR_MS + 1_000);
   };
 
-  test("withdraw nothing that the other claims, replicate with each other, and report which node accepts nothing until when", async () => {
+  test("nodes that share future timestamps keep them, replicate with each other, and report until when others reject them", async () => {
     const uuid = await together();
     const servers = [a, b].map(({ replica }) => replica.serverUuid);
     const untilMicros = Math.max(...[...a.replica.ruv().values()].map(({ seen }) => seen));
@@ -265,7 +265,7 @@ describe("two nodes whose clocks were ahead together", () => {
     for (const node of [a, c]) expect(statusOf(node).message).toContain(localTimeText(untilMicros).slice(0, 10));
     expect(statusOf(a).remedy).toContain("max_clock_skew");
     expect(statusOf(c).remedy).toContain("Check the status of repl://a");
-    // The remedy that the status names.
+    // Apply the remedy that the status recommends.
     c.replica.adjust({ clockSkewMaxMs: YEAR_MS + 86_400_000 });
     await becomes(c, a, "in-sync");
     expect(await shown(c, uuid)).toEqual({ hits: 5 });
@@ -273,7 +273,7 @@ describe("two nodes whose clocks were ahead together", () => {
     later();
   });
 
-  test("withdraw nothing that the other has from an interrupted pull", async () => {
+  test("a node keeps future timestamps that its partner has received in an interrupted pull", async () => {
     const uuid = await a.replica.create({ hits: 1 });
     await heal([a, b, c]);
     for (const { clock } of [a, b]) clock.micros += YEAR_MICROS;
@@ -290,7 +290,7 @@ describe("two nodes whose clocks were ahead together", () => {
   });
 });
 
-test("a clock that an empty battery sets back to 2020 restamps nothing, and its node reports which clocks differ", async () => {
+test("a clock that a dead battery resets to 2020 causes no restamping, and the node reports the skew", async () => {
   const uuid = await a.replica.create({ title: "of today" });
   const server = a.replica.serverUuid;
   a.clock.micros -= 3 * YEAR_MICROS;
@@ -305,7 +305,7 @@ test("a clock that an empty battery sets back to 2020 restamps nothing, and its 
 });
 
 describe("a partner that only pulls", () => {
-  test("does not confirm this node's clock while other partners may: the node waits for them, and says so", async () => {
+  test("a read-only partner does not confirm this node's clock while other partners could, and the status says so", async () => {
     const server = a.replica.serverUuid;
     const uuid = await whileAhead(a, () => a.replica.create({ title: "of next year" }));
     const away = partner(a, c, { connect: refused });
@@ -325,14 +325,14 @@ describe("a partner that only pulls", () => {
     expect(await shown(b, uuid)).toEqual({ title: "of next year" });
   });
 
-  test("gets restamped writes at once when this node has no other partner", async () => {
+  test("a read-only partner receives restamped writes immediately if it is the only partner", async () => {
     const uuid = await whileAhead(a, () => a.replica.create({ title: "of next year" }));
     a.replica.setPartners([partner(a, b, { type: "allow-pull" })]);
     await pullOnce(b, a);
     expect(await shown(b, uuid)).toEqual({ title: "of next year" });
   });
 
-  test("does not make this node follow a clock with an empty battery", async () => {
+  test("a read-only partner with a dead clock battery does not influence this node's timestamps", async () => {
     const server = a.replica.serverUuid;
     await a.replica.create({ title: "of today" });
     a.replica.setPartners([partner(a, b, { type: "allow-pull" })]);
@@ -349,7 +349,7 @@ describe("a partner that only pulls", () => {
   });
 });
 
-test("a backup with future changes, restored after they were restamped, doubles nothing: its node must be refreshed", async () => {
+test("restoring a backup with future timestamps that were since corrected duplicates nothing, but requires a refresh", async () => {
   const uuid = await a.replica.create({ hits: 1 });
   await heal([a, b, c]);
   await whileAhead(a, () => a.replica.modify(uuid, { hits: { increment: 1 } }));
@@ -366,7 +366,7 @@ test("a backup with future changes, restored after they were restamped, doubles 
   await closeAll([restored]);
 });
 
-test("a restored backup gives its changes of a wrong clock the right time, and what follows reaches the partner", async () => {
+test("a restored backup's future timestamps are corrected, and later writes reach the partner", async () => {
   await heal([a, b]);
   const early = await whileAhead(a, () => a.replica.create({ title: "of next year" }));
   const backup = inPieces(await backupOf(a));
@@ -379,7 +379,7 @@ test("a restored backup gives its changes of a wrong clock the right time, and w
   await expectConverged([a, b]);
 });
 
-test("a fork that has shown is healed first, because a restamped node would never get the other history", async () => {
+test("a detected fork is healed before timestamps are corrected, so that the node still receives the other history", async () => {
   await heal([a, b, c]);
   const photograph = await photographDisk(a);
   for (const { clock } of [a, b, c]) clock.advance(1_000);

@@ -16,7 +16,7 @@ const schema: Schema = {
   sales: { merge: "counter" },
 };
 
-/** A creation, deletion or change of an entry, and what its writer had seen. Later ones have later times. */
+/** A creation, deletion or update of an entry, and what its writer had seen. Later events have later timestamps. */
 interface Event {
   readonly kind: "create" | "delete" | "rename" | "count";
   readonly uuid: Uuid;
@@ -40,7 +40,7 @@ const step = fc.oneof(
 
 const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 60);
 
-test("what was deleted returns under its uuid, on several nodes as well: once, and references hold", async () => {
+test("a deleted entry that several nodes bring back exists once under its UUID, and references to it are valid", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 6, maxLength: 30, size: "max" }), async (steps) => {
       const nodes = await topology(["a", "b", "c"], { attributes: schema });
@@ -93,7 +93,7 @@ test("what was deleted returns under its uuid, on several nodes as well: once, a
 const eventsOf = (events: ReadonlySet<Event>, uuid: Uuid): Event[] =>
   [...events].filter((event) => event.uuid === uuid).sort((left, right) => left.number - right.number);
 
-/** The creations that no deletion had seen, the earliest first. */
+/** Returns the creations that no deletion had seen, earliest first. */
 const livesIn = (events: ReadonlySet<Event>, uuid: Uuid): Event[] => {
   const own = eventsOf(events, uuid);
   const isLive = (life: Event): boolean => !own.some(({ kind, known }) => kind === "delete" && known.has(life));
@@ -116,7 +116,7 @@ const expectAsKnown = async ({ replica }: TestNode, events: ReadonlySet<Event>):
   expect(await replica.count()).toBe(1 + there.length);
 };
 
-/** A change is kept in the earliest creation that its writer had, and removes what it replaces from the others. */
+/** A change is stored in the earliest creation that its writer had, and removes the replaced values from the others. */
 const expectedOf = (events: ReadonlySet<Event>, uuid: Uuid): unknown => {
   const lives = livesIn(events, uuid);
   const own = eventsOf(events, uuid);

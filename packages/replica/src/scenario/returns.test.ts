@@ -24,7 +24,7 @@ afterEach(async () => {
   await closeAll([a, b]);
 });
 
-test("a deleted uuid is refused, and the error names what brings it back", async () => {
+test("rejects a write to a deleted UUID, and the error says how to bring the entry back", async () => {
   const refused = a.replica.create({ name: "Anna" }, { uuid: ONE });
   await expect(refused).rejects.toMatchObject({ code: "entry_deleted", message: expect.stringMatching(/again: true/) });
   await a.replica.create({ name: "Anna" }, { uuid: ONE, again: true });
@@ -34,7 +34,7 @@ test("a deleted uuid is refused, and the error names what brings it back", async
   expect(await shown(a, ONE)).toEqual({ name: "Anna" });
 });
 
-test("what returns has to suit the schema", async () => {
+test("an entry that is brought back must satisfy the schema", async () => {
   await a.replica.create({ name: "Bob" });
   const back = (attributes: object) => a.replica.create({ ...attributes }, { uuid: ONE, again: true });
   await expect(back({ sales: 1 })).rejects.toMatchObject({ code: "entry_invalid" });
@@ -43,7 +43,7 @@ test("what returns has to suit the schema", async () => {
   expect(await a.replica.lookup(ONE)).toMatchObject({ kind: "tombstone" });
 });
 
-test("of several deletions, the latest counts", async () => {
+test("the latest of several deletions counts", async () => {
   await a.replica.create({ name: "Anna" }, { uuid: ONE, again: true });
   const { changeId } = await a.replica.transact((transaction) => transaction.delete(ONE));
   await heal([a, b]);
@@ -51,7 +51,7 @@ test("of several deletions, the latest counts", async () => {
     expect(await replica.lookup(ONE)).toEqual({ kind: "tombstone", deletedAt: changeId });
 });
 
-test("one transaction makes an entry anew, without what it was", async () => {
+test("one transaction can delete and recreate an entry without its old values", async () => {
   await a.replica.create({ name: "Anna", town: "Lund", sales: 2 }, { uuid: ONE, again: true });
   await heal([a, b]);
   await b.replica.transact(async (transaction) => {
@@ -64,7 +64,7 @@ test("one transaction makes an entry anew, without what it was", async () => {
   expect(await shown(a, ONE)).toEqual({ name: "Anna", sales: 1 });
 });
 
-test("a counter that two nodes bring back with different numbers has the newest, and a conflict", async () => {
+test("a counter that two nodes bring back with different values has the newer one, and a conflict", async () => {
   await heal([a, b]);
   await a.replica.create({ name: "Anna", sales: 3 }, { uuid: ONE, again: true });
   b.clock.advance(1);
@@ -79,7 +79,7 @@ test("a counter that two nodes bring back with different numbers has the newest,
   expect(await conflictsOf(a)).toEqual([]);
 });
 
-test("entries of a kind return as well", async () => {
+test("entries of a kind can be brought back too", async () => {
   const kinds = defineKinds({
     settings: { theme: { type: "string", default: "light" }, language: { type: "string" } },
   });

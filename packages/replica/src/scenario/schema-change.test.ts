@@ -16,7 +16,7 @@ const unique: Schema = { email: { unique: true } };
 const reference: Schema = { parent: { reference: true } };
 const required: Schema = { title: { required: true } };
 
-/** Two replicas of one domain, first without constraints, that pull only on request. */
+/** Two replicas in one domain that start without constraints, and pull only on request. */
 let a: TestNode;
 let b: TestNode;
 
@@ -32,7 +32,7 @@ afterEach(async () => {
 
 const gone = "3f2b8c1e-9d4a-4e6f-8a7b-5c0d1e2f3a4b";
 
-/** Creates entries on both nodes that break each of the schemas. */
+/** Creates entries on both nodes that violate each of the schemas. */
 const mixture = async (): Promise<readonly [Uuid, Uuid]> => {
   const [first, second] = await apart(
     [a, created({ email: "x", title: "first" })],
@@ -54,7 +54,7 @@ describe.each(ways)("a schema that is changed %s", (_, change) => {
     ["reference", reference, ["parent"], "reference"],
     ["required", required, [], "invalid"],
   ] as const)(
-    "to one with %s attributes applies to existing entries, until it is removed",
+    "a new schema with %s attributes applies to existing entries until it is removed",
     async (...[, schema, masked, kind]) => {
       const [, second] = await mixture();
       expect(await conflictsOf(a)).toEqual([]);
@@ -69,7 +69,7 @@ describe.each(ways)("a schema that is changed %s", (_, change) => {
     },
   );
 
-  test("between two pulls applies to entries from before and after it, and both nodes show the same", async () => {
+  test("a schema change between two pulls applies to earlier and later entries, and both nodes agree", async () => {
     const [first] = await apart([a, created({ email: "x" })], [b, created({ email: "y" })]);
     await change(a, unique);
     await pullOnce(a, b);
@@ -88,7 +88,7 @@ describe.each(ways)("a schema that is changed %s", (_, change) => {
     expect(await conflictsOf(b)).toHaveLength(2);
   });
 
-  test("indexes what was written without an index", async () => {
+  test("a new index covers entries that were written without it", async () => {
     await change(a, unique);
     await a.replica.create({ email: "x" });
     await change(a, {});
@@ -100,7 +100,7 @@ describe.each(ways)("a schema that is changed %s", (_, change) => {
     await a.replica.create({ email: "y" });
   });
 
-  test("from one unique attribute to another removes the claims of the first", async () => {
+  test("moving `unique` to another attribute removes the claims of the first", async () => {
     await mixture();
     await change(a, unique);
     await change(a, { title: { unique: true } });
@@ -114,7 +114,7 @@ describe.each(ways)("a schema that is changed %s", (_, change) => {
     ["reference", unique, reference],
     ["invalid", unique, required],
   ] as const)(
-    "to one with additional %s attributes finds their conflicts in existing entries",
+    "adding %s attributes to a schema finds their conflicts in existing entries",
     async (kind, before, more) => {
       await mixture();
       await change(a, before);
@@ -125,7 +125,7 @@ describe.each(ways)("a schema that is changed %s", (_, change) => {
     },
   );
 
-  test("in its validator only validates existing entries again", async () => {
+  test("changing only a validator validates the existing entries again", async () => {
     const holds = (accepts: boolean): Schema => ({
       title: {
         validate: {
@@ -147,7 +147,7 @@ describe.each(ways)("a schema that is changed %s", (_, change) => {
   });
 });
 
-test("another policy for unique values settles the same claims again, without a new index", async () => {
+test("changing the policy for unique values re-evaluates the same claims without rebuilding the index", async () => {
   const [first] = await mixture();
   await restart(a, { attributes: unique });
   expect(await shown(a, first)).toEqual({ email: "x", title: "first" });
@@ -156,7 +156,7 @@ test("another policy for unique values settles the same claims again, without a 
   expect(only(await conflictsOf(a)).losers).toHaveLength(2);
 });
 
-test("writes that wait while the schema changes are checked against the new one", async () => {
+test("writes that are queued during a schema change are validated against the new schema", async () => {
   const [changing, writing] = await Promise.allSettled([a.replica.setSchema(required), a.replica.create({})]);
   expect(changing.status).toBe("fulfilled");
   expect(writing).toMatchObject({ status: "rejected", reason: { code: "entry_invalid" } });

@@ -32,7 +32,7 @@ const start = async (names = ["a"], attributes = schema): Promise<TestNode[]> =>
   return nodes;
 };
 
-/** The newest state of each entry that changed after the position of `feed`. */
+/** Returns the newest state of each entry that changed after the position of `feed`. */
 const changesSince = async ({ replica }: TestNode, { position }: ChangeFeed): Promise<Change[]> => {
   const stop = new AbortController();
   const changes: Change[] = [];
@@ -48,7 +48,7 @@ const changesSince = async ({ replica }: TestNode, { position }: ChangeFeed): Pr
 const shownBy = (changes: readonly Change[]): unknown[] =>
   changes.map((change) => [change.uuid, change.kind === "put" ? change.attributes : change.kind]);
 
-test("the feed has an entry again when its reference's target is deleted or arrives", async () => {
+test("the change feed repeats an entry when the target of its reference is deleted or arrives", async () => {
   const [a, b] = (await start(["a", "b"])) as [TestNode, TestNode];
   const owner = await a.replica.create({ name: "owner" });
   const uuid = await a.replica.create({ title: "report", owner });
@@ -72,7 +72,7 @@ test("the feed has an entry again when its reference's target is deleted or arri
   ]);
 });
 
-test("the feed has an entry again when it loses or regains a unique value", async () => {
+test("the change feed repeats an entry when it loses or regains a unique value", async () => {
   const [a, b] = (await start(["a", "b"])) as [TestNode, TestNode];
   const [early, late] = (await apart([b, created({ email: "x" })], [a, created({ email: "x" })])) as [Uuid, Uuid];
   let feed = a.replica.changes();
@@ -100,7 +100,7 @@ const latest = defineMergeKind<number>({
   decode: Number,
 });
 
-test("the feed has the entries again whose attributes have new rules, set at run time or at the start", async () => {
+test("the change feed repeats entries whose attributes get new rules, at run time or at startup", async () => {
   const [node] = (await start(["a"], {})) as [TestNode];
   const { replica } = node;
   const [first, second] = [await replica.create({ email: "x" }), await replica.create({ email: "x", owner: "nobody" })];
@@ -133,7 +133,7 @@ test("the feed has the entries again whose attributes have new rules, set at run
   expect(shownBy(await changesSince(node, feed))).toEqual([[high, {}]]);
 });
 
-test("the feed has the entries again after an interrupted change of the schema", async () => {
+test("the change feed repeats affected entries after an interrupted schema change", async () => {
   const [node] = (await start(["a"], { email: { unique: true } })) as [TestNode];
   const uuid = await node.replica.create({ email: "x" });
   const feed = node.replica.changes();

@@ -39,7 +39,7 @@ type Step =
   | { readonly kind: "write"; readonly at: number; readonly entry: number; readonly changes: AttributeChanges }
   | { readonly kind: "delete" | "return"; readonly at: number; readonly entry: number }
   | { readonly kind: "pull"; readonly at: number; readonly from: number }
-  /** On one node, or on two that have the same conflict and have not heard of each other's decision. */
+  /** A conflict is resolved on one node, or on two nodes that have not seen each other's decision. */
   | { readonly kind: "settle"; readonly at: number; readonly other: number; readonly picks: readonly number[] };
 
 const at = fc.nat(NODES - 1);
@@ -76,7 +76,7 @@ const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 30);
 test.each([
   ["attributes", { attributes: schema }],
   ["kinds", { kinds }],
-])("settling a conflict of %s changes its own sides alone, whoever settles what at once", async (_, options) => {
+])("resolving a conflict of %s affects only its own sides, even with concurrent resolutions", async (_, options) => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 40, size: "max" }), async (steps) => {
       const nodes = await topology(["a", "b", "c"], options);
@@ -123,7 +123,7 @@ const play = async (nodes: readonly TestNode[], item: Step): Promise<void> => {
       if (kind === "absent") await replica.create({ kind: "thing" }, { uuid });
       return kind !== "tombstone" && replica.modify(uuid, item.changes);
     };
-    // The value may be taken.
+    // Another entry may already have the value.
     await writing().catch((error) => expect(error).toMatchObject({ code: "unique_violation" }));
   }
 };
@@ -133,7 +133,7 @@ const shownOn = async (node: TestNode) => ({
   conflicts: (await conflictsOf(node)).map(({ id }) => id),
 });
 
-/** Settles one of the conflicts in one of the offered ways, each of which has to work. */
+/** Resolves one of the conflicts with one of its offered actions, each of which must work. */
 const settle = async (node: TestNode, [which = 0, how = 0, whom = 0]: readonly number[]): Promise<unknown> => {
   const conflicts = await conflictsOf(node);
   const conflict = conflicts[which % conflicts.length];
@@ -154,7 +154,7 @@ const settle = async (node: TestNode, [which = 0, how = 0, whom = 0]: readonly n
   return conflict;
 };
 
-/** An entry that has lost a value for good shows the next one that somebody had written there, if any. */
+/** An entry that has permanently lost a value falls back to the next value that was written there, if there is one. */
 const expectSameShown = (
   before: readonly Entry[],
   after: readonly Entry[],
@@ -164,7 +164,7 @@ const expectSameShown = (
   const expected = before.map(({ uuid, attributes }) => {
     const now = after.find((one) => one.uuid === uuid)?.attributes;
     const isLoser = (kind === "unique" || kind === "reference") && losers.some((side) => side.uuid === uuid);
-    // Entries of a kind all show the value that they dispute, until they have lost it.
+    // In a kind, all entries return the contested value until the conflict is resolved against them.
     const lost = losers.find((side) => kind === "unique" && side.uuid === uuid)?.value;
     if (lost && [attributes[attribute]].flat().includes(lost)) {
       expect([now?.[attribute]].flat()).not.toContain(lost);
@@ -179,7 +179,7 @@ const expectSameShown = (
   expect(after.map(({ uuid, attributes }) => [uuid, attributes])).toEqual(expected);
 };
 
-/** What other conflicts hold shows, or is listed. */
+/** Expects the values in the other conflicts to be visible or still listed. */
 const expectOthersKept = (
   settled: Conflict,
   conflicts: readonly Conflict[],

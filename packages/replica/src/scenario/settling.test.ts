@@ -21,7 +21,7 @@ afterEach(async () => {
   await closeAll(nodes);
 });
 
-/** Creates entries that every node has. */
+/** Creates entries, and replicates them to every node. */
 const shared = async (...all: readonly Record<string, string | string[]>[]): Promise<Uuid[]> => {
   const uuids: Uuid[] = [];
   for (const attributes of all) uuids.push(await a.replica.create(attributes));
@@ -34,8 +34,8 @@ const modified = (uuid: Uuid, changes: AttributeChanges) => (node: TestNode) => 
 const conflictOf = async (node: TestNode, kind: string) =>
   only((await conflictsOf(node)).filter((conflict) => conflict.kind === kind));
 
-describe("a value that stays", () => {
-  test.each(["a", "b", "c"])("keeps its claim against one that came later, when %s confirms it", async (name) => {
+describe("a value that a resolution keeps", () => {
+  test.each(["a", "b", "c"])("a unique value that %s confirms keeps its priority over a later claim", async (name) => {
     await begin({ attributes: { login: { unique: true } } });
     const [first, second] = (await shared({ note: "first" }, { note: "second" })) as [Uuid, Uuid];
     await apart(
@@ -57,7 +57,7 @@ describe("a value that stays", () => {
     expect(after.entry.written).toEqual(before.entry.written);
   });
 
-  test("keeps it against an entry that nobody knew of", async () => {
+  test("a confirmed unique value keeps its priority over an entry that was not known yet", async () => {
     await begin({ attributes: { aliases: { merge: "set", unique: true } } });
     const [first, second, third] = (await shared({}, {}, {})) as [Uuid, Uuid, Uuid];
     const taking = (uuid: Uuid) => modified(uuid, { aliases: { add: ["x"] } });
@@ -78,7 +78,7 @@ describe("an entry that several nodes have created", () => {
   const ONE = "00000000-0000-4000-8000-000000000001" as Uuid;
   const creating = (name: string) => (node: TestNode) => node.replica.create({ name }, { uuid: ONE });
 
-  test("keeps its claim when its value is confirmed", async () => {
+  test("an entry with several creations keeps its unique value when that is confirmed", async () => {
     await begin({ attributes: { name: { unique: true } } });
     await apart([b, creating("anna")], [a, creating("ann")], [b, ({ replica }) => replica.create({ name: "ann" })]);
     await heal(nodes);
@@ -87,7 +87,7 @@ describe("an entry that several nodes have created", () => {
     expect(await shown(b, ONE)).toEqual({ name: "ann" });
   });
 
-  test("keeps the values that had lost to one that goes", async () => {
+  test("an entry with several creations keeps the values that had lost to a removed one", async () => {
     await begin({ attributes: { name: { unique: true } } });
     await apart(
       [a, ({ replica }) => replica.create({ name: "printer" })],
@@ -103,26 +103,29 @@ describe("an entry that several nodes have created", () => {
   });
 });
 
-describe("a value that goes", () => {
-  test.each(["a", "b", "c"])("leaves the others that had lost to it, when %s decides", async (name) => {
-    await begin({ attributes: { name: { unique: true } } });
-    const [device, other] = (await shared({ name: "device 1" }, { name: "device 2" })) as [Uuid, Uuid];
-    await apart(
-      [a, modified(other, { name: "printer" })],
-      [a, modified(device, { name: "scanner" })],
-      [c, modified(device, { name: "copier" })],
-      [b, modified(device, { name: "printer" })],
-    );
-    await heal(nodes);
-    const settling = nodes.find((node) => node.name === name) as TestNode;
-    await settling.replica.resolveConflict((await conflictOf(a, "unique")).id, { action: "keep-winner" });
-    await heal(nodes);
-    const { winner, losers } = only(await conflictsOf(b));
-    expect([winner, ...losers].map((side) => side?.value).sort()).toEqual(["copier", "scanner"]);
-    expect(await shown(b, device)).toEqual({ name: winner?.value });
-  });
+describe("a value that a resolution removes", () => {
+  test.each(["a", "b", "c"])(
+    "removing a value keeps the other values that had lost to it, when %s decides",
+    async (name) => {
+      await begin({ attributes: { name: { unique: true } } });
+      const [device, other] = (await shared({ name: "device 1" }, { name: "device 2" })) as [Uuid, Uuid];
+      await apart(
+        [a, modified(other, { name: "printer" })],
+        [a, modified(device, { name: "scanner" })],
+        [c, modified(device, { name: "copier" })],
+        [b, modified(device, { name: "printer" })],
+      );
+      await heal(nodes);
+      const settling = nodes.find((node) => node.name === name) as TestNode;
+      await settling.replica.resolveConflict((await conflictOf(a, "unique")).id, { action: "keep-winner" });
+      await heal(nodes);
+      const { winner, losers } = only(await conflictsOf(b));
+      expect([winner, ...losers].map((side) => side?.value).sort()).toEqual(["copier", "scanner"]);
+      expect(await shown(b, device)).toEqual({ name: winner?.value });
+    },
+  );
 
-  test("makes room for one that another entry has by now, which is then listed", async () => {
+  test("removing a value reveals one that another entry now has, which becomes a conflict", async () => {
     await begin({ attributes: { name: { unique: true } } });
     const [device, other] = (await shared({}, { name: "printer" })) as [Uuid, Uuid];
     await apart([a, modified(device, { name: "scanner" })], [b, modified(device, { name: "copier" })]);
@@ -135,12 +138,12 @@ describe("a value that goes", () => {
   });
 });
 
-describe("an entry that was deleted while somebody changed it", () => {
+describe("an entry that was deleted while another node modified it", () => {
   const deleting = (uuid: Uuid) => (node: TestNode) => node.replica.delete(uuid);
   const restoring = (id: string) => async (node: TestNode) =>
     (await node.replica.resolveConflict(id, { action: "restore" })).result;
 
-  test("is listed with what the deletion had not seen, in place of what only its writer wanted", async () => {
+  test("a deletion conflict lists the updates that the deletion had not seen", async () => {
     await begin({});
     const [tea] = (await shared({ name: "Tea", price: "4" })) as [Uuid];
     await apart<unknown>([a, modified(tea, { price: "5" })], [b, modified(tea, { price: "1" })], [b, deleting(tea)]);
@@ -155,7 +158,7 @@ describe("an entry that was deleted while somebody changed it", () => {
     expect(await conflictsOf(a)).toEqual([]);
   });
 
-  test("returns once if two nodes restore it, with its references, and its counters count once", async () => {
+  test("an entry that two nodes restore comes back once, with its references, and its counters count once", async () => {
     await begin({ attributes: { hits: { merge: "counter" }, of: { reference: true } } });
     const uuid = await a.replica.create({ hits: 7, name: "Anna" });
     await shared({ of: uuid });
@@ -170,7 +173,7 @@ describe("an entry that was deleted while somebody changed it", () => {
     );
   });
 
-  test("returns without a name that was taken since, unless it needs one", async () => {
+  test("a restored entry drops a unique name that was taken since, unless the name is required", async () => {
     await begin({ attributes: { name: { unique: true }, code: { unique: true, required: true } } });
     const [printer] = (await shared({ name: "printer", code: "1" })) as [Uuid];
     await a.replica.delete(printer);
@@ -186,7 +189,7 @@ describe("an entry that was deleted while somebody changed it", () => {
     expect(await conflictOf(c, "unique")).toMatchObject({ attribute: "code", losers: [{ uuid: printer }] });
   });
 
-  test("is one entry also if two nodes had created it", async () => {
+  test("an entry with two creations is restored as one entry", async () => {
     await begin({ attributes: { visits: { merge: "counter" } } });
     const uuid = "3f2b8c1e-9d4a-4e6f-8a7b-5c0d1e2f3a4b" as Uuid;
     await apart(
@@ -208,7 +211,7 @@ describe("an entry that was deleted while somebody changed it", () => {
 });
 
 describe("opposite decisions", () => {
-  test("in a set, the later one holds", async () => {
+  test("the later of two opposite decisions about a set element wins", async () => {
     await begin({ attributes: { aliases: { merge: "set", unique: true } } });
     const uuids = (await apart([a, created({ aliases: ["x"] })], [b, created({ aliases: ["x"] })])) as Uuid[];
     await heal(nodes);
@@ -222,13 +225,13 @@ describe("opposite decisions", () => {
   });
 });
 
-describe("conflicts of one cause", () => {
+describe("conflicts with the same cause", () => {
   const kinds = defineKinds({
     product: { name: { type: "string", required: true } },
     order: { product: { reference: "product", required: true }, gift: { reference: "product" } },
   });
 
-  test("are settled by one call: the references to a product that is gone stay", async () => {
+  test("one call resolves all references to a deleted product, and keeps them", async () => {
     await begin({ kinds });
     const [tea, milk] = (await shared({ kind: "product", name: "Tea" }, { kind: "product", name: "Milk" })) as [
       Uuid,
@@ -248,7 +251,7 @@ describe("conflicts of one cause", () => {
     expect((await a.replica.list()).entries.map(({ attributes }) => attributes)).toEqual(before);
   });
 
-  test("are what one transaction overwrote", async () => {
+  test("the values that one transaction overwrote share a cause", async () => {
     await begin({});
     const uuids = await shared({ price: "1" }, { price: "1" }, { price: "1" });
     const priced = (price: string) => (node: TestNode) =>

@@ -17,7 +17,7 @@ const NODES = 3;
 const ONE = randomUuid<Uuid>(new Uint8Array(16).fill(9));
 const schema: Schema = { sales: { merge: "counter" }, tags: { merge: "set" }, options: { merge: "map" } };
 
-/** What a program writes to. */
+/** The locations in an entry that the application writes to. */
 const PLACES = ["title", "option", "tag x", "tag y", "sales", "entry"] as const;
 type Place = (typeof PLACES)[number];
 
@@ -37,17 +37,17 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 6, arbitrary: fc.record({ kind: fc.constant("pull" as const), at, from: at }) },
 );
 
-/** What somebody wrote, and what their replica had then. Later ones have later times. */
+/** A write, and what its replica had seen at the time. Later events have later timestamps. */
 interface Event {
   readonly place: Place;
-  /** Of its own for each. Each increment is one digit to the base 4. `undefined` if something is removed. */
+  /** A value that is unique to this event, or `undefined` for a removal. Each increment is one digit in base 4. */
   readonly value: number | undefined;
   readonly known: ReadonlySet<Event>;
 }
 
 const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 60);
 
-test("what several nodes write under one uuid is one entry: nothing counts twice, is lost or returns", async () => {
+test("writes of several nodes under one UUID form one entry in which nothing is duplicated, lost or revived", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 4, maxLength: 30, size: "max" }), async (steps) => {
       const nodes = await topology(["a", "b", "c"], { attributes: schema });
@@ -59,7 +59,7 @@ test("what several nodes write under one uuid is one entry: nothing counts twice
       const [node] = nodes as [TestNode];
       const listed = (await conflictsOf(node)).flatMap(({ losers }) => losers.map((loser) => loser.value));
       history.expectKept(await node.replica.get(ONE), listed);
-      // A copy shows the same, and so does a purged one.
+      // A refreshed copy must return the same entry, and so must a node that has purged.
       const [, copy, purged] = nodes as [TestNode, TestNode, TestNode];
       await refreshFrom(copy, node);
       for (const { clock } of nodes) clock.micros += 8 * 86_400_000_000;
@@ -114,13 +114,13 @@ class History {
     this.#events.push(event);
   }
 
-  /** @param listed what conflicts have kept. */
+  /** @param listed the values that conflicts have kept. */
   expectKept(entry: Entry | undefined, listed: readonly unknown[]): void {
     const deletions = this.#events.filter(({ place }) => place === "entry");
     const isKept = (event: Event): boolean => !deletions.some(({ known }) => known.has(event));
     const isNeverDeleted = deletions.length === 0;
     const writesTo = (place: Place): Event[] => this.#events.filter((event) => event.place === place);
-    /** Those that no later write or deletion knew. */
+    /** Returns the writes that no later write or deletion had seen. */
     const standing = (place: Place): Event[] => {
       const all = writesTo(place);
       return all.filter((event) => isKept(event) && !all.some(({ known }) => known.has(event)));

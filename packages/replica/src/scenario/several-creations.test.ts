@@ -1,6 +1,7 @@
 /*
- * Two nodes that are apart create one uuid. Both creations stay stored, and readers see one entry, however they read.
- * Writes and deletions reach both, so that nothing counts twice or shows again. Model, section 3.
+ * Two disconnected nodes create the same UUID. Both creations are stored, and every way of reading returns one combined
+ * entry. Writes and deletions apply to both creations, so nothing counts twice or reappears. See section 3 of the data
+ * model.
  */
 
 import { conflictUuid, type Uuid } from "@concordat/crdt";
@@ -22,7 +23,7 @@ import { apart, conflictsOf, created, expectSameViews, only, shown, viewsOf } fr
 
 const DAY_MS = 86_400_000;
 
-/** What a program creates on every node, such as its settings. */
+/** The UUID of an entry that an application creates on every node, such as its settings. */
 const ONE = "3f2b8c1e-9d4a-4e6f-8a7b-5c0d1e2f3a4b" as Uuid;
 
 const attributes: Schema = {
@@ -35,7 +36,7 @@ const attributes: Schema = {
   owner: { reference: true },
 };
 
-/** Three replicas of one domain that pull only on request. Each test ends with equal views. */
+/** Three replicas in one domain that pull only on request. After each test, their views must be equal. */
 let a: TestNode;
 let b: TestNode;
 let c: TestNode;
@@ -54,7 +55,7 @@ afterEach(async () => {
   await closeAll(nodes);
 });
 
-/** Creates the uuid on a, then on b, before they know of each other, and lets all nodes meet. */
+/** Creates the UUID on a and then on b while they are disconnected, and then syncs all nodes. */
 const collide = async (ofA: Attributes, ofB: Attributes): Promise<void> => {
   await apart([a, created(ofA, ONE)], [b, created(ofB, ONE)]);
   await heal(nodes);
@@ -65,8 +66,8 @@ const everywhere = async (uuid: Uuid, expected: unknown): Promise<void> => {
   for (const node of nodes) expect(await shown(node, uuid), node.name).toEqual(expected);
 };
 
-describe("a uuid that two nodes create is one entry,", () => {
-  test("without a conflict if both write the same", async () => {
+describe("a UUID that two nodes create", () => {
+  test("two identical creations form one entry without a conflict", async () => {
     await collide({ kind: "setting", tags: ["x"] }, { kind: "setting", tags: ["x"] });
     for (const node of nodes) {
       expect(await viewsOf(node)).toHaveLength(1);
@@ -77,7 +78,7 @@ describe("a uuid that two nodes create is one entry,", () => {
     }
   });
 
-  test("with the newest values; others are listed, and either can be chosen", async () => {
+  test("the newest values of two creations win, and the others are listed and can be chosen", async () => {
     await collide({ title: "light", note: "kept" }, { title: "dark" });
     for (const node of nodes) expect(await shown(node, ONE)).toEqual({ title: "dark", note: "kept" });
     const conflict = only(await conflictsOf(c));
@@ -87,13 +88,13 @@ describe("a uuid that two nodes create is one entry,", () => {
     for (const node of nodes) expect(await conflictsOf(node)).toEqual([]);
   });
 
-  test("in which sets and maps unite, and counters add up", async () => {
+  test("the sets and maps of two creations are united, and their counters add up", async () => {
     await collide({ sales: 1, tags: ["x"], options: { size: "s" } }, { sales: 2, tags: ["y"], options: { font: "f" } });
     for (const { replica } of nodes) await replica.modify(ONE, { sales: { increment: 1 } });
     await everywhere(ONE, { sales: 6, tags: ["x", "y"], options: { size: "s", font: "f" } });
   });
 
-  test("whose removed values stay away, also after the purge", async () => {
+  test("values that are removed from a combined entry stay removed, even after a purge", async () => {
     await collide({ title: "a", tags: ["x"], sales: 1 }, { title: "b", tags: ["x", "y"], sales: 1 });
     await c.replica.modify(ONE, { title: undefined, tags: { remove: ["x"] } });
     await everywhere(ONE, { tags: ["y"], sales: 2 });
@@ -102,7 +103,7 @@ describe("a uuid that two nodes create is one entry,", () => {
     await everywhere(ONE, { tags: ["y"], sales: 2 });
   });
 
-  test("whose version changes with what readers see, and with nothing else", async () => {
+  test("the version of a combined entry changes exactly when its visible state does", async () => {
     await collide({ title: "a" }, { title: "b" });
     const { version } = (await c.replica.get(ONE)) ?? {};
     await c.replica.modify(ONE, { title: "c" }, { ifVersion: version });
@@ -116,7 +117,7 @@ describe("a uuid that two nodes create is one entry,", () => {
     expect((await c.replica.get(ONE))?.version).toBe(after);
   });
 
-  test("that goes when a node deletes it, and can then be created again", async () => {
+  test("a combined entry can be deleted, and then created again", async () => {
     await collide({ title: "a" }, { title: "b" });
     await c.replica.delete(ONE);
     await heal(nodes);
@@ -127,7 +128,7 @@ describe("a uuid that two nodes create is one entry,", () => {
     await everywhere(ONE, { title: "again" });
   });
 
-  test("that keeps what somebody wrote who knew only the later creation, when the earlier one is deleted", async () => {
+  test("deleting the earlier creation keeps the writes of a node that knew only the later one", async () => {
     await apart([a, created({ title: "a" }, ONE)], [b, created({ title: "b", sales: 3 }, ONE)]);
     await a.replica.delete(ONE);
     await everywhere(ONE, { title: "b", sales: 3 });
@@ -138,7 +139,7 @@ describe("a uuid that two nodes create is one entry,", () => {
     expect((await c.replica.list()).entries.map(({ uuid }) => uuid)).toEqual([ONE]);
   });
 
-  test("stored alike where the earlier creation was purged and where it never came", async () => {
+  test("a creation is stored identically where the earlier creation was purged and where it never arrived", async () => {
     await apart([a, created({ title: "a" }, ONE)], [b, created({ title: "b" }, ONE)]);
     await a.replica.delete(ONE);
     await pullOnce(a, b);
@@ -147,7 +148,7 @@ describe("a uuid that two nodes create is one entry,", () => {
     expect(await a.replica.digest()).toEqual(await b.replica.digest());
   });
 
-  test("found by the uuid under which released versions showed the later creation, as long as it is there", async () => {
+  test("a combined entry can be read by the derived UUID that older versions used for the later creation", async () => {
     await apart([a, created({ title: "a" }, ONE)], [b, created({ title: "b" }, ONE)]);
     const { createdAt } = (await b.replica.get(ONE)) as Entry;
     const later = conflictUuid(ONE, createdAt);
@@ -170,8 +171,8 @@ describe("a uuid that two nodes create is one entry,", () => {
   });
 });
 
-describe("of an entry that was created twice, readers see one", () => {
-  test("in queries by each kind of index, in order, in pages and in counts", async () => {
+describe("reading an entry that was created twice", () => {
+  test("an entry that was created twice appears once in queries by every index, in sorted pages and in counts", async () => {
     await collide({ kind: "product", name: "tea", price: 4 }, { kind: "product", name: "tea", price: 5 });
     await a.replica.create({ kind: "product", name: "mug", price: 9 });
     await heal(nodes);
@@ -189,7 +190,7 @@ describe("of an entry that was created twice, readers see one", () => {
     }
   });
 
-  test("in the change feed and in live results", async () => {
+  test("an entry that was created twice appears once in the change feed and in live queries", async () => {
     await apart([a, created({ kind: "setting", title: "a" }, ONE)], [b, created({ kind: "setting", title: "b" }, ONE)]);
     const changes = a.replica.changes()[Symbol.asyncIterator]();
     const next: Promise<IteratorResult<Change>> = changes.next();
@@ -203,7 +204,7 @@ describe("of an entry that was created twice, readers see one", () => {
     await Promise.all([changes.return?.(), live.return?.()]);
   });
 
-  test("by references, which show", async () => {
+  test("references to an entry that was created twice are valid", async () => {
     await apart([a, created({ name: "ada" }, ONE)], [b, created({ name: "ada" }, ONE)]);
     const referrer = await b.replica.create({ owner: ONE });
     await everywhere(referrer, { owner: ONE });
@@ -212,7 +213,7 @@ describe("of an entry that was created twice, readers see one", () => {
     await everywhere(referrer, {});
   });
 
-  test("with one claim of a unique value", async () => {
+  test("an entry that was created twice claims a unique value only once", async () => {
     const [, , other] = await apart<Uuid | undefined>(
       [a, created({ name: "ada" }, ONE)],
       [b, created({ name: "ada" }, ONE)],
@@ -225,7 +226,7 @@ describe("of an entry that was created twice, readers see one", () => {
     await everywhere(other as Uuid, { name: "ada" });
   });
 
-  test("after a restart, with another schema and back, and on a node that copies it", async () => {
+  test("an entry that was created twice stays combined after a restart, a schema change and a refresh", async () => {
     await collide({ kind: "product", sales: 1 }, { kind: "product", sales: 2 });
     await restart(a);
     await b.replica.setSchema({});
@@ -254,18 +255,18 @@ test("a transaction sees its own writes to an entry that was created twice", asy
   await everywhere(ONE, { title: "d", sales: 0 });
 });
 
-test("a pull that is cut brings a write to several creations whole", async () => {
+test("an interrupted pull delivers a write to several creations atomically", async () => {
   await collide({ title: "light" }, { title: "dark" });
   await a.replica.modify(ONE, { title: "new" });
   const others = await Promise.all(["x", "y", "z"].map((title) => a.replica.create({ title })));
-  // The first creation moves to the end of what is sent.
+  // The first creation moves to the end of the stream.
   await a.replica.modify(ONE, { sales: { increment: 1 } });
   expect(await pullOnce(c, a, { afterFrames: 4 })).toBe("cut");
   expect(await shown(c, others[2] as Uuid)).toBeUndefined();
   expect(await shown(c, ONE)).toEqual({ title: "new", sales: 1 });
 });
 
-test("so does the first pull from another partner", async () => {
+test("the first pull from another partner also delivers a write to several creations atomically", async () => {
   await apart([a, created({ title: "light" }, ONE)], [b, created({ title: "dark" }, ONE)]);
   await pullOnce(a, b);
   await pullOnce(c, a);
@@ -279,7 +280,7 @@ test("so does the first pull from another partner", async () => {
   expect([...titles]).toEqual(["dark", "new"]);
 });
 
-test("a write also settles what had lost in another creation", async () => {
+test("a write also resolves a conflict in another creation of the entry", async () => {
   await apart([a, created({ note: "of a" }, ONE)], [b, created({ title: "first" }, ONE)]);
   await pullOnce(c, b);
   const writes = (title: string | undefined) => (node: TestNode) => node.replica.modify(ONE, { title });
@@ -292,7 +293,7 @@ test("a write also settles what had lost in another creation", async () => {
   for (const node of nodes) expect(await conflictsOf(node), node.name).toEqual([]);
 });
 
-test("what a write removes goes, also where another creation holds it as a whole value", async () => {
+test("a removal also applies to another creation that holds the value as a plain value", async () => {
   await collide({ options: { size: "s" }, tags: ["x"] }, { note: "of b" });
   const older = await testNode("older", { attributes: {} });
   await refreshFrom(older, a);

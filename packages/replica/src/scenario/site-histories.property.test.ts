@@ -7,7 +7,7 @@ import { FULL_NODES, NODES, SITES } from "../testing/site-history/site-world.js"
 
 const AREAS = ["all", ...SITES, "archive"];
 const ITEMS = [0, 1, 2, 3, 4, 5];
-/** After how many frames a connection breaks; 0 stands for never. */
+/** The number of frames after which a connection breaks. 0 means never. */
 const CUTS = [0, 0, 2, 3, 4, 5];
 
 type Steps = fc.WeightedArbitrary<string>;
@@ -70,7 +70,7 @@ test.each<[string, readonly Steps[], string[]?]>([
   ["rolled-back disks", [...FAMILIES, ...ROLLBACKS]],
   ["purges", [...FAMILIES, ...PURGES]],
   ["saved keys and fixed uuids", KEYS],
-])("sites lose and leak nothing with %s", async (_, special, gives) => {
+])("sites lose no writes and leak no data with %s", async (_, special, gives) => {
   const steps = fc.noShrink(fc.noBias(fc.oneof(...EVERYDAY, ...special)));
   const histories = fc.noBias(fc.array(steps, { maxLength: 90, size: "max" })).map((all) => all.join("; "));
   await fc.assert(

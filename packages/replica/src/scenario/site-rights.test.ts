@@ -25,7 +25,7 @@ const restore = ({ replica }: TestNode, backup: Uint8Array) =>
   replica.restore({ backup: inPieces(backup), discardLocalChanges: true });
 
 describe("new entries at a site", () => {
-  test("are separate for two sites that save the same key", async () => {
+  test("two sites that save the same key create separate entries", async () => {
     const { hq, north, south, sync } = await openShops({ kinds });
     for (const site of [north, south]) await at(site).customer.save({ email: "ada@example.com", note: site.name });
     await sync();
@@ -34,7 +34,7 @@ describe("new entries at a site", () => {
     expect((await hq.replica.conflicts()).conflicts).toMatchObject([{ kind: "unique" }]);
   });
 
-  test("read within their transaction as they are stored, with their area and version", async () => {
+  test("a site's new entry has its final area and version already within its transaction", async () => {
     const { north } = await openShops({ kinds });
     const { result } = await north.replica.transact(async (transaction) => {
       const { customer } = (transaction as KindTransaction<typeof kinds>).kinds;
@@ -68,7 +68,7 @@ describe("a waiting write", () => {
   const earnPoints = ({ replica }: TestNode, uuid: Uuid) =>
     replica.modify(uuid, { hits: { increment: 10 }, tags: { add: ["new"] }, note: "paid" });
 
-  test("survives a restart, is counted in the status, and is applied once when it is accepted", async () => {
+  test("a waiting write survives a restart, is counted in the status, and is applied once when it is accepted", async () => {
     const { hq, south, uuid, id } = await afterLostMove(earnPoints);
     const waitingWrites = { entries: 1, sites: ["repl://south"] };
     await eventually(() => expect(hq.replica.status().waitingWrites).toEqual(waitingWrites));
@@ -85,7 +85,7 @@ describe("a waiting write", () => {
       expect(hq.replica.ruv().get(server)?.seen ?? 0).toBeGreaterThanOrEqual(seen);
   });
 
-  test("leaves the status when another full node brings the same changes", async () => {
+  test("a waiting write disappears from the status when another full node delivers the same changes", async () => {
     const { hq, hq2, south, sync } = await openShops({ attributes: SCHEMA });
     const uuid = await hq.replica.create({ area: "north" });
     await sync();
@@ -101,7 +101,7 @@ describe("a waiting write", () => {
     });
   });
 
-  test("is applied as soon as the move arrives from another full node", async () => {
+  test("a waiting write is applied as soon as the entry's move arrives from another full node", async () => {
     const { hq, hq2, south, sync } = await openShops({ attributes: SCHEMA });
     const uuid = await hq.replica.create({ area: "north" });
     await sync();
@@ -119,7 +119,7 @@ describe("a waiting write", () => {
     });
   });
 
-  test("does not hold up other writes of the site, and is not sent at every pull", async () => {
+  test("a waiting write does not block the site's other writes, and is not resent with every pull", async () => {
     const { hq, south } = await afterLostMove(earnPoints);
     const next = await south.replica.create({});
     await give(south, hq);
@@ -131,7 +131,7 @@ describe("a waiting write", () => {
   test.each([
     ["a change", earnPoints],
     ["a deletion", ({ replica }: TestNode, uuid: Uuid) => replica.delete(uuid)],
-  ])("that is %s is undone everywhere when it is rejected", async (_, write) => {
+  ])("a waiting write that is %s is undone everywhere when it is rejected", async (_, write) => {
     const { hq, hq2, north, south, uuid, id, sync } = await afterLostMove(write);
     await hq.replica.resolveConflict(id, { action: "keep-winner" });
     for (const _ of [1, 2]) {
@@ -144,7 +144,7 @@ describe("a waiting write", () => {
     expect((await hq.replica.conflicts()).conflicts).toEqual([]);
   });
 
-  test("from a site whose clock is ahead can be rejected at once", async () => {
+  test("a waiting write from a site whose clock is ahead can be rejected immediately", async () => {
     const { hq, hq2, uuid, id } = await afterLostMove((site, entry) => {
       site.clock.advance(5_000);
       return earnPoints(site, entry);
@@ -154,7 +154,7 @@ describe("a waiting write", () => {
     expect(await attributesAt(hq2, uuid)).toEqual({ area: "north", hits: 1, tags: ["old"] });
   });
 
-  test("to a custom merge type is rejected without losing the previous value", async () => {
+  test("a waiting write to a custom merge type can be rejected without losing the previous value", async () => {
     const highest = defineMergeKind<number>({
       name: "com.example/highest",
       empty: 0,
@@ -172,7 +172,7 @@ describe("a waiting write", () => {
     expect((await attributesAt(hq, uuid))?.record).toBe(3);
   });
 
-  test("brings back a lost entry that only a reading site still has", async () => {
+  test("accepting a waiting write brings back a lost entry that only a reading site still has", async () => {
     const { hq, north } = await openShops();
     const backup = await backupOf(hq);
     const product = await hq.replica.create({ area: "all", price: 3 });
@@ -187,7 +187,7 @@ describe("a waiting write", () => {
 });
 
 describe("changed rights", () => {
-  test("let a site hand in what it wrote in an area that was taken away", async () => {
+  test("a site can still deliver its earlier writes to an area that it may no longer write", async () => {
     const { hq, north } = await openShops();
     const order = await north.replica.create({ note: "for Ingrid" });
     admit(hq, [north], () => ({ reads: ["east"], writes: ["east"], was: ["north"] }));
@@ -202,7 +202,7 @@ describe("changed rights", () => {
 describe("gives", () => {
   const rights = (site: TestNode): SiteOptions => ({ ...rightsOf(site), gives: ["so*"] });
 
-  test("lets a site move entries only to the listed areas", async () => {
+  test("`gives` lets a site move entries only to the listed areas", async () => {
     const { north, south, sync } = await openShops({ rights });
     const order = await north.replica.create({});
     for (const area of ["all", undefined])
@@ -212,7 +212,7 @@ describe("gives", () => {
     expect(await attributesAt(south, order)).toEqual({ area: "south" });
   });
 
-  test("makes a move wait that the site made before it knew the limit", async () => {
+  test("a move that a site made before it knew of the `gives` limit becomes a waiting write", async () => {
     const { hq, north, south, sync } = await openShops();
     await north.replica.modify(await north.replica.create({}), { area: "all" });
     admit(hq, [north, south], rights);
@@ -222,7 +222,7 @@ describe("gives", () => {
     expect(await waitingAt(hq)).toHaveLength(1);
   });
 
-  test("makes a child wait whose parent would take it to another area", async () => {
+  test("a child whose parent would take it outside `gives` becomes a waiting write", async () => {
     const { hq, north, sync } = await openShops({ kinds, rights });
     const child = await at(north).folder.create({ parent: await at(hq).folder.create({ area: "salaries" }) });
     await sync();
@@ -232,7 +232,7 @@ describe("gives", () => {
 });
 
 describe("a site cannot draw foreign entries into its area", () => {
-  test("by giving another parent to an entry that has left", async () => {
+  test("a site cannot pull back an entry that has left its areas by giving it another parent", async () => {
     const { hq, north, sync } = await openShops({ kinds });
     const [left, own] = [await at(north).folder.create({}), await at(north).folder.create({})];
     await sync();
@@ -243,7 +243,7 @@ describe("a site cannot draw foreign entries into its area", () => {
     expect(Buffer.from(await backupOf(north)).includes("for south")).toBe(false);
   });
 
-  test("by creating the missing parent of foreign entries", async () => {
+  test("a site cannot pull in foreign entries by creating their missing parent", async () => {
     const { hq, north, sync } = await openShops({ kinds });
     const parent = "00000000-0000-4000-8000-000000000001" as Uuid;
     const orphan = await at(hq).folder.create({ area: "south", parent });
@@ -257,7 +257,7 @@ describe("a site cannot draw foreign entries into its area", () => {
 describe("a restore", () => {
   const REJECTED = { code: "backup_unsupported" };
 
-  test("never turns a full node into a site, or a site into a full node or another site", async () => {
+  test("a restore never turns a full node into a site, or a site into a full node or another site", async () => {
     const { hq, north, south } = await openShops();
     const salary = await hq.replica.create({ salary: 4_200 });
     await expect(restore(hq, await backupOf(north))).rejects.toMatchObject(REJECTED);
@@ -266,7 +266,7 @@ describe("a restore", () => {
     expect([await attributesAt(hq, salary), await shownAt(north)]).toEqual([{ salary: 4_200 }, {}]);
   });
 
-  test("accepts a site's own backup only while the site reads all areas in it", async () => {
+  test("a site can restore its own backup only while it reads all areas in the backup", async () => {
     const { hq, north } = await openShops();
     const backup = await backupOf(north);
     expect(await restore(north, backup)).toMatchObject({ kind: "restored" });
@@ -275,7 +275,7 @@ describe("a restore", () => {
     await expect(restore(north, backup)).rejects.toMatchObject(REJECTED);
   });
 
-  test("accepts a site's backup on a new, empty node", async () => {
+  test("a new, empty node can restore a site's backup", async () => {
     const { north } = await openShops();
     const replacement = await testNode("north");
     await restore(replacement, await backupOf(north));

@@ -14,7 +14,7 @@ import {
 } from "../testing/test-topology.js";
 import { withoutFeatures } from "../testing/wire.js";
 
-/** A few writes fill an entry, and merging exceeds the limit often. */
+/** The limits are so low that a few writes fill an entry, and merging often exceeds them. */
 const LIMITS = { ...DEFAULT_LIMITS, entryBytesMax: 1_200 };
 const NODES = ["a", "b", "c"];
 const ENTRIES = 2;
@@ -79,7 +79,7 @@ const changeOf = ({ kind, place, name, at }: Extract<Step, { readonly name: numb
   }
 };
 
-/** Only a write that adds to an entry may be refused for its size. */
+/** Plays one step. Only a write that adds to an entry may be rejected for its size. */
 const play = async (nodes: readonly TestNode[], uuids: readonly Uuid[], item: Step): Promise<void> => {
   const at = nodes[item.at] as TestNode;
   if ("from" in item) return meet(at, nodes[item.from] as TestNode, item);
@@ -115,7 +115,7 @@ const meet = async (
 const add = (at: number, place: Place, name: number, of = 0): Step => ({ kind: "add", at, entry: of, place, name });
 const whole = { isReleased: false, afterFrames: undefined } as const;
 
-/** A released node cannot receive the second part of an entry. */
+/** An older node cannot receive the second part of an entry. */
 const REFRESHED_WITHOUT_A_PART: Step[] = [
   add(0, "tags", 1),
   add(1, "tags", 0),
@@ -136,7 +136,7 @@ const REFRESHED_IN_PARTS: Step[] = [
   { kind: "refresh", at: 0, from: 2, ...whole },
 ];
 
-/** The second refresh brings an entry again that the first one stored. */
+/** The second refresh delivers an entry again that the first one has already stored. */
 const REFRESH_CUT_AMONG_PARTS: Step[] = [
   add(0, "tags", 0),
   add(0, "tags", 0, 1),
@@ -160,7 +160,7 @@ const DELETED_WHEN_TOO_LARGE: Step[] = [
 
 const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 
-test("entries that merging made too large can be changed, deleted, pulled and copied, also by released nodes", async () => {
+test("entries that merging has made too large can be modified, deleted, pulled and copied, even by older nodes", async () => {
   let largest = 0;
   await fc.assert(
     fc.asyncProperty(

@@ -19,7 +19,7 @@ import {
 import { withoutFeatures } from "../testing/wire.js";
 
 const DAY_MS = 86_400_000;
-/** Small, so that a few values fill an entry. */
+/** The limits are small, so that a few values fill an entry. */
 const LIMITS = { ...DEFAULT_LIMITS, entryBytesMax: 2_000 };
 const OPTIONS = { limits: LIMITS };
 
@@ -41,10 +41,10 @@ afterEach(async () => {
 
 const text = (name: string, length = 500): string => name.padEnd(length, "-");
 
-/** Three elements or keys that only this node writes. */
+/** Returns three elements or keys that only this node writes. */
 const names = ({ name }: TestNode): string[] => [1, 2, 3].map((number) => text(`${name}${number}`));
 
-/** Changes that fit on each of two nodes, and together exceed the limit of a write. */
+/** Changes that fit on each of two nodes, but together exceed the size limit of a write. */
 const FILLING: Readonly<Record<string, (node: TestNode) => AttributeChanges>> = {
   "a set": (node) => ({ tags: { add: names(node) } }),
   "a map": (node) => ({ settings: { set: Object.fromEntries(names(node).map((name) => [name, name.slice(0, 9)])) } }),
@@ -62,7 +62,7 @@ const fill = async (filling: (node: TestNode) => AttributeChanges, nodes = [a, b
 describe.each(Object.entries(FILLING))("an entry that merging makes too large by %s", (_, filling) => {
   beforeEach(() => fill(filling));
 
-  test("can be changed, made smaller and deleted", async () => {
+  test("an oversized merged entry can be modified, shrunk and deleted", async () => {
     const { attributes } = (await a.replica.get(entry)) ?? { attributes: {} };
     await a.replica.modify(entry, { title: "another title" });
     await b.replica.modify(entry, { hits: { increment: 1 }, tags: { add: ["small"] } });
@@ -76,7 +76,7 @@ describe.each(Object.entries(FILLING))("an entry that merging makes too large by
     expect((await b.replica.lookup(entry)).kind).toBe("tombstone");
   });
 
-  test("cannot be made larger", async () => {
+  test("an oversized merged entry cannot be made larger", async () => {
     const more = a.replica.modify(entry, { more: text("more") });
     await expect(more).rejects.toMatchObject({ code: "entry_too_large" });
   });
@@ -84,20 +84,23 @@ describe.each(Object.entries(FILLING))("an entry that merging makes too large by
   test.each([
     ["this version", false],
     ["the released version, which keeps one record of each entry", true],
-  ])("reaches a new node of %s, and another one from there", async (_version, isReleased) => {
-    const [c, d] = [await testNode("c", OPTIONS), await testNode("d", OPTIONS)];
-    const line = (consumer: TestNode, supplier: TestNode) =>
-      isReleased ? withoutFeatures(dial(consumer, supplier)) : dial(consumer, supplier);
-    expect(await refreshFrom(c, a, { over: line(c, a) })).toMatchObject({ kind: "refreshed", entries: 2 });
-    // The other node copies what is there before the rest arrives.
-    expect(await refreshFrom(d, c, { over: line(d, c) })).toMatchObject({ kind: "refreshed", entries: 2 });
-    await c.replica.pullFrom(line(c, a));
-    await d.replica.pullFrom(line(d, c));
-    await expectConverged([a, b, c, d]);
-    await closeAll([c, d]);
-  });
+  ])(
+    "an oversized merged entry reaches a new node of %s, and a further node from there",
+    async (_version, isReleased) => {
+      const [c, d] = [await testNode("c", OPTIONS), await testNode("d", OPTIONS)];
+      const line = (consumer: TestNode, supplier: TestNode) =>
+        isReleased ? withoutFeatures(dial(consumer, supplier)) : dial(consumer, supplier);
+      expect(await refreshFrom(c, a, { over: line(c, a) })).toMatchObject({ kind: "refreshed", entries: 2 });
+      // The other node copies the partial entry before the rest arrives.
+      expect(await refreshFrom(d, c, { over: line(d, c) })).toMatchObject({ kind: "refreshed", entries: 2 });
+      await c.replica.pullFrom(line(c, a));
+      await d.replica.pullFrom(line(d, c));
+      await expectConverged([a, b, c, d]);
+      await closeAll([c, d]);
+    },
+  );
 
-  test("survives a backup and its restore", async () => {
+  test("an oversized merged entry survives a backup and restore", async () => {
     const backup = await backupOf(a);
     const digest = await a.replica.digest();
     await a.replica.delete(entry);
@@ -106,7 +109,7 @@ describe.each(Object.entries(FILLING))("an entry that merging makes too large by
   });
 });
 
-test("a released node gets changes from before its supplier's last purge", async () => {
+test("an older node receives changes from before its supplier's last purge", async () => {
   await fill(FILLING["a set"] as (node: TestNode) => AttributeChanges);
   const mark = await b.replica.create({ title: "gone" });
   await heal([a, b]);
@@ -114,7 +117,7 @@ test("a released node gets changes from before its supplier's last purge", async
   await a.replica.delete(other);
   await heal([a, b]);
   for (const { clock } of [a, b]) clock.advance(8 * DAY_MS);
-  // A node purges only after it has heard its partners' clocks.
+  // A node purges only after it has learned its partners' clocks.
   await heal([a, b]);
   for (const { replica } of [a, b]) await replica.purge();
   expect(a.replica.status().totals.tombstones).toBe(0);
@@ -126,14 +129,14 @@ test("a released node gets changes from before its supplier's last purge", async
   await closeAll([c]);
 });
 
-test("an entry that comes in parts never shows in part, wherever the pull breaks, and is complete after the next", async () => {
+test("a multi-part entry is never visible partially, wherever the pull breaks, and is complete after the next pull", async () => {
   const c = await testNode("c", OPTIONS);
   await refreshFrom(c, a);
   await a.replica.modify(entry, { tags: { add: names(a) } });
   await b.replica.modify(entry, { text: text("b", 1_500) });
   await pullOnce(a, b);
   const shown = async (): Promise<string[]> => Object.keys((await c.replica.get(entry))?.attributes ?? {});
-  // Hello, Begin, two chunks and End.
+  // The stream has Hello, Begin, two chunks and End.
   for (let frames = 2; frames < 5; frames += 1) {
     expect(await pullOnce(c, a, { afterFrames: frames })).toBe("cut");
     expect(await shown()).toEqual(["title"]);
@@ -145,7 +148,7 @@ test("an entry that comes in parts never shows in part, wherever the pull breaks
   await closeAll([c]);
 });
 
-test("a refresh that breaks anywhere goes on, and stores each entry that comes in parts once", async () => {
+test("an interrupted refresh resumes from any point, and stores each multi-part entry once", async () => {
   for (const uuid of [entry, other]) {
     await a.replica.modify(uuid, { tags: { add: names(a) } });
     await b.replica.modify(uuid, { tags: { add: [text("b")] } });
@@ -164,8 +167,8 @@ test("a refresh that breaks anywhere goes on, and stores each entry that comes i
   }
 });
 
-describe("the marks of removed values", () => {
-  test("do not count toward the size limit of a write", async () => {
+describe("the tombstones of removed values", () => {
+  test("removed values do not count towards the size limit of a write", async () => {
     for (let number = 0; number < 12; number += 1) {
       await a.replica.modify(entry, { tags: { add: [text(`${number}`)] } });
       await a.replica.modify(entry, { tags: { remove: [text(`${number}`)] } });
@@ -174,7 +177,7 @@ describe("the marks of removed values", () => {
     await expectConverged([a, b]);
   });
 
-  test("fill an entry in the end: writes are refused with that reason until the purge", async () => {
+  test("an entry that is full of removed values rejects writes with that reason until the purge", async () => {
     const write = async (): Promise<void> => {
       for (let number = 0; number < 200; number += 1) {
         await a.replica.modify(entry, { tags: { add: [text(`${number}`)] } });
@@ -191,7 +194,7 @@ describe("the marks of removed values", () => {
   });
 });
 
-test("a value that a released node does not accept delays no other entry, and arrives once it is smaller", async () => {
+test("a value that is too large for an older node delays no other entry, and arrives once it is smaller", async () => {
   const c = await testNode("c", { limits: { ...DEFAULT_LIMITS, entryBytesMax: 1_000 } });
   await refreshFrom(c, a, { over: withoutFeatures(dial(c, a)) });
   await a.replica.modify(entry, { text: text("large", 1_500) });
@@ -212,7 +215,7 @@ test("a value that a released node does not accept delays no other entry, and ar
   await closeAll([c]);
 });
 
-test("an entry beyond a node's limit delays no other, and a refresh settles it in the end", async () => {
+test("an entry above a node's size limit delays no other entry, and a refresh eventually resolves it", async () => {
   const c = await testNode("c", OPTIONS);
   await refreshFrom(c, a);
   const nodes = [a, b, c];
@@ -230,10 +233,10 @@ test("an entry beyond a node's limit delays no other, and a refresh settles it i
       message: expect.stringContaining(entry),
     });
   expect(await a.replica.get(late)).toMatchObject({ attributes: { title: "late" } });
-  // The node passes on what it received, though it claims none of it.
+  // The node relays what it has received, even though its version vector covers none of it.
   await pullOnce(b, a);
   expect(await b.replica.get(late)).toMatchObject({ attributes: { title: "late" } });
-  // After the purge one node has missed deletions, as after a long absence.
+  // After the purge, one node has missed deletions, as if it had been offline for a long time.
   for (const { clock } of nodes) clock.advance(8 * DAY_MS);
   await heal([a, b]);
   for (const { replica } of [a, b]) await replica.purge();

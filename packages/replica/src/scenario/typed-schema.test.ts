@@ -1,6 +1,7 @@
 /*
- * A program gives its attributes types. Entries are typed wherever they are read, and a wrong value, name or option is
- * refused with what was meant. What another version of the program has written stays.
+ * An application declares the types of its attributes. Entries are then typed wherever they are read, and a wrong
+ * value, name or option is rejected with a suggestion. Values that another version of the application has written are
+ * kept.
  */
 
 import { runInNewContext } from "node:vm";
@@ -21,7 +22,7 @@ import {
   type Value,
 } from "../index.js";
 
-// Lines that must not compile are marked; `pnpm check` fails where one does.
+// Lines that must not compile are marked, and `pnpm check` fails if one of them does.
 
 const attributes = {
   title: { type: "string", required: true, index: true },
@@ -40,7 +41,7 @@ const attributes = {
   extra: { type: "json" },
 } as const;
 
-/** An interface has no index signature. */
+/** This is an interface, which has no index signature. */
 interface Book {
   readonly title: string;
   due?: Date;
@@ -63,7 +64,7 @@ afterEach(async () => {
 });
 
 describe("a schema with types", () => {
-  test("types entries wherever they are read", async () => {
+  test("a typed schema gives typed entries in every read", async () => {
     const { position } = replica.changes();
     const more = { state: "open", shelf: "a", size: 3, edition: 2, price: 1.5, lent: true } as const;
     const whole = { ...more, cover: Uint8Array.of(1), extra: { at: [due] }, days: { first: due } };
@@ -77,7 +78,7 @@ describe("a schema with types", () => {
       shown?.pages,
     ];
     expect(typed).toEqual(["Emma", due.getTime(), "open", 3]);
-    // A date within a value of any type is stored as its text.
+    // A date inside a JSON value is stored as a string.
     const extra = { at: [due.toISOString()] };
     expect(shown).toEqual({ title: "Emma", due, tags: ["old", "novel"], pages: 3, author: id, ...whole, extra });
     const [listed] = (await replica.list({ filter: ({ attributes }) => attributes.due !== undefined })).entries;
@@ -91,7 +92,7 @@ describe("a schema with types", () => {
     }
   });
 
-  test("refuses an unknown attribute, and suggests the closest name", async () => {
+  test("rejects an unknown attribute, and suggests the closest name", async () => {
     const refused = { code: "invalid_change", message: expect.stringContaining('Did you mean "title"?') };
     // @ts-expect-error
     await expect(replica.create({ title: "x", titel: "x" })).rejects.toMatchObject(refused);
@@ -105,7 +106,7 @@ describe("a schema with types", () => {
     expect((await replica.get(id))?.attributes.titel).toBeUndefined();
   });
 
-  test("refuses values of another type, and changes of another merge kind", async () => {
+  test("rejects values of the wrong type, and changes for another merge type", async () => {
     const wrong = [
       // @ts-expect-error
       () => replica.create({ tags: [] }),
@@ -147,7 +148,7 @@ describe("a schema with types", () => {
     expect((await replica.get(id))?.attributes).toEqual({ title: "Emma", due, tags: ["novel"] });
   });
 
-  test("accepts dates and uuids as forms and URLs write them", async () => {
+  test("accepts dates and UUIDs in the formats that forms and URLs use", async () => {
     const parameter = parseUuid(id.toUpperCase());
     if (parameter === undefined) throw new Error("no uuid");
     const untyped: Replica = replica;
@@ -162,7 +163,7 @@ describe("a schema with types", () => {
     expect((await replica.get(id))?.attributes).toMatchObject({ author: id, due: day, days: { last } });
   });
 
-  test("lists invalid values of nodes without it as conflicts, and shows them", async () => {
+  test("invalid values from nodes without the schema are returned, and listed as conflicts", async () => {
     const other = await openReplica({ storage: memoryStorage() });
     const connection = connect(replica, other);
     await other.waitFor(replica.token());
@@ -181,11 +182,11 @@ describe("a schema with types", () => {
   });
 });
 
-describe("versions of a program side by side", () => {
+describe("versions of an application side by side", () => {
   const older = { name: { type: "string" }, price: { type: "integer" } } as const;
   const newer = { ...older, vat: { type: "integer" }, labels: { merge: "set", type: "string" } } as const;
 
-  test("a put leaves what its schema does not name, and takes back what it was given", async () => {
+  test("put keeps attributes that its schema does not declare, and accepts them when they are written back", async () => {
     const [first, second] = await Promise.all([
       openReplica({ storage: memoryStorage(), attributes: newer }),
       openReplica({ storage: memoryStorage(), attributes: older }),
@@ -202,18 +203,18 @@ describe("versions of a program side by side", () => {
     const shown = { name: "Tea", price: 500, vat: 7, labels: ["hot", "new"] };
     expect((await first.get(tea))?.attributes).toEqual(shown);
 
-    // It still cannot write what it does not know.
+    // The old version still cannot write an attribute that it does not declare.
     const changed = { ...shown, vat: 19 };
     const refused = { code: "invalid_change", message: expect.stringContaining('"vat"') };
     await expect(second.transact((tx) => tx.put(tea, changed))).rejects.toMatchObject(refused);
     await expect(second.modify(tea, changed)).rejects.toMatchObject(refused);
-    // A put still removes what its schema does name.
+    // A put still removes the omitted attributes that its schema does declare.
     await second.transact((tx) => tx.put(tea, { name: "Tea" }));
     expect((await second.get(tea))?.attributes).toEqual({ name: "Tea", vat: 7, labels: ["hot", "new"] });
     await Promise.all([first.close(), second.close()]);
   });
 
-  test("a put takes back a value that its schema refuses", async () => {
+  test("put accepts an unchanged value even if its schema would reject that value", async () => {
     const [free, typed]: Replica[] = (await Promise.all([
       openReplica({ storage: memoryStorage() }),
       openReplica({ storage: memoryStorage(), attributes: older }),
@@ -237,7 +238,7 @@ describe("a JSON document", () => {
   } as const;
   const document = JSON.parse('{ "proxy": null, "retries": 3, "hosts": ["a", null, { "at": null }] }');
 
-  test("may hold null at any depth, on every node", async () => {
+  test("a JSON attribute can contain null at any depth, on every node", async () => {
     const typed = await openReplica({ storage: memoryStorage(), attributes: documents });
     const free = await openReplica({ storage: memoryStorage() });
     const whole = { value: document, list: [null, document], named: { a: null } };
@@ -254,7 +255,7 @@ describe("a JSON document", () => {
     await free.waitFor(typed.token());
     const read = (await free.get(id))?.attributes;
     expect(read).toEqual((await typed.get(id))?.attributes);
-    // What it shows can be written back by a program without types, and null stands in free documents, too.
+    // An untyped application can write the value back, and null is also allowed inside its objects.
     await free.transact((tx) => tx.put(id, { ...read, other: document }));
     expect((await free.get(id))?.attributes).toEqual({ ...read, other: document });
     await typed.waitFor(free.token());
@@ -262,7 +263,7 @@ describe("a JSON document", () => {
     await Promise.all([typed.close(), free.close()]);
   });
 
-  test("leaves out what is undefined, and takes dates as texts", async () => {
+  test("a JSON attribute omits undefined members, and stores dates as strings", async () => {
     const typed = await openReplica({ storage: memoryStorage(), attributes: documents });
     const [at, port] = [new Date(0), document.port as number | undefined];
     const id = await typed.create({ value: { port, at }, list: [{ port }, at], named: { a: { port }, b: port } });
@@ -275,7 +276,7 @@ describe("a JSON document", () => {
     await typed.close();
   });
 
-  test("may look like a change of a set or a counter", async () => {
+  test("a JSON value may look like a change to a set or a counter", async () => {
     const patch = z.object({ add: z.array(z.string()) });
     const typed = await openReplica({ storage: memoryStorage(), attributes: { ...documents, patch: { type: patch } } });
     const id = await typed.create({});
@@ -285,7 +286,7 @@ describe("a JSON document", () => {
     await typed.close();
   });
 
-  test("alone takes null: elsewhere it is a mistake for no value", async () => {
+  test("only a JSON attribute accepts null", async () => {
     const typed = await openReplica({ storage: memoryStorage(), attributes: documents });
     const refused = { code: "invalid_change", message: expect.stringContaining("null is not allowed") };
     await expect((typed as Replica).create({ name: null })).rejects.toMatchObject(refused);
@@ -296,7 +297,7 @@ describe("a JSON document", () => {
   });
 });
 
-test("values of another realm count like any others, as test runners have them", async () => {
+test("values from another JavaScript realm are accepted, as test runners create them", async () => {
   const foreign = runInNewContext(
     "({ title: 'Emma', due: new Date(Date.UTC(2026, 11, 20)), cover: Uint8Array.of(1, 2), tags: ['a'], extra: { at: [new Date(0)] } })",
   );
@@ -318,7 +319,7 @@ test("values of another realm count like any others, as test runners have them",
   await replica.setSchema(attributes);
 });
 
-test("a validator that converts gives the converted value", async () => {
+test("the output of a converting validator is stored", async () => {
   const form = {
     price: { type: z.coerce.number().min(1), index: true },
     when: { type: z.union([z.string(), z.date()]) },
@@ -337,7 +338,7 @@ test("a validator that converts gives the converted value", async () => {
   await shop.close();
 });
 
-test("a schema without types works as before", async () => {
+test("a schema without types accepts any attribute", async () => {
   const untyped = await openReplica({
     storage: memoryStorage(),
     attributes: { pages: { merge: "counter" }, name: {} },
@@ -352,8 +353,8 @@ test("a schema without types works as before", async () => {
   await untyped.close();
 });
 
-describe("a misspelt option", () => {
-  test("of a schema or a replica is refused", async () => {
+describe("a misspelled option", () => {
+  test("rejects a misspelled option of a schema or a replica", async () => {
     const storage = memoryStorage();
     const wrong = [
       // @ts-expect-error
@@ -371,7 +372,7 @@ describe("a misspelt option", () => {
       await expect(call()).rejects.toMatchObject({ code: expect.stringMatching(/invalid_(argument|schema)/) });
   });
 
-  test("of a call is rejected, and so is an unknown option of a read", async () => {
+  test("rejects a misspelled option of a method, and an unknown option of a query", async () => {
     const calls = [
       // @ts-expect-error
       () => replica.list({ limt: 5 }),

@@ -1,7 +1,7 @@
 /*
- * Nodes that are apart give one unique value to two entries. After they have met, the earlier claim shows it on every
- * node, and the other is hidden and listed, until a write settles it. On one node, the second claim is refused at once.
- * Model, section 3.
+ * Disconnected nodes give the same unique value to two entries. After they sync, the earlier claim keeps the value on
+ * every node, and the other is hidden and listed until a write resolves the conflict. On a single node, the second
+ * claim is rejected immediately. See section 3 of the data model.
  */
 
 import type { Uuid } from "@concordat/crdt";
@@ -22,7 +22,7 @@ import { apart, conflictsOf, created, expectSameViews, hidden, only, shown } fro
 
 const attributes: Schema = { email: { unique: true }, aliases: { merge: "set", unique: true } };
 
-/** Three replicas of one domain that pull only on request. Each test ends with equal views. */
+/** Three replicas in one domain that pull only on request. After each test, their views must be equal. */
 let a: TestNode;
 let b: TestNode;
 let c: TestNode;
@@ -44,7 +44,7 @@ afterEach(async () => {
   nodes = [];
 });
 
-/** Creates two entries with one address: the first on a, the second a little later on b, without a pull. */
+/** Creates two entries with the same address while disconnected, the first on a and the second slightly later on b. */
 const collide = async (email = "x@y.z"): Promise<readonly [Uuid, Uuid]> => {
   const [first, second] = await apart(
     [a, created({ title: "first", email })],
@@ -70,7 +70,7 @@ describe("a unique value that two entries claim", () => {
   test.each([
     ["the earlier arrives first", true],
     ["the later arrives first", false],
-  ])("shows in the earlier one, and is listed: %s", async (_, earlierFirst) => {
+  ])("a duplicate unique value is visible only in the earlier entry, and is listed: %s", async (_, earlierFirst) => {
     const [first, second] = await collide();
     for (const supplier of earlierFirst ? [a, b] : [b, a]) await pullOnce(c, supplier);
     expect(await shown(c, first)).toEqual({ title: "first", email: "x@y.z" });
@@ -90,7 +90,7 @@ describe("a unique value that two entries claim", () => {
     expect(await c.replica.conflict(conflict.id)).toEqual(conflict);
   });
 
-  test("shows the same through every way to read", async () => {
+  test("every way of reading hides the same duplicate value", async () => {
     const [first, second] = await collide();
     await heal(nodes);
     const { replica } = c;
@@ -105,7 +105,7 @@ describe("a unique value that two entries claim", () => {
       expect(view.map((entry) => entry?.attributes)).toEqual([{ title: "first", email: "x@y.z" }, { title: "second" }]);
   });
 
-  test("causes no change: the merged state stays, and no node answers another", async () => {
+  test("a duplicate unique value causes no writes, so nodes do not react to each other", async () => {
     await collide();
     await heal(nodes);
     const before = nodes.map(({ replica }) => replica.ruv());
@@ -113,7 +113,7 @@ describe("a unique value that two entries claim", () => {
     expect(nodes.map(({ replica }) => replica.ruv())).toEqual(before);
   });
 
-  test("is settled when the entry that lost it takes another", async () => {
+  test("giving the losing entry another value resolves the conflict", async () => {
     const [first, second] = await collide();
     await heal(nodes);
     await c.replica.modify(second, { email: "other" });
@@ -123,7 +123,7 @@ describe("a unique value that two entries claim", () => {
     ]);
   });
 
-  test("shows in the next claimant when the entry that has it takes another", async () => {
+  test("a unique value passes to the next claimant when its holder takes another value", async () => {
     const [first, second] = await collide();
     await heal(nodes);
     await c.replica.modify(first, { email: "other" });
@@ -136,7 +136,7 @@ describe("a unique value that two entries claim", () => {
   test.each([
     ["has it", 0],
     ["lost it", 1],
-  ])("is settled when the entry that %s is deleted", async (_, index) => {
+  ])("deleting the entry that %s resolves the conflict", async (_, index) => {
     const both = await collide();
     await heal(nodes);
     const other = both[1 - index] as Uuid;
@@ -147,7 +147,7 @@ describe("a unique value that two entries claim", () => {
   test.each([
     ["keep-winner", 0],
     ["keep-loser", 1],
-  ] as const)("resolved with %s, it is gone from the others", async (action, index) => {
+  ] as const)("resolving with %s removes the value from the other entries", async (action, index) => {
     const [first, second] = await collide();
     await heal(nodes);
     const { result } = await b.replica.resolveConflict(await conflictId(b), { action });
@@ -158,7 +158,7 @@ describe("a unique value that two entries claim", () => {
     ]);
   });
 
-  test("cannot be restored as a new entry, which would be a third claim", async () => {
+  test("a losing unique value cannot be restored as a new entry, which would be a third claim", async () => {
     await collide();
     await heal(nodes);
     const id = await conflictId(a);
@@ -168,7 +168,7 @@ describe("a unique value that two entries claim", () => {
     expect(a.replica.ruv()).toBe(before);
   });
 
-  test("can be kept by either of two losers", async () => {
+  test("either of two losers can be chosen to keep a unique value", async () => {
     const [first, second, third] = await apart(
       [a, created({ email: "x" })],
       [b, created({ email: "x" })],
@@ -185,7 +185,7 @@ describe("a unique value that two entries claim", () => {
     ]);
   });
 
-  test("belongs to the earlier claim, not to the older entry", async () => {
+  test("a unique value belongs to the earlier claim, not to the older entry", async () => {
     const old = await b.replica.create({ title: "old" });
     await heal(nodes);
     const [first] = await apart<unknown>(
@@ -197,7 +197,7 @@ describe("a unique value that two entries claim", () => {
     expect(await shown(c, first as Uuid)).toEqual({ title: "new", email: "x" });
   });
 
-  test("is a conflict again when two nodes settle it differently at the same time", async () => {
+  test("two different concurrent resolutions of a unique value cause a new conflict", async () => {
     const [first, second] = await collide();
     await heal(nodes);
     const id = await conflictId(a);
@@ -219,7 +219,7 @@ describe("a unique value that two entries claim", () => {
     ]);
   });
 
-  test("survives a refresh, with its index", async () => {
+  test("a unique conflict and its index survive a refresh", async () => {
     const [first, second] = await collide();
     await heal(nodes);
     const d = await testNode("d", { attributes });
@@ -233,7 +233,7 @@ describe("a unique value that two entries claim", () => {
     await closeAll([d]);
   });
 
-  test("is not settled again after an ordinary write settled it", async () => {
+  test("a conflict that an ordinary write has resolved cannot be resolved again", async () => {
     const [, second] = await collide();
     await heal(nodes);
     const id = await conflictId(a);
@@ -247,7 +247,7 @@ describe("a unique value that two entries claim", () => {
 });
 
 describe("a set of unique values", () => {
-  test("hides the element that another entry has, and shows the rest", async () => {
+  test("a set of unique values hides only the element that another entry has", async () => {
     const [first, second] = (await apart(
       [a, created({ aliases: ["x", "y"] })],
       [b, created({ aliases: ["y", "z"] })],
@@ -262,13 +262,13 @@ describe("a set of unique values", () => {
     ]);
   });
 
-  test("does not conflict with the same value of another attribute", async () => {
+  test("a unique value does not conflict with the same value in another attribute", async () => {
     await apart([a, created({ aliases: ["x"] })], [b, created({ email: "x" })]);
     await heal(nodes);
     expect(await conflictsOf(c)).toEqual([]);
   });
 
-  test("that is replaced by a hidden register does not show again", async () => {
+  test("a set that was replaced by a hidden register does not reappear", async () => {
     const [first, second] = await apart([a, created({ aliases: ["x"] })], [b, created({ aliases: ["p"] })]);
     await b.replica.setSchema({ ...attributes, aliases: { unique: true } });
     await b.replica.modify(second as Uuid, { aliases: "x" });
@@ -284,10 +284,10 @@ describe("a set of unique values", () => {
   });
 });
 
-describe("with the policy that no claimant keeps a contested value", () => {
+describe('with uniqueConflict: "all"', () => {
   beforeEach(() => begin({ uniqueConflict: "all" }));
 
-  test("neither entry shows it, and both are listed", async () => {
+  test('with the policy "all", a contested value is hidden in both entries, and both are listed', async () => {
     const [first, second] = await collide();
     await heal(nodes);
     expect([await shown(c, first), await shown(c, second)]).toEqual([{ title: "first" }, { title: "second" }]);
@@ -300,7 +300,7 @@ describe("with the policy that no claimant keeps a contested value", () => {
     expect(message).toContain("hidden in all of them");
   });
 
-  test.each([0, 1])("resolving for claimant %i shows the value there", async (loser) => {
+  test.each([0, 1])("resolving in favor of claimant %i makes the value visible there", async (loser) => {
     const [first, second] = await collide();
     await heal(nodes);
     const id = await conflictId(c);
@@ -313,7 +313,7 @@ describe("with the policy that no claimant keeps a contested value", () => {
     ]);
   });
 
-  test("a value with one claim shows", async () => {
+  test('with the policy "all", an uncontested value is visible', async () => {
     const uuid = await a.replica.create({ email: "x" });
     await expectSettled([[uuid, { email: "x" }]]);
   });
@@ -322,7 +322,7 @@ describe("with the policy that no claimant keeps a contested value", () => {
 describe("writing a value that another entry has", () => {
   const violation = { code: "unique_violation" };
 
-  test("is refused with both entries named", async () => {
+  test("the error for a duplicate unique value names both entries", async () => {
     const first = await a.replica.create({ email: "x" });
     const creating = a.replica.create({ email: "x" });
     await expect(creating).rejects.toMatchObject({ ...violation, message: expect.stringContaining(first) });
@@ -332,7 +332,7 @@ describe("writing a value that another entry has", () => {
     expect(await shown(a, second)).toEqual({ email: "y" });
   });
 
-  test("is refused in another Unicode spelling, too", async () => {
+  test("rejects a duplicate that differs only in its Unicode form", async () => {
     const [composed, decomposed] = (["NFC", "NFD"] as const).map((form) => "Amélie".normalize(form)) as [
       string,
       string,
@@ -346,7 +346,7 @@ describe("writing a value that another entry has", () => {
     await a.replica.create({ email: "Amelie" });
   });
 
-  test("undoes its transaction, and leaves no claim behind", async () => {
+  test("a duplicate unique value rolls back its transaction, and leaves no claim behind", async () => {
     await a.replica.create({ email: "x" });
     const before = a.replica.ruv();
     const writing = a.replica.transact(async (transaction) => {
@@ -359,7 +359,7 @@ describe("writing a value that another entry has", () => {
     await a.replica.create({ email: "free" });
   });
 
-  test("is refused within one transaction as well", async () => {
+  test("rejects a duplicate within a single transaction", async () => {
     const writing = a.replica.transact(async (transaction) => {
       await transaction.create({ email: "x" });
       await transaction.create({ email: "x" });
@@ -367,7 +367,7 @@ describe("writing a value that another entry has", () => {
     await expect(writing).rejects.toMatchObject(violation);
   });
 
-  test("is refused to the second write of a shared commit, unless the first one failed", async () => {
+  test("rejects a duplicate from a later transaction in the same commit, unless the first one failed", async () => {
     await begin({ limits: { ...DEFAULT_LIMITS, entryBytesMax: 1_000 } });
     const huge = "x".repeat(1_000);
     const [refused, first, second, third] = await Promise.allSettled([
@@ -381,7 +381,7 @@ describe("writing a value that another entry has", () => {
     expect(second).toMatchObject({ status: "rejected", reason: violation });
   });
 
-  test("a transaction may swap two values", async () => {
+  test("a transaction can swap two unique values", async () => {
     const [first, second] = [await a.replica.create({ email: "x" }), await a.replica.create({ email: "y" })];
     await a.replica.transact(async (transaction) => {
       await transaction.modify(first, { email: "y" });
@@ -393,7 +393,7 @@ describe("writing a value that another entry has", () => {
     ]);
   });
 
-  test("a removed value is free, and so is that of a deleted entry", async () => {
+  test("a unique value becomes free when it is removed or its entry is deleted", async () => {
     const [first, second] = [await a.replica.create({ email: "x" }), await a.replica.create({ email: "y" })];
     await a.replica.modify(first, { email: undefined });
     await a.replica.delete(second);

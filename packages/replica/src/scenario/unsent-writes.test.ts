@@ -23,7 +23,7 @@ const send = async (from: TestNode, to: TestNode) => {
 };
 
 describe("unsent writes", () => {
-  it("counts each locally written entry once, and does not count entries received from other nodes", async () => {
+  it("unsent() counts each locally written entry once, and ignores entries from other nodes", async () => {
     const [office, laptop] = await pair();
     const [sent] = await createEntries(laptop, 2);
     await send(laptop, office);
@@ -41,7 +41,7 @@ describe("unsent writes", () => {
     await closeAll([office, laptop]);
   });
 
-  it("keeps the count across restarts and a compaction while the node is offline", async () => {
+  it("the unsent count survives restarts and a compaction while the node is offline", async () => {
     const [office, laptop] = await pair();
     await createEntries(laptop, 4);
     await send(laptop, office);
@@ -61,7 +61,7 @@ describe("unsent writes", () => {
     await closeAll([office, laptop]);
   });
 
-  it("reports how far a partner is behind after a restart, before that partner has connected", async () => {
+  it("the status reports how far a partner is behind after a restart, before that partner has connected", async () => {
     const [office, laptop] = await pair();
     const unreachable = { connect: () => new Promise<never>(() => undefined), type: "allow-pull" } as const;
     const behind = () => laptop.replica.status().partners[0]?.behindBy;
@@ -82,7 +82,7 @@ describe("unsent writes", () => {
     await closeAll([office, laptop]);
   });
 
-  it("does not count a write as sent when only a site has acknowledged it", async () => {
+  it("a write does not count as sent when only a site has acknowledged it", async () => {
     const [hub, shop] = [await testNode("hub"), await testNode("shop")];
     admit(hub, [shop]);
     await follow(shop, hub);
@@ -92,7 +92,7 @@ describe("unsent writes", () => {
     await closeAll([hub, shop]);
   });
 
-  it("keeps counting a site's writes after the site has taken a new copy", async () => {
+  it("a site's writes still count as unsent after the site has taken a new copy", async () => {
     const [hub, shop] = [await testNode("hub"), await testNode("shop")];
     await hub.replica.create({ area: "all" });
     admit(hub, [shop]);
@@ -110,7 +110,7 @@ describe("unsent writes", () => {
 });
 
 describe("waitUntilSent", () => {
-  it("resolves when a partner has the write of the token, even if later writes are unsent", async () => {
+  it("waitUntilSent resolves when a partner has the token's write, even if later writes are unsent", async () => {
     const [office, laptop] = await pair();
     await laptop.replica.create({ visit: 1 });
     const token = laptop.replica.token();
@@ -128,7 +128,7 @@ describe("waitUntilSent", () => {
     await closeAll([office, laptop]);
   });
 
-  it("never reports a write as sent after a refresh has discarded it", async () => {
+  it("waitUntilSent never reports a write as sent after a refresh has discarded it", async () => {
     const [office, laptop] = await pair();
     await laptop.replica.create({ visit: 1 });
     await send(laptop, office);
@@ -142,7 +142,7 @@ describe("waitUntilSent", () => {
     await closeAll([office, laptop]);
   });
 
-  it("rejects with `closed` when the replica closes first", async () => {
+  it("waitUntilSent rejects with `closed` if the replica closes first", async () => {
     const node = await testNode("alone");
     await node.replica.create({ visit: 1 });
     const waiting = expect(node.replica.waitUntilSent()).rejects.toMatchObject({ code: "closed" });

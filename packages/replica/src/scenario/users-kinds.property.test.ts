@@ -14,12 +14,12 @@ import {
 } from "../testing/test-topology.js";
 import { words, wordsIn } from "../testing/users-kinds.js";
 
-/** One step of a history in which some nodes know a merge kind, and others only store it. */
+/** One step in a random history in which some nodes know a custom merge type, and others only store it. */
 type Step =
   | { readonly kind: "write"; readonly at: number; readonly entry: number; readonly clockStep: number }
   | { readonly kind: "remove"; readonly at: number; readonly entry: number }
   | { readonly kind: "pull"; readonly at: number; readonly from: number; readonly afterFrames: number | undefined }
-  /** The node's schema gains or loses the kind. */
+  /** The node's schema gains or loses the merge type. */
   | { readonly kind: "turn"; readonly at: number }
   | { readonly kind: "restart"; readonly at: number };
 
@@ -64,7 +64,7 @@ interface History {
   readonly removed: readonly Set<string>[];
 }
 
-/** A node that has received two versions side by side learns of the kind, and writes. */
+/** A node that has received two concurrent versions learns the merge type, and then writes. */
 const LEARNED_BETWEEN_VERSIONS: Step[] = [
   { kind: "turn", at: 0 },
   { kind: "turn", at: 3 },
@@ -78,7 +78,7 @@ const LEARNED_BETWEEN_VERSIONS: Step[] = [
 
 const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 
-test("all nodes store the same values of a program's merge kind; those that have the kind show the join", async () => {
+test("all nodes store the same values of a custom merge type, and nodes that know the type return their join", async () => {
   let apart = 0;
   let removals = 0;
   await fc.assert(
@@ -108,7 +108,7 @@ test("all nodes store the same values of a program's merge kind; those that have
     ),
     { numRuns: ROUNDS, examples: [[[false, false, false, false], LEARNED_BETWEEN_VERSIONS]] },
   );
-  // 60 histories have about 150 and 30 of them, and seldom less than half.
+  // In 60 histories, these cases occur about 150 and 30 times, and rarely less than half as often.
   expect(apart).toBeGreaterThan(ROUNDS / 10);
   expect(removals).toBeGreaterThan(ROUNDS / 10);
 });

@@ -15,7 +15,7 @@ afterEach(async () => {
 
 const read = async (uuid: Uuid): Promise<Entry> => (await node.replica.get(uuid)) as Entry;
 
-/** Whether a write with the condition `version` succeeds. */
+/** Returns whether a write with `ifVersion: version` succeeds. */
 const writes = async (uuid: Uuid, version: string): Promise<boolean> => {
   try {
     await node.replica.modify(uuid, { title: `after ${version}` }, { ifVersion: version });
@@ -27,7 +27,7 @@ const writes = async (uuid: Uuid, version: string): Promise<boolean> => {
   }
 };
 
-test("an entry that shows something else has another version, and refuses a write by an author who has not seen it", async () => {
+test("an entry's version changes with its visible values, and a write based on an outdated view is rejected", async () => {
   node = await testNode("a", { attributes: schema });
   const uuid = await node.replica.create({ title: "report", owner: ABSENT });
   const hidden = await read(uuid);
@@ -43,12 +43,12 @@ test("an entry that shows something else has another version, and refuses a writ
   const { version } = await read(uuid);
   await node.replica.delete(ABSENT);
   expect((await read(uuid)).version).not.toBe(version);
-  // Its author had seen the owner and everything else.
+  // The reader of this version had seen the owner and all other values.
   expect(await writes(uuid, version)).toBe(true);
   expect(await writes(uuid, version)).toBe(false);
 });
 
-test("a purge does not change the version, and refuses no write", async () => {
+test("a purge does not change an entry's version, and causes no conditional write to fail", async () => {
   node = await testNode("a", { attributes: schema });
   const uuid = await node.replica.create({ title: "report", tags: ["a", "b"], text: "gone" });
   await node.replica.modify(uuid, { tags: { remove: ["a"] }, text: undefined });
@@ -60,7 +60,7 @@ test("a purge does not change the version, and refuses no write", async () => {
   expect(await writes(uuid, version)).toBe(false);
 });
 
-test("versions of 0.1, which name only the merged state, match entries that were not written since", async () => {
+test("version strings from release 0.1 still match entries that have not been written since", async () => {
   node = await testNode("a", { attributes: schema });
   const uuid = await node.replica.create({ title: "report", owner: ABSENT, tags: ["a", "b"] });
   await node.replica.modify(uuid, { tags: { remove: ["a"] } });

@@ -14,7 +14,7 @@ import {
 } from "../testing/test-topology.js";
 import { conflictsOf, expectSameViews, viewsOf } from "../testing/views.js";
 
-/** One step of a history on three replicas of one schema. */
+/** One step in a random history of three replicas with the same schema. */
 type Step =
   | { readonly kind: "write"; readonly at: number; readonly entry: number; readonly changes: AttributeChanges }
   | { readonly kind: "delete" | "create"; readonly at: number; readonly entry: number }
@@ -29,7 +29,7 @@ type Step =
 
 const NODES = 3;
 const ENTRIES = 5;
-/** The number of entries at the start. Others are created by their first write. */
+/** The number of entries at the start. Other entries are created by their first write. */
 const SHARED = 3;
 const UUIDS: readonly Uuid[] = Array.from({ length: ENTRIES }, (_, index) =>
   randomUuid<Uuid>(new Uint8Array(16).fill(index + 1)),
@@ -44,7 +44,7 @@ const schema: Schema = {
   roles: { merge: "set", required: true },
 };
 
-/** A different kind of address, and no constraints. */
+/** A schema with a different merge type for the address, and no constraints. */
 const FREE: Schema = {
   email: { merge: "set" },
   aliases: { merge: "set" },
@@ -91,7 +91,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
       afterFrames: fc.option(fc.integer({ min: 2, max: 4 }), { nil: undefined }),
     }),
   },
-  // A node without the schema for a while writes what the others refuse.
+  // A node that temporarily lacks the schema writes values that the others would reject.
   { weight: 1, arbitrary: fc.record({ kind: fc.constantFrom("free" as const, "hold" as const), at }) },
 );
 
@@ -108,7 +108,7 @@ const KEPT_IN_ITS_KIND: Step[] = [
 const policy = fc.constantFrom("earliest" as const, "all" as const);
 const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 
-test("replicas with the same schema show the same entries, and their indexes match them", async () => {
+test("replicas with the same schema return the same entries, and their indexes match those entries", async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(step, { minLength: 5, maxLength: 40, size: "max" }),
@@ -139,7 +139,9 @@ test("replicas with the same schema show the same entries, and their indexes mat
   );
 });
 
-/** Refusals that the model allows: by the schema, for a uuid that is taken or deleted, for a settled conflict. */
+/**
+ * The errors that the data model allows: schema violations, a UUID that is taken or deleted, and a resolved conflict.
+ */
 const REFUSALS: ReadonlySet<string> = new Set([
   "entry_deleted",
   "entry_exists",
@@ -187,7 +189,7 @@ const act = async (nodes: readonly TestNode[], node: TestNode, item: Step, free:
   }
 };
 
-/** Creates absent entries, which several nodes may do with one uuid. */
+/** Writes to an entry, and creates it if it does not exist. Several nodes may create the same UUID. */
 const write = ({ replica }: TestNode, uuid: Uuid, changes: AttributeChanges): Promise<unknown> =>
   replica.transact(async (transaction) => {
     if ((await transaction.lookup(uuid)).kind === "absent") await transaction.create({ roles: ["r"] }, { uuid });
@@ -211,18 +213,18 @@ const expectIndexAsRebuilt = async ({ name, replica }: TestNode, { store }: Expo
   expect({ b, i, j, u, v, y }, name).toEqual({ b: b2, i: i2, j: j2, u: u2, v: v2, y: y2 });
 };
 
-/** An entry as merged, and as readers see it. */
+/** An entry both in its merged state and as readers see it. */
 interface Views {
   readonly whole: Entry;
   readonly seen: Entry;
 }
 
-/** Compares what each replica shows and lists with the rules, computed without an index. */
+/** Compares each replica's values and conflicts with what the rules imply, computed without an index. */
 const expectSoundViews = async (nodes: readonly TestNode[], policy: "earliest" | "all"): Promise<void> => {
   for (const node of nodes) {
     const views: Views[] = [];
     for (const seen of await viewsOf(node)) {
-      // A transaction reads entries with nothing hidden.
+      // A transaction reads entries without hiding any values.
       const { result } = await node.replica.transact((transaction) => transaction.get(seen.uuid));
       views.push({ whole: result as Entry, seen });
     }
@@ -245,7 +247,7 @@ const expectSoundViews = async (nodes: readonly TestNode[], policy: "earliest" |
   }
 };
 
-/** Expects an index to find each entry by what it shows, and by no hidden value. */
+/** Expects an index to find each entry by its visible values, and never by a hidden one. */
 const expectFound = async ({ name, replica }: TestNode, views: readonly Views[]): Promise<void> => {
   for (const attribute of Object.keys(replica.schema).filter((one) => replica.schema[one]?.index)) {
     for (const value of ["x", "y", "no uuid", ...UUIDS, ABSENT]) {
@@ -260,7 +262,7 @@ const valuesOf = ({ attributes }: Entry, name: string): unknown[] => {
   return value === undefined ? [] : [value].flat();
 };
 
-/** @returns the number of values with several claims. */
+/** Checks the unique values, and returns how many of them have several claims. */
 const expectUnique = (views: readonly Views[], policy: "earliest" | "all"): number => {
   let contested = 0;
   for (const name of ["email", "aliases"]) {
@@ -274,7 +276,7 @@ const expectUnique = (views: readonly Views[], policy: "earliest" | "all"): numb
   return contested;
 };
 
-/** @returns the number of dangling references. */
+/** Checks the references, and returns how many of them are dangling. */
 const expectReferences = (views: readonly Views[]): number => {
   const there = new Set<unknown>(views.map(({ whole }) => whole.uuid));
   let dangling = 0;

@@ -11,7 +11,7 @@ const attributes: Schema = {
   aliases: { merge: "set", unique: true },
 };
 
-/** Two replicas of one domain that pull only on request. Each test ends with equal views. */
+/** Two replicas in one domain that pull only on request. After each test, their views must be equal. */
 let a: TestNode;
 let b: TestNode;
 
@@ -42,7 +42,7 @@ const ways: readonly (readonly [string, (uuid: Uuid, read: Attributes) => Promis
 ];
 
 describe.each(ways)("an entry that is written back %s", (_, writeBack) => {
-  test("keeps references whose targets have not arrived", async () => {
+  test("writing an entry back keeps hidden references whose targets have not arrived", async () => {
     const here = await a.replica.create({ title: "here" });
     const group = await a.replica.create({ title: "old", owner: late, members: [here, late] });
     const before = await read(a, group);
@@ -53,7 +53,7 @@ describe.each(ways)("an entry that is written back %s", (_, writeBack) => {
     expect((await read(a, group)).attributes.members).toContain(late);
   });
 
-  test("keeps unique values that another entry has", async () => {
+  test("writing an entry back keeps hidden unique values that another entry has", async () => {
     const [first, second] = await apart(
       [a, created({ email: "x", aliases: ["y", "z"] })],
       [b, created({ email: "x", aliases: ["y", "own"], title: "old" })],
@@ -74,14 +74,14 @@ describe("a hidden value", () => {
     ["with the whole attribute", { owner: undefined, members: undefined }],
   ];
 
-  test.each(removals)("is removed when a write removes it %s", async (_, changes) => {
+  test.each(removals)("a hidden value is removed when a write removes it %s", async (_, changes) => {
     const group = await a.replica.create({ owner: late, members: [late] });
     await a.replica.modify(group, changes);
     await a.replica.create({}, { uuid: late });
     expect(await shown(a, group)).toEqual({});
   });
 
-  test("is replaced by another value of a register", async () => {
+  test("writing a register replaces its hidden value", async () => {
     const other = await a.replica.create({});
     const group = await a.replica.create({ owner: late });
     await put(a, group, { owner: other });
@@ -89,7 +89,7 @@ describe("a hidden value", () => {
     expect(await shown(a, group)).toEqual({ owner: other });
   });
 
-  test("can be written to another node with hiddenValues, whichever entry has the unique values there", async () => {
+  test("hiddenValues carries hidden values to another node, whichever entry holds the unique values there", async () => {
     const other = await b.replica.create({ email: "x" });
     await put(b, late, { title: "copy", aliases: ["own"] }, { email: "x", aliases: ["y"], owner: other });
     expect(await shown(b, late)).toEqual({ title: "copy", aliases: ["y", "own"], owner: other });
@@ -99,13 +99,13 @@ describe("a hidden value", () => {
     expect(await shown(b, late)).toEqual({ email: "x" });
   });
 
-  test("is written with hiddenValues also if it is the area of the entry", async () => {
+  test("hiddenValues also works for the attribute that holds the entry's area", async () => {
     a.replica.adjust({ area: "owner" });
     await put(a, late, { title: "copy" }, { owner: "5c0d1e2f-9d4a-4e6f-8a7b-3f2b8c1e3a4b" });
     expect((await read(a, late)).hiddenValues).toEqual({ owner: "5c0d1e2f-9d4a-4e6f-8a7b-3f2b8c1e3a4b" });
   });
 
-  test("survives a refresh", async () => {
+  test("a hidden value survives a refresh", async () => {
     const group = await a.replica.create({ members: [late] });
     await refreshFrom(b, a);
     await put(b, group, {});

@@ -25,7 +25,7 @@ const query = fc.record(
   { requiredKeys: ["orderBy"] },
 );
 
-test("a live query shows what the query finds, and its changes add up to the same", async () => {
+test("a live query matches the equivalent query, and its incremental changes add up to the same result", async () => {
   await fc.assert(
     fc.asyncProperty(
       query,

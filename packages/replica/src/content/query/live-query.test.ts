@@ -18,7 +18,7 @@ const namesOf = (result: LiveResult | undefined): unknown[] =>
 const open = (signal?: AbortSignal): AsyncIterator<LiveResult> =>
   replica.live({ orderBy: "name" }, signal)[Symbol.asyncIterator]();
 
-test("equal live queries share their entries, and each is told all changes", async () => {
+test("identical live queries share one result, and each reader receives every change", async () => {
   const [first, second] = [open(), open()];
   const [one, two] = [(await first.next()).value, (await second.next()).value] as [LiveResult, LiveResult];
   expect([namesOf(one), namesOf(two)]).toEqual([
@@ -28,13 +28,13 @@ test("equal live queries share their entries, and each is told all changes", asy
   expect(two.added[0]).toBe(one.added[0]);
   await replica.create({ name: "c" });
   expect(namesOf((await first.next()).value)).toEqual(["a", "b", "c"]);
-  // One that comes later has what was written before.
+  // A reader that joins later sees the earlier writes.
   const id = await replica.create({ name: "d" });
   const third = open();
   expect(namesOf((await third.next()).value)).toEqual(["a", "b", "c", "d"]);
   await first.return?.();
   await replica.delete(id);
-  // The slow one gets both at once, and what it had stays as it was.
+  // The slow reader gets both changes at once, and its previous result is not modified.
   const late = (await second.next()).value as LiveResult;
   expect(namesOf(two)).toEqual(["a", "b"]);
   expect(late.added.map(({ attributes }) => attributes.name)).toContain("c");
@@ -42,7 +42,7 @@ test("equal live queries share their entries, and each is told all changes", asy
   expect(removed.map(({ uuid }) => uuid)).toEqual([id]);
 });
 
-test("each page has a live query of its own, in which entries move up from the next one", async () => {
+test("a live query on one page fills up with entries from the next page", async () => {
   for (const name of ["c", "d", "e"]) await replica.create({ name });
   const asked = { orderBy: "name", limit: 2 };
   const { entries, next: after } = await replica.query(asked);
@@ -51,18 +51,18 @@ test("each page has a live query of its own, in which entries move up from the n
   expect(namesOf((await second?.next())?.value)).toEqual(["c", "d"]);
   await replica.delete(entries[0]?.uuid as Uuid);
   expect(namesOf((await first?.next())?.value)).toEqual(["b", "c"]);
-  // It begins behind the same place as before.
+  // The second page still starts after the same cursor.
   await replica.create({ name: "bb" });
   expect(namesOf((await second?.next())?.value)).toEqual(["bb", "c"]);
 });
 
-test("takes the limits of a query", async () => {
+test("a live query accepts the same limits as a query", async () => {
   const live = (limit: number) => replica.live({ limit })[Symbol.asyncIterator]();
   expect(namesOf((await live(Number.POSITIVE_INFINITY).next()).value)).toHaveLength(2);
   expect(() => live(0)).toThrow(expect.objectContaining({ code: "invalid_argument" }));
 });
 
-test("a reader who gives up waiting ends at once", async () => {
+test("a live query ends immediately when its reader stops waiting", async () => {
   const results = open();
   await results.next();
   for (const reader of [results, replica.changes()[Symbol.asyncIterator]()]) {
@@ -72,7 +72,7 @@ test("a reader who gives up waiting ends at once", async () => {
   }
 });
 
-test("one ends with its signal, and the others go on", async () => {
+test("aborting one live query does not affect the others", async () => {
   const ending = new AbortController();
   const [first, second] = [open(ending.signal), open()];
   await Promise.all([first.next(), second.next()]);
@@ -86,7 +86,7 @@ test("one ends with its signal, and the others go on", async () => {
   expect(await end).toEqual({ done: true, value: undefined });
 });
 
-test("a live query that has to look for more entries ends with an error if the schema has no index for them", async () => {
+test("a live query fails if it needs more entries after its index was removed", async () => {
   const page = replica.live({ where: { name: { gte: "" } }, limit: 1 })[Symbol.asyncIterator]();
   const { value } = await page.next();
   const next = expect(page.next()).rejects.toMatchObject({ code: "not_indexed" });

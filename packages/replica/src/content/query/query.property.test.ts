@@ -45,7 +45,7 @@ const comparisons = fc.oneof(
 );
 const options = fc.record(
   {
-    // Few conditions at a time, or nothing matches.
+    // Use only a few conditions at a time, or nothing would match.
     where: fc
       .uniqueArray(
         fc.oneof(
@@ -132,13 +132,13 @@ const pages = async (source: Pick<Transaction, "query">, query: QueryOptions): P
   }
 };
 
-test("a query finds the same entries in the same order as a full scan, with any page size, also in a transaction", async () => {
+test("a query returns the same entries in the same order as a full scan, with any page size and inside transactions", async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(attributes, { maxLength: 14 }),
       fc.array(attributes, { maxLength: 3 }),
       fc.array(options.filter(helps), { minLength: 1, maxLength: 6 }),
-      // With the lowest, searches along an order are given up for another index.
+      // With the lowest limit, the planner abandons an ordered scan for another index.
       fc.constantFrom(1, 512),
       (entries, later, queries, gatheredEntriesMax) =>
         withLimits({ gatheredEntriesMax }, async () => {

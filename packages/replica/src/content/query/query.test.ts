@@ -36,7 +36,7 @@ const titles = async (query: QueryOptions): Promise<unknown[]> =>
   (await node.replica.query(query)).entries.map(({ attributes }) => attributes.title);
 
 describe("a query", () => {
-  test("looks at the values of `in` a few times, and not once for each entry", async () => {
+  test("a query reads an `in` list a few times, not once per entry", async () => {
     let looks = 0;
     const sought = Array.from({ length: 200 }, (_, at) => ({
       get at() {
@@ -51,7 +51,7 @@ describe("a query", () => {
     expect(looks).toBeLessThan(10 * sought.length);
   });
 
-  test("accepts dates, ranges and several conditions", async () => {
+  test("a query accepts dates, ranges and several conditions", async () => {
     const due = { gte: day(98), lt: day(201) };
     expect(await titles({ where: { due, state: "open" } })).toEqual(["100", "200"]);
     expect(await titles({ where: { due, state: "open" }, reverse: true, limit: 1 })).toEqual(["200"]);
@@ -63,7 +63,7 @@ describe("a query", () => {
     expect(await node.replica.count()).toBe(1_000);
   });
 
-  test("explains its plan, and uses the index with the fewest entries", async () => {
+  test("explain reports that the index with the fewest entries is used", async () => {
     const explain = (query: QueryOptions) => node.replica.explain(query);
     const due = { gte: day(500) };
     const alongDue = { index: "due", answered: ["due"], orderBy: "due", sorts: false };
@@ -80,7 +80,7 @@ describe("a query", () => {
     expect(await explain({})).toMatchObject({ index: undefined, orderBy: "uuid", sorts: false });
   });
 
-  test("continues after the last page, whatever is written in between", async () => {
+  test("pagination continues after the previous page even if entries are written in between", async () => {
     const { replica } = node;
     const first = await replica.query({ orderBy: "due", limit: 10 });
     const last = first.entries.at(-1)?.uuid as Uuid;
@@ -94,7 +94,7 @@ describe("a query", () => {
     expect([all.entries.length, all.next]).toEqual([10, undefined]);
   });
 
-  test("is refused when no index helps, or it is empty", async () => {
+  test("rejects a query that has no usable index or has an empty condition", async () => {
     const refused: [unknown, string][] = [
       [{ where: { title: "1" } }, "not_indexed"],
       [{ where: { title: "1" }, orderBy: "title" }, "not_indexed"],
@@ -115,7 +115,7 @@ describe("a query", () => {
       await expect(node.replica.query(query as QueryOptions), JSON.stringify(query)).rejects.toMatchObject({ code });
   });
 
-  test("finds by an attribute that becomes ordered later, as `find` does", async () => {
+  test("query and find can use an attribute that is declared as ordered later", async () => {
     const { replica } = node;
     await replica.setSchema({ ...SCHEMA, title: { ordered: true } });
     expect(await titles({ where: { title: { startsWith: "99" } } })).toEqual([
@@ -131,7 +131,7 @@ describe("a query", () => {
       "998",
       "999",
     ]);
-    // While its rows are being made, more entries may follow.
+    // While the index is being built, more entries may follow.
     await eventually(async () => {
       const { entries, next } = await replica.find({ attribute: "title", value: "42", limit: 1 });
       expect([entries.map(({ attributes }) => attributes.title), next]).toEqual([["42"], undefined]);
@@ -142,7 +142,7 @@ describe("a query", () => {
   });
 });
 
-test("finds nothing by a value that does not meet the rest of its condition", async () => {
+test("a value that fails the rest of its condition matches nothing", async () => {
   const { replica } = node;
   await replica.create({ state: "new" });
   const found = async (state: ValueComparison): Promise<number> =>
@@ -150,7 +150,7 @@ test("finds nothing by a value that does not meet the rest of its condition", as
   expect([await found({ eq: "new" }), await found({ eq: "new", startsWith: "o" })]).toEqual([1, 0]);
 });
 
-test("a condition without a value is refused by every call that takes one", async () => {
+test("every method that takes conditions rejects an undefined condition", async () => {
   const { replica } = node;
   const where = { state: undefined };
   const refused = {
@@ -164,7 +164,7 @@ test("a condition without a value is refused by every call that takes one", asyn
   expect(() => replica.live({ where })).toThrow(expect.objectContaining(refused));
 });
 
-test("a unique value is found by the rows that keep it unique", async () => {
+test("a query can use the unique index to find a value", async () => {
   const { replica } = node;
   await replica.setSchema({ ...SCHEMA, title: { unique: true } });
   const where = { title: "42" };

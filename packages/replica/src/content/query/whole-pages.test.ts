@@ -9,7 +9,7 @@ const attributes = {
   place: { type: "string" },
 } as const;
 
-/** More products than a filter may refuse for one page, and then more orders than are sorted at once. */
+/** Creates more products than a filter may reject for one page, and more orders than are sorted in memory. */
 const [PRODUCTS, ORDERS] = [300, 40];
 const LIMITS = { refusedEntriesMax: 100, gatheredEntriesMax: 16 };
 
@@ -30,8 +30,8 @@ const namesOf = (entries: readonly { readonly attributes: { readonly name?: stri
 const ordersFrom = (first: number, count: number): string[] =>
   Array.from({ length: count }, (_, at) => `b${100 + first + at}`);
 
-describe("a page is full while there are entries for it", () => {
-  test("in the order of another attribute than the condition's", () =>
+describe("a page is full as long as enough entries match", () => {
+  test("fills a page that is sorted by a different attribute than the condition uses", () =>
     withLimits(LIMITS, async () => {
       const options = { where: { kind: "order" }, orderBy: "name", limit: 5 } as const;
       const first = await replica.query(options);
@@ -44,13 +44,13 @@ describe("a page is full while there are entries for it", () => {
       expect(namesOf(result.entries)).toEqual(ordersFrom(0, 5));
     }));
 
-  test("by a condition without an index", () =>
+  test("fills a page for a condition without an index", () =>
     withLimits(LIMITS, async () => {
       const page = await replica.query({ where: { place: "x" }, orderBy: "name", limit: 3 });
       expect(namesOf(page.entries)).toEqual(ordersFrom(0, 3));
     }));
 
-  test("behind many deleted entries", () =>
+  test("fills a page after skipping many deleted entries", () =>
     withLimits(LIMITS, async () => {
       const other = await openReplica({ storage: memoryStorage() });
       const last = "ffffffff-ffff-4fff-bfff-ffffffffffff" as Uuid;
@@ -66,16 +66,16 @@ describe("a page is full while there are entries for it", () => {
     }));
 });
 
-describe("a filter that refuses very many entries", () => {
+describe("a filter that rejects very many entries", () => {
   const filter = ({ attributes }: { readonly attributes: { readonly kind?: string } }) => attributes.kind === "order";
 
-  test("ends a page early, which says so", () =>
+  test("a selective filter ends a page early, and returns a cursor", () =>
     withLimits(LIMITS, async () => {
       const page = await replica.query({ orderBy: "name", limit: 5, filter });
       expect([page.entries, typeof page.next]).toEqual([[], "string"]);
     }));
 
-  test("takes nothing away where no page was asked for", () =>
+  test("a selective filter returns all matches if there is no limit", () =>
     withLimits(LIMITS, async () => {
       const all = { orderBy: "name", filter } as const;
       for await (const { entries } of replica.live(all)) {

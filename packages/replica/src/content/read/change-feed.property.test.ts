@@ -17,7 +17,7 @@ import {
 } from "../../testing/test-topology.js";
 import { max } from "../../testing/users-kinds.js";
 
-/** One step of a history of the followed node and its partner. */
+/** One step in a random history of the followed node and its partner. */
 type Step =
   | { readonly kind: "write"; readonly at: number; readonly entry: number; readonly changes: AttributeChanges }
   | { readonly kind: "delete"; readonly at: number; readonly entry: number }
@@ -30,7 +30,7 @@ const UUIDS: readonly Uuid[] = Array.from({ length: 4 }, (_, index) =>
   randomUuid<Uuid>(new Uint8Array(16).fill(index + 1)),
 );
 
-/** Each schema shows the same entries differently. */
+/** Readers see the same entries differently under each of these schemas. */
 const SCHEMAS: readonly Pick<ReplicaOptions, "attributes" | "uniqueConflict">[] = [
   { attributes: { tags: { merge: "set" } } },
   { attributes: { tags: { merge: "set", unique: true }, email: { unique: true }, high: { merge: max } } },
@@ -81,7 +81,7 @@ const AWAY_FOR_A_PURGE: Step[] = [
   follow,
 ];
 
-/** A copy that is complete gets the entry's new version, and no reset. */
+/** A copy that is up to date must get the entry's new version instead of a reset. */
 const PURGED_MARK: Step[] = [
   { kind: "write", at: 0, entry: 0, changes: { email: "x" } },
   { kind: "write", at: 0, entry: 0, changes: { email: undefined } },
@@ -92,7 +92,7 @@ const PURGED_MARK: Step[] = [
   follow,
 ];
 
-/** The feed has grown past the copy's position, with other changes. */
+/** After a rollback, different changes make the feed grow past the copy's position. */
 const WRITTEN_AGAIN: Step[] = [
   { kind: "photograph" },
   { kind: "write", at: 0, entry: 0, changes: {} },
@@ -107,7 +107,7 @@ const WRITTEN_AGAIN: Step[] = [
   follow,
 ];
 
-/** The entry that another refers to comes later. */
+/** The target of a reference arrives after the reference. */
 const REFERENCE_ARRIVES: Step[] = [
   { kind: "write", at: 0, entry: 1, changes: { owner: UUIDS[3] as Uuid } },
   { kind: "schema", schema: 2 },
@@ -115,7 +115,7 @@ const REFERENCE_ARRIVES: Step[] = [
   { kind: "write", at: 0, entry: 3, changes: {} },
 ];
 
-/** Neither of two entries shows a unique value, until one gives it up. */
+/** A unique value is hidden in two entries until one of them gives it up. */
 const UNIQUE_VALUE_WON_BACK: Step[] = [
   { kind: "write", at: 0, entry: 0, changes: { email: "x" } },
   { kind: "write", at: 0, entry: 1, changes: { email: "x" } },
@@ -128,7 +128,7 @@ const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 
 const EXAMPLES = [AWAY_FOR_A_PURGE, PURGED_MARK, WRITTEN_AGAIN, REFERENCE_ARRIVES, UNIQUE_VALUE_WON_BACK];
 
-test("a follower of the feed has what readers see, and is reset only if it would miss something", async () => {
+test("a copy maintained from the change feed matches the replica, and is reset only if it would miss changes", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 40, size: "max" }), async (steps) => {
       const followed = await Followed.start();
@@ -141,7 +141,7 @@ test("a follower of the feed has what readers see, and is reset only if it would
   );
 });
 
-/** Refusals that the model allows. */
+/** The errors that the data model allows in these histories. */
 const REFUSALS: ReadonlySet<string> = new Set([
   "entry_deleted",
   "entry_not_found",
@@ -155,10 +155,10 @@ class Followed {
   readonly #copy = new FollowingCopy();
   #backup: Uint8Array | undefined;
   #photograph: Storage | undefined;
-  /** Whether a purge removed deletions that the copy had not seen, or the content was replaced. */
+  /** Whether a purge has removed deletions that the copy had not seen, or the database was replaced. */
   #mayBeReset = false;
   #isWhole = false;
-  /** A disk that went back is detected later. */
+  /** Whether the disk was rolled back, which is only detected later. */
   #wentBack = false;
 
   private constructor(readonly nodes: [TestNode, TestNode]) {}
@@ -202,7 +202,7 @@ class Followed {
         return item.at === 0 ? pullOnce(node, other, cut) : pullOnce(other, node, cut);
       }
       case "schema":
-        // The policy for unique values stays as at the start.
+        // The policy for unique values cannot be changed at run time.
         return node.replica.setSchema(SCHEMAS[item.schema]?.attributes ?? {});
       case "restart":
         return restart(node, SCHEMAS[item.schema]);
@@ -227,12 +227,12 @@ class Followed {
     }
   }
 
-  /** Late enough to purge every deletion. */
+  /** Advances the clocks far enough to purge every deletion, and purges. */
   async #purge(): Promise<void> {
     this.#mayBeReset ||= !this.#isWhole;
     for (const { clock } of this.nodes) clock.advance(8 * DAY_MS);
     for (const { replica } of this.nodes) await replica.purge();
-    // The next one also forgets the commit that the copy's position names.
+    // The next purge also forgets the commit that the copy's position refers to.
     this.#isWhole = false;
   }
 }

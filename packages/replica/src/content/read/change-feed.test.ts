@@ -47,7 +47,7 @@ const take = async (feed: AsyncIterator<Change>, count: number): Promise<Change[
 const summaryOf = (changes: readonly Change[]): unknown[] =>
   changes.map(({ kind, attributes }) => (kind === "put" ? attributes.title : kind));
 
-test("the feed has changes in the order of their commits, from the moment of the call", async () => {
+test("the change feed delivers changes in commit order, starting at the time of the call", async () => {
   await createEntries(node, 1, "before");
   const feed = follow();
   const [first] = await createEntries(node, 2, "new");
@@ -66,7 +66,7 @@ test("each commit wakes a waiting reader", async () => {
   }
 });
 
-test("an entry that changes again before it is read comes once, in its latest state", async () => {
+test("an entry that changes twice before it is read is delivered once, in its latest state", async () => {
   const feed = follow();
   const [first, second] = await createEntries(node, 3);
   await node.replica.modify(first as Uuid, { title: "twice" });
@@ -78,7 +78,7 @@ test("an entry that changes again before it is read comes once, in its latest st
   expect(summaryOf(await next)).toEqual(["nothing in between 0"]);
 });
 
-test("a change holds the whole entry", async () => {
+test("a change event contains the complete entry", async () => {
   const feed = follow();
   const uuid = await node.replica.create({ title: "text", tags: ["a"] });
   const [change] = await take(feed, 1);
@@ -86,7 +86,7 @@ test("a change holds the whole entry", async () => {
   expect(change).toEqual({ kind: "put", position: expect.any(String), uuid, attributes: entry?.attributes, entry });
 });
 
-test("replicated changes come like local ones", async () => {
+test("the change feed delivers replicated changes like local ones", async () => {
   const other = await testNode("b");
   await createEntries(other, 5);
   await refreshFrom(node, other);
@@ -98,7 +98,7 @@ test("replicated changes come like local ones", async () => {
   await other.replica.close();
 });
 
-test("a slow reader gets everything, page after page", async () => {
+test("a slow reader receives every change, page by page", async () => {
   const feed = follow();
   const uuids = await createEntries(node, 2_500);
   await take(feed, 10);
@@ -107,8 +107,8 @@ test("a slow reader gets everything, page after page", async () => {
   expect(changes.map(({ uuid }) => uuid)).toEqual([...uuids.slice(10), ...late]);
 });
 
-describe("a returning reader", () => {
-  test("continues after the last position that it has handled", async () => {
+describe("a reader that resumes the change feed", () => {
+  test("a reader resumes after the last position that it handled", async () => {
     await createEntries(node, 5);
     const [start] = await createEntries(node, 1, "start");
     const feed = follow();
@@ -120,14 +120,14 @@ describe("a returning reader", () => {
     expect(summaryOf(await take(follow({ after: position }), 3))).toEqual(["missed 0", "missed 1", "missed 2"]);
   });
 
-  test("gets the rest of a transaction that it left in the middle", async () => {
+  test("a reader that stopped in the middle of a transaction receives the rest of it", async () => {
     const feed = follow();
     await createEntries(node, 4);
     const [, { position = "" } = {}] = await take(feed, 2);
     expect(summaryOf(await take(follow({ after: position }), 2))).toEqual(["entry 2", "entry 3"]);
   });
 
-  test("is reset when its position belongs to another database", async () => {
+  test("a reader is reset if its position belongs to another database", async () => {
     await createEntries(node, 2);
     const feed = follow();
     await createEntries(node, 1);
@@ -151,13 +151,13 @@ describe("a returning reader", () => {
     await take(anew, 1);
     await node.replica.create({ title: "after the reset" });
     expect(summaryOf(await take(anew, 1))).toEqual(["after the reset"]);
-    // The position of a reset can be used to continue.
+    // A reader can resume from the position of a reset event.
     expect(summaryOf(await take(follow({ after: position }), 1))).toEqual(["after the reset"]);
   });
 });
 
-describe("a reader that was away", () => {
-  /** The position of a reader that has everything. A deletion follows, and is purged before the reader returns. */
+describe("a reader that was offline", () => {
+  /** Returns the position of an up-to-date reader. A deletion then follows, and is purged before the reader returns. */
   const positionBeforePurge = async (): Promise<string> => {
     const [first, second] = await createEntries(node, 2);
     await node.replica.delete(first as Uuid);
@@ -168,7 +168,7 @@ describe("a reader that was away", () => {
     return position;
   };
 
-  test("continues from the position at which its empty feed began", async () => {
+  test("a reader resumes from the start position of a feed that had no changes", async () => {
     await createEntries(node, 1);
     const { position } = open();
     expect(open({ after: position }).position).toBe(position);
@@ -180,7 +180,7 @@ describe("a reader that was away", () => {
     expect(feed.position).toBe(change?.position);
   });
 
-  test("is reset when a deletion that it missed is purged; other readers are not", async () => {
+  test("only a reader that missed a purged deletion is reset", async () => {
     const position = await positionBeforePurge();
     const newer = open().position;
     await createEntries(node, 1, "last");
@@ -189,7 +189,7 @@ describe("a reader that was away", () => {
     expect(summaryOf(await take(follow({ after: newer }), 1))).toEqual(["last 0"]);
   });
 
-  test("is reset when the database comes from a version that did not record purges", async () => {
+  test("a reader is reset if the database comes from a version that did not record purges", async () => {
     const position = await positionBeforePurge();
     await node.replica.close();
     const { storage } = node.options;
@@ -205,7 +205,7 @@ describe("a reader that was away", () => {
     expect(summaryOf(await take(follow({ after: newest }), 1))).toEqual(["last 0"]);
   });
 
-  test("is reset when the disk went back to before its position, however much was written since", async () => {
+  test("a reader is reset if the disk was rolled back past its position, however much was written since", async () => {
     await createEntries(node, 3);
     const early = open().position;
     const photograph = await photographDisk(node);
@@ -217,7 +217,7 @@ describe("a reader that was away", () => {
     expect(summaryOf(await take(follow({ after: early }), 2))).toEqual(["other 0", "other 1"]);
   });
 
-  test("continues from a position of version 0.1", async () => {
+  test("a reader can resume from a position that version 0.1 returned", async () => {
     await createEntries(node, 1);
     const [server, sequence] = open().position.split(".");
     const after = `${server}.${sequence}`;
@@ -227,7 +227,7 @@ describe("a reader that was away", () => {
 });
 
 describe("a refresh", () => {
-  test("resets waiting and returning readers", async () => {
+  test("a refresh resets both waiting and resuming readers", async () => {
     const other = await testNode("b");
     await createEntries(other, 3);
     const [own] = await createEntries(node, 1);
@@ -245,15 +245,15 @@ describe("a refresh", () => {
   });
 });
 
-describe("a feed ends", () => {
-  test("when its signal aborts, while it waits and before it begins", async () => {
+describe("the end of a change feed", () => {
+  test("the feed ends when its signal aborts, whether it is waiting or has not started", async () => {
     const waiting = follow().next();
     stop.abort();
     expect(await waiting).toEqual({ done: true, value: undefined });
     expect(await follow().next()).toEqual({ done: true, value: undefined });
   });
 
-  test("in the middle of a page", async () => {
+  test("the feed can be aborted in the middle of a page", async () => {
     const feed = follow();
     await createEntries(node, 5);
     await take(feed, 2);
@@ -261,7 +261,7 @@ describe("a feed ends", () => {
     expect(await feed.next()).toEqual({ done: true, value: undefined });
   });
 
-  test("when the replica closes", async () => {
+  test("the feed ends when the replica closes", async () => {
     const feed = node.replica.changes()[Symbol.asyncIterator]();
     const waiting = feed.next();
     await node.replica.close();
@@ -269,7 +269,7 @@ describe("a feed ends", () => {
     await restart(node);
   });
 
-  test("when its reader stops, and leaves no listener behind", async () => {
+  test("the feed removes its listeners when the reader stops", async () => {
     const { signal } = stop;
     const added = vi.spyOn(signal, "addEventListener");
     const removed = vi.spyOn(signal, "removeEventListener");

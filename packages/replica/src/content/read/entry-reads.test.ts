@@ -28,7 +28,7 @@ const allPages = async (options: ListOptions): Promise<{ entries: Entry[]; pages
 };
 
 describe("list", () => {
-  test("has each live entry once, ordered by uuid, whatever the page size", async () => {
+  test("list returns each live entry once, sorted by UUID, with any page size", async () => {
     const uuids = await createEntries(node, 25);
     await node.replica.delete(uuids[3] as Uuid);
     const live = uuids.filter((_, index) => index !== 3).toSorted();
@@ -39,20 +39,20 @@ describe("list", () => {
     expect((await node.replica.list()).next).toBeUndefined();
   });
 
-  test("crosses the pages of the store", async () => {
+  test("list returns results that span several storage pages", async () => {
     const uuids = await createEntries(node, 2_300);
     const { entries, pages } = await allPages({ limit: 1_000 });
     expect(entries.map(({ uuid }) => uuid)).toEqual(uuids.toSorted());
     expect(pages).toBe(3);
   });
 
-  test("has all entries by default, and for a larger limit", async () => {
+  test("list returns all entries by default, and for a limit above their number", async () => {
     await createEntries(node, 120);
     expect((await node.replica.list()).entries).toHaveLength(120);
     expect((await node.replica.list({ limit: 1_000_000 })).entries).toHaveLength(120);
   });
 
-  test("filters page by page", async () => {
+  test("list applies its filter to each page", async () => {
     const uuids = await createEntries(node, 30);
     const filter = ({ attributes }: Entry): boolean => String(attributes.title).endsWith("7");
     const { entries } = await allPages({ limit: 2, filter });
@@ -62,12 +62,12 @@ describe("list", () => {
     expect((await node.replica.list({ after: last as Uuid })).entries).toEqual([]);
   });
 
-  test("has one empty page for an empty replica", async () => {
+  test("list returns one empty page for an empty replica", async () => {
     expect(await node.replica.list()).toEqual({ entries: [], next: undefined });
   });
 });
 
-test("getMany answers in the order of the request, with `undefined` for absent and deleted entries", async () => {
+test("getMany returns entries in the requested order, with `undefined` for missing and deleted ones", async () => {
   const [first, second, third] = (await createEntries(node, 3)) as [Uuid, Uuid, Uuid];
   await node.replica.delete(second);
   const absent = "55555555-5555-4555-8555-555555555555" as Uuid;
@@ -77,7 +77,7 @@ test("getMany answers in the order of the request, with `undefined` for absent a
 });
 
 describe("entries", () => {
-  test("has all live entries of one moment", async () => {
+  test("entries() iterates over a snapshot of all live entries", async () => {
     const uuids = await createEntries(node, 1_500);
     const seen: Uuid[] = [];
     for await (const { uuid } of node.replica.entries()) {
@@ -90,7 +90,7 @@ describe("entries", () => {
     expect(seen).toEqual(uuids.toSorted());
   });
 
-  test("can be stopped early", async () => {
+  test("entries() can be stopped early", async () => {
     await createEntries(node, 3);
     for await (const { uuid } of node.replica.entries()) {
       expect(uuid).toBeDefined();
@@ -99,8 +99,8 @@ describe("entries", () => {
   });
 });
 
-describe("a reader", () => {
-  test("gets a set as an array ordered by bytes, a map as an object, a counter as a number", async () => {
+describe("the values that a reader receives", () => {
+  test("reads return a set as a sorted array, a map as an object, and a counter as a number", async () => {
     const uuid = await node.replica.create({
       title: "text",
       tags: ["bb", "a", 5],
@@ -115,7 +115,7 @@ describe("a reader", () => {
     });
   });
 
-  test("gets attributes with names such as `__proto__` like any other", async () => {
+  test("reads handle attribute names such as `__proto__` like any other name", async () => {
     const names = ["__proto__", "constructor", "toString", "hasOwnProperty"];
     const attributes = JSON.parse(`{${names.map((name) => `${JSON.stringify(name)}: "${name}"`).join(",")}}`);
     const settings = JSON.parse('{"__proto__": 1, "constructor": 2}');
@@ -135,7 +135,7 @@ describe("a reader", () => {
     expect(JSON.stringify((await node.replica.get(uuid))?.attributes)).toBe('{"__proto__":"put"}');
   });
 
-  test("cannot change the replica through a value that it passed or received", async () => {
+  test("modifying a value that was written or read does not change the stored entry", async () => {
     const list = [1, 2];
     const bytes = Uint8Array.of(1);
     const uuid = await node.replica.create({ list, bytes });
@@ -148,7 +148,7 @@ describe("a reader", () => {
   });
 });
 
-test("an entry of a megabyte is read and written like any other", async () => {
+test("a 1 MB entry can be written and read", async () => {
   const text = "x".repeat(1 << 20);
   const uuid = await node.replica.create({ text });
   await node.replica.modify(uuid, { title: "beside it" });

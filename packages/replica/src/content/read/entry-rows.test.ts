@@ -6,7 +6,7 @@ import { connect } from "../../connect.js";
 import { openReplica } from "../../open-replica.js";
 import { entryRowReader } from "./entry-rows.js";
 
-/** A storage that keeps readable entries beside its rows. */
+/** A storage that keeps a readable copy of the entries alongside its rows. */
 const storageWithTable = (): Storage & { readonly table: Map<string, Entry> } => {
   const [inner, table] = [memoryStorage(), new Map<string, Entry>()];
   const followed = async (store: Store): Promise<Store> => {
@@ -37,7 +37,7 @@ const bound = (storage: Storage): Storage => ({
   close: () => storage.close(),
 });
 
-it("has one entry for a uuid that several nodes created", async () => {
+it("entryRowReader reports one entry for a UUID that several nodes created", async () => {
   const storage = storageWithTable();
   const attributes = { owner: { reference: true } } as const;
   const [left, right] = [
@@ -68,7 +68,7 @@ it("has one entry for a uuid that several nodes created", async () => {
   await expectEqual();
   await right.delete(target);
   await left.waitFor(right.token());
-  // It moves in the feed then, and rows have hidden values.
+  // The entry then moves in the feed, and its row includes the hidden values.
   expect(storage.table.get(uuid)?.attributes).toEqual({
     title: "changed",
     note: "kept",
@@ -83,7 +83,7 @@ it("has one entry for a uuid that several nodes created", async () => {
   await right.close();
 });
 
-it("reads the entries of all servers from the rows as the replica shows them", async () => {
+it("entryRowReader decodes the same entries as the replica returns, whichever server wrote them", async () => {
   const storage = memoryStorage();
   const attributes = { tags: { merge: "set" }, hits: { merge: "counter" } } as const;
   const [left, right] = [

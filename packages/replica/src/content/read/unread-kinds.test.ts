@@ -34,7 +34,7 @@ const OTHER = "33333333-3333-4333-8333-333333333333" as ServerUuid;
 const uuid = "22222222-2222-4222-8222-222222222222" as Uuid;
 const DAY_MS = 86_400_000;
 
-/** Two nodes of one domain that do not know the merge kind. Another node does, and supplies the first. */
+/** Two nodes in one domain that do not know the merge type. A third node knows it, and supplies the first. */
 let near: TestNode;
 let far: TestNode;
 
@@ -50,7 +50,7 @@ afterEach(async () => {
   await closeAll([near, far]);
 });
 
-/** Earlier than every write of the nodes. */
+/** Returns a change ID that is earlier than every write of the nodes. */
 const at = (offset: number, server = LIAR): ChangeId => ({ ts: 1_600_000_000_000_000 + offset, server });
 const version = (changeId: ChangeId, value: Value | undefined, over?: RegisterState): RegisterState =>
   writtenRegister(over, changeId, value === undefined ? undefined : encodeValue(value));
@@ -63,7 +63,7 @@ const entryOf = (attributes: Record<string, AttributeState>, createdAt = at(0)):
   attributes: new Map(Object.entries(attributes)),
 });
 
-/** Applies `states` on `near`, as from a supplier that claims them. */
+/** Applies `states` on `near`, as if a supplier had sent them. */
 const supply = async (...states: readonly EntryState[]): Promise<void> => {
   const servers = [LIAR, OTHER, near.replica.serverUuid, far.replica.serverUuid];
   near.clock.advance(1);
@@ -73,7 +73,7 @@ const supply = async (...states: readonly EntryState[]): Promise<void> => {
   await near.replica.pullFrom(dialLiar(near, { states, begin: { servers, rows } }));
 };
 
-/** Two concurrent versions. */
+/** Returns a register with two concurrent versions. */
 const apart = (): RegisterState => mergeRegisters(version(at(1), 9), version(at(2, OTHER), { a: [1, 2.5] }));
 
 const shown = async ({ replica }: TestNode, id = uuid) => {
@@ -81,8 +81,8 @@ const shown = async ({ replica }: TestNode, id = uuid) => {
   return entry && { attributes: entry.attributes, unread: entry.unread };
 };
 
-describe("an attribute of an unknown merge kind", () => {
-  test("shows its versions unread, and is passed on byte by byte", async () => {
+describe("an attribute of an unknown merge type", () => {
+  test("an attribute of an unknown merge type is returned as unread, and is replicated unchanged", async () => {
     await supply(entryOf({ high: high(apart()), title: { register: version(at(1), "x") } }));
     await pullOnce(far, near);
     const expected = {
@@ -93,12 +93,12 @@ describe("an attribute of an unknown merge kind", () => {
     expect(await far.replica.digest()).toEqual(await near.replica.digest());
   });
 
-  test("is no conflict, however many versions it has", async () => {
+  test("concurrent versions of an unknown merge type are not listed as a conflict", async () => {
     await supply(entryOf({ high: high(apart()) }));
     expect((await near.replica.conflicts()).conflicts).toEqual([]);
   });
 
-  test("merges without being decoded: a version replaces those that its writer had seen, and no others", async () => {
+  test("a version of an unknown merge type replaces only the versions that its writer had seen", async () => {
     const before = apart();
     await supply(entryOf({ high: high(before) }));
     await pullOnce(far, near);
@@ -111,7 +111,7 @@ describe("an attribute of an unknown merge kind", () => {
     expect((await far.replica.get(uuid))?.version).not.toBe(old);
   });
 
-  test("is part of a refresh and of a backup", async () => {
+  test("refreshes and backups include attributes of an unknown merge type", async () => {
     await supply(entryOf({ high: high(apart()) }));
     const copy = await testNode("copy");
     await refreshFrom(copy, near);
@@ -123,7 +123,7 @@ describe("an attribute of an unknown merge kind", () => {
     await closeAll([copy, restored]);
   });
 
-  test("is absent after its removal, and its mark is purged like any other", async () => {
+  test("a removed attribute of an unknown merge type is absent, and its tombstone is purged", async () => {
     await supply(entryOf({ high: high(version(at(2), undefined, version(at(1), 9))) }));
     expect(await shown(near)).toEqual({ attributes: {}, unread: {} });
     await pullOnce(far, near);
@@ -133,7 +133,7 @@ describe("an attribute of an unknown merge kind", () => {
     }
   });
 
-  test("counts as present for a required attribute", async () => {
+  test("a value of an unknown merge type satisfies a required attribute", async () => {
     await near.replica.setSchema({ high: { required: true } });
     await supply(entryOf({ high: high(apart()) }));
     expect((await near.replica.conflicts()).conflicts).toEqual([]);
@@ -142,12 +142,12 @@ describe("an attribute of an unknown merge kind", () => {
   });
 });
 
-describe("a write to an attribute of an unknown merge kind", () => {
+describe("a write to an attribute of an unknown merge type", () => {
   beforeEach(() => supply(entryOf({ high: high(apart()), title: { register: version(at(1), "x") } })));
 
   const unread = { high: { merge: MAX, versions: [{ a: [1, 2.5] }, 9] } };
 
-  test("is refused, while other attributes can be written", async () => {
+  test("rejects a write to an attribute of an unknown merge type, but allows writes to other attributes", async () => {
     for (const value of [10, { add: [10] }, { increment: 1 }]) {
       await expect(near.replica.modify(uuid, { high: value })).rejects.toMatchObject({
         code: value === 10 ? "unknown_merge_kind" : "invalid_change",
@@ -159,12 +159,12 @@ describe("a write to an attribute of an unknown merge kind", () => {
     expect(await shown(near)).toEqual({ attributes: { title: "y" }, unread });
   });
 
-  test("does not remove it when a put leaves it out, since its writer could not read it", async () => {
+  test("put keeps an omitted attribute of an unknown merge type, because the writer could not read it", async () => {
     await near.replica.transact((tx) => tx.put(uuid, { body: "new" }));
     expect(await shown(near)).toEqual({ attributes: { body: "new" }, unread });
   });
 
-  test("may remove it, and then write it with another kind", async () => {
+  test("an attribute of an unknown merge type can be removed, and then written with another type", async () => {
     await near.replica.modify(uuid, { high: undefined });
     expect(await shown(near)).toEqual({ attributes: { title: "x" }, unread: {} });
     await near.replica.modify(uuid, { high: 10 });
@@ -172,14 +172,14 @@ describe("a write to an attribute of an unknown merge kind", () => {
     expect(await shown(far)).toEqual({ attributes: { title: "x", high: 10 }, unread: {} });
   });
 
-  test("that removes it keeps versions that the removal had not seen", async () => {
+  test("removing an attribute of an unknown merge type keeps concurrently written versions", async () => {
     await near.replica.modify(uuid, { high: undefined });
     await supply(entryOf({ high: high(version(at(9, OTHER), 12, version(at(2, OTHER), { a: [1, 2.5] }))) }));
     expect((await shown(near))?.unread).toEqual({ high: { merge: MAX, versions: [12] } });
   });
 });
 
-describe("resolving a conflict of an entry with an attribute of an unknown merge kind", () => {
+describe("resolving a conflict in an entry with an unknown merge type", () => {
   const lost = async (register: RegisterState): Promise<string> => {
     const entry = entryOf({ title: { register: version(at(0), "x") } });
     await supply(deletedEntry(entry, at(1, OTHER)), { ...entry, attributes: new Map([["high", high(register)]]) });
@@ -188,7 +188,7 @@ describe("resolving a conflict of an entry with an attribute of an unknown merge
     return conflicts[0]?.id ?? "";
   };
 
-  test("restores a single version as it is", async () => {
+  test("a conflict resolution restores a single unreadable version unchanged", async () => {
     const id = await lost(version(at(2), { a: [1, 2.5] }));
     expect((await near.replica.conflict(id))?.losers).toMatchObject([
       { attributes: { title: "x" }, unread: { high: { merge: MAX, versions: [{ a: [1, 2.5] }] } } },
@@ -200,7 +200,7 @@ describe("resolving a conflict of an entry with an attribute of an unknown merge
     });
   });
 
-  test("refuses to choose among several versions, which only a node that knows the kind can join", async () => {
+  test("a conflict resolution is rejected if it would have to join versions of an unknown merge type", async () => {
     const id = await lost(mergeRegisters(version(at(2), 1), version(at(3, OTHER), 2)));
     const restored = near.replica.resolveConflict(id, { action: "restore" });
     await expect(restored).rejects.toMatchObject({ code: "unknown_merge_kind" });

@@ -9,7 +9,7 @@ import { openReplica } from "../../index.js";
 
 const UUIDS = [1, 2, 3].map((digit) => `3f2b8c1e-9d4a-4e6f-8a7b-00000000000${digit}` as Uuid);
 
-/** The storage of a machine that loses its power at commit number `last`. */
+/** A storage that simulates a power failure at commit number `last`. */
 const upTo = (inner: Storage, last: number): Storage => {
   let commits = 0;
   const limited = (store: Store): Store => ({
@@ -33,7 +33,7 @@ const upTo = (inner: Storage, last: number): Storage => {
   };
 };
 
-/** What released versions have stored: a conflict row for each later creation, and no other row of it. */
+/** Recreates the layout of older versions, which stored only a conflict row for each later creation. */
 const asReleased = async (storage: Storage): Promise<void> => {
   const store = await storage.openStore((await storage.open()) as string);
   const snapshot = await store.snapshot();
@@ -47,7 +47,7 @@ const asReleased = async (storage: Storage): Promise<void> => {
   await storage.close();
 };
 
-test("an upgrade that loses its power at any moment shows one whole entry for each uuid in the end", async () => {
+test("an upgrade that is interrupted by a power failure at any point still ends with one complete entry per UUID", async () => {
   const storage = memoryStorage();
   const [left, right] = [await openReplica({ storage }), await openReplica({ storage: memoryStorage() })];
   await left.create({});

@@ -11,7 +11,7 @@ import { RowRun } from "./row-run.js";
 
 const SERVERS = ["22222222-2222-4222-8222-222222222222", "11111111-1111-4111-8111-111111111111"] as ServerUuid[];
 const UUID = "66666666-6666-4666-8666-666666666666" as Uuid;
-/** Sorts differently by bytes and by code units. */
+/** Some of these names sort differently by bytes and by code units. */
 const NAMES = ["a", "name", "x".repeat(40), "\uE000", "𐀀"];
 
 const value = fc.oneof(
@@ -63,12 +63,12 @@ const rowsIn = (run: RowRun): string[] => {
   return rows.map(({ start, keyEnd, end }) => `${bytes.subarray(start, keyEnd)} ${bytes.subarray(keyEnd, end)}`);
 };
 
-test("plain records have the same rows with and without decoding their states", () => {
+test("plain records produce the same index rows with and without being decoded", () => {
   let added = 0;
   fc.assert(
     fc.property(schema, fc.array(entry, { minLength: 2, maxLength: 4 }), (schema, states) => {
       const index = { constraints: constraintsOf(schema, "earliest"), createHash: systemHash };
-      // One reads all records, so that nothing of one may show in the next.
+      // One instance reads all records, to check that no state leaks from one record to the next.
       const plain = PlainRows.of(index);
       for (const state of states) {
         const record = encodeEntry(state, (server) => SERVERS.indexOf(server));

@@ -16,7 +16,7 @@ const rowsOf = async (store: Store): Promise<readonly Row[]> => {
   return rows;
 };
 
-/** Stores the rows of entries that each show one of few values, in runs that end before the entries `cuts`. */
+/** Stores the index rows of entries that each have one of a few values. A new run starts at each position in `cuts`. */
 const committed = async (values: readonly number[], cuts: ReadonlySet<number>): Promise<readonly Row[]> => {
   const storage = memoryStorage();
   await storage.open();
@@ -37,8 +37,8 @@ const committed = async (values: readonly number[], cuts: ReadonlySet<number>): 
   return rowsOf(store);
 };
 
-test("several runs leave the same rows as one, also of values that many entries show", async () => {
-  // The first value has more entries than fit into a row, the others fewer.
+test("several runs produce the same index rows as a single run, even for values that many entries share", async () => {
+  // The first value has more entries than fit into one row, and the others have fewer.
   const value = fc.nat({ max: 9 }).map((number) => Math.max(0, number - 6));
   await fc.assert(
     fc.asyncProperty(

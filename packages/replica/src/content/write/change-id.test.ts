@@ -29,12 +29,12 @@ const write = async ({ replica }: TestNode): Promise<ChangeId> => {
   return changeId;
 };
 
-test("a change id follows the wall clock while that advances", async () => {
+test("change IDs follow the wall clock while it advances", async () => {
   node.clock.micros += 5_000;
   expect((await write(node)).ts).toBe(node.clock.micros);
 });
 
-test("no change id is issued twice, whatever the wall clock does, also across restarts", async () => {
+test("no change ID is issued twice, whatever the wall clock does, even across restarts", async () => {
   type Step = { readonly jump: number; readonly restart: boolean; readonly writes: number };
   const step: fc.Arbitrary<Step> = fc.record({
     jump: fc.oneof(fc.constant(0), fc.integer({ min: -10_000_000, max: 10_000_000 })),
@@ -61,7 +61,7 @@ test("no change id is issued twice, whatever the wall clock does, also across re
   );
 });
 
-test("a change id is later than all pulled changes, so that a slow clock can overwrite what it has read", async () => {
+test("a new change ID is later than all pulled changes, so a node with a slow clock can overwrite what it has read", async () => {
   const slow = await testNode("slow");
   await refreshFrom(slow, node);
   node.clock.micros += 60_000_000;
@@ -76,7 +76,7 @@ test("a change id is later than all pulled changes, so that a slow clock can ove
   await slow.replica.close();
 });
 
-test("a change id is later than changes of an interrupted pull, which the node does not claim", async () => {
+test("a new change ID is later than the changes of an interrupted pull", async () => {
   const other = await testNode("other");
   await write(node);
   await refreshFrom(other, node);
@@ -93,7 +93,7 @@ test("a change id is later than changes of an interrupted pull, which the node d
   await other.replica.close();
 });
 
-test("a refreshed node writes under a new server uuid", async () => {
+test("a refreshed node writes under a new server UUID", async () => {
   const other = await testNode("other");
   await write(node);
   const before = await write(other);

@@ -15,7 +15,7 @@ const shortest = defineMergeKind<number>({
 
 const named = (count: number): Attributes => Object.fromEntries(Array.from({ length: count }, (_, n) => [`a${n}`, 1]));
 
-describe.each(["register", shortest] as const)("many small attributes of the kind %o", (merge) => {
+describe.each(["register", shortest] as const)("many small attributes of the merge type %o", (merge) => {
   const attributes: Schema = Object.fromEntries(Object.keys(named(150)).map((name) => [name, { merge }]));
   let node: TestNode;
 
@@ -25,7 +25,7 @@ describe.each(["register", shortest] as const)("many small attributes of the kin
 
   afterEach(() => node.replica.close());
 
-  test("are refused for their number only when their record is too large", async () => {
+  test("an entry is rejected for its number of attributes only if its record really is too large", async () => {
     const { replica } = node;
     const isRefused = (written: Promise<unknown>): Promise<boolean> =>
       written.then(
@@ -37,7 +37,7 @@ describe.each(["register", shortest] as const)("many small attributes of the kin
       if (!isSurelyOver(named(count), attributes, ENTRY_BYTES_MAX)) continue;
       counted += 1;
       expect(await isRefused(replica.create(named(count)))).toBe(true);
-      // Without counting: encodes the record and measures it.
+      // This bypasses the attribute count, so the record is encoded and measured.
       const uuid = await replica.create({ a0: 1 });
       expect(await isRefused(replica.modify(uuid, named(count)))).toBe(true);
     }

@@ -16,7 +16,7 @@ usePairOfCopies((pair) => {
   [a, b] = pair;
 });
 
-test("a read-only replica refuses local writes by code, and applies and passes on what partners write", async () => {
+test("a read-only replica rejects local writes, but applies and relays the writes of partners", async () => {
   b.replica.adjust({ readOnly: true });
   await link(a, b);
   const [uuid] = await createEntries(a, 1, "written on a");

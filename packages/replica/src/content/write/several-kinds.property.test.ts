@@ -21,8 +21,8 @@ import { shownConflicts } from "../../schema/view/shown-conflicts.js";
 import { changedAttribute, replacedAttribute } from "./write-attribute.js";
 
 /**
- * Nodes that each declare a merge kind of their own for one attribute, and change it at any time. Every written text
- * and amount is unique, so that it can be followed.
+ * A history in which each node declares its own merge type for one attribute, and can change that at any time. Every
+ * written string and amount is unique, so that it can be traced.
  */
 const KINDS = ["register", "set", "map", "counter"] as const;
 type Kind = (typeof KINDS)[number];
@@ -59,7 +59,7 @@ const viewOf = (state: AttributeState | undefined, kind: Kind) => {
   const conflicts = shownConflicts(entryOf(state), merges).flatMap((one) =>
     one.kind === "overwrite" ? one.losers.flatMap(({ value }) => (value ? [readValue(value)] : [])) : [],
   );
-  // A removed counter shows 0, and one that nobody counted nothing.
+  // A removed counter reads as 0, whereas a counter that was never written has no value.
   return {
     value: visibleValue(state, kind) || undefined,
     conflicts: conflicts.map((one) => JSON.stringify(one)).sort(),
@@ -73,7 +73,7 @@ const shownAs = (kind: Kind, written: Value | undefined): Value | undefined =>
       )
     : written;
 
-/** The texts in a value. */
+/** Returns the strings in a value. */
 const textsIn = (value: unknown): string[] => JSON.stringify(value ?? null).match(/w\d+/g) ?? [];
 
 class History {
@@ -166,7 +166,7 @@ const declared = fc.tuple(...[0, 1, 2].map(() => fc.constantFrom(...KINDS)));
 
 const ROUNDS = 10 * Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 
-test("nodes with other merge kinds lose nothing, show what was written, and agree wherever they declare the same", () => {
+test("nodes with different merge types lose no writes, and nodes with the same merge type agree", () => {
   fc.assert(
     fc.property(declared, fc.array(step, { minLength: 2, maxLength: 16, size: "max" }), (kinds, steps) => {
       const history = new History(kinds as readonly Kind[]);
@@ -191,7 +191,7 @@ test("nodes with other merge kinds lose nothing, show what was written, and agre
   );
 });
 
-/** Each text that a write was the first to have is shown or listed, unless a later write replaced it. */
+/** Expects each written string to be visible or listed in a conflict, unless a later write replaced it. */
 const expectNothingLost = ({ writes }: History, kind: Kind, view: unknown): void => {
   const left = textsIn(view);
   const known = new Set<string>();
@@ -201,7 +201,7 @@ const expectNothingLost = ({ writes }: History, kind: Kind, view: unknown): void
       const isReplaced = writes.some((later) => {
         const hasSeen = (one: Write): boolean => later.seen.has(one.id);
         if (hasSeen(write) && (later.isWhole || mayReplace(later.change, text))) return true;
-        // As in any set: of an element's concurrent addition and removal, the later stays.
+        // As in any set, the later of a concurrent addition and removal wins.
         const hadElement = writes.some((one) => hasSeen(one) && textsIn(one.change).includes(text));
         return hadElement && compareChangeIds(later.changeId, write.changeId) > 0;
       });

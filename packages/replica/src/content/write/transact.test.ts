@@ -33,8 +33,8 @@ afterEach(async () => {
 
 const rejectedWith = (code: string) => expect.objectContaining({ code });
 
-describe("one transaction", () => {
-  test("makes one change, whatever it writes", async () => {
+describe("a transaction", () => {
+  test("all writes of a transaction share one change ID", async () => {
     const before = node.replica.ruv().get(node.replica.serverUuid)?.seen ?? 0;
     const { result, changeId } = await node.replica.transact(async (transaction) => {
       const first = await transaction.create({ title: "first" });
@@ -54,7 +54,7 @@ describe("one transaction", () => {
     });
   });
 
-  test("is undone when its callback throws", async () => {
+  test("a transaction is rolled back when its callback throws", async () => {
     const uuid = await node.replica.create({ title: "before" });
     const digest = await node.replica.digest();
     const thrown = new Error("changed my mind");
@@ -68,7 +68,7 @@ describe("one transaction", () => {
     expect(commits).toBe(1);
   });
 
-  test("is undone when one of its operations is refused", async () => {
+  test("a transaction is rolled back when one of its operations is rejected", async () => {
     const undone = node.replica.transact(async (transaction) => {
       await transaction.create({ title: "good" });
       await transaction.modify(ABSENT, { title: "nowhere" });
@@ -77,7 +77,7 @@ describe("one transaction", () => {
     expect(node.replica.status().totals.liveEntries).toBe(0);
   });
 
-  test("reads its own writes, which others see once they are durable", async () => {
+  test("a transaction reads its own writes, which others see only once they are durable", async () => {
     const uuid = await node.replica.create({ title: "before" });
     await node.replica.transact(async (transaction) => {
       await transaction.modify(uuid, { title: "after" });
@@ -90,7 +90,7 @@ describe("one transaction", () => {
     expect((await node.replica.lookup(uuid)).kind).toBe("tombstone");
   });
 
-  test("shows the version that the entry will have once it is durable", async () => {
+  test("a transaction returns the version that the entry will have after the commit", async () => {
     const uuid = await node.replica.create({ b: 1, tags: ["z"] });
     const { result } = await node.replica.transact(async (transaction) => {
       await transaction.modify(uuid, { a: 1, tags: { add: ["a"] }, settings: { set: { z: 1, b: 2 } } });
@@ -99,7 +99,7 @@ describe("one transaction", () => {
     expect((await node.replica.get(uuid))?.version).toBe(result);
   });
 
-  test("keeps all writes of operations that run concurrently on one entry", async () => {
+  test("concurrent operations on one entry within a transaction keep each other's writes", async () => {
     const { result } = await node.replica.transact(async (transaction) => {
       const uuid = await transaction.create({});
       await Promise.all([transaction.modify(uuid, { a: 1 }), transaction.modify(uuid, { b: 2 })]);
@@ -112,7 +112,7 @@ describe("one transaction", () => {
     expect((await node.replica.get(result))?.attributes).toEqual({ a: 1, b: 2, c: 3, d: 4 });
   });
 
-  test("is refused as a whole when it does not await its operations", async () => {
+  test("a transaction that does not await its operations is rejected", async () => {
     const uuid = await node.replica.create({ title: "before" });
     const careless = node.replica.transact((transaction) => {
       void transaction.modify(uuid, { title: "after" });
@@ -121,7 +121,7 @@ describe("one transaction", () => {
     expect((await node.replica.get(uuid))?.attributes).toEqual({ title: "before" });
   });
 
-  test("cannot be used once it has ended", async () => {
+  test("a transaction cannot be used after it has ended", async () => {
     let kept: Transaction | undefined;
     await node.replica.transact((transaction) => {
       kept = transaction;
@@ -130,8 +130,8 @@ describe("one transaction", () => {
   });
 });
 
-describe("a refused transaction", () => {
-  test("has a code for each mistake", async () => {
+describe("a rejected transaction", () => {
+  test("each invalid operation is rejected with its own error code", async () => {
     const live = await node.replica.create({ title: "live" });
     const gone = await node.replica.create({ title: "gone" });
     await node.replica.delete(gone);
@@ -147,7 +147,7 @@ describe("a refused transaction", () => {
     );
   });
 
-  test("expected another version of the entry", async () => {
+  test("rejects a write that expects another version of the entry", async () => {
     const uuid = await node.replica.create({ title: "first" });
     const { version = "" } = (await node.replica.get(uuid)) ?? {};
     const stale = { ifVersion: "0123456789abcdef" };
@@ -164,7 +164,7 @@ describe("a refused transaction", () => {
     );
   });
 
-  test("exceeded the size limit of an entry", async () => {
+  test("rejects a write that exceeds the entry size limit", async () => {
     const limits = { ...DEFAULT_LIMITS, entryBytesMax: 1_000 };
     await restart(node, { limits });
     const large = node.replica.transact(async (transaction) => {
@@ -176,7 +176,7 @@ describe("a refused transaction", () => {
     await node.replica.create({ text: "x".repeat(900) });
   });
 
-  test("wrote names or values that the model does not have", async () => {
+  test("rejects attribute names and values that the data model does not allow", async () => {
     const { replica } = node;
     const refused: Record<string, unknown>[] = [
       { "": 1 },
@@ -201,7 +201,7 @@ describe("a refused transaction", () => {
     await replica.create({ ["é".repeat(127)]: "fits" });
   });
 
-  test("wrote a change that does not suit the merge kind", async () => {
+  test("rejects a change that does not match the merge type", async () => {
     const { replica } = node;
     const uuid = await replica.create({});
     const refused: Record<string, unknown>[] = [
@@ -220,7 +220,7 @@ describe("a refused transaction", () => {
     expect((await replica.get(uuid))?.attributes).toEqual({});
   });
 
-  test("came after the replica was closed", async () => {
+  test("rejects a transaction after the replica was closed", async () => {
     await node.replica.close();
     await expect(node.replica.create({})).rejects.toEqual(rejectedWith("closed"));
     await restart(node);
@@ -228,7 +228,7 @@ describe("a refused transaction", () => {
 });
 
 describe("a write that changes nothing", () => {
-  test("takes no change id, and commits nothing", async () => {
+  test("a write that changes nothing uses no change ID and commits nothing", async () => {
     const uuid = await node.replica.create({ title: "as it is", tags: ["a"], settings: { k: 1 }, hits: 2 });
     const before = { digest: await node.replica.digest(), ruv: node.replica.ruv() };
     commits = 0;
@@ -250,12 +250,12 @@ describe("a write that changes nothing", () => {
   });
 });
 
-describe("waiting transactions", () => {
-  test("share few durable commits; each has its own change id, in the order of the calls", async () => {
+describe("queued transactions", () => {
+  test("queued transactions share commits, and get their own change IDs in call order", async () => {
     const all = await Promise.all(
       Array.from({ length: 600 }, (_, index) => node.replica.transact((transaction) => transaction.create({ index }))),
     );
-    // The first commits alone or with those of the same moment; at most 256 share a commit.
+    // The first commit has only the transactions of that moment, and at most 256 transactions share a commit.
     expect(commits).toBeLessThanOrEqual(4);
     const times = all.map(({ changeId }) => changeId?.ts ?? 0);
     expect(new Set(times).size).toBe(600);
@@ -264,7 +264,7 @@ describe("waiting transactions", () => {
     expect(entries.map((entry) => entry?.attributes.index)).toEqual(all.map((_, index) => index));
   });
 
-  test("see each other's writes", async () => {
+  test("queued transactions see the writes of earlier ones", async () => {
     const uuid = await node.replica.create({ hits: 0 });
     await Promise.all(
       Array.from({ length: 50 }, () => node.replica.transact((t) => t.modify(uuid, { hits: { increment: 1 } }))),
@@ -272,7 +272,7 @@ describe("waiting transactions", () => {
     expect((await node.replica.get(uuid))?.attributes).toEqual({ hits: 50 });
   });
 
-  test("succeed although one among them fails", async () => {
+  test("queued transactions succeed even if one of them fails", async () => {
     const settled = await Promise.allSettled(
       Array.from({ length: 30 }, (_, index) =>
         node.replica.transact(async (transaction) => {
@@ -289,7 +289,7 @@ describe("waiting transactions", () => {
     expect(entries.map(({ attributes }) => attributes.index).toSorted()).toHaveLength(10);
   });
 
-  test("succeed although a failed one among them has left a read unfinished", async () => {
+  test("queued transactions succeed even if a failed one has left a read unfinished", async () => {
     const storage = gatedReads(memoryStorage());
     const own = await testNode("own", { storage });
     const uuid = await own.replica.create({ hits: 0 });
@@ -313,7 +313,7 @@ describe("waiting transactions", () => {
     await own.replica.close();
   });
 
-  test("are all rejected when the store is full, with nothing applied, and the next write works", async () => {
+  test("all queued transactions are rejected when the disk is full, and the next write succeeds", async () => {
     const kept = await node.replica.create({ title: "kept" });
     const before = { digest: await node.replica.digest(), status: node.replica.status() };
     fault = ({ operation }) => (operation === "commit" ? { kind: "error", code: "store_full" } : undefined);
@@ -330,7 +330,7 @@ describe("waiting transactions", () => {
     expect((await node.replica.get(kept))?.attributes).toEqual({ title: "there is room again" });
   });
 
-  test("delay `close` while one of them runs", async () => {
+  test("close waits for the running transaction", async () => {
     const gate = new Gate();
     const running = node.replica.transact(async (transaction) => {
       await gate.pass();
@@ -346,7 +346,7 @@ describe("waiting transactions", () => {
   });
 });
 
-test("the replica chooses a valid new uuid for each entry", async () => {
+test("the replica generates a valid new UUID for each entry", async () => {
   const uuids = await Promise.all([node.replica.create({}), node.replica.create({})]);
   expect(new Set(uuids).size).toBe(2);
   for (const uuid of uuids) expect(parseUuid(uuid)).toBe(uuid);

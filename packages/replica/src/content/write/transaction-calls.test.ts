@@ -11,14 +11,14 @@ beforeEach(async () => {
 
 afterEach(() => replica.close());
 
-describe("a transaction that waits for something outside", () => {
+describe("a transaction that waits on something outside the database", () => {
   const never = new Promise(() => undefined);
   const waits = expect.objectContaining({
     code: "invalid_change",
     message: expect.stringContaining("waited 0.1 s"),
   });
 
-  test("ends with an error, and the others go on without anything of it", () =>
+  test("an idle transaction is rolled back with an error, and later transactions continue", () =>
     withLimits({ idleTransactionMsMax: 100 }, async () => {
       let outer: Transaction | undefined;
       const stuck = replica.transact(async (tx) => {
@@ -33,13 +33,13 @@ describe("a transaction that waits for something outside", () => {
       await expect(outer?.create({})).rejects.toMatchObject({ message: expect.stringContaining("already ended") });
     }));
 
-  test("does not keep the replica open", () =>
+  test("an idle transaction does not prevent the replica from closing", () =>
     withLimits({ idleTransactionMsMax: 100 }, async () => {
       const stuck = replica.transact(() => never);
       await Promise.all([expect(stuck).rejects.toEqual(waits), replica.close()]);
     }));
 
-  test("takes its time while it works", () =>
+  test("a transaction that keeps running operations has no time limit", () =>
     withLimits({ idleTransactionMsMax: 100 }, async () => {
       const { result } = await replica.transact(async (tx) => {
         const end = performance.now() + 300;
@@ -54,7 +54,7 @@ describe("a transaction that waits for something outside", () => {
     }));
 });
 
-test("a transaction whose work has thrown takes no more calls", async () => {
+test("a transaction rejects further calls after its callback has thrown", async () => {
   let outer: Transaction | undefined;
   const failed = replica.transact((tx) => {
     outer = tx;

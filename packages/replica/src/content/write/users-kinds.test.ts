@@ -16,7 +16,7 @@ import { max, words } from "../../testing/users-kinds.js";
 
 const SCHEMA: Schema = { high: { merge: max }, text: { merge: words } };
 
-/** Two nodes that know the merge kinds, and one that does not. */
+/** Two nodes that know the custom merge types, and one that does not. */
 let near: TestNode;
 let far: TestNode;
 let unknowing: TestNode;
@@ -39,8 +39,8 @@ const shown = async ({ replica }: TestNode, uuid: Uuid) => (await replica.get(uu
 const write = ({ replica }: TestNode, uuid: Uuid, changes: Record<string, Value | undefined>) =>
   replica.transact((tx) => tx.modify(uuid, changes));
 
-describe("an attribute of a program's own merge kind", () => {
-  test("shows the join of all writes, whichever nodes made them and passed them on", async () => {
+describe("an attribute with a custom merge type", () => {
+  test("a custom merge type returns the join of all writes, whichever nodes made or relayed them", async () => {
     const uuid = await near.replica.create({ high: 5, text: "a" });
     await pullOnce(unknowing, near);
     await pullOnce(far, unknowing);
@@ -52,7 +52,7 @@ describe("an attribute of a program's own merge kind", () => {
     expect((await near.replica.conflicts()).conflicts).toEqual([]);
   });
 
-  test("becomes a single version again with the next write that adds something", async () => {
+  test("concurrent versions collapse into one with the next write that adds something", async () => {
     const uuid = await near.replica.create({ title: "x" });
     await heal([near, far]);
     await write(near, uuid, { text: "a" });
@@ -65,13 +65,13 @@ describe("an attribute of a program's own merge kind", () => {
     expect((await unknowing.replica.get(uuid))?.unread.text?.versions).toEqual([["a", "b", "c"]]);
   });
 
-  test("does not change, and takes no change id, for a write that adds nothing", async () => {
+  test("a write that adds nothing to a custom merge type uses no change ID", async () => {
     const uuid = await near.replica.create({ high: 9, text: "a" });
     expect((await write(near, uuid, { high: 3, text: "a" })).changeId).toBeUndefined();
     expect((await write(near, uuid, { high: 10 })).changeId).toBeDefined();
   });
 
-  test("starts from empty after its removal, also within one transaction", async () => {
+  test("a custom merge type starts from its empty value after a removal, even within one transaction", async () => {
     const uuid = await near.replica.create({ high: 9 });
     await write(near, uuid, { high: undefined });
     expect(await shown(near, uuid)).toEqual({});
@@ -85,17 +85,17 @@ describe("an attribute of a program's own merge kind", () => {
     expect(await shown(near, uuid)).toEqual({ high: 1 });
   });
 
-  test("keeps a value that is written while another node removes it", async () => {
+  test("a value of a custom merge type survives a concurrent removal", async () => {
     const uuid = await near.replica.create({ text: "a" });
     await pullOnce(far, near);
     await write(near, uuid, { text: undefined });
     await write(far, uuid, { text: "b" });
     await heal([near, far]);
-    // A write contains all values that its writer saw.
+    // A write includes all values that its writer had seen.
     expect(await shown(near, uuid)).toEqual({ text: "a b" });
   });
 
-  test("is written by create and put as by modify, and stays when they write what it shows", async () => {
+  test("create and put write a custom merge type like modify, and writing back its value changes nothing", async () => {
     const uuid = await near.replica.create({ high: 5, text: "a" });
     await write(near, uuid, { text: "b" });
     const put = (attributes: Record<string, Value>) => near.replica.transact((tx) => tx.put(uuid, attributes));
@@ -106,7 +106,7 @@ describe("an attribute of a program's own merge kind", () => {
     expect(await shown(near, uuid)).toEqual({ high: 5 });
   });
 
-  test("refuses what the kind refuses", async () => {
+  test("rejects a value that the custom merge type rejects", async () => {
     const uuid = await near.replica.create({ title: "x" });
     await expect(near.replica.modify(uuid, { high: "tall" })).rejects.toMatchObject({
       code: "invalid_change",
@@ -114,7 +114,7 @@ describe("an attribute of a program's own merge kind", () => {
     });
   });
 
-  test("is unread where the schema gives the kind only to another attribute", async () => {
+  test("an attribute is unread if the schema declares its merge type only for another attribute", async () => {
     await unknowing.replica.setSchema({ other: { merge: max } });
     const uuid = await near.replica.create({ high: 5 });
     await pullOnce(unknowing, near);
@@ -126,7 +126,7 @@ describe("an attribute of a program's own merge kind", () => {
     expect(await shown(unknowing, uuid)).toEqual({ high: 5 });
   });
 
-  test("shows the newest when it also has states of other kinds", async () => {
+  test("the newest value wins if an attribute has both a custom and a built-in merge type", async () => {
     const uuid = await unknowing.replica.create({ high: "register" });
     await pullOnce(near, unknowing);
     await write(near, uuid, { high: 5 });
@@ -136,7 +136,7 @@ describe("an attribute of a program's own merge kind", () => {
     await near.replica.setSchema(SCHEMA);
   });
 
-  test("passes each write its own change id", async () => {
+  test("the change function of a merge type receives the change ID of each write", async () => {
     const seen: ChangeId[] = [];
     const tagged = defineMergeKind<readonly string[]>({
       name: "test.example/tagged",
@@ -157,7 +157,7 @@ describe("an attribute of a program's own merge kind", () => {
   });
 });
 
-describe("a value that its merge kind cannot decode", () => {
+describe("a value that its merge type cannot decode", () => {
   const broken = defineMergeKind<number>({
     ...max,
     decode: () => Number.NaN,
@@ -166,7 +166,7 @@ describe("a value that its merge kind cannot decode", () => {
     },
   });
 
-  test("is unread with the reason, and affects nothing else", async () => {
+  test("an undecodable value is returned as unread with the reason, and other attributes are unaffected", async () => {
     const uuid = await near.replica.create({ high: 5, title: "x" });
     await pullOnce(far, near);
     await far.replica.setSchema({ high: { merge: broken } });
@@ -180,8 +180,8 @@ describe("a value that its merge kind cannot decode", () => {
   });
 });
 
-describe("a schema with a program's own merge kind", () => {
-  test("checks the joined value", async () => {
+describe("a schema with a custom merge type", () => {
+  test("a validator checks the joined value of a custom merge type", async () => {
     const validate = v.pipe(v.number(), v.maxValue(8));
     await near.replica.setSchema({ high: { merge: max, required: true, validate } });
     const uuid = await near.replica.create({ high: 5 });
@@ -213,15 +213,15 @@ describe("a schema with a program's own merge kind", () => {
   });
 
   test.each(["max", "Example.com/max", "example.com/", "localhost/max", `a.b/${"x".repeat(100)}`])(
-    "cannot name a kind %s",
+    "rejects a merge type name %s",
     (name) => {
       expect(() => defineMergeKind({ ...max, name })).toThrow(expect.objectContaining({ code: "invalid_schema" }));
     },
   );
 });
 
-describe("a conflict of an entry with a program's own merge kind", () => {
-  test("is resolved with all versions joined, where the kind is known", async () => {
+describe("a conflict in an entry with a custom merge type", () => {
+  test("a conflict resolution joins all versions on a node that knows the merge type", async () => {
     const uuid = await near.replica.create({ text: "a" });
     await heal([near, far, unknowing]);
     await unknowing.replica.delete(uuid);

@@ -25,7 +25,7 @@ afterEach(async () => {
 
 const shown = async (uuid: Uuid): Promise<Attributes | undefined> => (await node.replica.get(uuid))?.attributes;
 
-/** The attribute's value after each of `changes`, with a transaction for each. */
+/** Applies each of `changes` in its own transaction, and returns the attribute's value after each. */
 const history = async (name: string, changes: readonly AttributeChange[]): Promise<(Value | undefined)[]> => {
   const uuid = await node.replica.create({});
   const values: (Value | undefined)[] = [];
@@ -36,7 +36,7 @@ const history = async (name: string, changes: readonly AttributeChange[]): Promi
   return values;
 };
 
-test("a register takes any value, and can be removed", async () => {
+test("a register accepts any value, and can be removed", async () => {
   const values: Value[] = ["text", 5, -1.5, true, 2n ** 60n, Uint8Array.of(1, 2), [1, ["a"]], { k: { l: 1 } }, ""];
   expect(await history("title", [...values, undefined, "back", undefined])).toEqual([
     ...values,
@@ -46,7 +46,7 @@ test("a register takes any value, and can be removed", async () => {
   ]);
 });
 
-test("a set takes single elements or a whole array; an element that is removed and added at once stays", async () => {
+test("a set accepts single elements or a whole array, and keeps an element that one change both removes and adds", async () => {
   const changes: AttributeChange[] = [
     ["b", "a", "b"],
     { add: ["c"] },
@@ -69,7 +69,7 @@ test("a set takes single elements or a whole array; an element that is removed a
   ]);
 });
 
-test("a map takes single keys or a whole object", async () => {
+test("a map accepts single keys or a whole object", async () => {
   const changes: AttributeChange[] = [
     { color: "red", size: 1 },
     { set: { size: 2 } },
@@ -92,18 +92,18 @@ test("a map takes single keys or a whole object", async () => {
   ]);
 });
 
-test("a counter is incremented, decremented, assigned and removed", async () => {
+test("a counter can be incremented, decremented, assigned and removed", async () => {
   const changes: AttributeChange[] = [{ increment: 5 }, { increment: -7 }, 10, 3, undefined, { increment: 1 }];
   expect(await history("hits", changes)).toEqual([5, -2, 10, 3, 0, 1]);
 });
 
-test("a counter refuses to exceed the largest safe integer", async () => {
+test("rejects an increment that would exceed the largest safe integer", async () => {
   const uuid = await node.replica.create({ hits: Number.MAX_SAFE_INTEGER });
   await expect(node.replica.modify(uuid, { hits: { increment: 1 } })).rejects.toMatchObject({ code: "invalid_change" });
   expect(await shown(uuid)).toEqual({ hits: Number.MAX_SAFE_INTEGER });
 });
 
-test("concurrent assignments of a counter add up their differences", async () => {
+test("concurrent assignments to a counter add up their differences", async () => {
   const other = await testNode("b");
   const uuid = await node.replica.create({ hits: 10 });
   await refreshFrom(other, node);
@@ -116,7 +116,7 @@ test("concurrent assignments of a counter add up their differences", async () =>
   await other.replica.close();
 });
 
-test("put makes the entry equal to its argument, for every merge kind", async () => {
+test("put replaces the entry's attributes, for every merge type", async () => {
   const uuid = await node.replica.create({
     title: "old",
     body: "old",
@@ -129,11 +129,11 @@ test("put makes the entry equal to its argument, for every merge kind", async ()
   expect((await put(replaced)).result).toBe("replaced");
   expect(await shown(uuid)).toEqual({ ...replaced, tags: expect.arrayContaining(["both", "new"]) });
   expect((await put({ body: "back" })).result).toBe("replaced");
-  // A removed counter counts from 0: concurrent increments still add up.
+  // A removed counter restarts at 0, so that concurrent increments still add up.
   expect(await shown(uuid)).toEqual({ body: "back", hits: 0 });
 });
 
-test("put creates an absent entry", async () => {
+test("put creates an entry that does not exist", async () => {
   const uuid = "33333333-3333-4333-8333-333333333333" as Uuid;
   const put = await node.replica.transact((transaction) => transaction.put(uuid, { title: "new" }));
   expect(put.result).toBe("created");
@@ -149,14 +149,14 @@ test("delete leaves a tombstone with the time of the deletion", async () => {
   expect(await node.replica.lookup("44444444-4444-4444-8444-444444444444" as Uuid)).toEqual({ kind: "absent" });
 });
 
-describe("create and put store values that look like changes", () => {
+describe("values that look like changes in create and put", () => {
   const LOOKALIKES: Attributes = {
     title: { add: ["a"] },
     count: { increment: 1 },
     settings: { set: { k: 1 }, remove: ["x"] },
   };
 
-  test("in the keys of a map and in a register", async () => {
+  test("create and put store an object such as { add } as a value in a map or register", async () => {
     const uuid = await node.replica.create(LOOKALIKES);
     expect(await shown(uuid)).toEqual(LOOKALIKES);
     await node.replica.transact((transaction) => transaction.put(uuid, { settings: { remove: ["k"] } }));
@@ -167,20 +167,20 @@ describe("create and put store values that look like changes", () => {
     ["tags", { add: ["a"] }, "an array"],
     ["settings", [1], "an object"],
     ["hits", { increment: 1 }, "an integer"],
-  ])("but refuse a change in place of a value for %s", async (name, value, expected) => {
+  ])("create and put reject a change object for %s", async (name, value, expected) => {
     const created = node.replica.create({ [name]: value });
     await expect(created).rejects.toMatchObject({ code: "invalid_change", message: expect.stringContaining(expected) });
   });
 });
 
-describe("an attribute whose merge kind changes", () => {
+describe("an attribute whose merge type changes", () => {
   const register: Schema = {};
   const set: Schema = { x: { merge: "set" } };
   const map: Schema = { x: { merge: "map" } };
   const counter: Schema = { x: { merge: "counter" } };
 
   /**
-   * Writes `first` with one kind, then `second` with the other. @returns the values before and after the second write.
+   * Writes `first` with one merge type and `second` with another. Returns the values before and after the second write.
    */
   const redeclared = async (from: Schema, first: Value, to: Schema, second: AttributeChange) => {
     await node.replica.setSchema(from);
@@ -193,7 +193,7 @@ describe("an attribute whose merge kind changes", () => {
     return [between, after];
   };
 
-  test("shows what it showed as the new kind has it, and merges from there", async () => {
+  test("an existing value is converted to the new merge type, and later changes build on it", async () => {
     expect(await redeclared(register, ["b", "a"], set, { add: ["c"] })).toEqual([
       ["a", "b"],
       ["a", "b", "c"],
@@ -207,14 +207,14 @@ describe("an attribute whose merge kind changes", () => {
     expect(await redeclared(register, 41, counter, 0)).toEqual([41, 0]);
   });
 
-  test("can be emptied, whichever kind it shows", async () => {
+  test("an attribute can be emptied after its merge type has changed", async () => {
     expect(await redeclared(register, ["a"], set, undefined)).toEqual([["a"], undefined]);
     expect(await redeclared(register, ["a"], set, [])).toEqual([["a"], undefined]);
     expect(await redeclared(register, { k: 1 }, map, {})).toEqual([{ k: 1 }, undefined]);
     expect(await redeclared(map, { k: 1 }, register, undefined)).toEqual([{ k: 1 }, undefined]);
   });
 
-  test("shows the last write when the kind changes there and back", async () => {
+  test("the last write wins when the merge type changes and then changes back", async () => {
     await node.replica.setSchema(set);
     const uuid = await node.replica.create({ x: ["a"] });
     await node.replica.setSchema(register);
@@ -231,23 +231,26 @@ describe("an attribute whose merge kind changes", () => {
     [register, ["a"], map],
     [set, ["a"], counter],
     [counter, 3, map],
-  ])("lists what the new kind cannot hold, until a whole value settles it: %j, %j, %j", async (from, value, to) => {
-    await node.replica.setSchema(from);
-    const uuid = await node.replica.create({ x: value });
-    await restart(node, { attributes: to });
-    expect(await shown(uuid)).toEqual({});
-    const { conflicts } = await node.replica.conflicts();
-    expect(conflicts).toMatchObject([{ kind: "overwrite", winner: { value: undefined }, losers: [{ value }] }]);
-    await node.replica.setSchema(from);
-    expect([await shown(uuid), (await node.replica.conflicts()).conflicts]).toEqual([{ x: value }, []]);
-    await node.replica.setSchema(to);
-    const whole = to === counter ? 7 : { l: 2 };
-    await node.replica.modify(uuid, { x: whole });
-    expect([await shown(uuid), (await node.replica.conflicts()).conflicts]).toEqual([{ x: whole }, []]);
-  });
+  ])(
+    "a value that the new merge type cannot hold is a conflict until it is overwritten: %j, %j, %j",
+    async (from, value, to) => {
+      await node.replica.setSchema(from);
+      const uuid = await node.replica.create({ x: value });
+      await restart(node, { attributes: to });
+      expect(await shown(uuid)).toEqual({});
+      const { conflicts } = await node.replica.conflicts();
+      expect(conflicts).toMatchObject([{ kind: "overwrite", winner: { value: undefined }, losers: [{ value }] }]);
+      await node.replica.setSchema(from);
+      expect([await shown(uuid), (await node.replica.conflicts()).conflicts]).toEqual([{ x: value }, []]);
+      await node.replica.setSchema(to);
+      const whole = to === counter ? 7 : { l: 2 };
+      await node.replica.modify(uuid, { x: whole });
+      expect([await shown(uuid), (await node.replica.conflicts()).conflicts]).toEqual([{ x: whole }, []]);
+    },
+  );
 });
 
-test("a program that does not know the merge kind changes parts of what is there", async () => {
+test("an application that does not declare the merge type can still change parts of an existing value", async () => {
   const uuid = await node.replica.create({ settings: { font: 12, theme: "dark" }, tags: ["x"], hits: 5 });
   await restart(node, { attributes: { settings: {} } });
   const changes = { settings: { set: { font: 14 } }, tags: { add: ["y"] }, hits: { increment: 1 } };

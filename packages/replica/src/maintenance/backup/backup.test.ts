@@ -14,7 +14,7 @@ beforeEach(async () => {
 
 afterEach(() => closeAll([a]));
 
-test("a backup describes itself, however its bytes are split", async () => {
+test("checkBackup returns the same summary however the stream is chunked", async () => {
   const [gone] = await createEntries(a, 5);
   await a.replica.delete(gone as NonNullable<typeof gone>);
   const { status } = { status: a.replica.status() };
@@ -31,7 +31,7 @@ test("a backup describes itself, however its bytes are split", async () => {
   });
 });
 
-test("a header says which node made the backup, and is read without the rest", async () => {
+test("the header names the node that made the backup, and can be read on its own", async () => {
   await createEntries(a, 600);
   const origin = "repl://a.example:8444";
   const pieces: Uint8Array[] = [];
@@ -43,7 +43,7 @@ test("a header says which node made the backup, and is read without the rest", a
   await expect(readBackupHeader(inPieces(new Uint8Array(8)))).rejects.toMatchObject({ code: "backup_damaged" });
 });
 
-test("a backup is of one moment, without what is written while it is read", async () => {
+test("a backup excludes writes that are made while it is being read", async () => {
   await createEntries(a, 600);
   const pieces: Uint8Array[] = [];
   for await (const piece of a.replica.backup()) {
@@ -58,7 +58,7 @@ test("a backup is of one moment, without what is written while it is read", asyn
   expect(progress.at(-1)).toBe(600);
 });
 
-test("a backup leaves no snapshot open when its reader stops early", async () => {
+test("a backup closes its snapshot when its reader stops early", async () => {
   const storage = exposedStorage();
   const node = await testNode("early", { storage });
   await createEntries(node, 600);
@@ -67,7 +67,7 @@ test("a backup leaves no snapshot open when its reader stops early", async () =>
   await node.replica.close();
 });
 
-test("a backup ends with an error when the replica closes", async () => {
+test("a backup fails when the replica closes", async () => {
   await createEntries(a, 600);
   const closing: Promise<void>[] = [];
   const read = async (): Promise<void> => {
@@ -77,7 +77,7 @@ test("a backup ends with an error when the replica closes", async () => {
   await Promise.all(closing);
 });
 
-test("a backup is refused when it is truncated, changed or continued anywhere", async () => {
+test("rejects a backup that is truncated, modified or extended at any point", async () => {
   await createEntries(a, 3);
   const bytes = await backupOf(a);
   const refused = async (damaged: Uint8Array): Promise<void> => {
@@ -94,7 +94,7 @@ test("a backup is refused when it is truncated, changed or continued anywhere", 
   await refused(new Uint8Array([...bytes, 0, 7]));
 });
 
-test("is whole with the zeros or the new line that its way here put behind it", async () => {
+test("accepts a backup with trailing zeros or a trailing newline", async () => {
   const bytes = await backupOf(a);
   for (const padding of [new Uint8Array(100_000), Buffer.from("\r\n")])
     expect(await checkBackup(inPieces(new Uint8Array([...bytes, ...padding])))).toEqual(
@@ -102,7 +102,7 @@ test("is whole with the zeros or the new line that its way here put behind it", 
     );
 });
 
-test("a backup of another version is refused as such", async () => {
+test("rejects a backup of another format version as unsupported", async () => {
   const header = {
     createdAtMicros: 1,
     software: "later",
@@ -118,7 +118,7 @@ test("a backup of another version is refused as such", async () => {
   expect(decoded(text.replace(/Format":\d+/, 'Format":2'))).toThrow(/older than the first release/);
 });
 
-test("a backup is refused when its header is incomplete, though its checksums fit", () => {
+test("rejects a backup with an incomplete header even if its checksums are valid", () => {
   const { domainUuid, serverUuid } = a.replica;
   const { totals } = a.replica.status();
   const seen = new Map([[serverUuid, 5]]);

@@ -18,8 +18,8 @@ import {
 const DAY_MS = 86_400_000;
 
 /**
- * Every kind of row, by the first letter of its key (`database/key-space.ts`): what removes it, and how many may remain
- * two months after a busy replica lost its partners.
+ * For each key space (see `database/key-space.ts`): what removes its rows, and how many may remain two months after a
+ * busy replica has lost its partners.
  */
 const ROW_KINDS: Readonly<Record<string, { readonly goesWith: string; readonly leftMax: number }>> = {
   a: {
@@ -60,7 +60,7 @@ const HELD: Schema = {
 };
 const FREE: Schema = { hits: { merge: "counter" } };
 
-/** Counts the rows of each kind on the disk of a stopped node. */
+/** Counts the rows in each key space on the disk of a stopped node. */
 const countRows = async (storage: Storage): Promise<Record<string, number>> => {
   const store = await storage.openStore((await storage.open()) ?? "");
   const snapshot = await store.snapshot();
@@ -110,7 +110,7 @@ const uuidsOf = async ({ replica }: TestNode): Promise<Uuid[]> => {
   return uuids;
 };
 
-test("every kind of row is removed in the end, or has a limit", async () => {
+test("the rows of every key space are eventually removed or bounded in number", async () => {
   expect(Object.keys(ROW_KINDS).sort()).toEqual(
     Object.values(SPACES)
       .map(({ byte }) => String.fromCharCode(byte))
@@ -130,7 +130,7 @@ test("every kind of row is removed in the end, or has a limit", async () => {
   await pullOnce(a, b);
   await heal([a, b]);
   await heal([a, b]);
-  // Not the only entry that the schema does not accept.
+  // This is not the only entry that violates the schema.
   const gone = (await a.replica.find({ attribute: "state", value: "new" })).entries[0]?.uuid as Uuid;
   const [counted, ...others] = (await uuidsOf(a)).filter((uuid) => uuid !== gone) as [Uuid, ...Uuid[]];
   await a.replica.modify(counted, { hits: { increment: 1 } });

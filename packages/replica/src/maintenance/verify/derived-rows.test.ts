@@ -42,7 +42,7 @@ const attributes: Schema = {
   name: { index: true },
 };
 
-/** A value that few entries show, and one that many do. */
+/** An indexed value that few entries have, and one that many have. */
 const FEW = "few";
 const MANY = "many";
 const MANY_ENTRIES = REPLICA_LIMITS.indexRowEntriesMax + 1;
@@ -55,8 +55,8 @@ let tombstone: Uuid;
 let sound: Uuid;
 
 /**
- * Rows of every space: a tombstone, an overwrite, two claims of one value and one of another, a reference, an invalid
- * entry.
+ * Sets up rows in every key space, with a tombstone, an overwrite, a contested and an uncontested unique value, a
+ * reference and an invalid entry.
  */
 beforeEach(async () => {
   const other = await testNode("other", { attributes: {} });
@@ -91,11 +91,11 @@ const inflict = async (damage: Damage): Promise<void> =>
 const EMPTY = new Uint8Array(0);
 const added = (key: Uint8Array, value: Uint8Array = EMPTY): Operation => ({ key, value });
 
-/** The row of a unique value with several claims. */
+/** Returns the row of a unique value that several entries claim. */
 const shared = ({ u }: RawRows) => pick(u.filter(({ value }) => holdersOfRow(value).size > 1));
 const alone = ({ u }: RawRows) => pick(u.filter(({ value }) => holdersOfRow(value).size === 1));
 
-/** The index row of the value that few entries show, and those of the other. */
+/** Returns the index row of the value that few entries have. `many` does the same for the other value. */
 const few = ({ i }: RawRows) => pick(i.filter(({ value }) => !isMany(value)));
 const many = ({ i }: RawRows) => pick(i.filter(({ value }) => isMany(value)));
 
@@ -280,11 +280,11 @@ const found: readonly (readonly [name: string, problem: RegExp, damage: Damage])
 const half = (bytes: Uint8Array, index: 0 | 1): Uint8Array =>
   bytes.subarray((index * bytes.length) / 2, ((index + 1) * bytes.length) / 2);
 
-/** Whether `entry` is the key of the entry that refers to another by the row `reference`. */
+/** Returns whether `entry` is the key of the referring entry in the row `reference`. */
 const sameTail = (entry: Uint8Array, reference: Uint8Array): boolean =>
   Buffer.compare(entry.subarray(1), reference.subarray(17)) === 0;
 
-describe("verify finds, of the rows that follow from entries and the schema,", () => {
+describe("verify detects damage to derived rows:", () => {
   for (const [name, problem, damage] of found) {
     test(name, async () => {
       await inflict(damage);
@@ -293,13 +293,13 @@ describe("verify finds, of the rows that follow from entries and the schema,", (
   }
 });
 
-test("the damage above affects rows that exist", async () => {
+test("the test database has rows in every key space that these tests damage", async () => {
   const { b, i, j, p, u, v, x, y } = await rawRows(storage.store);
   expect([b, i, j, p, u, v, x, y].map(({ length }) => length)).toEqual([1, 2, MANY_ENTRIES, 1, 2, 1, 1, 1]);
   expect((await conflictsOf(node)).map(({ kind }) => kind)).toEqual(["overwrite", "unique", "invalid"]);
 });
 
-test("an unreadable entry is reported once, without its rows", async () => {
+test("an unreadable entry is reported once, without further reports about its rows", async () => {
   const { b } = await rawRows(storage.store);
   await inflict(({ e }) =>
     e.filter(({ key }) => sameTail(key, pick(b).key)).map((row) => changed(row, (value) => value.fill(0xff, 8))),
@@ -309,7 +309,7 @@ test("an unreadable entry is reported once, without its rows", async () => {
   expect(problems[0]).toMatch(/cannot be decoded/);
 });
 
-test("missing and surplus rows are repaired when the replica is opened with another schema and back", async () => {
+test("missing and surplus rows are repaired by opening the replica with another schema and then the original one", async () => {
   await inflict(({ i, j, u, v }) => [...[...i, ...j, ...u, ...v].map(removed), added(invalidKey(ABSENT))]);
   expect((await node.replica.verify()).problems).not.toEqual([]);
   await restart(node, { attributes: {} });
@@ -318,16 +318,16 @@ test("missing and surplus rows are repaired when the replica is opened with anot
   await expectSound([node]);
 });
 
-test("a schema without constraints leaves no rows of them", async () => {
+test("a schema without constraints leaves no constraint rows", async () => {
   await node.replica.setSchema({});
   await expectSound([node]);
   const { b, i, j, u, v, y } = await rawRows(storage.store);
   expect([b, i, j, u, v, y].map(({ length }) => length)).toEqual([0, 0, 0, 0, 0, 0]);
 });
 
-test("rows are complete when they are built from more entries than one commit takes", async () => {
+test("index rows are complete when building them takes several commits", async () => {
   const big = await testNode("big", { storage: lateStorage(), attributes: {} });
-  // Each value occurs in several runs: those of few entries, those of many, and those with two claims.
+  // Every value occurs in several runs, whether it has few entries, many entries or two unique claims.
   const wordsOf = (at: number) => Array.from({ length: 100 }, (_, word) => `${at % 20}-${word}`);
   for (let at = 0; at < 180; at += 1) {
     await big.replica.create({ words: [`third ${at % 3}`, ...wordsOf(at)], email: `${at % 90}` });
@@ -338,7 +338,7 @@ test("rows are complete when they are built from more entries than one commit ta
   await big.replica.close();
 });
 
-/** A caller that does not await a commit reads the rows from before it. */
+/** Delays commits, so that a caller that does not await one reads the old rows. */
 const lateStorage = (): Storage => {
   const inner = memoryStorage();
   const openStore = inner.openStore.bind(inner);

@@ -27,7 +27,7 @@ import {
 let storage: ExposedStorage;
 let node: TestNode;
 
-/** Entries and a tombstone of two servers, a cursor, and the node's own row of the version vector. */
+/** Sets up entries and a tombstone from two servers, a cursor, and the node's own version vector row. */
 beforeEach(async () => {
   const other = await testNode("other");
   await createEntries(other, 3, "other's");
@@ -55,7 +55,7 @@ type Damage = (rows: RawRows) => readonly Operation[];
 const inflict = async (damage: Damage): Promise<void> =>
   storage.store.commit({ operations: damage(await rawRows(storage.store)) });
 
-/** The row of the newest server, which is this node. */
+/** Returns the row of the newest server, which is this node. */
 const ownRow = ({ r }: RawRows) => pick(r, -1);
 
 const ownRowAt = (rows: RawRows, at: (seen: number) => number): Operation => {
@@ -179,7 +179,7 @@ const found: readonly (readonly [name: string, problem: RegExp, damage: Damage])
   ["a cursor cut short", /Malformed cursor row/, ({ k }) => [{ ...pick(k), value: new Uint8Array(3) }]],
 ];
 
-describe("verify finds", () => {
+describe("verify detects damage:", () => {
   for (const [name, problem, damage] of found) {
     test(name, async () => {
       await inflict(damage);
@@ -189,7 +189,7 @@ describe("verify finds", () => {
   }
 });
 
-test("verify reports no problems of a sound database, and how much it checked", async () => {
+test("verify reports no problems for an intact database, and counts the entries that it checked", async () => {
   const { sha256 } = await node.replica.digest();
   const sound = { entriesChecked: 8, problems: [], sha256 };
   expect(await node.replica.verify()).toEqual(sound);
@@ -206,7 +206,7 @@ test("verify reports its progress, and can be cancelled", async () => {
   await expect(node.replica.verify({ signal: AbortSignal.abort() })).rejects.toThrow();
 });
 
-test("verify calls no database damaged because the disk could not be read, whichever read fails", async () => {
+test("verify throws on any failed disk read instead of reporting damage", async () => {
   let left = Number.POSITIVE_INFINITY;
   const storage = faultyStorage(memoryStorage(), ({ operation }) => {
     if (operation !== "get_many" && operation !== "scan") return undefined;
@@ -223,13 +223,13 @@ test("verify calls no database damaged because the disk could not be read, which
   await replica.close();
 });
 
-test("verify names at most a hundred problems", async () => {
+test("verify reports at most a hundred problems", async () => {
   await createEntries(node, 150);
   await inflict(({ f }) => f.map(removed));
   expect((await node.replica.verify()).problems).toHaveLength(100);
 });
 
-describe("a database without a valid description", () => {
+describe("a database without valid metadata", () => {
   const corrupt: readonly (readonly [name: string, damage: Damage])[] = [
     ["without a description", ({ m }) => m.map(removed)],
     ["of another format", () => [{ key: metaKey("format"), value: new Uint8Array(8).fill(1) }]],
@@ -239,7 +239,7 @@ describe("a database without a valid description", () => {
   ];
 
   for (const [name, damage] of corrupt) {
-    test(`is not opened ${name}, and the storage is given back`, async () => {
+    test(`opening fails ${name}, and the storage is released`, async () => {
       const before = await rawRows(storage.store);
       await inflict(damage);
       await expect(restart(node)).rejects.toMatchObject({ code: "database_corrupt" });

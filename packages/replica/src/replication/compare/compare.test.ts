@@ -41,7 +41,7 @@ const pair = async (count: number, options: Partial<ReplicaOptions> = {}): Promi
   return [{ node: a, storage: left }, { node: b, storage: right }, uuids.sort()];
 };
 
-/** Compares over a connection of its own. */
+/** Compares two nodes over a new connection. */
 const compared = async (
   from: TestNode,
   to: TestNode,
@@ -67,7 +67,7 @@ const rowOf = async ({ storage }: Exposed, uuid: Uuid): Promise<Uint8Array> => {
   return row.slice();
 };
 
-/** Removes the row alone, as damage would. */
+/** Removes only the entry's row, to simulate damage. */
 const lose = ({ storage }: Exposed, uuid: Uuid): Promise<void> =>
   storage.store.commit({ operations: [{ key: entryKey(uuid), value: undefined }] });
 
@@ -78,7 +78,7 @@ const alter = async (exposed: Exposed, uuid: Uuid): Promise<void> => {
   await exposed.storage.store.commit({ operations: [{ key: entryKey(uuid), value }] });
 };
 
-test("names exactly the three of 8,000 entries that differ, with less than 64 KiB on the wire", async () => {
+test("a comparison finds exactly the 3 differing entries among 8,000, using less than 64 KiB of traffic", async () => {
   const [a, b, uuids] = await pair(8_000);
   const [lost, missing, changed] = [uuids[7], uuids[4_000], uuids[7_999]] as [Uuid, Uuid, Uuid];
   await lose(b, lost);
@@ -97,7 +97,7 @@ test("names exactly the three of 8,000 entries that differ, with less than 64 Ki
   expect(outcome.bytesSent + outcome.bytesReceived).toBeLessThan(64 * 1024);
 });
 
-test("finds no difference between equal nodes whose server tables differ", async () => {
+test("a comparison finds no difference between equal nodes with different server tables", async () => {
   const [a, b] = await pair(300);
   await createEntries(b.node, 3, "of b");
   const third = await testNode("c");
@@ -118,14 +118,14 @@ test("finds no difference between equal nodes whose server tables differ", async
     });
 });
 
-test("counts the same entries on both sides, whatever is deleted and not purged yet", async () => {
+test("a comparison counts the same entries on both sides, regardless of unpurged tombstones", async () => {
   const [a, b, [uuid]] = await pair(10);
   await a.node.replica.delete(uuid as Uuid);
   await heal([a.node, b.node]);
   expect(await compared(b.node, a.node)).toMatchObject({ entriesHere: 9, entriesThere: 9, differences: [] });
 });
 
-test("compares with an empty node, and with one that has far fewer entries", async () => {
+test("a comparison works with an empty node, and with one that has far fewer entries", async () => {
   const [a, b, uuids] = await pair(200);
   const all = (await compared(a.node, b.node)) as { entriesHere: number };
   expect(all.entriesHere).toBe(200);
@@ -140,7 +140,7 @@ test("compares with an empty node, and with one that has far fewer entries", asy
   expect(await compared(b.node, a.node)).toMatchObject({ differences: { length: 200 } });
 });
 
-test("explains differences by changes that are not pulled yet", async () => {
+test("a comparison explains differences that are due to changes not yet pulled", async () => {
   const [a, b, uuids] = await pair(100);
   const [changedHere, deletedThere] = uuids as [Uuid, Uuid];
   await a.node.replica.modify(changedHere, { title: "changed on a" });
@@ -157,7 +157,7 @@ test("explains differences by changes that are not pulled yet", async () => {
   expect(await compared(a.node, b.node)).toMatchObject({ differences: [] });
 });
 
-test("finds no difference in what only one side has purged", async () => {
+test("a comparison ignores tombstones that only one side has purged", async () => {
   const [a, b, uuids] = await pair(20, { changelogMaxAgeMs: 1_000 });
   await a.node.replica.delete(uuids[3] as Uuid);
   await a.node.replica.modify(uuids[4] as Uuid, { title: undefined } as never);
@@ -176,7 +176,7 @@ test("finds no difference in what only one side has purged", async () => {
   }
 });
 
-test("reports a partner that cannot compare, has another domain, or is unknown", async () => {
+test("a comparison reports a partner that does not support it, has another domain, or is unknown", async () => {
   const [a] = await pair(3);
   const stranger = await testNode("stranger");
   nodes.push(stranger);
@@ -202,7 +202,7 @@ test("reports a partner that cannot compare, has another domain, or is unknown",
   });
 });
 
-test("limits the work for one request, and refuses a partner's contradictory answer", async () => {
+test("a comparison bounds the work per request, and rejects a contradictory reply", async () => {
   const [a, b] = await pair(17_000);
   const conversation = openConversation(dial(a.node, b.node), { role: "consumer", limits: DEFAULT_LIMITS });
   const { domainUuid, serverUuid } = a.node.replica;

@@ -12,7 +12,7 @@ usePairOfCopies((pair) => {
 describe("a node whose clock is a month ahead", () => {
   const MONTH_MS = 30 * 86_400_000;
 
-  test("is reported by its partner, which applies none of its changes and keeps its clock", async () => {
+  test("a partner reports a clock that is a month ahead, applies none of its changes, and keeps its own clock", async () => {
     a.clock.advance(MONTH_MS);
     await createEntries(a, 2, "from the future");
     const before = { digest: await b.replica.digest(), ruv: b.replica.ruv() };
@@ -24,7 +24,7 @@ describe("a node whose clock is a month ahead", () => {
     expect(changeId?.ts).toBeLessThan(b.clock.micros + 1_000);
   });
 
-  test("loses nothing: its writes are applied once the clocks agree", async () => {
+  test("writes from a node whose clock was ahead are applied once the clocks agree", async () => {
     a.clock.advance(MONTH_MS);
     await createEntries(a, 2, "from the future");
     b.replica.setPartners([partner(b, a)]);
@@ -36,7 +36,7 @@ describe("a node whose clock is a month ahead", () => {
     await expectConverged([a, b]);
   });
 
-  test("reports its clock itself, before it writes anything", async () => {
+  test("a node reports that its own clock is ahead before it has written anything", async () => {
     a.clock.advance(MONTH_MS);
     a.replica.setPartners([partner(a, b)]);
     await createEntries(b, 1, "still pulled");

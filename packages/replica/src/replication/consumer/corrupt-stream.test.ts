@@ -19,7 +19,7 @@ import {
 } from "../../testing/test-topology.js";
 import { tampered } from "../../testing/wire.js";
 
-/** A corruption of a partner's stream, and the error code that it must cause. */
+/** A way to corrupt a partner's stream, and the error code that it must cause. */
 interface Fault {
   readonly name: string;
   readonly code: string;
@@ -28,7 +28,7 @@ interface Fault {
 
 const STRANGER = "99999999-9999-4999-8999-999999999999" as ServerUuid;
 
-/** Without the node's own row, which records what came without being claimed. */
+/** Omits the node's own row, which advances when it announces changes from an interrupted pull. */
 const claimsOfOthers = ({ replica }: TestNode) =>
   [...replica.ruv()].filter(([server]) => server !== replica.serverUuid);
 
@@ -89,7 +89,7 @@ const faults: readonly Fault[] = [
   },
 ];
 
-/** Five entries make three chunks of at most two, the last one with the fifth entry. */
+/** Five entries make three chunks of at most two entries, so the last chunk has only the fifth entry. */
 function isLast(message: Extract<Message, { type: "chunk" }>): boolean {
   return message.records.length === 1;
 }
@@ -118,7 +118,7 @@ function signed(change: Fault["change"]): Fault["change"] {
   };
 }
 
-/** A record with valid boundaries and a uuid, but without a change state. */
+/** Returns a record with valid boundaries and a UUID, but no change state. */
 function unreadable(): Uint8Array {
   const bytes = new Uint8Array(24).fill(0xc0);
   bytes.set([0x94, 0xc4, 0x10]);
@@ -139,9 +139,9 @@ afterEach(async () => {
   await closeAll([a, b]);
 });
 
-describe("a pull over a stream with", () => {
+describe("a pull over a corrupt stream", () => {
   for (const { name, code, change } of faults) {
-    test(`${name} applies nothing of the last step, claims nothing, and the next pull applies it`, async () => {
+    test(`a pull with ${name} drops the last step and keeps the version vector, and the next pull recovers`, async () => {
       await refreshFrom(b, a);
       await createEntries(a, 5);
       const before = claimsOfOthers(b);
@@ -154,9 +154,9 @@ describe("a pull over a stream with", () => {
   }
 });
 
-describe("a refresh over a stream with", () => {
+describe("a refresh over a corrupt stream", () => {
   for (const { name, code, change } of faults) {
-    test(`${name} changes nothing, and the next refresh succeeds`, async () => {
+    test(`a refresh with ${name} changes nothing, and the next refresh succeeds`, async () => {
       await createEntries(a, 5);
       const before = await b.replica.digest();
       await expect(refreshFrom(b, a, { over: tampered(dial(b, a), change) })).rejects.toMatchObject({ code });
@@ -168,7 +168,7 @@ describe("a refresh over a stream with", () => {
   }
 });
 
-describe("a partner that sent an invalid stream gets the error", () => {
+describe("a partner that sent an invalid stream", () => {
   const warnings: string[] = [];
   const listening: Log = { ...SILENT_LOG, warn: (event, message) => warnings.push(`${event}: ${message}`) };
   const wrongCount: Fault["change"] = (message) =>
@@ -183,14 +183,14 @@ describe("a partner that sent an invalid stream gets the error", () => {
   const expectWarning = (code: string): Promise<void> =>
     eventually(() => expect(warnings).toEqual([expect.stringMatching(`^supply_ended: .*repl://b: .*${code}`)]));
 
-  test("from a pull", async () => {
+  test("the supplier logs the error that its invalid stream caused in a pull", async () => {
     await refreshFrom(b, a);
     await createEntries(a, 1);
     await expect(b.replica.pullFrom(tampered(dial(b, a), wrongCount))).rejects.toMatchObject({ code: "stream_digest" });
     await expectWarning("stream_digest");
   });
 
-  test("from a refresh", async () => {
+  test("the supplier logs the error that its invalid stream caused in a refresh", async () => {
     await expect(refreshFrom(b, a, { over: tampered(dial(b, a), wrongCount) })).rejects.toMatchObject({
       code: "stream_digest",
     });
@@ -210,7 +210,7 @@ describe("an invalid stream with a valid digest", () => {
     };
   };
 
-  test("with an unreadable record: a pull applies nothing of its chunk", async () => {
+  test("a pull applies nothing of a chunk that has an unreadable record", async () => {
     await refreshFrom(b, a);
     await createEntries(a, 5);
     const before = claimsOfOthers(b);
@@ -223,7 +223,7 @@ describe("an invalid stream with a valid digest", () => {
     await expectConverged([a, b]);
   });
 
-  test("with an unreadable record: a refresh changes nothing", async () => {
+  test("a refresh with an unreadable record changes nothing", async () => {
     await createEntries(a, 5);
     await expect(refreshFrom(b, a, { over: tampered(dial(b, a), signed(brokenRecord)) })).rejects.toMatchObject({
       code: "shape",
@@ -232,14 +232,14 @@ describe("an invalid stream with a valid digest", () => {
     await expectConverged([a, b]);
   });
 
-  test("with an entry twice: a pull merges both", async () => {
+  test("a pull merges both copies of an entry that is sent twice", async () => {
     await refreshFrom(b, a);
     await createEntries(a, 5);
     expect(await b.replica.pullFrom(tampered(dial(b, a), signed(twiceInAChunk)))).toMatchObject({ kind: "applied" });
     await expectConverged([a, b]);
   });
 
-  test("with an entry twice, in one chunk or in two: a refresh stores it once, and the copy is sound", async () => {
+  test("a refresh stores an entry once if it is sent twice, in one chunk or in two", async () => {
     await createEntries(a, 5);
     for (const [change, entries] of [
       [twiceInAChunk, 5],
@@ -252,7 +252,7 @@ describe("an invalid stream with a valid digest", () => {
   });
 });
 
-test("an invalid reply ends the pull and the refresh", async () => {
+test("an invalid reply fails both a pull and a refresh", async () => {
   await refreshFrom(b, a);
   await createEntries(a, 1);
   const change = (message: Message): Message => (message.type === "begin" ? { type: "changed" } : message);

@@ -44,7 +44,7 @@ import {
 const OTHER = "33333333-3333-4333-8333-333333333333" as ServerUuid;
 const YEAR_MICROS = 365 * 86_400_000_000;
 
-/** The node that gets false data, and an honest partner. */
+/** The node that receives false data, and an honest partner. */
 let victim: TestNode;
 let honest: TestNode;
 
@@ -58,7 +58,7 @@ beforeEach(async () => {
 });
 
 afterEach(async () => {
-  // Whatever the liar sent, the node replicates with its honest partner, and is sound.
+  // Whatever the liar has sent, the node must still replicate with its honest partner and pass verification.
   await createEntries(honest, 2, "later");
   await createEntries(victim, 1, "later");
   await heal([victim, honest]);
@@ -76,7 +76,7 @@ const liar = (lie: Lie | (() => Lie), options: Partial<PartnerOptions> = {}): Pa
 
 const seenOf = (server: ServerUuid): number => victim.replica.ruv().get(server)?.seen ?? 0;
 
-/** A lie that the victim detects, built at the moment of the request, and the error code that it causes. */
+/** A lie that the victim detects, and the error code that it causes. The lie is built when the request arrives. */
 interface Detected {
   readonly name: string;
   readonly code: string;
@@ -183,9 +183,9 @@ const madeUpTombstone = (change: Partial<EntryState>): EntryState => {
   } as EntryState;
 };
 
-describe("a pull from a partner that lies, with", () => {
+describe("a pull from a lying partner", () => {
   for (const { name, code, lie } of detected) {
-    test(`${name}: status names it, and nothing is applied`, async () => {
+    test(`a pull with ${name} applies nothing, and the status reports it`, async () => {
       const before = { ruv: victim.replica.ruv(), digest: await victim.replica.digest() };
       victim.replica.setPartners([liar(lie())]);
       await eventually(() => expect(statusOf(victim).failures).toBeGreaterThan(0));
@@ -198,15 +198,15 @@ describe("a pull from a partner that lies, with", () => {
     });
   }
 
-  test("a stream of another kind: nothing is applied", async () => {
+  test("a pull applies nothing if the partner answers with the wrong type of stream", async () => {
     const lie: Lie = { begin: { kind: "refresh" } };
     await expect(victim.replica.pullFrom(dialLiar(victim, lie))).rejects.toMatchObject({ code: "false_claim" });
   });
 });
 
-describe("a refresh from a partner that lies, with", () => {
+describe("a refresh from a lying partner", () => {
   for (const { name, code, lie } of detected) {
-    test(`${name}: the content stays as it was`, async () => {
+    test(`a refresh with ${name} leaves the data unchanged`, async () => {
       const before = { domain: victim.replica.domainUuid, digest: await victim.replica.digest() };
       victim.replica.setPartners([liar(lie(), { connect: laterThanFirst(() => dialLiar(victim, lie())) })]);
       const refreshing = victim.replica.refresh({ from: LIAR_ORIGIN, discardLocalChanges: true });
@@ -218,7 +218,7 @@ describe("a refresh from a partner that lies, with", () => {
   }
 });
 
-/** The first connection, which the link opens, never answers, so that the refresh meets the liar. */
+/** The link's own first connection never answers, so that only the refresh talks to the liar. */
 const laterThanFirst = (dial: () => ReturnType<typeof dialLiar>): PartnerOptions["connect"] => {
   let calls = 0;
   return async () => {
@@ -227,9 +227,9 @@ const laterThanFirst = (dial: () => ReturnType<typeof dialLiar>): PartnerOptions
   };
 };
 
-describe("changes in this node's own name", () => {
-  // The price of a new server uuid: nodes with changes under the old one may lack those that the liar claims, and must
-  // be refreshed.
+describe("forged changes that name this node as their author", () => {
+  // A new server UUID has a cost. Nodes with changes under the old one may lack those that the liar claims to have, and
+  // must be refreshed.
   afterEach(async () => {
     if (victim.replica.serverUuid === uuidBefore) return;
     expect(await pullOnce(honest, victim)).toMatchObject({ kind: "refresh-required" });
@@ -247,7 +247,7 @@ describe("changes in this node's own name", () => {
   const pullForged = (lie: Lie = forged()) =>
     victim.replica.pullFrom(dialLiar(victim, lie), { connect: async () => dialLiar(victim, lie) });
 
-  test("are not applied: the node takes a new server uuid, which ends the use of the old one", async () => {
+  test("forged changes in this node's name are not applied, and the node takes a new server UUID", async () => {
     const former = victim.replica.serverUuid;
     const outcome = await pullForged();
     expect(outcome).toMatchObject({ kind: "forked", evidence: { kind: "other-history", server: former } });
@@ -256,7 +256,7 @@ describe("changes in this node's own name", () => {
     await expectSound([victim]);
   });
 
-  test("make the node take a few new server uuids per partner and no more, which its status reports", async () => {
+  test("one partner can trigger only a few new server UUIDs, and the status reports the limit", async () => {
     let connections = 0;
     const dialled = (): ReturnType<typeof dialLiar> => {
       connections += 1;
@@ -268,7 +268,7 @@ describe("changes in this node's own name", () => {
     expect(statusOf(victim)).toMatchObject({ state: "duplicate-server-uuid", entriesApplied: 0 });
     expect(statusOf(victim).remedy).toContain("trustworthy");
     const uuid = victim.replica.serverUuid;
-    // Each healing compares the histories over a connection of its own.
+    // Each fork recovery compares the histories over a new connection.
     const bound = 2 * (REPLICA_LIMITS.forksHealedPerPartnerMax + 1);
     expect(connections).toBeLessThanOrEqual(bound);
     victim.clock.advance(15_000);
@@ -277,7 +277,7 @@ describe("changes in this node's own name", () => {
     victim.replica.setPartners([]);
   });
 
-  test("that do not exist make the node take no endless series of server uuids", async () => {
+  test("claims of nonexistent changes do not make the node take new server UUIDs endlessly", async () => {
     const uuids = new Set<ServerUuid>();
     for (let time = 0; time < 8; time += 1) {
       const server = victim.replica.serverUuid;
@@ -289,7 +289,7 @@ describe("changes in this node's own name", () => {
     expect(uuids.size).toBe(REPLICA_LIMITS.forksHealedPerPartnerMax + 1);
   });
 
-  test("do not block writes while an endless comparison of histories runs", async () => {
+  test("an endless comparison of histories does not block writes", async () => {
     const endless = dialScript(victim, undefined, async (_request, conversation) => {
       await conversation.send({ ...honestBegin(victim), head: Number.MAX_SAFE_INTEGER });
       for (let sequence = 1; ; sequence += 1) {
@@ -306,14 +306,14 @@ describe("changes in this node's own name", () => {
   });
 });
 
-describe("a partner's claims about others", () => {
-  test("do not lower what this node has seen", async () => {
+describe("a partner's false claims about other servers", () => {
+  test("a partner's version vector cannot lower this node's version vector", async () => {
     const before = seenOf(honest.replica.serverUuid);
     await victim.replica.pullFrom(dialLiar(victim, withRow(claimOf(honest.replica.serverUuid, 1))));
     expect(seenOf(honest.replica.serverUuid)).toBe(before);
   });
 
-  test("to have purged everything revive no deleted entry", async () => {
+  test("a partner that claims to have purged everything cannot revive a deleted entry", async () => {
     const [doomed] = await createEntries(victim, 1, "doomed");
     await heal([victim, honest]);
     await victim.replica.delete(doomed as Uuid);
@@ -326,7 +326,7 @@ describe("a partner's claims about others", () => {
     expect(await honest.replica.get(doomed as Uuid)).toBeUndefined();
   });
 
-  test("without the changes are indistinguishable from the truth: they are not requested again, and existing content stays", async () => {
+  test("a false claim to have changes cannot be detected, but leaves the existing data intact", async () => {
     const before = await victim.replica.digest();
     const lie = withRow(claimOf(OTHER, victim.clock.micros - 1));
     await victim.replica.pullFrom(dialLiar(victim, { ...lie, states: [] }));
@@ -334,15 +334,15 @@ describe("a partner's claims about others", () => {
     expect((await victim.replica.digest()).sha256).toEqual(before.sha256);
   });
 
-  test("with excessive estimates are shown, and reserve no memory", async () => {
+  test("excessive size estimates are displayed, but allocate no memory", async () => {
     const estimate = { entries: Number.MAX_SAFE_INTEGER, bytes: Number.MAX_SAFE_INTEGER };
     const outcome = await victim.replica.pullFrom(dialLiar(victim, { begin: { estimate } }));
     expect(outcome).toEqual({ kind: "applied", entries: 1 });
   });
 });
 
-describe("a partner that never comes to an end", () => {
-  test("is followed in bounded memory while others are served, and ends with the link", async () => {
+describe("a partner that never stops sending", () => {
+  test("an endless stream uses bounded memory, does not block other work, and ends with the link", async () => {
     let sent = 0;
     const record = (sequence: number): Uint8Array => {
       const uuid = `55555555-5555-4555-8555-${sequence.toString(16).padStart(12, "0")}` as Uuid;
@@ -375,7 +375,7 @@ describe("a partner that never comes to an end", () => {
     expect(sent - after).toBeLessThan(8);
   });
 
-  test("announces changes without having any: it is asked less and less often", async () => {
+  test("a partner that announces changes without having any is polled less and less often", async () => {
     let pulls = 0;
     const lie = (): Lie => {
       pulls += 1;
@@ -383,7 +383,7 @@ describe("a partner that never comes to an end", () => {
     };
     victim.replica.setPartners([{ ...liar({}), connect: async () => dialLiar(victim, lie) }]);
     await eventually(() => expect(victim.clock.sleepsMs.some((ms) => ms <= REPLICA_LIMITS.retryBaseMs)).toBe(true));
-    // One more, since the first request gets the hello of the lie.
+    // Allow one more, because the first request only fetches the liar's hello.
     expect(pulls).toBeLessThanOrEqual(REPLICA_LIMITS.emptyNotificationsMax + 3);
     const before = pulls;
     victim.clock.advance(REPLICA_LIMITS.retryBaseMs);
@@ -392,8 +392,8 @@ describe("a partner that never comes to an end", () => {
   });
 });
 
-describe("a consumer that lies", () => {
-  test("is refused when its version vector grows beyond the limit", async () => {
+describe("a lying consumer", () => {
+  test("rejects a consumer whose version vector exceeds the size limit", async () => {
     const [near, far] = channelPair({ partners: ["repl://victim", LIAR_ORIGIN] });
     const serving = victim.replica.accept(far);
     const conversation = openConversation(near, { role: "consumer", limits: DEFAULT_LIMITS });
@@ -421,7 +421,7 @@ const sha256 = (bytes: Uint8Array): Uint8Array => {
   return hash.digest();
 };
 
-test("two values under one change id are reported with their server, and nothing is applied", async () => {
+test("two different values under one change ID are reported with their server, and nothing is applied", async () => {
   const change = lyingChange(victim);
   await victim.replica.pullFrom(dialLiar(victim, { states: [madeUpEntry(change)] }));
   const twice = madeUpEntry(change, {
@@ -433,7 +433,7 @@ test("two values under one change id are reported with their server, and nothing
   victim.replica.setPartners([]);
 });
 
-test("an entry that comes in several parts at once contains all of them", async () => {
+test("an entry that arrives in several parts is stored with all of them", async () => {
   const [created, first, second] = [lyingChange(victim, -3_000), lyingChange(victim, -2_000), lyingChange(victim)];
   const part = (change: ChangeId, ...names: string[]): EntryState => {
     const register = writtenRegister(undefined, change, encodeValue(change.ts - created.ts));

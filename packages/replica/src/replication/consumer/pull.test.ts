@@ -44,7 +44,7 @@ const transferred = async (): Promise<number> => {
 };
 
 describe("a pull", () => {
-  test("that another pull overtook applies nothing more, and does not lower the cursor", async () => {
+  test("a pull that another pull has overtaken stops, and does not move the cursor back", async () => {
     await createEntries(a, 6, "pulled twice");
     const gate = new Gate();
     const slow = held(dial(b, a), ({ type }) => (type === "chunk" ? gate.pass() : undefined));
@@ -58,7 +58,7 @@ describe("a pull", () => {
     await expectConverged([a, b]);
   });
 
-  test("transfers only changes since the last one", async () => {
+  test("a pull transfers only the changes since the previous pull", async () => {
     await createEntries(a, 50, "more");
     expect(await transferred()).toBe(50);
     await createEntries(a, 2, "new");
@@ -66,7 +66,7 @@ describe("a pull", () => {
     expect(await transferred()).toBe(0);
   });
 
-  test("closes its connection, and so does a closed replica", async () => {
+  test("pullFrom always closes its channel, even if the replica is closed", async () => {
     const over = dial(b, a);
     await b.replica.pullFrom(over);
     await expect(over.receive()).rejects.toMatchObject({ code: "closed" });
@@ -77,7 +77,7 @@ describe("a pull", () => {
     await restart(b);
   });
 
-  test("ends when the replica closes", async () => {
+  test("a pull ends when the replica closes", async () => {
     await createEntries(a, 6, "new");
     const gate = new Gate();
     const pulling = b.replica
@@ -91,7 +91,7 @@ describe("a pull", () => {
   });
 });
 
-/** Rewrites the rows of A's version vector while A is closed, as a purge would leave them. */
+/** Rewrites A's version vector while A is closed, to simulate a purge. */
 const purge = async (node: TestNode, from: ExposedStorage, upTo: (seen: number) => number): Promise<void> => {
   const { r } = await rawRows(from.store);
   const operations = r.map((row) => {
@@ -103,7 +103,7 @@ const purge = async (node: TestNode, from: ExposedStorage, upTo: (seen: number) 
 };
 
 describe("a supplier", () => {
-  test("that has purged what the consumer has not seen sends everything that it has", async () => {
+  test("a supplier sends a full copy if it has purged deletions that the consumer missed", async () => {
     await createEntries(a, 2, "unseen");
     await purge(a, storage, (seen) => seen);
     const { serverUuid } = b.replica;
@@ -113,7 +113,7 @@ describe("a supplier", () => {
     await expectConverged([a, b]);
   });
 
-  test("that has not seen what the consumer has purged does not supply", async () => {
+  test("a supplier declines to supply if it has missed deletions that the consumer has purged", async () => {
     await createEntries(a, 2, "purged here");
     const c = await testNode("c");
     await refreshFrom(c, a);
@@ -122,7 +122,7 @@ describe("a supplier", () => {
     await c.replica.close();
   });
 
-  test("supplies everything when each side lacks what the other has purged", async () => {
+  test("a supplier sends a full copy if each side has missed deletions that the other has purged", async () => {
     const theirs = exposedStorage();
     const c = await testNode("c", { storage: theirs });
     await refreshFrom(c, a);

@@ -9,7 +9,7 @@ import {
   topology,
 } from "../../testing/test-topology.js";
 
-/** Three nodes in a line: A and C never meet, and B relays between them. */
+/** Three nodes in a line. A and C never connect, and B relays between them. */
 let a: TestNode;
 let b: TestNode;
 let c: TestNode;
@@ -43,7 +43,7 @@ const settle = async (): Promise<void> => {
 
 const shown = async ({ replica }: TestNode, uuid: Uuid): Promise<unknown> => (await replica.get(uuid))?.attributes;
 
-test("changes from A reach C, and C's changes to them return", async () => {
+test("changes from A reach C through B, and C's updates to them reach A", async () => {
   const uuid = await a.replica.create({ title: "from a" });
   await eastward();
   expect(await shown(c, uuid)).toEqual({ title: "from a" });
@@ -53,14 +53,14 @@ test("changes from A reach C, and C's changes to them return", async () => {
   await expectConverged(nodes);
 });
 
-test("a merged set is relayed with all its changes, not only the newest", async () => {
+test("a merged set is relayed with all its changes, not only the newest one", async () => {
   const uuid = await a.replica.create({ tags: ["start"] });
   await settle();
   a.clock.micros += 10;
   await a.replica.modify(uuid, { tags: { add: ["x"] } });
   b.clock.micros += 20;
   await b.replica.modify(uuid, { tags: { add: ["y"] } });
-  // C has seen all of B; only then does B merge what A added earlier.
+  // C has already seen everything from B when B merges what A added earlier.
   await pullOnce(c, b);
   await pullOnce(b, a);
   expect(await pullOnce(c, b)).toEqual({ kind: "applied", entries: 1 });
@@ -69,7 +69,7 @@ test("a merged set is relayed with all its changes, not only the newest", async 
   await expectConverged(nodes);
 });
 
-test("an element that A removes and C adds again shows on all nodes", async () => {
+test("an element that A removes and C adds again is visible on all nodes", async () => {
   const uuid = await a.replica.create({ tags: ["x"] });
   await settle();
   await a.replica.modify(uuid, { tags: { remove: ["x"] } });
@@ -92,7 +92,7 @@ test("concurrent increments at both ends add up", async () => {
   await expectConverged(nodes);
 });
 
-test("a map has the keys that both ends wrote", async () => {
+test("a map gets the keys that both ends have written", async () => {
   const uuid = await a.replica.create({ settings: { color: "red" } });
   await settle();
   await a.replica.modify(uuid, { settings: { set: { size: 1 } } });
@@ -103,8 +103,8 @@ test("a map has the keys that both ends wrote", async () => {
   await expectConverged(nodes);
 });
 
-describe("deletes", () => {
-  test("pass through B, and the entry stays deleted", async () => {
+describe("deletions", () => {
+  test("a deletion is relayed through B, and the entry stays deleted", async () => {
     const uuid = await a.replica.create({ title: "short-lived" });
     await settle();
     await a.replica.delete(uuid);
@@ -114,7 +114,7 @@ describe("deletes", () => {
     await expectConverged(nodes);
   });
 
-  test("keep the earlier of two, whichever way they travel", async () => {
+  test("the earlier of two deletions is kept, whichever way they replicate", async () => {
     const uuid = await a.replica.create({ title: "short-lived" });
     await settle();
     c.clock.micros += 100;
@@ -128,7 +128,7 @@ describe("deletes", () => {
     await expectConverged(nodes);
   });
 
-  test("arrive as a tombstone when the entry was created and deleted before the first pull", async () => {
+  test("an entry that was created and deleted before the first pull arrives as a tombstone", async () => {
     const uuid = await a.replica.create({ title: "never seen" });
     await a.replica.delete(uuid);
     await eastward();
@@ -137,7 +137,7 @@ describe("deletes", () => {
   });
 });
 
-test("both ends can write before the first pull, with only the founding in common", async () => {
+test("both ends can write before the first pull, with only the founding change in common", async () => {
   const ours = await a.replica.create({ title: "a's" });
   const theirs = await c.replica.create({ title: "c's" });
   await settle();
@@ -148,7 +148,7 @@ test("both ends can write before the first pull, with only the founding in commo
   await expectConverged(nodes);
 });
 
-test("a stream that breaks anywhere on its way through B loses nothing", async () => {
+test("no change is lost if a relayed stream is interrupted at any point", async () => {
   const uuids = await a.replica.transact(async (transaction) => {
     const made: Uuid[] = [];
     for (let index = 0; index < 9; index += 1) made.push(await transaction.create({ index }));
@@ -164,7 +164,7 @@ test("a stream that breaks anywhere on its way through B loses nothing", async (
   await expectConverged(nodes);
 });
 
-test("an idle node answers without a stream", async () => {
+test("an idle node replies without sending a stream", async () => {
   await settle();
   expect(await pullOnce(b, a)).toEqual({ kind: "up-to-date" });
   expect(await pullOnce(c, b)).toEqual({ kind: "up-to-date" });

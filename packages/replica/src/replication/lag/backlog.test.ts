@@ -11,12 +11,12 @@ const ruv = (rows: Readonly<Record<string, number>>): Ruv =>
   );
 
 describe("a backlog", () => {
-  test("is empty when nothing is missing", () => {
+  test("the backlog is empty when nothing is missing", () => {
     expect(nextBacklog(NO_BACKLOG, ruv({ a: 5, b: 1 }), ruv({ a: 5 }))).toBe(NO_BACKLOG);
     expect(oldestOf(NO_BACKLOG)).toBeUndefined();
   });
 
-  test("is as old as the first missing change, whatever comes later", () => {
+  test("the backlog keeps the time of the first missing change when later changes are offered", () => {
     const first = nextBacklog(NO_BACKLOG, ruv({ a: 5 }), ruv({ a: 9 }));
     const second = nextBacklog(first, ruv({ a: 5 }), ruv({ a: 50, b: 40 }));
     expect([...second]).toEqual([
@@ -26,13 +26,13 @@ describe("a backlog", () => {
     expect(oldestOf(second)).toBe(9);
   });
 
-  test("is no older than the last received change", () => {
+  test("the backlog is no older than the last change received", () => {
     const first = nextBacklog(NO_BACKLOG, ruv({ a: 5 }), ruv({ a: 9 }));
     expect(oldestOf(nextBacklog(first, ruv({ a: 20 }), ruv({ a: 50 })))).toBe(21);
     expect(nextBacklog(first, ruv({ a: 50 }), ruv({ a: 50 }))).toBe(NO_BACKLOG);
   });
 
-  test("lies between what was seen and what is offered after any history, and never gets older", () => {
+  test("the backlog always lies between the seen and the offered time, and never moves back", () => {
     const step = fc.record({ committed: fc.nat({ max: 5 }), came: fc.nat({ max: 5 }) });
     fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {

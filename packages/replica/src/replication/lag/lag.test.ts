@@ -28,7 +28,7 @@ const pass = (ms: number): void => {
   b.clock.advance(ms);
 };
 
-/** Partners whose connections a test can cut. */
+/** Creates partners whose connections the test can interrupt. */
 const cuttable = () => {
   let isCut = false;
   const open = new Set<Channel>();
@@ -49,7 +49,7 @@ const cuttable = () => {
   return { options, cut, reconnect: () => (isCut = false) };
 };
 
-/** Up to when this node has seen its own changes, and its partner has acknowledged them. */
+/** Returns up to when this node has its own changes, and up to when its partner has acknowledged them. */
 const seenOf = ({ replica }: TestNode): number => {
   const { ruv, serverUuid } = replica.status();
   return ruv.get(serverUuid)?.seen ?? Number.NaN;
@@ -61,7 +61,7 @@ const acknowledgedOf = (node: TestNode): number =>
 const NOTHING = { seconds: 0, secondsMax: 0, changes: 0 };
 
 describe("the lag of a link", () => {
-  test("is unknown before the first pull, and zero once both have everything and listen", async () => {
+  test("the lag is unknown before the first pull, and zero once both nodes are in sync and subscribed", async () => {
     b.replica.setPartners([partner(b, a, { connect: refused })]);
     await becomes(b, a, "unreachable");
     expect(statusOf(b)).toMatchObject({ lag: undefined, behindBy: undefined, forcedRefreshAtMicros: undefined });
@@ -78,7 +78,7 @@ describe("the lag of a link", () => {
     expect(statusOf(b).lag).toEqual(NOTHING);
   });
 
-  test("of an unreachable partner is at most the time since the last contact", async () => {
+  test("the lag behind an unreachable partner is at most the time since the last contact", async () => {
     const { options, cut } = cuttable();
     b.replica.setPartners([options(b, a)]);
     await eventually(() => expect(statusOf(b).lag).toEqual(NOTHING));
@@ -91,7 +91,7 @@ describe("the lag of a link", () => {
     expect(lag).toEqual({ seconds: 0, secondsMax: 67, changes: undefined });
   });
 
-  test("counts from an announced change until it is applied", async () => {
+  test("the lag counts from when a change is announced until it is applied", async () => {
     await link(a, b);
     const gate = new Gate();
     b.replica.setPartners([
@@ -115,7 +115,7 @@ describe("the lag of a link", () => {
     await expectConverged([a, b]);
   });
 
-  test("of an absent partner survives a restart and new options of that partner", async () => {
+  test("the lag behind an offline partner survives a restart and a change of its options", async () => {
     const { options, cut } = cuttable();
     b.replica.setPartners([options(b, a)]);
     await eventually(() => expect(statusOf(b).lag).toEqual(NOTHING));
@@ -133,7 +133,7 @@ describe("the lag of a link", () => {
     expect(statusOf(b)).toMatchObject(known);
   });
 
-  test("belongs to the content: after a restore it is that of the backup", async () => {
+  test("after a restore, the lag is that of the backup", async () => {
     const { options, cut } = cuttable();
     b.replica.setPartners([options(b, a)]);
     await eventually(() => expect(statusOf(b).lag).toEqual(NOTHING));
@@ -148,17 +148,17 @@ describe("the lag of a link", () => {
     expect(statusOf(b).lag).toEqual({ seconds: 0, secondsMax: 20, changes: undefined });
   });
 
-  test("of a partner that is silent for too long is not zero", async () => {
+  test("the lag becomes non-zero when a partner misses its heartbeat", async () => {
     b.replica.setPartners([partner(b, a)]);
     await eventually(() => expect(statusOf(b).lag).toEqual(NOTHING));
-    // The heartbeat that is due after 30 s does not come, since only this clock advances.
+    // The heartbeat that is due after 30 s never arrives, because only this node's clock advances.
     b.clock.advance(45_000);
     expect(statusOf(b).lag).toEqual({ seconds: 0, secondsMax: 15, changes: 0 });
   });
 });
 
 describe("a partner's lag", () => {
-  test("follows from its requests: the changes since, and their age", async () => {
+  test("a partner's lag reports the number and age of the changes since its last request", async () => {
     const { options, cut, reconnect } = cuttable();
     a.replica.setPartners([options(a, b, { type: "allow-pull" })]);
     b.replica.setPartners([options(b, a)]);
@@ -179,7 +179,7 @@ describe("a partner's lag", () => {
     await expectConverged([a, b]);
   });
 
-  test("does not count changes that came from the partner", async () => {
+  test("a partner's lag excludes changes that came from that partner", async () => {
     await link(a, b);
     await createEntries(b, 4, "of b");
     await eventually(() => expect(statusOf(a).entriesApplied).toBe(4));
@@ -187,7 +187,7 @@ describe("a partner's lag", () => {
     expect(statusOf(a).lag).toEqual(NOTHING);
   });
 
-  test("is unknown when the partner does not pull", async () => {
+  test("a partner's lag is unknown if it does not pull", async () => {
     b.replica.setPartners([partner(b, a, { type: "pull" })]);
     await becomes(b, a, "in-sync");
     expect(statusOf(b).behindBy).toBeUndefined();
@@ -195,7 +195,7 @@ describe("a partner's lag", () => {
   });
 });
 
-test("the status shows what a partner reports of itself, and until when it may be away", async () => {
+test("the status shows what a partner reports about itself, and how long it may stay offline", async () => {
   const c = await testNode("c", { changelogMaxAgeMs: 86_400_000, software: "c/1" });
   a.replica.setPartners([partner(a, c)]);
   await becomes(a, c, "domain-mismatch");

@@ -25,7 +25,7 @@ const state = (seen: Readonly<Record<string, number>>, sequence: number): Databa
   purgedSequence: 0,
 });
 
-test("a partner does not lack its own changes, though its last request was earlier", () => {
+test("a partner is not considered to lack its own changes, even if its last request predates them", () => {
   const position = new PartnerPosition();
   position.acknowledged({ server: THEM, ruv: ruv({ [US]: 5 }), sequence: 3 }, state({ [US]: 5 }, 3));
   position.shown(THEM, ruv({ [US]: 5, [THEM]: 7 }), state({ [US]: 5 }, 3));
@@ -33,12 +33,12 @@ test("a partner does not lack its own changes, though its last request was earli
   position.committed(after);
   expect(position.behindBy(after, 1_000_000)).toEqual({ seconds: 0, changes: 0 });
   expect(position.acknowledgedRuv).toEqual(ruv({ [US]: 5, [THEM]: 7 }));
-  // A request states the position at its time.
+  // A request only states the partner's position at that time.
   position.acknowledged({ server: THEM, ruv: ruv({ [US]: 5, [THEM]: 6 }), sequence: 3 }, after);
   expect(position.behindBy(after, 1_000_000)).toEqual({ seconds: 0, changes: 0 });
 });
 
-test("a partner's own changes prove nothing about those of others", () => {
+test("a partner's own changes say nothing about which other changes it has", () => {
   const position = new PartnerPosition();
   position.acknowledged({ server: THEM, ruv: ruv({}), sequence: 0 }, state({}, 0));
   position.shown(THEM, ruv({ [THEM]: 7 }), state({}, 0));
@@ -47,7 +47,7 @@ test("a partner's own changes prove nothing about those of others", () => {
   expect(position.behindBy(after, 1_400_000)).toEqual({ seconds: 1, changes: 2 });
 });
 
-test("a partner's own changes are not announced to that incarnation while it is connected, and are not missing afterwards", () => {
+test("a partner's own changes are not announced back to it while connected, and do not count as missing later", () => {
   const position = new PartnerPosition();
   const after = state({ [THEM]: 7 }, 1);
   position.acknowledged({ server: THEM, ruv: ruv({}), sequence: 0 }, state({}, 0));

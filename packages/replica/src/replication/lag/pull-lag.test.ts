@@ -14,15 +14,15 @@ const knowing = (known: Partial<PullKnowledge>) =>
     ...known,
   });
 
-test("the lag is undefined as long as nothing is known", () => {
+test("the lag is undefined while nothing is known", () => {
   expect(knowing({ isListening: true, entriesLeft: 3 })).toBeUndefined();
 });
 
-test("a node that was up to date a while ago may lack later changes, and knows of none", () => {
+test("a node that was in sync a while ago has an upper bound for its lag, but no known lag", () => {
   expect(knowing({ wholeAtMicros: secondsAgo(40) })).toEqual({ seconds: 0, secondsMax: 40, changes: undefined });
 });
 
-test("the silence of a listening partner counts as no changes until its heartbeat is due", () => {
+test("a subscribed partner's silence means no changes until its heartbeat is due", () => {
   expect(knowing({ wholeAtMicros: secondsAgo(20), isListening: true })).toEqual({
     seconds: 0,
     secondsMax: 0,
@@ -31,13 +31,13 @@ test("the silence of a listening partner counts as no changes until its heartbea
   expect(knowing({ wholeAtMicros: secondsAgo(40), isListening: true })).toMatchObject({ secondsMax: 10 });
 });
 
-test("a known missing change counts from its time, and is never less than the possible lag", () => {
+test("a known missing change counts from its timestamp, and the upper bound is never smaller", () => {
   const known = { missingSinceMicros: secondsAgo(7), entriesLeft: 12 };
   expect(knowing(known)).toEqual({ seconds: 7, secondsMax: undefined, changes: 12 });
   expect(knowing({ ...known, wholeAtMicros: secondsAgo(2) })).toEqual({ seconds: 7, secondsMax: 7, changes: 12 });
 });
 
-test("a time noted by a clock that was ahead is unknown, not recent", () => {
+test("a sync time that was recorded by a clock that was ahead counts as unknown", () => {
   expect(knowing({ wholeAtMicros: secondsAgo(-86_400) })).toBeUndefined();
   expect(knowing({ wholeAtMicros: secondsAgo(-1) })).toMatchObject({ secondsMax: 0 });
 });

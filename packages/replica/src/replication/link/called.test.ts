@@ -10,7 +10,9 @@ usePairOfCopies((pair) => {
   [hub, laptop] = pair;
 });
 
-/** Lets the laptop call the hub, which cannot connect to it. Returns what cuts these connections. */
+/**
+ * Lets the laptop connect to the hub, which cannot connect back. Returns a function that interrupts these connections.
+ */
 const callHub = (calls: Calls, signal: AbortSignal): (() => void) => {
   const open = new Set<() => void>();
   void keepCalling({
@@ -31,7 +33,7 @@ const callHub = (calls: Calls, signal: AbortSignal): (() => void) => {
   };
 };
 
-test("a node that nobody can connect to is pulled from on the connections that it opens, also several at once", async () => {
+test("an outbound-only node is pulled from over the connections that it opens, even several at once", async () => {
   const calls = new Calls();
   const stop = new AbortController();
   hub.replica.setPartners([
@@ -46,7 +48,7 @@ test("a node that nobody can connect to is pulled from on the connections that i
       hub.clock.advance(1_000);
       expect(await hub.replica.get(id)).toBeDefined();
     });
-    // Over a connection of its own, beside the one that waits for changes.
+    // This uses a second connection, in addition to the one that waits for changes.
     expect(await hub.replica.compareWith(originOf(laptop))).toMatchObject({ differences: [] });
     cut();
   }
@@ -59,7 +61,7 @@ test("a node that nobody can connect to is pulled from on the connections that i
   });
 });
 
-test("a caller that ends its connection just as the other node begins to use it is away, which is no alarm", async () => {
+test("an outbound-only node that disconnects just as a pull starts is reported as offline, not as a failure", async () => {
   const connect = vi.fn(async () => {
     const [near, far] = channelPair({ partners: [originOf(hub), originOf(laptop)] });
     await near.close();

@@ -18,14 +18,14 @@ const saying = (byte: number): HelloCertificates => ({
   accepted: [new Uint8Array(32).fill(byte)],
 });
 
-/** Makes the node exchange certificates. @returns what it receives. */
+/** Makes the node exchange certificates, and returns those that it receives. */
 const exchanging = async (node: TestNode, tell: () => HelloCertificates | undefined): Promise<HelloHeard[]> => {
   const received: HelloHeard[] = [];
   await restart(node, { certificates: { tell, hear: (one) => received.push(one) } });
   return received;
 };
 
-test("each end receives the other's certificates, with the one that proved its identity", async () => {
+test("each end receives the other's announced certificates, and the one that authenticated the connection", async () => {
   const receivedByA = await exchanging(a, () => saying(1));
   const receivedByB = await exchanging(b, () => saying(2));
   const certificate = Uint8Array.of(7, 7);
@@ -43,7 +43,7 @@ test("each end receives the other's certificates, with the one that proved its i
   ]);
 });
 
-test("a node without certificates to announce sends and receives none", async () => {
+test("a node with no certificates to announce sends and receives none", async () => {
   const received = await exchanging(a, () => undefined);
   await pullOnce(b, a);
   expect(received).toMatchObject([{ certificates: undefined }]);
@@ -52,7 +52,7 @@ test("a node without certificates to announce sends and receives none", async ()
   expect(again).toHaveLength(1);
 });
 
-test("a connection that was opening when hello changed is not used, since its hello may be outdated", async () => {
+test("a connection that was still opening when the hello changed is discarded", async () => {
   const dialled: { readonly channel: Channel; isClosed: boolean }[] = [];
   const gate = new Gate();
   const connect = async (): Promise<Channel> => {
@@ -76,7 +76,7 @@ test("a connection that was opening when hello changed is not used, since its he
   expect(dialled.map(({ isClosed }) => isClosed)).toEqual([true, false]);
 });
 
-test("a new hello is sent over this node's connection or the partner's, without a failure in between", async () => {
+test("reconnectPartner sends a new hello over either node's connection, without reporting a failure", async () => {
   let count = 0;
   const received = await exchanging(b, () => {
     count += 1;

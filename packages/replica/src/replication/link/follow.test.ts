@@ -24,7 +24,7 @@ usePairOfCopies((pair) => {
   [a, b] = pair;
 });
 
-/** Links `from` to `to`, changed by `wrap`. @returns the types of the supplier's messages from now on. */
+/** Links `from` to `to` over a channel that `wrap` modifies. Returns the types of the supplier's later messages. */
 const watchedLink = async (
   from: TestNode,
   to: TestNode,
@@ -43,7 +43,7 @@ const watchedLink = async (
   return replies;
 };
 
-test("a node's own change comes without a request for it", async () => {
+test("a node pushes its own change to a following partner without another request", async () => {
   const replies = await watchedLink(b, a);
   await createEntries(a, 1, "own");
   await settled();
@@ -51,7 +51,7 @@ test("a node's own change comes without a request for it", async () => {
   await expectConverged([a, b]);
 });
 
-test("changes come so in both directions, and none comes back", async () => {
+test("changes are pushed in both directions, and none is echoed back", async () => {
   const [toA, toB] = [await watchedLink(a, b), await watchedLink(b, a)];
   for (let round = 0; round < 3; round += 1) {
     await createEntries(a, 1, `of a, ${round}`);
@@ -64,7 +64,7 @@ test("changes come so in both directions, and none comes back", async () => {
   await expectConverged([a, b]);
 });
 
-test("changes of others are announced, since they may come over another link", async () => {
+test("changes from other nodes are only announced, because they may arrive over another link", async () => {
   const c = await testNode("c");
   await refreshFrom(c, a);
   await watchedLink(b, a);
@@ -76,7 +76,7 @@ test("changes of others are announced, since they may come over another link", a
   await c.replica.close();
 });
 
-test("a partner of an older version hears of a change while it is being committed, and requests it", async () => {
+test("an older partner is notified while a change is being committed, and then requests it", async () => {
   const storage = gatedCommits(memoryStorage());
   const writer = await testNode("writer", { storage });
   await refreshFrom(writer, b);
@@ -95,7 +95,7 @@ test("a partner of an older version hears of a change while it is being committe
   await writer.replica.close();
 });
 
-test("a change is sent, and shown to readers, only once it is durable", async () => {
+test("a change is sent and becomes readable only once it is durable", async () => {
   const storage = gatedCommits(memoryStorage());
   const writer = await testNode("writer", { storage });
   await refreshFrom(writer, b);
@@ -120,7 +120,7 @@ test("a change is sent, and shown to readers, only once it is durable", async ()
   await writer.replica.close();
 });
 
-test("a change whose commit fails is neither sent nor shown", async () => {
+test("a change whose commit fails is neither sent nor readable", async () => {
   let isFull = false;
   const storage = faultyStorage(memoryStorage(), ({ operation }) =>
     isFull && operation === "commit" ? { kind: "error", code: "store_full" } : undefined,
@@ -141,7 +141,7 @@ test("a change whose commit fails is neither sent nor shown", async () => {
   await writer.replica.close();
 });
 
-test("a partner that answers with nothing, again and again, is asked less and less often", async () => {
+test("a partner that repeatedly replies without changes is polled less and less often", async () => {
   let answers = 0;
   const restless = (channel: Channel): Channel =>
     tampered(channel, (message) => {

@@ -15,7 +15,7 @@ import {
 } from "../../testing/test-topology.js";
 import { held, tampered } from "../../testing/wire.js";
 
-/** A node and its partner, with a lasting problem between them. */
+/** A node and its partner, with a persistent problem between them. */
 interface Troubled {
   readonly node: TestNode;
   readonly other: TestNode;
@@ -23,7 +23,7 @@ interface Troubled {
   /** Damages the connection. */
   readonly spoil?: (channel: Channel) => Channel;
   readonly cure: () => unknown;
-  /** The only message meanwhile. */
+  /** The only status message that may appear while the problem lasts. */
   readonly sentence?: string;
 }
 
@@ -57,7 +57,7 @@ const TROUBLES: Partial<Record<LinkState, readonly (() => Promise<Troubled>)[]>>
     },
   ],
   "domain-mismatch": [
-    // The partner lost its disk: an automatic refresh is refused.
+    // The partner has lost its disk, so an automatic refresh is rejected.
     async () => {
       const { node } = await copies("node");
       const other = await opened("successor");
@@ -66,7 +66,7 @@ const TROUBLES: Partial<Record<LinkState, readonly (() => Promise<Troubled>)[]>>
       const sentence = "repl://successor now holds a different database, so this node keeps its own.";
       return { node, other, options: { automaticRefresh: true }, cure, sentence };
     },
-    // An automatic refresh is refused after the copy has arrived.
+    // An automatic refresh is rejected after the copy has arrived.
     async () => {
       const [node, other] = [await opened("node"), await opened("other")];
       await createEntries(node, 1);
@@ -76,7 +76,7 @@ const TROUBLES: Partial<Record<LinkState, readonly (() => Promise<Troubled>)[]>>
     },
   ],
   "clock-skew": [
-    // Changes still arrive.
+    // In this case, changes still arrive despite the problem.
     async () => {
       const both = await copies("node");
       both.node.clock.micros += HOUR_MS * 1_000;
@@ -127,7 +127,7 @@ const cases = Object.entries(TROUBLES).flatMap(([state, plants]) =>
   plants.map((plant, index) => [`${state}, ${index + 1}`, state as LinkState, plant] as const),
 );
 
-test.each(cases)("a trouble lasts while it is tried again, and until it is cured: %s", async (_, state, plant) => {
+test.each(cases)("a link keeps reporting a problem during retries, until it is fixed: %s", async (_, state, plant) => {
   const { node, other, options, spoil = (channel) => channel, cure, sentence } = await plant();
   const [seen, says] = [new Set<string>(), new Set<string>()];
   let tries = 0;
@@ -164,7 +164,7 @@ test.each(cases)("a trouble lasts while it is tried again, and until it is cured
   expect([...seen]).toEqual([state]);
   if (sentence) expect([...says]).toEqual([sentence]);
 
-  // During an attempt.
+  // Check the status during an attempt too.
   await tryAgain();
   const cured = await cure();
   if (cured) expect(cured).toMatchObject({ kind: "refreshed" });

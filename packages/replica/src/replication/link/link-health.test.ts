@@ -7,7 +7,7 @@ import { LinkHealth } from "./link-health.js";
 const TROUBLES = ["unreachable", "clock-skew", "protocol-error", "refresh-required"] as const;
 const WELL = { state: "in-sync", message: "all is well", remedy: undefined } as const;
 
-test("each problem causes one warning until the link recovers, however its text changes", () => {
+test("each problem is logged as a warning once until the link recovers, even if its message changes", () => {
   const trouble = fc.record({ state: fc.constantFrom<LinkState>(...TROUBLES), seconds: fc.nat(3) });
   const event = fc.oneof({ weight: 5, arbitrary: trouble }, { weight: 1, arbitrary: fc.constant("recovery") });
   fc.assert(

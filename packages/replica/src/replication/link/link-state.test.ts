@@ -37,7 +37,7 @@ const stateOfCode: Readonly<Record<ProtocolErrorCode, LinkState>> = {
 
 describe("a protocol error", () => {
   for (const [code, state] of Object.entries(stateOfCode)) {
-    test(`${code} is ${state}, with a message and a remedy`, () => {
+    test(`the error ${code} gives the state ${state}, with a message and a remedy`, () => {
       const blame: Blame = "peer";
       const error = new ProtocolError(code as ProtocolErrorCode, "what happened", { blame });
       const report = reportOfError(error, ORIGIN);
@@ -47,27 +47,27 @@ describe("a protocol error", () => {
     });
   }
 
-  test("names the machine to check", () => {
+  test("the remedy for a protocol error names the partner to check", () => {
     const refused = new ProtocolError("connection_refused", "nothing listens there", { blame: "network" });
     expect(reportOfError(refused, ORIGIN).remedy).toContain(ORIGIN);
   });
 });
 
-test("two values under one change id name the server that runs twice", () => {
+test("the report of two values under one change ID names the duplicated server", () => {
   const server = "33333333-3333-4333-8333-333333333333" as ServerUuid;
   const report = reportOfError(new DuplicateChangeError({ ts: 1, server }), ORIGIN);
   expect(report.state).toBe("duplicate-server-uuid");
   expect(report.remedy).toContain(server);
 });
 
-test("a full disk is reported as this node's, with the remedy", () => {
+test("a full disk is reported as a problem of this node, with a remedy", () => {
   const report = reportOfError(new StorageError("store_full", "cannot commit to x: no space left"), ORIGIN);
   expect(report).toMatchObject({ state: "storage-full", remedy: expect.stringContaining("disk space on this node") });
   expect(report.message).toContain("no space left");
   expect(reportOfError(new StorageError("store_io", "broken"), ORIGIN).state).toBe("protocol-error");
 });
 
-test("any other error is reported as it is, and retried", () => {
+test("any other error is reported with its own message, and retried", () => {
   expect(reportOfError(new Error("odd"), ORIGIN)).toMatchObject({ message: "odd", remedy: expect.any(String) });
   expect(reportOfError("odder", ORIGIN)).toMatchObject({ message: "odder", remedy: expect.any(String) });
 });
@@ -94,11 +94,11 @@ const outcomes: readonly (readonly [PullOutcome, LinkState])[] = [
   [{ kind: "unwilling", reason: "empty", lags: [] }, "unwilling"],
 ];
 
-describe("a pull that did not happen", () => {
+describe("a pull that was declined", () => {
   for (const [outcome, state] of outcomes) {
     const why = outcome.kind === "unwilling" ? outcome.reason : outcome.kind === "forked" && outcome.evidence.kind;
     const name = why ? `${outcome.kind}, ${why},` : outcome.kind;
-    test(`${name} is ${state}, with the partner named and a remedy`, () => {
+    test(`the outcome ${name} gives the state ${state}, names the partner, and has a remedy`, () => {
       const report = reportOfOutcome(outcome, ORIGIN);
       expect(report.state).toBe(state);
       expect(report.message).toContain(ORIGIN);
@@ -106,13 +106,13 @@ describe("a pull that did not happen", () => {
     });
   }
 
-  test("covers every reason of a supplier", () => {
+  test("the cases above cover every reason for which a supplier can decline", () => {
     const told = outcomes.flatMap(([outcome]) => (outcome.kind === "unwilling" ? [outcome.reason] : []));
     expect(told.toSorted()).toEqual([...UNWILLING_REASONS].sort());
   });
 });
 
-test("a state that is fine or recovers by itself needs no remedy", () => {
+test("a healthy or self-correcting state has no remedy", () => {
   expect(reportOfOutcome({ kind: "up-to-date" }, ORIGIN)).toMatchObject({ state: "in-sync", remedy: undefined });
   expect(reportOfOutcome({ kind: "applied", entries: 3 }, ORIGIN)).toMatchObject({
     state: "in-sync",
@@ -121,7 +121,7 @@ test("a state that is fine or recovers by itself needs no remedy", () => {
   expect(reportOfOutcome({ kind: "superseded" }, ORIGIN)).toMatchObject({ state: "catching-up", remedy: undefined });
 });
 
-test("differing clocks are reported with both times, the difference and its direction", () => {
+test("clock skew is reported with both times, the difference and its direction", () => {
   const [early, late] = [1_700_000_000_000_000, 1_700_000_420_000_000];
   const ahead = reportOfSkew({ oursMicros: late, theirsMicros: early }, ORIGIN);
   expect(ahead).toMatchObject({ state: "clock-skew", remedy: expect.stringContaining("Synchronize the clocks") });
@@ -134,7 +134,7 @@ test("differing clocks are reported with both times, the difference and its dire
   );
 });
 
-test("a program gets no remedy that only works for the daemon", () => {
+test("remedies for library users never mention commands of the daemon", () => {
   const errors = Object.keys(stateOfCode).map(
     (code) => new ProtocolError(code as ProtocolErrorCode, "what happened", { blame: "peer" }),
   );
@@ -151,7 +151,7 @@ test("a program gets no remedy that only works for the daemon", () => {
     expect(remedy).not.toMatch(/concordat [a-z]|-replication-|server\.toml|bindaddress|--/);
 });
 
-test("times are written as local clocks show them", () => {
+test("link messages format timestamps as local times", () => {
   const server = "00000000-0000-4000-8000-000000000001" as ServerUuid;
   const micros = 1_800_000_000_000_000;
   const lags = [{ server, seen: micros, purged: micros + 1 }];

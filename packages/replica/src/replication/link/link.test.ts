@@ -25,16 +25,16 @@ usePairOfCopies((pair) => {
   [a, b] = pair;
 });
 
-/** Retry delays of links, without the hourly delay of the purge. */
+/** Returns the retry delays of the links, excluding the hourly timer of the purge. */
 const linkSleepsMs = ({ clock }: TestNode): number[] => clock.sleepsMs.filter((ms) => ms <= 15_000);
 
-describe("a partner that cannot be reached", () => {
+describe("an unreachable partner", () => {
   const waitsMs = async (): Promise<number> => {
     await eventually(() => expect(linkSleepsMs(b)).toHaveLength(1));
     return linkSleepsMs(b)[0] as number;
   };
 
-  test("is retried after delays that double, with jitter, up to the poll interval", async () => {
+  test("an unreachable partner is retried with exponential backoff and jitter, up to the poll interval", async () => {
     b.replica.setPartners([partner(b, a, { connect: refused })]);
     for (let failures = 1; failures <= 9; failures += 1) {
       const ceiling = Math.min(15_000, REPLICA_LIMITS.retryBaseMs * 2 ** (failures - 1));
@@ -47,7 +47,7 @@ describe("a partner that cannot be reached", () => {
     }
   });
 
-  test("is in sync once it can be reached, and the next failure starts with the first delay", async () => {
+  test("a link recovers once the partner is reachable, and its backoff is reset", async () => {
     let connect = refused;
     b.replica.setPartners([partner(b, a, { connect: () => connect() })]);
     for (let failures = 1; failures < 5; failures += 1) {
@@ -68,7 +68,7 @@ describe("a partner that cannot be reached", () => {
     await eventually(() => expect(linkSleepsMs(b)[0]).toBeLessThanOrEqual(REPLICA_LIMITS.retryBaseMs));
   });
 
-  test("is retried at once when it connects to this node", async () => {
+  test("an unreachable partner is retried immediately when it connects to this node", async () => {
     let connect = refused;
     b.replica.setPartners([partner(b, a, { connect: () => connect() })]);
     await waitsMs();
@@ -77,7 +77,7 @@ describe("a partner that cannot be reached", () => {
     await becomes(b, a, "in-sync");
   });
 
-  test("is retried at once on request", async () => {
+  test("an unreachable partner is retried immediately on pullNow", async () => {
     let connect = refused;
     b.replica.setPartners([partner(b, a, { connect: () => connect() })]);
     await waitsMs();
@@ -86,7 +86,7 @@ describe("a partner that cannot be reached", () => {
     await becomes(b, a, "in-sync");
   });
 
-  test("is logged as a warning once", async () => {
+  test("an unreachable partner is logged as a warning only once", async () => {
     const complaints: string[] = [];
     const log: Log = {
       debug: () => undefined,
@@ -104,7 +104,7 @@ describe("a partner that cannot be reached", () => {
     await c.replica.close();
   });
 
-  test("two nodes that wait for their operators do not make each other retry without end", async () => {
+  test("two nodes that both wait for an operator do not trigger each other's retries endlessly", async () => {
     const stranger = await testNode("stranger");
     await createEntries(stranger, 1);
     let connections = 0;
@@ -112,7 +112,7 @@ describe("a partner that cannot be reached", () => {
       const options = partner(from, to);
       const connect = (signal: AbortSignal): Promise<Channel> => {
         connections += 1;
-        // Stops here: this is enough evidence, and the test must end.
+        // Stop connecting after this many attempts, so that the test ends even if the nodes loop.
         return connections > 20 ? new Promise<Channel>(() => undefined) : options.connect(signal);
       };
       return { ...options, connect };
@@ -122,12 +122,12 @@ describe("a partner that cannot be reached", () => {
     await becomes(b, stranger, "domain-mismatch");
     await becomes(stranger, b, "domain-mismatch");
     await settled();
-    // Each tries once; the one that was contacted before its own attempt may try once more.
+    // Each node tries once. The node that was contacted before its own attempt may try once more.
     expect(connections).toBeLessThanOrEqual(3);
     await closeAll([stranger]);
   });
 
-  test("loses nothing that it writes while it is away", async () => {
+  test("a node loses none of the writes that it makes while offline", async () => {
     await link(a, b);
     b.replica.setPartners([]);
     await createEntries(a, 5, "away");
@@ -137,8 +137,8 @@ describe("a partner that cannot be reached", () => {
   });
 });
 
-describe("a partner of another domain", () => {
-  test("is refused with the remedy, and nothing is applied", async () => {
+describe("a partner in another domain", () => {
+  test("a partner in another domain is reported with a remedy, and nothing is applied", async () => {
     const stranger = await testNode("stranger");
     await createEntries(stranger, 2);
     const before = await b.replica.digest();
@@ -154,7 +154,7 @@ describe("a partner of another domain", () => {
     await stranger.replica.close();
   });
 
-  test("is retried once per poll interval, and at once after a manual refresh", async () => {
+  test("a partner in another domain is retried once per poll interval, and immediately after a manual refresh", async () => {
     const c = await testNode("c");
     c.replica.setPartners([partner(c, a)]);
     await becomes(c, a, "domain-mismatch");
@@ -166,7 +166,7 @@ describe("a partner of another domain", () => {
   });
 });
 
-test("a link whose pull was overtaken by another continues at once", async () => {
+test("a link whose pull was overtaken by another pull continues immediately", async () => {
   await createEntries(a, 5, "pulled twice");
   const gate = new Gate();
   const channels = [held(dial(b, a), ({ type }) => (type === "end" ? gate.pass() : undefined))];

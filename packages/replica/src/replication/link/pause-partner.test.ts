@@ -24,7 +24,7 @@ const differ = async (): Promise<void> => {
 };
 
 describe("a paused partner", () => {
-  test("is neither pulled from nor supplied, and both sides report why; resuming brings everything", async () => {
+  test("pausing stops replication in both directions, both nodes report why, and resuming catches up", async () => {
     await link(a, b);
     const before = statusOf(a);
     await a.replica.pausePartner("repl://b");
@@ -56,7 +56,7 @@ describe("a paused partner", () => {
     expect(statusOf(a).pausedSinceMicros).toBeUndefined();
   });
 
-  test("stays paused over a restart, a refresh from another partner, a restore, and new options for the same origin", async () => {
+  test("a pause survives a restart, a refresh, a restore and new options for the same origin", async () => {
     const c = await testNode("c");
     await refreshFrom(c, a);
     await createEntries(c, 1, "only on c");
@@ -81,14 +81,14 @@ describe("a paused partner", () => {
     await c.replica.close();
   });
 
-  test("cannot be refreshed from", async () => {
+  test("rejects a refresh from a paused partner", async () => {
     a.replica.setPartners([partner(a, b)]);
     await a.replica.pausePartner("repl://b");
     await expect(a.replica.refresh()).rejects.toMatchObject({ code: "partner_paused" });
     await expect(a.replica.refresh({ from: "repl://b" })).rejects.toMatchObject({ code: "partner_paused" });
   });
 
-  test("does not affect others, and may be one that only pulls", async () => {
+  test("pausing one partner does not affect others, and also works for a partner that only pulls", async () => {
     const c = await testNode("c");
     await refreshFrom(c, a);
     a.replica.setPartners([partner(a, b, { type: "allow-pull" }), partner(a, c)]);
@@ -107,7 +107,7 @@ describe("a paused partner", () => {
     await c.replica.close();
   });
 
-  test("that is resumed at once, repeatedly, loses nothing", async () => {
+  test("pausing and resuming rapidly loses no changes", async () => {
     await link(a, b);
     for (let round = 0; round < 20; round += 1) {
       const written = createEntries(b, 1, `round ${round}`);
@@ -120,7 +120,7 @@ describe("a paused partner", () => {
     await eventually(async () => expectConverged([a, b]));
   });
 
-  test("must be a known partner", async () => {
+  test("rejects pausing an unknown partner", async () => {
     await expect(a.replica.pausePartner("repl://z")).rejects.toMatchObject({ code: "unknown_partner" });
     await expect(a.replica.resumePartner("repl://z")).rejects.toMatchObject({ code: "unknown_partner" });
   });

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 
 const folder = fileURLToPath(new URL("..", import.meta.url));
 
-/** Runs a program that closes nothing. @returns its output once it has ended by itself. */
+/** Runs a script that closes nothing, and returns its output once the process has exited on its own. */
 const outputOf = async (program: string): Promise<string> => {
   const start = `
     import { connect, openReplica } from "@concordat/replica";
@@ -22,7 +22,7 @@ const outputOf = async (program: string): Promise<string> => {
   return output;
 };
 
-test("a program that does not close its replica ends after its last line", async () => {
+test("a process exits after its last line even if it does not close its replica", async () => {
   const program = `
     const replica = await open();
     await replica.create({ title: "hello" });
@@ -30,7 +30,7 @@ test("a program that does not close its replica ends after its last line", async
   expect(await outputOf(program)).toBe("done\n");
 });
 
-test("a program with two connected replicas ends after its last line", async () => {
+test("a process with two connected replicas exits after its last line", async () => {
   const program = `
     const [left, right] = [await open(), await open()];
     const id = await left.create({ title: "on the left" });
@@ -42,7 +42,7 @@ test("a program with two connected replicas ends after its last line", async () 
   expect(await outputOf(program)).toBe("on the right\n");
 });
 
-test("a program whose partner is unreachable keeps running, and retries", async () => {
+test("a process whose partner is unreachable keeps running and retrying", async () => {
   const program = `
     let tries = 0;
     const away = async () => {

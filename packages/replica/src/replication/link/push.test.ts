@@ -29,7 +29,7 @@ usePairOfCopies((pair) => {
   [a, b] = pair;
 });
 
-test("a write reaches an idle partner without a timer", async () => {
+test("a write reaches an idle partner without waiting for a poll", async () => {
   await link(a, b);
   const [uuid] = await createEntries(a, 1, "pushed");
   await eventually(async () => expect(uuid && (await b.replica.get(uuid))).toBeDefined());
@@ -38,7 +38,7 @@ test("a write reaches an idle partner without a timer", async () => {
   await expectConverged([a, b]);
 });
 
-test("a write reaches a third node through the one between", async () => {
+test("a write reaches a third node through a relay", async () => {
   const c = await testNode("c");
   await refreshFrom(c, a);
   await link(a, b);
@@ -51,7 +51,7 @@ test("a write reaches a third node through the one between", async () => {
   await c.replica.close();
 });
 
-test("many writes in a row all arrive", async () => {
+test("a burst of writes arrives completely", async () => {
   await link(a, b);
   for (let index = 0; index < 20; index += 1) await createEntries(a, 1, `write ${index}`);
   await eventually(() => expect(b.replica.status().totals).toEqual(a.replica.status().totals));
@@ -77,10 +77,10 @@ test("a change is not announced to the node that supplied it", async () => {
   await expectConverged([a, b]);
 });
 
-test("a busy writer hears of others' writes at once, though its own are announced to it, too", async () => {
+test("a busy writer receives other nodes' writes promptly, even while its own are announced back to it", async () => {
   const c = await testNode("c");
   await refreshFrom(c, a);
-  // In a circle, so that its changes return through another node.
+  // The nodes form a ring, so that the writer's changes come back through another node.
   for (const [one, other] of [
     [a, b],
     [b, c],
@@ -100,7 +100,7 @@ test("a busy writer hears of others' writes at once, though its own are announce
   await c.replica.close();
 });
 
-/** Links `from` to `to`. @returns a function that counts the messages sent so far. */
+/** Links `from` to `to`, and returns a function that counts the messages sent so far. */
 const countedLink = async (from: TestNode, to: TestNode): Promise<() => number> => {
   let sent = 0;
   const counted = (channel: Channel): Channel =>
@@ -118,7 +118,7 @@ const countedLink = async (from: TestNode, to: TestNode): Promise<() => number> 
 
 test("an idle link sends nothing", async () => {
   const sent = await countedLink(b, a);
-  // Hello, one pull, one request to follow; then another of these for each change.
+  // The link sends a hello, one pull and one follow request, and then another follow request for each change.
   expect(sent()).toBe(3);
   await createEntries(a, 1, "pushed");
   await settled();
@@ -126,7 +126,7 @@ test("an idle link sends nothing", async () => {
   await expectConverged([a, b]);
 });
 
-test("a write is supplied once it is durable, and not before", async () => {
+test("a write is supplied only once it is durable", async () => {
   const storage = gatedCommits(memoryStorage());
   const writer = await testNode("writer", { storage });
   await refreshFrom(writer, b);
@@ -147,7 +147,7 @@ test("a write is supplied once it is durable, and not before", async () => {
   await writer.replica.close();
 });
 
-test("the first write of a refreshed node causes no scan of all entries, like any later one", async () => {
+test("the first write after a refresh is supplied without scanning all entries", async () => {
   let scans = 0;
   const storage = exposedStorage();
   const copy = await testNode("copy", { storage });
@@ -208,7 +208,7 @@ test("an idle link receives heartbeats, and stays open", async () => {
   expect(statusOf(a).lastSuppliedAtMicros).toBe(a.clock.micros);
 });
 
-test("the next heartbeat shows that a partner's clock was set right", async () => {
+test("the next heartbeat reveals that a partner's clock was corrected", async () => {
   const secondsAhead = () => Math.round((statusOf(a).peer?.clockAheadNowMicros ?? 0) / 1e6);
   b.clock.micros += 60_000_000;
   await link(a, b);
@@ -220,7 +220,7 @@ test("the next heartbeat shows that a partner's clock was set right", async () =
   await becomes(a, b, "in-sync");
 });
 
-test("what a replica announces is seen by all, and shows in no entry, no digest and no feed", async () => {
+test("announce() reaches all nodes without affecting any entry, digest or change feed", async () => {
   const c = await testNode("c");
   await refreshFrom(c, a);
   await link(a, b);
@@ -230,7 +230,7 @@ test("what a replica announces is seen by all, and shows in no entry, no digest 
   const { server, ts } = await a.replica.announce();
   expect(server).toBe(a.replica.serverUuid);
   await eventually(() => expect(c.replica.ruv().get(server)?.seen).toBe(ts));
-  // B pulls from A, and A hears from B alone what the others have.
+  // B pulls from A, and A learns what the other nodes have only through B.
   await eventually(() => expect(statusOf(a).acknowledgedRuv?.get(server)?.seen).toBe(ts));
   expect(await c.replica.digest()).toEqual(digest);
   const [uuid] = await createEntries(a, 1, "the first that shows");

@@ -20,7 +20,7 @@ usePairOfCopies((pair) => {
   [a, b] = pair;
 });
 
-test("setPartners keeps the link of an unchanged object, and ends that of a partner that is left out", async () => {
+test("setPartners keeps the link of an unchanged options object, and closes the link of an omitted partner", async () => {
   const c = await testNode("c");
   await refreshFrom(c, a);
   const dialled: string[] = [];
@@ -44,7 +44,7 @@ test("setPartners keeps the link of an unchanged object, and ends that of a part
   expect(b.replica.status().partners.map(({ origin }) => origin)).toEqual(["repl://a"]);
   expect(dialled).toEqual(["a", "c"]);
   expect(closed).not.toContain("a");
-  // A new object with the same origin is a new partner, since its pins may differ.
+  // A new object with the same origin counts as a new partner, because its pinned certificates may differ.
   b.replica.setPartners([{ ...toA }]);
   await eventually(() => expect(closed).toContain("a"));
   await becomes(b, a, "in-sync");
@@ -81,13 +81,13 @@ test("a link closes every connection that it opened, however it ends", async () 
 
 const silence = (): Promise<void> => Promise.reject(new ProtocolError("timeout", "nothing came", { blame: "network" }));
 
-test("a link ends although its connection never opens", async () => {
+test("a link can be stopped even if its connection never opens", async () => {
   b.replica.setPartners([partner(b, a, { connect: () => new Promise<Channel>(() => undefined) })]);
   await b.replica.close();
   b.replica = (await testNode("b", { storage: b.options.storage })).replica;
 });
 
-test("a partner of type allow-pull is never connected to", async () => {
+test("a node never connects to a partner of type allow-pull", async () => {
   const connect = vi.fn(refused);
   b.replica.setPartners([partner(b, a, { type: "allow-pull", connect })]);
   b.replica.pullNow();

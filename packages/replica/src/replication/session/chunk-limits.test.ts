@@ -3,7 +3,7 @@ import { DEFAULT_CHUNK, streamLimitsFor } from "./chunk-limits.js";
 
 const MIB = 1024 * 1024;
 
-test("a chunk has this node's limit, or less when the consumer's frames must have room for one more entry", () => {
+test("a chunk uses this node's size limit, reduced so that the consumer's frame can hold one more entry", () => {
   const within = (replyFrameBytesMax: number, entryBytesMax: number): number =>
     streamLimitsFor(DEFAULT_CHUNK, {
       limits: { requestFrameBytesMax: 1, replyFrameBytesMax, entryBytesMax },
@@ -11,6 +11,6 @@ test("a chunk has this node's limit, or less when the consumer's frames must hav
     }).bytesMax;
   expect(within(8 * MIB, 4 * MIB)).toBe(DEFAULT_CHUNK.bytesMax);
   expect(within(128 * 1024, 64 * 1024)).toBe(63 * 1024);
-  // One entry at a time is the minimum.
+  // A chunk always holds at least one entry.
   expect(within(64 * 1024, 4 * MIB)).toBe(1);
 });

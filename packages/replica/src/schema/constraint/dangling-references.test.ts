@@ -65,7 +65,7 @@ const allConflicts = async (limit: number): Promise<Conflict[]> => {
   return all;
 };
 
-test("listing conflicts reads no sound references, however many there are", async () => {
+test("listing conflicts does not read valid references, however many there are", async () => {
   const { replica } = node;
   const parent = await replica.create({ title: "parent" });
   await replica.transact(async (tx) => {
@@ -81,7 +81,7 @@ test("listing conflicts reads no sound references, however many there are", asyn
   expect(await allConflicts(100)).toHaveLength(1_001);
 });
 
-test("the list of conflicts equals that of a full scan of references", async () => {
+test("the cached list of dangling references equals the result of a full scan", async () => {
   const random = seededRandom(7);
   const draw = <T>(some: readonly T[]): T => some[Math.floor(random.fraction() * some.length)] as T;
   const uuids = Array.from({ length: 60 }, (_, n) => `44444444-4444-4444-8444-4444444444${10 + n}` as Uuid);
@@ -91,7 +91,7 @@ test("the list of conflicts equals that of a full scan of references", async () 
     const isDeletion = random.fraction() < 0.2;
     const attributes = draw([{}, { parent: draw(uuids) }, { members: [draw(uuids), draw(uuids)] }]);
     const written = node.replica.transact<unknown>((tx) => (isDeletion ? tx.delete(uuid) : tx.put(uuid, attributes)));
-    // Writes to deleted entries are refused.
+    // Writes to deleted entries are rejected.
     await written.catch(({ code }) => expect(code).toMatch(/^entry_(deleted|not_found)$/));
     if (step % 3 > 0) continue;
     const listed = await allConflicts(draw([2, 100]));

@@ -34,7 +34,7 @@ const countedStorage = (): Storage & { writtenBytes: number } => {
   return storage;
 };
 
-test("a change to another attribute does not rewrite the row of a value that many entries have", async () => {
+test("changing another attribute does not rewrite the row of a unique value that many entries share", async () => {
   const storage = countedStorage();
   const node = await testNode("a", { storage });
   const uuids = await createEntries(node, 300);
@@ -51,7 +51,7 @@ test("a change to another attribute does not rewrite the row of a value that man
   await node.replica.close();
 });
 
-test("the entries of a shared value are computed once, however many there are", async () => {
+test("the holder of a shared unique value is computed once, however many entries have it", async () => {
   const changeId = { ts: 1, server: "33333333-3333-4333-8333-333333333333" as ServerUuid };
   const uuids = Array.from({ length: 50 }, (_, n) => `44444444-4444-4444-8444-4444444444${10 + n}` as Uuid);
   const register = writtenRegister(undefined, changeId, encodeValue("open"));

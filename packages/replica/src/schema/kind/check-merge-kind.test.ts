@@ -8,7 +8,7 @@ const NUMBERS = [1, 2, 3, -5, 0.5];
 
 const sets = (random: () => number): ReadonlySet<string> => new Set(["a", "b", "c"].filter(() => random() < 0.5));
 
-test("valid kinds pass, with given samples and with generated ones", () => {
+test("valid merge types pass with both given and generated samples", () => {
   checkMergeKind(max, NUMBERS);
   checkMergeKind(max, (random) => Math.floor(random() * 10), { rounds: 50 });
   checkMergeKind(words, sets, { rounds: 50, writes: ["a", "d"] });
@@ -47,7 +47,7 @@ const refusing = (): number => {
   throw new Error("not these");
 };
 
-describe("a kind that breaks a law gets an error with the law and a counterexample", () => {
+describe("checkMergeKind reports the violated law and a counterexample", () => {
   test.each<[MergeKindLaw, string, () => MergeKindLawError]>([
     [
       "commutative",
@@ -115,7 +115,7 @@ describe("a kind that breaks a law gets an error with the law and a counterexamp
       () => lawOf(lists({ encode: (value) => (value.length === 0 ? [] : ["x".repeat(5_000_000)]) }), [[3]]),
     ],
     ["total", "joins some", () => lawOf(numbers({ join: refusing }), NUMBERS)],
-  ])("%s: it %s", (law, _, run) => {
+  ])('reports the law "%s" for a merge type that %s', (law, _, run) => {
     const error = run();
     expect(error).toMatchObject({ law });
     expect(error.message).toContain(`is not ${law}`);
@@ -123,7 +123,7 @@ describe("a kind that breaks a law gets an error with the law and a counterexamp
     expect(error.counterexample.length).toBeGreaterThan(0);
   });
 
-  test("in plain text", () => {
+  test("the error message contains the law, the counterexample and the seed", () => {
     const kind = lists({ join: (left, right) => (left.length > 0 ? left : right) });
     expect(lawOf(kind, [[1], [2]]).message).toBe(
       'The merge type test.example/lists violates the "commutative" law: join(a, b) does not equal join(b, a) ([1] versus [2]). Counterexample: a = [1], b = [2] (seed 7).',
@@ -131,7 +131,7 @@ describe("a kind that breaks a law gets an error with the law and a counterexamp
   });
 });
 
-test("every sample is tried at least once", () => {
+test("checkMergeKind tests every sample at least once", () => {
   const seen = new Set<number>();
   const kind = numbers({
     encode: (value) => {

@@ -26,7 +26,7 @@ const CREATED = { ts: 2 ** 40, server: SERVERS[0] as ServerUuid };
 const rarely = fc.integer({ min: 0, max: 19 }).map((number) => number === 0);
 const changeId = fc.record({ ts: fc.integer({ min: 10, max: 2 ** 50 }), server: fc.constantFrom(...SERVERS) });
 
-/** Most registers have one write, or one over a known write of the other server. */
+/** Most registers have one write, or one write that replaces a known write of the other server. */
 const register = fc
   .record({ changeId, value: fc.jsonValue(), knows: fc.boolean(), isRemoved: rarely, isContested: rarely })
   .map(({ changeId, value, knows, isRemoved, isContested }) => {
@@ -53,8 +53,8 @@ const entry: fc.Arbitrary<LiveEntry> = fc
 const shownByView = (state: LiveEntry): boolean =>
   isPlainEntry(state) && [...state.attributes.keys()].every((name) => !/[\uD800-\uFFFF]/.test(name));
 
-test("an entry without conflicts is shown the same with and without decoding its change state, and others are recognized", () => {
-  // As in a store's buffer: behind other bytes, and before those of an earlier, longer record.
+test("the fast path returns the same view of a plain entry as full decoding, and declines other entries", () => {
+  // As in a store's buffer, the record follows other bytes, and is followed by the remains of a longer record.
   const buffer = new Uint8Array(64 * 1024).fill(0x81);
   let plainOnes = 0;
   fc.assert(
@@ -80,7 +80,7 @@ test("an entry without conflicts is shown the same with and without decoding its
   expect(plainOnes).toBeLessThan(900);
 });
 
-test("a record that is cut off or runs on is refused", () => {
+test("rejects a record that is truncated or has trailing bytes", () => {
   const attributes = new Map([["name", { register: writtenRegister(undefined, CREATED, encodeValue("value")) }]]);
   const state: LiveEntry = { kind: "live", uuid: UUID, createdAt: CREATED, conflictOf: undefined, attributes };
   const record = encodeEntry(state, (server) => SERVERS.indexOf(server));
@@ -90,7 +90,7 @@ test("a record that is cut off or runs on is refused", () => {
   expect(read(Uint8Array.of(...record, 0))).toThrow("does not end at the expected offset");
 });
 
-test("a kind shows an entry the same with and without its view of every kind", () => {
+test("the fast path for a kind returns the same view as the general path", () => {
   const { byName } = entryKindsOf(
     {
       order: {
