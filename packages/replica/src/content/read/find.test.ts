@@ -246,4 +246,25 @@ describe("a new index", () => {
     await eventually(async () => expect(await found("name", "x", full)).toEqual([uuid]));
     await closeAll([full]);
   });
+
+  test("is maintained by a node that opens with a changed schema while its disk is full", async () => {
+    let isFull = false;
+    const storage = faultyStorage(memoryStorage(), ({ operation }) =>
+      operation === "commit" && isFull ? { kind: "error", code: "store_full" } : undefined,
+    );
+    const full = await testNode("full", { storage, attributes: { name: { index: true } } });
+    const uuid = await full.replica.create({ name: "x", size: 1 });
+    await full.replica.close();
+    isFull = true;
+    await restart(full, { attributes: { name: { index: true }, size: { index: true } } });
+    isFull = false;
+    await full.replica.modify(uuid, { name: "y" });
+    expect(await found("name", "y", full)).toEqual([uuid]);
+    await eventually(async () => {
+      full.clock.advance(1_000);
+      expect((await full.replica.explain({ where: { size: 1 } })).index).toBe("size");
+    });
+    expect((await full.replica.verify()).problems).toEqual([]);
+    await closeAll([full]);
+  });
 });

@@ -55,9 +55,9 @@ export class FamilySweep {
   /** Ends when all children are in place, or when the circumstances change. Never rejects. */
   async #sweep(circumstances: Circumstances, attribute: string): Promise<void> {
     const { clock, closing, log, turn } = this.context;
-    const fingerprint = fingerprintOf(circumstances);
     const sweepPage = async (after: Uuid | undefined): Promise<Uuid | undefined> => {
       const { database } = circumstances;
+      const fingerprint = fingerprintOf(circumstances);
       if (!this.#isCurrent(circumstances) || (await FAMILIES_PLACED.read(database.store)) === fingerprint)
         return undefined;
       const { rows, more } = await withShown(database, (shown) => pageOf(shown, entriesAfter(after)));
