@@ -11,7 +11,7 @@ import type { KindCalls } from "./kind-calls.js";
 import type { DomainRules, ReplicaHandle } from "./replica-handle.js";
 import { isOfKind, kindView, withoutPlaceholders } from "./schema/view/kind-view.js";
 
-/** Gives tools access to one kind of any application. Attributes go by their stored names. */
+/** Gives tools access to one kind of any application. Attributes use their stored names. */
 export interface DeclaredKind extends Pick<EntryKind, "name" | "isUnnamed"> {
   readonly schema: Schema;
   count(): Promise<number>;

@@ -142,12 +142,12 @@ test("the error for an invalid value names the attribute", async () => {
 
 describe("calling the replica inside a transaction fails immediately instead of deadlocking", () => {
   const slips: readonly (readonly [string, (tx: Transaction) => Promise<unknown>])[] = [
-    ["at its beginning", () => node.replica.create({})],
-    ["after the transaction has read", (tx) => after(tx.create({}), () => node.replica.create({}))],
-    ["in a callback", (tx) => tx.create({}).then((uuid) => node.replica.delete(uuid))],
+    ["a call at the start", () => node.replica.create({})],
+    ["a call after a read", (tx) => after(tx.create({}), () => node.replica.create({}))],
+    ["a call in a callback", (tx) => tx.create({}).then((uuid) => node.replica.delete(uuid))],
     ["beside others", (tx) => Promise.all([tx.create({}), node.replica.transact((other) => other.create({}))])],
-    ["behind a timer", () => after(new Promise(setImmediate), () => node.replica.setSchema({}))],
-    ["to close it", () => node.replica.close()],
+    ["a call after a timer", () => after(new Promise(setImmediate), () => node.replica.setSchema({}))],
+    ["a call of close", () => node.replica.close()],
     ["to purge", () => node.replica.purge()],
   ];
 

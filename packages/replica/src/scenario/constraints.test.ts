@@ -249,7 +249,7 @@ describe("a validator that gives no result", () => {
     ],
     ["is asynchronous", "synchronous validator", standard(() => Promise.resolve(accepted))],
     ["is asynchronous, and rejects", "synchronous validator", standard(() => Promise.reject(new Error("too late")))],
-    ["has issues and names none", "rejected by its validator", standard(() => ({ issues: [] }))],
+    ["returns an empty list of issues", "rejected by its validator", standard(() => ({ issues: [] }))],
   ])("a validator that %s rejects every value, and replication continues", async (_, message, validate) => {
     await a.replica.setSchema({ email: { validate } });
     const expected = expect.stringContaining(message);

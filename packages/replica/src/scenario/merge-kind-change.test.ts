@@ -68,7 +68,7 @@ const apart: readonly (readonly [string, string, Value, readonly Write[], Value 
     43,
   ],
   [
-    "counts on from what was written last",
+    "a counter continues from the last written number",
     "hits",
     41,
     [
@@ -79,7 +79,7 @@ const apart: readonly (readonly [string, string, Value, readonly Write[], Value 
     53,
   ],
   [
-    "is a count that was written again",
+    "an old node rewrites the number",
     "hits",
     41,
     [
@@ -89,7 +89,7 @@ const apart: readonly (readonly [string, string, Value, readonly Write[], Value 
     42,
   ],
   [
-    "is a count that was set",
+    "a counter is set to a number",
     "hits",
     41,
     [
@@ -99,7 +99,7 @@ const apart: readonly (readonly [string, string, Value, readonly Write[], Value 
     44,
   ],
   [
-    "counts from nothing",
+    "a counter starts without a previous value",
     "hits",
     0,
     [
@@ -119,7 +119,7 @@ const apart: readonly (readonly [string, string, Value, readonly Write[], Value 
     ["a", "b", "c", "d"],
   ],
   [
-    "loses an element",
+    "an element is removed",
     "tags",
     ["a", "b"],
     [
@@ -149,7 +149,7 @@ const apart: readonly (readonly [string, string, Value, readonly Write[], Value 
     ["a", "d", "x"],
   ],
   [
-    "takes elements beside a list",
+    "elements are added concurrently with an array",
     "tags",
     ["a", "b"],
     [
@@ -170,7 +170,7 @@ const apart: readonly (readonly [string, string, Value, readonly Write[], Value 
     { k: 1, l: 2, m: 3 },
   ],
   [
-    "loses a key",
+    "a key is removed",
     "settings",
     { k: 1, l: 2 },
     [
@@ -180,7 +180,7 @@ const apart: readonly (readonly [string, string, Value, readonly Write[], Value 
     { l: 2, m: 3 },
   ],
   [
-    "takes keys beside an object",
+    "keys are set concurrently with an object",
     "settings",
     { k: 1, l: 2 },
     [
@@ -253,7 +253,7 @@ const inTurn: readonly (readonly [string, string, Value, readonly Write[], Value
     ["b", "z"],
   ],
   [
-    "an element is added to that",
+    "an element is added to an old node's array",
     "tags",
     ["a"],
     [
@@ -295,7 +295,7 @@ const inTurn: readonly (readonly [string, string, Value, readonly Write[], Value
     { l: 3, m: 4 },
   ],
   [
-    "an old node writes a text",
+    "an old node writes a string",
     "tags",
     ["a"],
     [
@@ -385,8 +385,8 @@ test("a value that the merge type cannot hold is a conflict until it is overwrit
 
 describe("a node with the old schema returns the newest write, and lists the others as conflicts", () => {
   const collisions: readonly (readonly [string, Write, Write, Value, Value, Value])[] = [
-    ["a text beside elements", [onA, { add: ["b"] }], [onOld, "none"], "none", ["b"], ["b", "none"]],
-    ["an object beside keys", [onA, { add: ["b"] }], [onOld, { k: 1 }], { k: 1 }, ["b"], [{ k: 1 }, "b"]],
+    ["a string concurrent with set elements", [onA, { add: ["b"] }], [onOld, "none"], "none", ["b"], ["b", "none"]],
+    ["an object concurrent with map keys", [onA, { add: ["b"] }], [onOld, { k: 1 }], { k: 1 }, ["b"], [{ k: 1 }, "b"]],
   ];
 
   test.each(collisions)("%s", async (_, [first, one], [second, other], winner, loser, both) => {

@@ -44,8 +44,8 @@ const mixture = async (): Promise<readonly [Uuid, Uuid]> => {
 
 /** Ways to change the schema of a node. */
 const ways: readonly (readonly [name: string, change: (node: TestNode, schema: Schema) => Promise<void>])[] = [
-  ["while it runs", ({ replica }, schema) => replica.setSchema(schema)],
-  ["as it is opened again", (node, attributes) => restart(node, { attributes })],
+  ["at run time", ({ replica }, schema) => replica.setSchema(schema)],
+  ["when the replica is reopened", (node, attributes) => restart(node, { attributes })],
 ];
 
 describe.each(ways)("a schema that is changed %s", (_, change) => {

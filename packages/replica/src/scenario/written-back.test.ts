@@ -36,7 +36,7 @@ const put = (node: TestNode, uuid: Uuid, written: Attributes, hiddenValues?: Att
 /** Ways to write an entry back with a new title. */
 const ways: readonly (readonly [string, (uuid: Uuid, read: Attributes) => Promise<unknown>])[] = [
   ["as it was read", (uuid, all) => put(a, uuid, { ...all, title: "new" })],
-  ["without what it did not need", (uuid) => put(a, uuid, { title: "new" })],
+  ["without its unneeded attributes", (uuid) => put(a, uuid, { title: "new" })],
   ["by replacing each attribute", (uuid, all) => a.replica.modify(uuid, { ...all, title: "new" })],
   ["with empty lists", (uuid) => a.replica.modify(uuid, { title: "new", members: [], aliases: [] })],
 ];

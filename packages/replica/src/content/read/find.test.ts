@@ -54,7 +54,7 @@ const createMany = async (count: number, name: string): Promise<readonly Uuid[]>
 };
 
 describe("find", () => {
-  test("returns whole entries by the values that they show", async () => {
+  test("find returns the complete entries that have a value", async () => {
     const uuid = await node.replica.create({ name: "x", tags: ["a", "b"], other: 1 });
     await node.replica.create({ name: "y" });
     const page = await node.replica.find({ attribute: "name", value: "x" });
@@ -63,7 +63,7 @@ describe("find", () => {
     expect(await found("tags", "c")).toEqual([]);
   });
 
-  test("follows writes, removals and deletions", async () => {
+  test("find reflects writes, removals and deletions", async () => {
     const uuid = await node.replica.create({ name: "x", tags: ["a"] });
     await node.replica.modify(uuid, { name: "y", tags: { add: ["b"], remove: ["a"] } });
     expect([await found("name", "x"), await found("name", "y")]).toEqual([[], [uuid]]);
@@ -77,7 +77,7 @@ describe("find", () => {
     expect(i).toEqual([]);
   });
 
-  test("finds every kind of shown value: elements of arrays, counters, whole maps", async () => {
+  test("find matches array elements, counters and whole maps", async () => {
     const uuid = await node.replica.create({ name: ["x", ["y"], 1], settings: { a: 1 }, hits: 3 });
     for (const [attribute, value] of [
       ["name", "x"],
@@ -89,7 +89,7 @@ describe("find", () => {
     expect([await found("name", "y"), await found("settings", 1), await found("hits", 2)]).toEqual([[], [], []]);
   });
 
-  test("compares numbers by value, and equals no other type with a number", async () => {
+  test("find compares numbers by value, and never matches a number with another type", async () => {
     const [number, bigint] = [
       await node.replica.create({ name: 2 ** 53 }),
       await node.replica.create({ name: 2n ** 53n }),
@@ -101,14 +101,14 @@ describe("find", () => {
     expect(await found("name", 2n ** 53n + 1n)).toEqual([]);
   });
 
-  test("distinguishes values that are longer than a key", async () => {
+  test("find distinguishes values that are too long to fit into an index key", async () => {
     const long = "x".repeat(3_000);
     const uuid = await node.replica.create({ name: `${long}a` });
     await node.replica.create({ name: `${long}b` });
     expect(await found("name", `${long}a`)).toEqual([uuid]);
   });
 
-  test.each([1, FEW, FEW + 1, 3 * FEW])("pages through %i entries, ordered by uuid", async (count) => {
+  test.each([1, FEW, FEW + 1, 3 * FEW])("find pages through %i entries, sorted by UUID", async (count) => {
     const uuids = await createMany(count, "x");
     await node.replica.create({ name: "y" });
     const pages: Uuid[][] = [];
@@ -129,7 +129,7 @@ describe("find", () => {
     expect(odd.entries).toHaveLength(Math.floor(count / 2));
   });
 
-  test("moves entries from one row to a row each as they become many, and back", async () => {
+  test("an index value switches to one row per entry when it has many entries, and switches back", async () => {
     const uuids = await createMany(FEW, "x");
     const rows = async () => {
       const { i, j } = await rawRows(storage.store);
@@ -149,7 +149,7 @@ describe("find", () => {
     expect(await found("name", "x")).toHaveLength(FEW);
   });
 
-  test("does not find hidden values", async () => {
+  test("find does not match hidden values", async () => {
     const other = await testNode("b", { attributes: {} });
     await refreshFrom(other, node);
     const [first, second] = (await apart(
@@ -164,7 +164,7 @@ describe("find", () => {
     await other.replica.close();
   });
 
-  test("finds what a refresh brought", async () => {
+  test("find matches entries that came with a refresh", async () => {
     const other = await testNode("b", { attributes });
     const uuid = await node.replica.create({ name: "x" });
     await other.replica.create({ name: "x" });
@@ -176,7 +176,7 @@ describe("find", () => {
     await closeAll([other]);
   });
 
-  test("refuses attributes without an index", async () => {
+  test("find rejects an attribute without an index", async () => {
     await expect(node.replica.find({ attribute: "title", value: "x" })).rejects.toMatchObject({ code: "not_indexed" });
     await expect(node.replica.find({ attribute: "toString", value: "x" })).rejects.toMatchObject({
       code: "not_indexed",
@@ -186,7 +186,7 @@ describe("find", () => {
   });
 
   test.each([null, undefined, Number.NaN, "\ud800", 2n ** 64n])(
-    "refuses %s, which no attribute can hold",
+    "find rejects %s, which no attribute can hold",
     async (value) => {
       const options = { attribute: "name", value: value as unknown as Value };
       await expect(node.replica.find(options)).rejects.toMatchObject({ code: "invalid_change" });
@@ -195,7 +195,7 @@ describe("find", () => {
 });
 
 describe("a new index", () => {
-  test("covers existing and later entries", async () => {
+  test("a new index covers both existing and later entries", async () => {
     const title = { title: { index: true } };
     const uuid = await node.replica.create({ title: "x" });
     await node.replica.setSchema(title);
@@ -205,28 +205,31 @@ describe("a new index", () => {
     expect(await found("title", "x")).toEqual([uuid, next].sort());
   });
 
-  test.each([1, FEW + 1])("finds all of %i entries while its rows are made, and lets others write", async (count) => {
-    const commits = gatedCommits(memoryStorage());
-    const gated = await testNode("gated", { storage: commits, attributes: { ...attributes, name: {} } });
-    await gated.replica.transact(async (transaction) => {
-      for (let at = 0; at < count; at += 1) await transaction.create({ name: "x" });
-    });
-    // The first commit says that the rows are being made, the next ones make them.
-    const making = new Gate();
-    commits.holdCommit(making, 1);
-    await gated.replica.setSchema(attributes);
-    await making.reached;
-    expect(await found("name", "x", gated)).toHaveLength(count);
-    const writing = gated.replica.create({ name: "x" });
-    making.open();
-    await writing;
-    expect(await found("name", "x", gated)).toHaveLength(count + 1);
-    await eventually(async () => expect((await gated.replica.verify()).problems).toEqual([]));
-    expect(await found("name", "x", gated)).toHaveLength(count + 1);
-    await closeAll([gated]);
-  });
+  test.each([1, FEW + 1])(
+    "find returns all %i entries while the index is being built, and writes continue",
+    async (count) => {
+      const commits = gatedCommits(memoryStorage());
+      const gated = await testNode("gated", { storage: commits, attributes: { ...attributes, name: {} } });
+      await gated.replica.transact(async (transaction) => {
+        for (let at = 0; at < count; at += 1) await transaction.create({ name: "x" });
+      });
+      // The first commit marks the index as being built, and the following commits build it.
+      const making = new Gate();
+      commits.holdCommit(making, 1);
+      await gated.replica.setSchema(attributes);
+      await making.reached;
+      expect(await found("name", "x", gated)).toHaveLength(count);
+      const writing = gated.replica.create({ name: "x" });
+      making.open();
+      await writing;
+      expect(await found("name", "x", gated)).toHaveLength(count + 1);
+      await eventually(async () => expect((await gated.replica.verify()).problems).toEqual([]));
+      expect(await found("name", "x", gated)).toHaveLength(count + 1);
+      await closeAll([gated]);
+    },
+  );
 
-  test("does not answer while the store is too full to build it, and is built once there is room", async () => {
+  test("find fails while the disk is too full to build the index, and works once there is space", async () => {
     let isFull = false;
     const storage = faultyStorage(memoryStorage(), ({ operation }) =>
       operation === "commit" && isFull ? { kind: "error", code: "store_full" } : undefined,

@@ -194,15 +194,19 @@ describe("a schema with a custom merge type", () => {
   });
 
   test.each([
-    ["finds nothing by it", { high: { merge: max, index: true } }, /index can only be declared for a register/],
-    ["has no unique values of it", { high: { merge: max, unique: true } }, /unique can only be/],
-    ["has no references in it", { high: { merge: max, reference: true } }, /reference can only be/],
     [
-      "names it by what defineMergeKind gave, not by its name",
+      "rejects an index on a custom merge type",
+      { high: { merge: max, index: true } },
+      /index can only be declared for a register/,
+    ],
+    ["rejects unique on a custom merge type", { high: { merge: max, unique: true } }, /unique can only be/],
+    ["rejects reference on a custom merge type", { high: { merge: max, reference: true } }, /reference can only be/],
+    [
+      "rejects the name of a custom merge type in place of its definition",
       { high: { merge: max.name as "set" } },
       /defineMergeKind/,
     ],
-    ["takes no kind that is misspelt", { tags: { merge: "sett" as "set" } }, /counter, map, register, set/],
+    ["rejects a misspelled merge type", { tags: { merge: "sett" as "set" } }, /counter, map, register, set/],
   ] satisfies [string, Schema, RegExp][])("%s", async (_, attributes, message) => {
     const error = { code: "invalid_schema", message: expect.stringMatching(message) };
     await expect(near.replica.setSchema(attributes)).rejects.toMatchObject(error);

@@ -66,34 +66,38 @@ const ownRowAt = (rows: RawRows, at: (seen: number) => number): Operation => {
 
 const found: readonly (readonly [name: string, problem: RegExp, damage: Damage])[] = [
   [
-    "an entry that is gone",
+    "a missing entry",
     /feed key space refers to entry \S+, which does not match/,
     ({ e }) => [removed(pick(e.filter(hasChanged)))],
   ],
   [
-    "an entry that is gone and that no feed row names",
+    "a missing entry without a feed row",
     /found \d+ entries, 1 tombstones/,
     ({ e }) => [removed(pick(e.filter(isCopied)))],
   ],
-  ["a feed row that is gone", /feed row of entry \S+ is missing/, ({ f }) => [removed(pick(f))]],
+  ["a missing feed row", /feed row of entry \S+ is missing/, ({ f }) => [removed(pick(f))]],
   [
-    "a feed row of another entry",
+    "a feed row for the wrong entry",
     /feed row of entry \S+ is missing/,
     ({ f }) => [{ ...pick(f), value: pick(f, 1).value }],
   ],
-  ["a feed row of nothing", /Malformed feed row/, ({ f }) => [{ ...pick(f), value: new Uint8Array(3) }]],
+  ["a malformed feed row", /Malformed feed row/, ({ f }) => [{ ...pick(f), value: new Uint8Array(3) }]],
   [
-    "two feed rows of one entry",
+    "two feed rows for one entry",
     /feed key space refers to entry/,
     ({ f }) => [{ key: feedKey(99), value: pick(f).value }],
   ],
   ["a feed beyond the newest commit", /is beyond the newest commit/, ({ c }) => [removed(pick(c, -1))]],
-  ["a record cut short", /cannot be decoded/, ({ e }) => [{ ...pick(e), value: pick(e).value.slice(0, -2) }]],
-  ["a row that is no entry", /Malformed entry row/, ({ e }) => [{ ...pick(e), value: new Uint8Array(2) }]],
-  ["a key that is no entry's", /Malformed entry row/, ({ e }) => [{ ...pick(e), key: pick(e).key.slice(0, 9) }]],
-  ["a bit in a value", /totals|cannot be decoded/, ({ e }) => [changed(pick(e), (value) => value.fill(0xff, -1))]],
+  ["a truncated record", /cannot be decoded/, ({ e }) => [{ ...pick(e), value: pick(e).value.slice(0, -2) }]],
+  ["a malformed entry value", /Malformed entry row/, ({ e }) => [{ ...pick(e), value: new Uint8Array(2) }]],
+  ["a malformed entry key", /Malformed entry row/, ({ e }) => [{ ...pick(e), key: pick(e).key.slice(0, 9) }]],
   [
-    "a record under another uuid",
+    "a corrupted byte in a value",
+    /totals|cannot be decoded/,
+    ({ e }) => [changed(pick(e), (value) => value.fill(0xff, -1))],
+  ],
+  [
+    "a record under the wrong UUID",
     /contains the record of another entry/,
     ({ e }) => {
       const uuid = randomUuid<Uuid>(new Uint8Array(16).fill(7));
@@ -106,7 +110,7 @@ const found: readonly (readonly [name: string, problem: RegExp, damage: Damage])
     },
   ],
   [
-    "a conflict entry where none is derived",
+    "a later creation that is not under its derived UUID",
     /is marked as a later creation of/,
     ({ e, r }) => {
       const stored = storedEntryOf(pick(e).value);
@@ -117,18 +121,22 @@ const found: readonly (readonly [name: string, problem: RegExp, damage: Damage])
       return [{ ...pick(e), value: Buffer.concat([numberBytes(stored.sequence), record]) }];
     },
   ],
-  ["a server row that is gone", /Row 0 of the version vector is missing/, ({ r }) => [removed(pick(r))]],
-  ["the last server row that is gone", /cannot be decoded/, (rows) => [removed(ownRow(rows))]],
-  ["a server row cut short", /Row 0 of the version/, ({ r }) => [{ ...pick(r), value: pick(r).value.slice(1) }]],
-  ["a server twice", /lists a server twice/, ({ r }) => [{ ...pick(r), value: pick(r, 1).value }]],
+  ["a missing server row", /Row 0 of the version vector is missing/, ({ r }) => [removed(pick(r))]],
+  ["a missing last server row", /cannot be decoded/, (rows) => [removed(ownRow(rows))]],
+  ["a truncated server row", /Row 0 of the version/, ({ r }) => [{ ...pick(r), value: pick(r).value.slice(1) }]],
+  ["a duplicate server", /lists a server twice/, ({ r }) => [{ ...pick(r), value: pick(r, 1).value }]],
   [
-    "a vector ahead of the clock",
+    "a version vector ahead of the clock",
     /covers this server up to .* the stored clock/,
     (rows) => [ownRowAt(rows, (at) => at + 1e9)],
   ],
-  ["a vector behind its own changes", /one of its changes is at/, (rows) => [ownRowAt(rows, (at) => at - 1)]],
   [
-    "a lineage that ends elsewhere",
+    "a version vector behind the node's own changes",
+    /one of its changes is at/,
+    (rows) => [ownRowAt(rows, (at) => at - 1)],
+  ],
+  [
+    "a lineage with the wrong end",
     /lineage of this server ends at 1,/,
     (rows) => {
       const { server, row } = ruvRowOf(ownRow(rows).value);
@@ -137,30 +145,30 @@ const found: readonly (readonly [name: string, problem: RegExp, damage: Damage])
   ],
   ["a clock that went back", /stored clock \(0\)/, () => [{ key: metaKey("clock"), value: new Uint8Array(8) }]],
   [
-    "totals of one entry less",
+    "totals that are one entry short",
     /totals are 1 entries, 1 tombstones/,
     ({ m }) => [changed(pick(m.filter(({ value }) => value.length === 24)), (value) => writeNumber(1, value, 0))],
   ],
+  ["malformed totals", /metadata is missing or damaged/, () => [{ key: metaKey("totals"), value: new Uint8Array(1) }]],
+  ["missing metadata", /metadata is missing\./, ({ m }) => m.map(removed)],
   [
-    "totals that are none",
-    /metadata is missing or damaged/,
-    () => [{ key: metaKey("totals"), value: new Uint8Array(1) }],
-  ],
-  ["no description at all", /metadata is missing\./, ({ m }) => m.map(removed)],
-  [
-    "a format of the future",
+    "an unknown storage format",
     /has format 16777217/,
     () => [{ key: metaKey("format"), value: Uint8Array.of(0, 0, 0, 0, 1, 0, 0, 1) }],
   ],
   ["a commit without a name", /Malformed commit row/, ({ c }) => [{ ...pick(c), value: new Uint8Array(0) }]],
   [
-    "a row of nobody's",
+    "a row in an unknown key space",
     /unknown key prefix: the byte 122/,
     () => [{ key: Uint8Array.of(122, 1), value: new Uint8Array(1) }],
   ],
-  ["a row before all others", /prefix: the byte 3/, () => [{ key: Uint8Array.of(3), value: new Uint8Array(1) }]],
   [
-    "a vector that has purged what it has not seen",
+    "a row before the first key space",
+    /prefix: the byte 3/,
+    () => [{ key: Uint8Array.of(3), value: new Uint8Array(1) }],
+  ],
+  [
+    "a version vector that has purged more than it has seen",
     /has purged .* up to/,
     ({ r }) => {
       const { server, row } = ruvRowOf(pick(r).value);
@@ -168,7 +176,7 @@ const found: readonly (readonly [name: string, problem: RegExp, damage: Damage])
     },
   ],
   [
-    "a commit of its own with another lineage",
+    "a local commit with the wrong lineage",
     /different lineages for this server/,
     (rows) => {
       const { server, row } = ruvRowOf(ownRow(rows).value);
@@ -176,7 +184,7 @@ const found: readonly (readonly [name: string, problem: RegExp, damage: Damage])
       return [{ ...ownRow(rows), value: ruvRowBytes(server, { ...row, lineage }) }];
     },
   ],
-  ["a cursor cut short", /Malformed cursor row/, ({ k }) => [{ ...pick(k), value: new Uint8Array(3) }]],
+  ["a truncated cursor", /Malformed cursor row/, ({ k }) => [{ ...pick(k), value: new Uint8Array(3) }]],
 ];
 
 describe("verify detects damage:", () => {
@@ -231,11 +239,11 @@ test("verify reports at most a hundred problems", async () => {
 
 describe("a database without valid metadata", () => {
   const corrupt: readonly (readonly [name: string, damage: Damage])[] = [
-    ["without a description", ({ m }) => m.map(removed)],
-    ["of another format", () => [{ key: metaKey("format"), value: new Uint8Array(8).fill(1) }]],
-    ["with half a description", () => [{ key: metaKey("server"), value: undefined }]],
-    ["with a hole in its server table", ({ r }) => [removed(pick(r))]],
-    ["that is an unfinished copy", () => [{ key: metaKey("refresh-from"), value: new Uint8Array(16) }]],
+    ["without metadata", ({ m }) => m.map(removed)],
+    ["with another format", () => [{ key: metaKey("format"), value: new Uint8Array(8).fill(1) }]],
+    ["with incomplete metadata", () => [{ key: metaKey("server"), value: undefined }]],
+    ["with a gap in the server table", ({ r }) => [removed(pick(r))]],
+    ["for an unfinished copy", () => [{ key: metaKey("refresh-from"), value: new Uint8Array(16) }]],
   ];
 
   for (const [name, damage] of corrupt) {

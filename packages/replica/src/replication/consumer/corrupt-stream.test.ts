@@ -39,11 +39,11 @@ const faults: readonly Fault[] = [
     change: onLastChunk((records) => records.map((record) => flipped(record, record.length - 1, 0x01))),
   },
   {
-    name: "a bit flipped in what holds a record together",
+    name: "a bit flipped in a record's structure",
     code: "frame",
     change: onLastChunk((records) => records.map((record) => flipped(record, 2, 0x01))),
   },
-  { name: "a record that is missing", code: "stream_digest", change: onLastChunk((records) => records.slice(1)) },
+  { name: "a missing record", code: "stream_digest", change: onLastChunk((records) => records.slice(1)) },
   {
     name: "a wrong count",
     code: "stream_digest",
@@ -55,7 +55,7 @@ const faults: readonly Fault[] = [
     change: (message) => (message.type === "end" ? { ...message, digest: flipped(message.digest, 3, 0x80) } : message),
   },
   {
-    name: "an end short of the head",
+    name: "an end before the head",
     code: "stream_digest",
     change: (message) =>
       message.type === "end" ? { ...message, cursor: { ...message.cursor, sequence: 1 } } : message,
@@ -69,7 +69,7 @@ const faults: readonly Fault[] = [
         : message,
   },
   {
-    name: "a cursor that goes back",
+    name: "a cursor that moves backwards",
     code: "shape",
     change: (message) =>
       message.type === "chunk" && isLast(message)
@@ -83,7 +83,7 @@ const faults: readonly Fault[] = [
       message.type === "end" ? { ...message, cursor: { ...message.cursor, server: STRANGER } } : message,
   },
   {
-    name: "a message that does not belong there",
+    name: "an unexpected message",
     code: "unexpected_message",
     change: (message) => (message.type === "end" ? { type: "pong" } : message),
   },

@@ -93,62 +93,62 @@ const withRow = (row: WireRuvRow, more: Partial<Begin> = {}): Lie => ({
 
 const detected: readonly Detected[] = [
   {
-    name: "a change of the future",
+    name: "a change with a future timestamp",
     code: "clock_skew",
     lie: () => ({ states: [madeUpEntry(lyingChange(victim, YEAR_MICROS))] }),
   },
   {
-    name: "a claim of the future, with nothing sent",
+    name: "a version vector in the future",
     code: "clock_skew",
     lie: () => ({ ...withRow(claimOf(OTHER, victim.clock.micros + YEAR_MICROS)), states: [] }),
   },
   {
-    name: "the last time that there is",
+    name: "the largest possible timestamp",
     code: "clock_skew",
     lie: () => withRow(claimOf(OTHER, Number.MAX_SAFE_INTEGER)),
   },
   {
-    name: "purged beyond what it has seen",
+    name: "a purge time beyond its seen time",
     code: "false_claim",
     lie: () => withRow(claimOf(OTHER, 1_000, { purged: victim.clock.micros })),
   },
   {
-    name: "purged up to the last time that there is",
+    name: "the largest possible purge time",
     code: "false_claim",
     lie: () => withRow(claimOf(OTHER, 1_000, { purged: Number.MAX_SAFE_INTEGER })),
   },
   {
-    name: "a commit later than what it has seen",
+    name: "a lineage beyond its seen time",
     code: "false_claim",
     lie: () => withRow(claimOf(OTHER, 1_000, { lineage: { at: 1_001, hash: 1n } })),
   },
   {
-    name: "a server that the table does not have",
+    name: "a server that is not in the table",
     code: "shape",
     lie: () => ({ begin: { servers: [] }, states: [madeUpEntry({ ts: 5, server: LIAR })] }),
   },
   {
-    name: "servers without end",
+    name: "too many servers",
     code: "false_claim",
     lie: () => ({ begin: { servers: strangers(DEFAULT_LIMITS.serversMax) } }),
   },
   {
-    name: "rows of servers without end",
+    name: "too many version vector rows",
     code: "false_claim",
     lie: () => ({ begin: { rows: strangers(DEFAULT_LIMITS.serversMax).map((server) => claimOf(server, 9)) } }),
   },
   {
-    name: "another domain than it said hello with",
+    name: "a different domain than in its hello",
     code: "false_claim",
     lie: () => ({ begin: { domainUuid: OTHER as string as Begin["domainUuid"] } }),
   },
   {
-    name: "a conflict entry where none of its kind could stand",
+    name: "a later creation that is not under its derived UUID",
     code: "false_claim",
     lie: () => ({ states: [madeUpEntry(lyingChange(victim), { conflictOf: OTHER as string as Uuid })] }),
   },
   {
-    name: "a tombstone that stands for a conflict at a place of its own choosing",
+    name: "a deleted later creation that is not under its derived UUID",
     code: "false_claim",
     lie: () => ({ states: [madeUpTombstone({ conflictOf: OTHER as string as Uuid })] }),
   },

@@ -32,8 +32,12 @@ const watched = (channel: Channel) => {
 };
 
 test.each([
-  { partner: "one that knows crc32", dialled: dial, bytes: 4 },
-  { partner: "an older one", dialled: (from: TestNode, to: TestNode) => withoutFeatures(dial(from, to)), bytes: 32 },
+  { partner: "a partner that supports crc32", dialled: dial, bytes: 4 },
+  {
+    partner: "an older partner",
+    dialled: (from: TestNode, to: TestNode) => withoutFeatures(dial(from, to)),
+    bytes: 32,
+  },
 ])("a stream from $partner ends with a digest of $bytes bytes", async ({ dialled, bytes }) => {
   const refreshed = watched(dialled(b, a));
   await refreshFrom(b, a, { over: refreshed.over });

@@ -51,7 +51,7 @@ describe("checkMergeKind reports the violated law and a counterexample", () => {
   test.each<[MergeKindLaw, string, () => MergeKindLawError]>([
     [
       "commutative",
-      "keeps the left",
+      "keeps the left value",
       () => lawOf(lists({ join: (left, right) => (left.length > 0 ? left : right) }), [[1], [2]]),
     ],
     [
@@ -61,9 +61,9 @@ describe("checkMergeKind reports the violated law and a counterexample", () => {
         lawOf(numbers({ empty: 0, join: (a, b) => (a === b ? a : a === 0 ? b : b === 0 ? a : (a + b) / 2) }), NUMBERS),
     ],
     ["idempotent", "adds up", () => lawOf(numbers({ empty: 0, join: (a, b) => a + b }), NUMBERS)],
-    ["neutral", "begins with zero", () => lawOf(numbers({ empty: 0 }), NUMBERS)],
-    ["decoded", "reads something else", () => lawOf(numbers({ decode: () => 1 }), NUMBERS)],
-    ["decoded", "cannot read what it writes", () => lawOf(numbers({ encode: String }), NUMBERS)],
+    ["neutral", "starts at zero", () => lawOf(numbers({ empty: 0 }), NUMBERS)],
+    ["decoded", "decodes to a different value", () => lawOf(numbers({ decode: () => 1 }), NUMBERS)],
+    ["decoded", "cannot decode its own encoding", () => lawOf(numbers({ encode: String }), NUMBERS)],
     [
       "deterministic",
       "counts",
@@ -107,11 +107,11 @@ describe("checkMergeKind reports the violated law and a counterexample", () => {
           [2],
         ),
     ],
-    ["encoded", "writes what is no value", () => lawOf(numbers({ encode: (value) => value / 0 }), NUMBERS)],
-    ["encoded", "shows what is no value", () => lawOf(numbers({ show: () => Number.NaN }), NUMBERS)],
+    ["encoded", "encodes to an invalid value", () => lawOf(numbers({ encode: (value) => value / 0 }), NUMBERS)],
+    ["encoded", "shows an invalid value", () => lawOf(numbers({ show: () => Number.NaN }), NUMBERS)],
     [
       "encoded",
-      "grows beyond an entry",
+      "exceeds the entry size limit",
       () => lawOf(lists({ encode: (value) => (value.length === 0 ? [] : ["x".repeat(5_000_000)]) }), [[3]]),
     ],
     ["total", "joins some", () => lawOf(numbers({ join: refusing }), NUMBERS)],
