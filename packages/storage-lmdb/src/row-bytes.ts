@@ -50,7 +50,16 @@ export const ROW_KEYS = {
 };
 
 const copyOf = (source: Uint8Array, start: number, end: number): Uint8Array => {
-  const target = arena.take(end - start);
-  target.set(new Uint8Array(source.buffer, source.byteOffset + start, end - start));
+  const length = end - start;
+  if (length === 0) return EMPTY;
+  const target = arena.take(length);
+  if (length > LOOP_BYTES_MAX) target.set(new Uint8Array(source.buffer, source.byteOffset + start, length));
+  else for (let at = 0; at < length; at += 1) target[at] = source[start + at] as number;
   return target;
 };
+
+/** The value of most index rows. */
+const EMPTY = new Uint8Array(0);
+
+/** Up to this length, a loop is faster than creating the view that `set` needs. */
+const LOOP_BYTES_MAX = 128;

@@ -5,17 +5,17 @@ const BLOCK_BYTES = 64 * 1024;
  * keeps its whole block in memory.
  */
 export class ByteArena {
-  #block = new Uint8Array(0);
+  #block = new ArrayBuffer(0);
   #used = 0;
 
   /** Returns `length` bytes with unspecified content. A large value gets its own block. */
   take(length: number): Uint8Array {
     if (length > BLOCK_BYTES / 4) return new Uint8Array(length);
-    if (this.#used + length > this.#block.length) {
-      this.#block = new Uint8Array(BLOCK_BYTES);
+    if (this.#used + length > this.#block.byteLength) {
+      this.#block = new ArrayBuffer(BLOCK_BYTES);
       this.#used = 0;
     }
     this.#used += length;
-    return this.#block.subarray(this.#used - length, this.#used);
+    return new Uint8Array(this.#block, this.#used - length, length);
   }
 }

@@ -93,7 +93,8 @@ export class GroupTotals {
   /** Returns the groups of an entry, and creates those that are new. @throws ReplicaError `invalid_argument`. */
   groupsOf(attributes: Attributes): readonly Group[] {
     let node = this.#root;
-    for (const [level, { attribute, periodOf }] of this.#by.entries()) {
+    for (let level = 0; level < this.#by.length; level += 1) {
+      const { attribute, periodOf } = this.#by[level] as Grouping;
       const value = actualValue(attributes, attribute);
       if (Array.isArray(value)) return this.#groupsOfSets(node, this.#by.slice(level), attributes);
       node = childOf(node, value, periodOf);

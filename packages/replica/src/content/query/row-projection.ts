@@ -6,6 +6,7 @@ import type { Constraints } from "../../database/constraint-index.js";
 import { RECORD_OFFSET } from "../../database/rows.js";
 import { masksAnything } from "../../schema/constraint/constraints.js";
 import { setOwn } from "../../schema/kind/visible-value.js";
+import { inOneBuffer } from "../read/one-buffer.js";
 
 /**
  * Reads some attributes from the stored row of an entry, with values in their stored form. Returns `"other-kind"` for an
@@ -28,8 +29,9 @@ export const rowProjection = (
   const places = stored.map((name) => found.names.indexOf(name));
   const kindPlace = found.names.indexOf(KIND);
   const kindName = encodeValue(of?.name ?? "");
-  return (row) => {
-    if (!found.find(row, RECORD_OFFSET, row.length)) return undefined;
+  return (whole) => {
+    const row = inOneBuffer(whole);
+    if (!found.find(row, RECORD_OFFSET, whole.length)) return undefined;
     if (of) {
       const start = found.values[kindPlace] as number;
       if (start === 0 ? !of.isUnnamed : !startsWith(row, start, kindName)) return "other-kind";
@@ -39,7 +41,7 @@ export const rowProjection = (
       const { name, attribute } = wanted[at] as (typeof wanted)[number];
       const place = places[at] as number;
       const start = found.values[place] as number;
-      const value = start === 0 ? attribute?.default : readValue(row.subarray(start, found.ends[place]));
+      const value = start === 0 ? attribute?.default : readValue(whole.subarray(start, found.ends[place]));
       if (value === undefined ? attribute?.absent !== undefined : attribute && !fitsType(value, attribute.rules))
         return undefined;
       if (value !== undefined) setOwn(attributes, name, value);

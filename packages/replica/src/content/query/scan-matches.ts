@@ -1,4 +1,5 @@
 import { elementKey, UUID_BYTES, type Value } from "@concordat/crdt";
+import type { Row } from "@concordat/storage";
 import type { Attributes } from "../../api/entry.js";
 import { uuidAtEnd } from "../../database/key-space.js";
 import { pagesOf } from "../../database/snapshot-reads.js";
@@ -102,17 +103,28 @@ const scanIndex = async (
   const needed = new Set([...names, ...attributesOfWhere(rest)]);
   const decoded = parts.map((name) => (needed.has(name) ? name : undefined));
   while (decoded.length > 0 && decoded.at(-1) === undefined) decoded.pop();
-  for await (const rows of pagesOf(snapshot, range, INDEX_ROWS_TOGETHER)) {
-    for (const { key } of rows) {
-      const attributes: Record<string, Value> = {};
-      let start = offset;
-      for (const name of decoded) {
-        const end = orderedEnd(key, start);
-        const value = name === undefined ? undefined : readOrdered(key, start, end);
-        if (value !== undefined) setOwn(attributes, name as string, value);
-        start = end;
-      }
-      if (matchesWhere(attributes, rest)) sink.add(attributes, key);
+  // Rows are sorted, so the first value is usually that of the previous row, and need not be decoded again.
+  let first: { readonly key: Uint8Array; readonly end: number; readonly value: Value | undefined } | undefined;
+  const visit = ({ key }: Row): void => {
+    if (first === undefined || !isSameBetween(key, first.key, offset, first.end)) {
+      const end = orderedEnd(key, offset);
+      first = { key, end, value: decoded[0] === undefined ? undefined : readOrdered(key, offset, end) };
     }
-  }
+    const attributes: Record<string, Value> = {};
+    let start = first.end;
+    if (first.value !== undefined) setOwn(attributes, decoded[0] as string, first.value);
+    for (let at = 1; at < decoded.length; at += 1) {
+      const [name, end] = [decoded[at], orderedEnd(key, start)];
+      const value = name === undefined ? undefined : readOrdered(key, start, end);
+      if (value !== undefined) setOwn(attributes, name as string, value);
+      start = end;
+    }
+    if (matchesWhere(attributes, rest)) sink.add(attributes, key);
+  };
+  for await (const rows of pagesOf(snapshot, range, INDEX_ROWS_TOGETHER)) rows.forEach(visit);
+};
+
+const isSameBetween = (one: Uint8Array, other: Uint8Array, start: number, end: number): boolean => {
+  for (let at = end - 1; at >= start; at -= 1) if (one[at] !== other[at]) return false;
+  return true;
 };

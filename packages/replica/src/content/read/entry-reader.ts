@@ -17,6 +17,7 @@ import { masksOf } from "../../schema/constraint/mask.js";
 import { liveView, lookupView } from "../../schema/view/entry-view.js";
 import { listedView } from "../../schema/view/kind-view.js";
 import { plainEntryView } from "../../schema/view/plain-entry-view.js";
+import { inOneBuffer } from "./one-buffer.js";
 
 /**
  * Reads one entry. This is the most common read, so it skips all work for constraints that the schema does not have.
@@ -72,15 +73,6 @@ export const storedViews = async (
   const states = values.map((value) => value && stateOf(database, value));
   const masks = await masksOf(database, source, states);
   return states.map((state, at) => listedView(liveView(state, constraints.merges, masks[at]), of));
-};
-
-const ONE_BUFFER = new Uint8Array(4_096);
-
-/** Copies a short row into a shared buffer, which is faster than creating a new `DataView` for it. */
-const inOneBuffer = (row: Uint8Array): Uint8Array => {
-  if (row.length > ONE_BUFFER.length) return row;
-  ONE_BUFFER.set(row);
-  return ONE_BUFFER;
 };
 
 /**

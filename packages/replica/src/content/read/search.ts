@@ -7,6 +7,7 @@ import { ReplicaError } from "../../api/replica-error.js";
 import { RECORD_OFFSET } from "../../database/rows.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { actualValue } from "../../schema/view/kind-view.js";
+import { inOneBuffer } from "./one-buffer.js";
 
 /**
  * Returns a test for whether attributes contain every word of `search`, ignoring case and accents. It searches strings,
@@ -41,9 +42,11 @@ export const searchRefusal = (search: string, { attributes, byStored }: EntryKin
     }
     return false;
   };
-  return (row) =>
-    found.find(row, RECORD_OFFSET, row.length) &&
-    words.some((spellings) => !spellings.some((spelling) => mayOccur(row, spelling)));
+  return (stored) => {
+    const row = inOneBuffer(stored);
+    if (!found.find(row, RECORD_OFFSET, stored.length)) return false;
+    return words.some((spellings) => !spellings.some((spelling) => mayOccur(row, spelling)));
+  };
 };
 
 /** Checks the MessagePack value between `start` and `end`. Only ASCII strings can be compared byte by byte. */
@@ -53,8 +56,11 @@ const mayContain = (row: Uint8Array, start: number, end: number, word: Uint8Arra
   if (isNumber) return isNumeric;
   const header = (first & 0xe0) === 0xa0 ? 1 : first === 0xd9 ? 2 : first === 0xda ? 3 : 0;
   if (header === 0) return first !== 0xc2 && first !== 0xc3;
+  const initial = (word[0] ?? 0) | 0x20;
   for (let at = start + header; at < end; at += 1) {
-    if ((row[at] as number) >= 0x80) return true;
+    const byte = row[at] as number;
+    if (byte >= 0x80) return true;
+    if ((byte | 0x20) !== initial) continue;
     let same = 0;
     while (same < word.length && at + same < end && lowerCase(row[at + same] as number) === word[same]) same += 1;
     if (same === word.length) return true;
