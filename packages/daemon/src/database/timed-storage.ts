@@ -1,6 +1,9 @@
-import type { Storage, Store } from "@concordat/storage";
+import { type Storage, StorageError, type Store } from "@concordat/storage";
 
-/** Called after each commit with the time that it took to become durable or to fail. */
+/**
+ * Called after each commit with the time that it took to become durable or to fail. Also called when a read finds that
+ * all further commits will fail, because a write that reads first would then never reach its commit.
+ */
 export type ObserveCommit = (seconds: number, error?: unknown) => void;
 
 export const timedStorage = (storage: Storage, observe: ObserveCommit): Storage => ({
@@ -15,10 +18,10 @@ export const timedStorage = (storage: Storage, observe: ObserveCommit): Storage 
 
 const timedStore = (store: Store, observe: ObserveCommit): Store => ({
   supports: store.supports,
-  getMany: (keys) => store.getMany(keys),
+  getMany: (keys) => store.getMany(keys).catch((error) => reportIfFinal(error, observe)),
   ...(store.readNow && { readNow: store.readNow.bind(store) }),
   ...(store.room && { room: store.room.bind(store) }),
-  snapshot: () => store.snapshot(),
+  snapshot: () => store.snapshot().catch((error) => reportIfFinal(error, observe)),
   close: () => store.close(),
   commit: async (batch) => {
     const startedAtMs = performance.now();
@@ -32,3 +35,8 @@ const timedStore = (store: Store, observe: ObserveCommit): Store => ({
     observe(seconds());
   },
 });
+
+const reportIfFinal = (error: unknown, observe: ObserveCommit): never => {
+  if (error instanceof StorageError && error.isFinal) observe(0, error);
+  throw error;
+};
