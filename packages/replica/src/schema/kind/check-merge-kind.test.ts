@@ -56,7 +56,7 @@ describe("checkMergeKind reports the violated law and a counterexample", () => {
     ],
     [
       "associative",
-      "halves",
+      "averages",
       () =>
         lawOf(numbers({ empty: 0, join: (a, b) => (a === b ? a : a === 0 ? b : b === 0 ? a : (a + b) / 2) }), NUMBERS),
     ],
@@ -66,7 +66,7 @@ describe("checkMergeKind reports the violated law and a counterexample", () => {
     ["decoded", "cannot decode its own encoding", () => lawOf(numbers({ encode: String }), NUMBERS)],
     [
       "deterministic",
-      "counts",
+      "encodes differently on each call",
       () =>
         lawOf(
           numbers({
@@ -114,11 +114,11 @@ describe("checkMergeKind reports the violated law and a counterexample", () => {
       "exceeds the entry size limit",
       () => lawOf(lists({ encode: (value) => (value.length === 0 ? [] : ["x".repeat(5_000_000)]) }), [[3]]),
     ],
-    ["total", "joins some", () => lawOf(numbers({ join: refusing }), NUMBERS)],
+    ["total", "throws for some values", () => lawOf(numbers({ join: refusing }), NUMBERS)],
   ])('reports the law "%s" for a merge type that %s', (law, _, run) => {
     const error = run();
     expect(error).toMatchObject({ law });
-    expect(error.message).toContain(`is not ${law}`);
+    expect(error.message).toContain(`violates the "${law}" law`);
     expect(error.message).toContain("(seed 7)");
     expect(error.counterexample.length).toBeGreaterThan(0);
   });
