@@ -8,7 +8,7 @@ import { storedEntryLimits } from "./database/rows.js";
 import { restore } from "./replacement/restore.js";
 import { StagingDatabases } from "./replacement/staging-databases.js";
 import { type ReplicaOptions, settingsOf } from "./replica-options.js";
-import { Turn } from "./runtime/turn.js";
+import { Mutex } from "./runtime/mutex.js";
 
 /** The options of `restoreStorage`: those of `Replica.restore`, and the relevant ones of `openReplica`. */
 export interface RestoreStorageOptions
@@ -53,7 +53,7 @@ export const restoreStorage = async (options: RestoreStorageOptions): Promise<Re
     const context = {
       ...settings,
       staging,
-      turn: new Turn(),
+      writeLock: new Mutex(),
       storedLimits: entryLimits,
       live: () => settings,
       replaced: () => (isUnreadable ? undefined : current),

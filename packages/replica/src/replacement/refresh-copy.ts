@@ -182,7 +182,7 @@ export class RefreshCopy {
     this.#next.setCursor(cursor);
     this.#chunks += 1;
     if (this.#committing === undefined) this.#commitNext();
-    await this.#index?.makeRoom(this.database.store);
+    await this.#index?.flushIfFull(this.database.store);
   }
 
   #isBeyondStored(records: PackedRecords): boolean {

@@ -121,16 +121,16 @@ describe("a disk that was rolled back", () => {
 
   test("fork recovery changes version vectors as the timeline in docs/internals/data-model.md shows", async () => {
     const seen = ({ replica }: TestNode, server: ServerUuid) => replica.status().ruv.get(server)?.seen ?? 0;
-    const parting = seen(a, former);
+    const forkPoint = seen(a, former);
     await forgetAfter(() => a.replica.create({ title: "b" }));
     const forgotten = seen(b, former);
-    expect([seen(a, former), forgotten > parting]).toEqual([parting, true]);
+    expect([seen(a, former), forgotten > forkPoint]).toEqual([forkPoint, true]);
     await a.replica.create({ title: "c" });
     const later = seen(a, former);
     expect(later).toBeGreaterThan(forgotten);
     expect(kindOf(await pullOnce(a, b))).toBe("forked");
     const successor = a.replica.serverUuid;
-    expect([seen(a, former), seen(a, successor)]).toEqual([parting, later]);
+    expect([seen(a, former), seen(a, successor)]).toEqual([forkPoint, later]);
     await heal([a, b]);
     for (const node of [a, b]) expect(seen(node, former)).toBe(forgotten);
     expect(seen(b, successor)).toBe(seen(a, successor));

@@ -71,13 +71,13 @@ const moveEntriesWith = async (database: Database, attributes: ReadonlySet<strin
  */
 const makeRows = async (database: Database, signal?: AbortSignal): Promise<void> => {
   const { index, store } = database;
-  await expectRoomForRows(database);
+  await expectSpaceForRows(database);
   await removeRows(store, ROWS_OF_SCHEMA);
   const rows = new BulkRows(index);
   for await (const states of shownStates(database, index.constraints.named)) {
     signal?.throwIfAborted();
     for (const state of states) rows.add(state);
-    await rows.makeRoom(store);
+    await rows.flushIfFull(store);
   }
   await rows.finish(store, [], signal);
   await joinCreations(database, signal);
@@ -87,7 +87,7 @@ const makeRows = async (database: Database, signal?: AbortSignal): Promise<void>
  * Checks that there is enough disk space for new indexes before the old ones are removed, whose space can be reused.
  * The size is estimated from the first page of entries.
  */
-export const expectRoomForRows = async (database: Database, index = database.index): Promise<void> => {
+export const expectSpaceForRows = async (database: Database, index = database.index): Promise<void> => {
   const { state, store } = database;
   for await (const states of shownStates(database, index.constraints.named)) {
     const ofEntry = bytesOf(states.flatMap((one) => allRowsOf(one, index))) / states.length;

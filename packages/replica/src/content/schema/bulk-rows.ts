@@ -51,7 +51,7 @@ export class BulkRows {
    * Starts committing the current run if it is full. Call it after adding entries. It waits only for the previous
    * commit.
    */
-  async makeRoom(store: Store): Promise<void> {
+  async flushIfFull(store: Store): Promise<void> {
     if (this.#run.byteLength < this.#runBytesMax) return;
     // Double the run size, because each run rewrites the pages of earlier ones. It is capped because the last run
     // delays the end.

@@ -54,7 +54,7 @@ export class FamilySweep {
 
   /** Ends when all children are in place, or when the circumstances change. Never rejects. */
   async #sweep(circumstances: Circumstances, attribute: string): Promise<void> {
-    const { clock, closing, log, turn } = this.context;
+    const { clock, closing, log, writeLock } = this.context;
     const sweepPage = async (after: Uuid | undefined): Promise<Uuid | undefined> => {
       const { database } = circumstances;
       const fingerprint = fingerprintOf(circumstances);
@@ -71,7 +71,7 @@ export class FamilySweep {
     let reached: Uuid | undefined;
     for (let failures = 0; !closing.aborted; ) {
       try {
-        reached = await turn.run(() => sweepPage(reached));
+        reached = await writeLock.run(() => sweepPage(reached));
         if (reached === undefined) return;
         failures = 0;
       } catch (error) {

@@ -12,11 +12,11 @@ import { encodeHeader } from "./backup-header.js";
  * for bytes, and writes continue meanwhile.
  */
 export async function* backupDatabase(
-  { clock, closing, createHash, database, turn }: ReplicaContext,
+  { clock, closing, createHash, database, writeLock }: ReplicaContext,
   software: string,
   { identity, origin, signal }: BackupOptions,
 ): AsyncGenerator<Uint8Array> {
-  const { header, snapshot } = await turn.run(async () => {
+  const { header, snapshot } = await writeLock.run(async () => {
     const { snapshot, ruv } = await takeStatedSnapshot(database());
     const { domainUuid, serverUuid, state } = database();
     const seen = new Map([...ruv].map(([server, row]) => [server, row.seen]));

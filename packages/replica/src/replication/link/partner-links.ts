@@ -6,7 +6,7 @@ import type { PartnerStatus, RefreshProgress } from "../../api/replica-status.js
 import type { DatabaseState } from "../../database/database.js";
 import { jsonRow } from "../../database/meta.js";
 import { isSameRights } from "../../database/site-state.js";
-import { Turn } from "../../runtime/turn.js";
+import { Mutex } from "../../runtime/mutex.js";
 import type { PullingContext } from "../consumer/pull.js";
 import { pausedReport } from "./link-state.js";
 import { type LinkContext, PartnerLink } from "./partner-link.js";
@@ -31,7 +31,7 @@ export class PartnerLinks {
    * Serializes pausing and resuming. This cannot use the write lock, because a link that is stopping may be waiting for
    * it.
    */
-  readonly #pausing = new Turn();
+  readonly #pausing = new Mutex();
   #ending: Promise<unknown> = Promise.resolve();
 
   constructor(private readonly context: LinkContext) {}
@@ -123,8 +123,8 @@ export class PartnerLinks {
 
   /** Stores the paused partners. The change takes effect only once it is durable. */
   #setPaused(paused: ReadonlyMap<string, number>): Promise<void> {
-    const { database, turn } = this.context;
-    return turn.run(async () => {
+    const { database, writeLock } = this.context;
+    return writeLock.run(async () => {
       await database().store.commit({ operations: this.pausedRows(paused) });
       this.#paused = paused;
     });

@@ -9,8 +9,8 @@ import {
 import { rulesToSend } from "../../database/rule-list.js";
 import type { Restamping } from "../../history/restamping.js";
 import { within } from "../../runtime/abort-scope.js";
+import { Mutex } from "../../runtime/mutex.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
-import { Turn } from "../../runtime/turn.js";
 import { type SupplierContext, SupplierSession } from "../supplier/supplier.js";
 import type { LinkedContext } from "./partner-links.js";
 
@@ -30,7 +30,7 @@ export class Supplying {
   /** The connections on which this node has not sent its hello yet. */
   readonly #silent = new Set<Channel>();
   readonly #ended = new Set<Promise<void>>();
-  readonly #digestTurn = new Turn();
+  readonly #digestLock = new Mutex();
   /** The monotonic time of the last warning about each partner. It keeps repeated connections from flooding the log. */
   readonly #complainedAtMs = new Map<string, number>();
 
@@ -113,7 +113,7 @@ export class Supplying {
       if (links.isPaused(partner)) throw paused();
       await new SupplierSession({
         ...this.context,
-        digestTurn: this.#digestTurn,
+        digestLock: this.#digestLock,
         database,
         conversation,
         consumer,

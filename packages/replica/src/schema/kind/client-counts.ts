@@ -51,9 +51,12 @@ export const newInCount = (state: AttributeState, { by, step, total }: ClientCou
   const rows = rowsOf(state);
   const [known, before] = rows.get(`+${by}`) ?? [-1, 0];
   if (step <= known) return undefined;
-  const [turn, added] = rows.get(`-${server}`) ?? [0, 0];
+  const [serverStep, added] = rows.get(`-${server}`) ?? [0, 0];
   const amount = total - before;
-  return { amount, value: encodeRows(rows.set(`+${by}`, [step, total]).set(`-${server}`, [turn + 1, added - amount])) };
+  return {
+    amount,
+    value: encodeRows(rows.set(`+${by}`, [step, total]).set(`-${server}`, [serverStep + 1, added - amount])),
+  };
 };
 
 /**

@@ -1,7 +1,7 @@
 import { ReplicaError } from "../api/replica-error.js";
 
 /** A first-in, first-out mutex. Its main use is the replica's write lock, which reads never need. */
-export class Turn {
+export class Mutex {
   isTransacting = false;
   #last: Promise<unknown> = Promise.resolve();
 
