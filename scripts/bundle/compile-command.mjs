@@ -41,7 +41,9 @@ process.chdir(directory);
 writeFileSync("server.toml", 'db_path = "./data"\n');
 // Write the cache on exit, because the server exits the process itself.
 process.on("exit", () => {
-  rmSync(directory, { recursive: true, force: true });
+  // Windows cannot remove the working directory.
+  process.chdir(tmpdir());
+  rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
   for (const { file, script } of loaded.values()) {
     const compiled = `${file}.${process.version}-${process.arch}`;
     writeFileSync(compiled, script.createCachedData());

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { dirname, join, relative, resolve } from "node:path";
+import { dirname, join, relative, resolve, sep } from "node:path";
 import { root, sources } from "./workspace-sources.mjs";
 
 const packages = join(root, "packages");
@@ -35,7 +35,9 @@ export const declare = (files, types) => {
       const target = targetOf(name, file);
       if (!target) return whole;
       keep(target);
-      const path = relative(dirname(file), target).replace(/\.d\.ts$/, ".js");
+      const path = relative(dirname(file), target)
+        .replaceAll(sep, "/")
+        .replace(/\.d\.ts$/, ".js");
       return `${before}"${path.startsWith(".") ? path : `./${path}`}"`;
     });
     writeFileSync(

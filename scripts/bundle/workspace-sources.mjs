@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
-import { join } from "node:path";
+import { isAbsolute, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { packageFolders } from "../package-folders.mjs";
 
@@ -51,7 +51,8 @@ export const workspaceSources = {
       loader: "ts",
     }));
     onResolve({ filter: /^[^./]/ }, ({ path, kind }) => {
-      if (kind === "entry-point") return undefined;
+      // On Windows, an absolute path starts with a drive letter and so matches the filter.
+      if (kind === "entry-point" || isAbsolute(path)) return undefined;
       if (sources.has(path)) return { path: sources.get(path), sideEffects: false };
       // Resolve data files, such as the protocol's test vectors.
       const [, file] = /^@concordat\/(.+\.json)$/.exec(path) ?? [];

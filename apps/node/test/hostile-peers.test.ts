@@ -1,5 +1,4 @@
 import { randomBytes } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { appendFile } from "node:fs/promises";
 import { connect as connectTcp, type Socket } from "node:net";
 import { connect as connectSecurely, type TLSSocket } from "node:tls";
@@ -23,6 +22,7 @@ import { eventually } from "./testing/eventually.js";
 import { freePort } from "./testing/free-port.js";
 import type { TestNode } from "./testing/node.js";
 import { createNode } from "./testing/nodes.js";
+import { residentMiB } from "./testing/resident-memory.js";
 
 const LIAR = "11111111-1111-4111-8111-111111111111" as ServerUuid;
 
@@ -109,9 +109,6 @@ const served = async (channel: Channel): Promise<void> => {
   await conversation.send({ type: "ping" });
   expect(await conversation.receive()).toEqual({ type: "pong" });
 };
-
-const residentMiB = (node: TestNode): number =>
-  Number(/VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${node.process.pid}/status`, "utf8"))?.[1]) / 1_024;
 
 const trickle = (socket: Socket, byte: number): void => {
   const timer = setInterval(() => socket.write(Uint8Array.of(byte)), 100);

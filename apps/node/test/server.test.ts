@@ -231,6 +231,17 @@ describe("graceful shutdown", () => {
   /** The server responds to this header as soon as it starts handling the request. */
   const CONTINUE = { expect: "100-continue" };
 
+  it("shuts down for concordat stop, which returns once the database is closed", async () => {
+    const node = await createProcess();
+    await node.start();
+    await node.put({ title: "kept" });
+    expect(await node.json("stop")).toEqual({ stopped: true });
+    // Without a daemon, verify opens the database itself.
+    expect((await node.run("verify")).exitCode).toBe(0);
+    expect(await node.process.exited()).toBe(0);
+    expect((await node.run("stop")).stderr).toContain("The daemon is not running");
+  });
+
   it("finishes running requests, ends change feeds, rejects new requests, keeps its writes, and exits with 0", async () => {
     const node = await createProcess();
     await node.start();

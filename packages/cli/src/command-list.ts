@@ -30,6 +30,10 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Lis
       summary: "Run the node",
       load: async () => (await import("./commands/server.js")).addServer,
     },
+    stop: {
+      summary: "Shut the running node down",
+      load: async () => (await import("./commands/stop.js")).addStop,
+    },
     status: {
       summary: "Show the state of this node and its partners",
       load: async () => (await import("./commands/status.js")).addStatus,

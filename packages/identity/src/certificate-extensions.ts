@@ -33,6 +33,22 @@ export const readCertificateExtensions = (extensions: readonly DerElement[]): Ce
   return { hosts: subjectAltName ? elementsOf(subjectAltName, TAG.sequence).flatMap(hostOf) : [] };
 };
 
+const ENFORCED: readonly string[] = [
+  EXTENSION.basicConstraints,
+  EXTENSION.keyUsage,
+  EXTENSION.extendedKeyUsage,
+  EXTENSION.subjectAltName,
+];
+/** This obsolete extension limits the purposes of a certificate, even if it is not critical. */
+const NETSCAPE_CERTIFICATE_TYPE = "2.16.840.1.113730.1.1";
+
+/** Returns whether an extension restricts the certificate in a way that `readCertificateExtensions` does not check. */
+export const isUnknownRestriction = (extension: DerElement): boolean => {
+  const [identifier] = readExtension(extension);
+  const isCritical = elementsOf(extension, TAG.sequence).length === 3;
+  return identifier === NETSCAPE_CERTIFICATE_TYPE || (isCritical && !ENFORCED.includes(identifier));
+};
+
 /**
  * Reads an extension, which consists of an identifier, an optional critical flag, and DER content in an octet string.
  */

@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { readCertificateExtensions } from "./certificate-extensions.js";
+import { isUnknownRestriction, readCertificateExtensions } from "./certificate-extensions.js";
 import { CERTIFICATE_LABEL, decodeCertificateText } from "./certificate-text.js";
 import {
   bitsOf,
@@ -83,6 +83,19 @@ export const readCertificate = (input: Uint8Array | string): Certificate => {
     notAfterMs,
     hosts,
   };
+};
+
+/**
+ * Returns whether a certificate can authenticate a node without any verification by the TLS library. It must pass
+ * `readCertificate`, and have no unknown critical extension. The validity period is not checked.
+ */
+export const isNodeCertificate = (der: Uint8Array): boolean => {
+  try {
+    readCertificate(der);
+    return !readFields(der).extensions.some(isUnknownRestriction);
+  } catch {
+    return false;
+  }
 };
 
 /**

@@ -1,6 +1,7 @@
-import { link, mkdtemp, open, rename, rm, stat } from "node:fs/promises";
+import { link, mkdtemp, open, rm, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { ensureDirectory, syncDirectory, writeSynced } from "@concordat/storage/durable-files";
+import { ensureDirectory, renameFile, syncDirectory, writeSynced } from "@concordat/storage/durable-files";
+import { effectiveMode, restrictToOwner, shellWord } from "@concordat/storage/operating-system";
 import {
   type CreateIdentityOptions,
   createIdentity,
@@ -55,7 +56,7 @@ const load = async (path: string): Promise<Identity | undefined> => {
  * Throws `key_mismatch` or `key_malformed` before it writes anything, and `identity_file_io` if the write fails.
  */
 export const saveIdentity = async (directory: string, identity: Identity): Promise<void> => {
-  await publish(identityFilePath(directory), identity, rename);
+  await publish(identityFilePath(directory), identity, renameFile);
 };
 
 /**
@@ -89,7 +90,7 @@ export const loadOrCreateSuccessor = (
  */
 export const adoptSuccessor = (directory: string): Promise<void> =>
   reportingFailure("replace", identityFilePath(directory), async () => {
-    await rename(successorFilePath(directory), identityFilePath(directory));
+    await renameFile(successorFilePath(directory), identityFilePath(directory));
     await syncDirectory(directory);
   });
 
@@ -123,6 +124,7 @@ const publish = async (
     await ensureDirectory(resolve(directory));
     const temporary = await mkdtemp(join(directory, ".identity-"));
     try {
+      await restrictToOwner(temporary);
       await writeSynced(join(temporary, "identity.pem"), text, "wx");
       return await unlessExists(place(join(temporary, "identity.pem"), path));
     } finally {
@@ -138,7 +140,7 @@ const readSecret = async (path: string): Promise<string | undefined> => {
   try {
     const { mode, size } = await file.stat();
     // Kubernetes grants a volume's group (`fsGroup`) access to every file on each mount.
-    if ((mode & 0o007) !== 0) {
+    if ((effectiveMode(mode) & 0o007) !== 0) {
       const rights = (mode & 0o777).toString(8).padStart(4, "0");
       throw new IdentityError(
         "key_file_permissions",
@@ -163,7 +165,7 @@ const readSecret = async (path: string): Promise<string | undefined> => {
  */
 const refuseOpenDirectory = async (directory: string): Promise<void> => {
   const { mode } = await stat(directory);
-  if ((mode & 0o002) === 0 || (mode & 0o1000) !== 0) return;
+  if ((effectiveMode(mode) & 0o002) === 0 || (mode & 0o1000) !== 0) return;
   throw new IdentityError(
     "key_file_permissions",
     `${directory} is writable by all users, so anyone could replace the private key in it. Run: chmod o-w ${shellWord(directory)}`,
@@ -211,6 +213,3 @@ const errorCode = (error: unknown): string | undefined => {
   const { code } = Object(error) as { readonly code?: unknown };
   return code === undefined ? undefined : String(code);
 };
-
-const shellWord = (text: string): string =>
-  /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;

@@ -1,4 +1,4 @@
-export { type Certificate, readCertificate, sameCertificate } from "./certificate.js";
+export { type Certificate, isNodeCertificate, readCertificate, sameCertificate } from "./certificate.js";
 export { type CertificateValidity, certificateValidity } from "./certificate-validity.js";
 export { ed25519PublicKey, ed25519Verify } from "./ed25519.js";
 export { fingerprint } from "./fingerprint.js";

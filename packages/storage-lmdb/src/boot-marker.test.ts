@@ -12,10 +12,10 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
+import { type MarkerPlace, systemMarkerPlace } from "@concordat/storage/operating-system";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { BootMarker } from "./boot-marker.js";
 import { lmdbStorage } from "./lmdb-storage.js";
-import { type MarkerPlace, systemMarkerPlace } from "./marker-place.js";
 
 let root: string;
 let database: string;

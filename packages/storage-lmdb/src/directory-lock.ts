@@ -31,6 +31,14 @@ export const lockDirectory = async (directory: string): Promise<DirectoryLock> =
       await reader.release();
       await handle.close();
     };
+    // LMDB has just written this header. If it is unreadable, the next start could not read a database's header either.
+    if (!isDatabaseFile(file)) {
+      await reader.release();
+      throw new StorageError(
+        "storage_unavailable",
+        `Cannot use ${directory}, because LMDB's file format on this processor is not supported. No data was changed. Use a little-endian machine, or PostgreSQL storage.`,
+      );
+    }
     await writeHolder(handle).catch(() => undefined);
     return { release };
   } catch (error) {

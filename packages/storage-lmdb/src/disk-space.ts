@@ -1,6 +1,6 @@
 import { open, rm, stat, statfs } from "node:fs/promises";
 import { syncFile } from "@concordat/storage/durable-files";
-import { isDiskFull } from "./medium-error.js";
+import { isDiskFull, systemAbilities } from "@concordat/storage/operating-system";
 
 const ZEROS = new Uint8Array(1 << 20);
 
@@ -12,7 +12,7 @@ export const hasDiskSpace = async (file: string, bytes: number): Promise<boolean
   const probe = `${file}.probe`;
   try {
     const { size } = await stat(file);
-    await writeProbe(probe, bytes, size + bytes);
+    await writeProbe(probe, bytes, systemAbilities().hasSparseFiles ? size + bytes : bytes);
     return true;
   } catch (error) {
     return !isDiskFull(error);

@@ -12,8 +12,15 @@ export const KEY_BYTES_MAX = 1978;
 /** The maximum number of readers. Each open snapshot uses one, which takes 64 bytes in the lock file. */
 const READERS_MAX = 4096;
 
-/** Opens an LMDB file. A missing file is created with mode 0600 or stricter. */
-export const openEnvironment = async (file: string, mapBytes: number): Promise<Environment> => {
+/** The address space that a small database reserves. */
+const MAP_BYTES_MIN = 64 * 2 ** 20;
+
+/**
+ * Opens an LMDB file. A missing file is created with mode 0600 or stricter.
+ *
+ * @param mapBytes The initial size of the memory map. LMDB raises it to the size of the data.
+ */
+export const openEnvironment = async (file: string, mapBytes = MAP_BYTES_MIN): Promise<Environment> => {
   const { open } = await loadLmdb();
   const options: RootDatabaseOptions & { readonly permissionsMode: number } = {
     // Store bytes unchanged, bypassing lmdb's own encoder.
@@ -27,7 +34,7 @@ export const openEnvironment = async (file: string, mapBytes: number): Promise<E
     // rejection, which crashes the process.
     eventTurnBatching: false,
     noSubdir: true,
-    // Reserve the whole map, so that it never moves while the file grows. `Capacity` limits the size.
+    // When the map is full, lmdb-js maps twice as much and keeps the old map for the snapshots that still use it.
     mapSize: mapBytes,
     maxReaders: READERS_MAX,
     permissionsMode: 0o600,

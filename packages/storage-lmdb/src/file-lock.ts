@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import type { FileHandle } from "node:fs/promises";
+import { systemAbilities } from "@concordat/storage/operating-system";
 
 /** The exit code of `flock` when another descriptor holds the lock. */
 const TAKEN = 1;
@@ -14,6 +15,7 @@ const TAKEN = 1;
  * works between containers. The kernel releases it when the holder exits, even after `kill -9`.
  */
 export const lockFile = async (handle: FileHandle): Promise<"locked" | "taken" | "unsupported"> => {
+  if (!systemAbilities().inheritsFileLocks) return "unsupported";
   const command = spawn("flock", ["-n", "3"], { stdio: ["ignore", "ignore", "ignore", handle.fd] });
   let code: number | null;
   try {

@@ -47,7 +47,7 @@ export class LmdbStore implements Store {
 
   /** Opens the file and replays its log. Rejects with the error from LMDB or the file system. */
   static async open({ file, log, bytesMax, isCurrent, onClose }: LmdbStoreOptions): Promise<LmdbStore> {
-    const environment = await openEnvironment(file, bytesMax);
+    const environment = await openEnvironment(file);
     try {
       const opened = await WriteAheadLog.open(log, lastTransactionOf(environment));
       const commits = new CommitQueue({ ...opened, environment, file, bytesMax, isCurrent });

@@ -1,10 +1,8 @@
 import { constants } from "node:os";
 import { StorageError, type StorageErrorCode } from "@concordat/storage";
+import { isDiskFull } from "@concordat/storage/operating-system";
 
 const BAD_TRANSACTION = -30782;
-
-/** These error numbers mean that the disk is full or a quota or size limit is reached, not that the disk has failed. */
-const DISK_FULL = new Set<unknown>([constants.errno.ENOSPC, constants.errno.EDQUOT, constants.errno.EFBIG]);
 
 /** MDB_CORRUPTED, MDB_VERSION_MISMATCH and MDB_INVALID mean that the file is corrupt or has an unsupported version. */
 const CORRUPT_CODES = new Set<unknown>([-30796, -30794, -30793]);
@@ -25,13 +23,7 @@ const NOT_THE_DISK = ". This is a software bug, not a disk problem. Please repor
 const REMEDIES: Partial<Record<StorageErrorCode, string>> = {
   store_full: ". Free up disk space and try again.",
   store_io: ". Check the disk and the file permissions, then reopen the storage.",
-  store_corrupt: ". Restore a backup, or remove the file and refresh from a partner.",
-};
-
-/** Detects a full disk. LMDB reports the error number as a positive `code`, and Node.js as a negative `errno`. */
-export const isDiskFull = (error: unknown): boolean => {
-  const { code, errno } = Object(error) as { readonly code?: unknown; readonly errno?: unknown };
-  return DISK_FULL.has(code) || (typeof errno === "number" && DISK_FULL.has(-errno));
+  store_corrupt: ". Keep a copy of the file, then restore a backup or refresh from a partner.",
 };
 
 /** Detects EIO, which LMDB reports both for a partial write on a full disk and for a device failure. */

@@ -1,4 +1,7 @@
+import { open } from "node:fs/promises";
 import { BOUNDS_PER_OPERATION, DELETION, StorageError } from "@concordat/storage";
+import { syncFile } from "@concordat/storage/durable-files";
+import { systemAbilities } from "@concordat/storage/operating-system";
 import { hasDiskSpace, lacksDiskSpace } from "./disk-space.js";
 import { type Environment, freePageBytes } from "./environment.js";
 import { isBadTransaction, isPartialWrite } from "./medium-error.js";
@@ -63,6 +66,13 @@ export class TransactionWriter {
       this.#assertUsable(cause);
       throw cause;
     }
+    if (!systemAbilities().flushesSynchronousWrites) await this.#flushMetaPage();
+  }
+
+  /** Flushes the page that completes a transaction, which LMDB writes with `O_DSYNC` and does not sync afterwards. */
+  async #flushMetaPage(): Promise<void> {
+    const handle = await open(this.file, "r+");
+    await syncFile(handle).finally(() => handle.close());
   }
 
   /**

@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { Random } from "../fuzz/random.js";
@@ -6,6 +5,7 @@ import { shortDeadlines } from "../testing/clock-shift.js";
 import { eventually } from "../testing/eventually.js";
 import { converge, type TestNode, useProcesses } from "../testing/node.js";
 import { createPair } from "../testing/nodes.js";
+import { residentMiB } from "../testing/resident-memory.js";
 import { type NetworkFault, TcpProxy } from "./tcp-proxy.js";
 import { WriteLoad } from "./write-load.js";
 
@@ -69,9 +69,6 @@ const inSync = async (): Promise<void> => {
   await pair[0].linkIs({ origin: `repl://localhost:${proxies[1].port}` }, "in-sync");
   await pair[1].linkIs({ origin: `repl://localhost:${proxies[0].port}` }, "in-sync");
 };
-
-const residentMiB = (node: TestNode): number =>
-  Number(/VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${node.process.pid}/status`, "utf8"))?.[1]) / 1_024;
 
 const write = async (forMs: number): Promise<void> => {
   for (const load of loads) load.start();

@@ -3,6 +3,7 @@ import type { Readable } from "node:stream";
 import { text as textOf } from "node:stream/consumers";
 import { type Config, strictTexts } from "@concordat/config";
 import { CommandError, codeOf, EXIT_CODE, textLines } from "@concordat/system";
+import { connectToAdminSocket } from "@concordat/system/sockets";
 import { serverCommand } from "../terminal/server-command.js";
 import { parseAnswer } from "./parse-answer.js";
 import { plainGet } from "./plain-get.js";
@@ -64,19 +65,31 @@ const CONNECTIONS = {
   ...{ servername: "" },
 };
 
+/** Creates an agent whose connections go to the admin socket. */
+const agentFor = ({ config }: DaemonPlace, options: typeof CONNECTIONS): Agent =>
+  Object.assign(new Agent(options), {
+    createConnection: (_: unknown, fail: (error: unknown) => void) => {
+      try {
+        return connectToAdminSocket(config.adminBindPath);
+      } catch (error) {
+        return void fail(error);
+      }
+    },
+  });
+
 const UNAVAILABLE = 503;
 
 const connectDaemon = (place: DaemonPlace): DaemonClient => {
   // Loading the HTTP client is slow, so the agent is created only when it is needed.
   let agent: Agent | undefined;
   const respond = async (request: DaemonRequest): Promise<IncomingMessage> => {
-    agent ??= new Agent(CONNECTIONS);
+    agent ??= agentFor(place, CONNECTIONS);
     const over = (one: Agent) => readingFrom(place, () => responseTo(one, place, request));
     const response = await over(agent);
     if (response.statusCode !== UNAVAILABLE) return response;
     // A daemon that is shutting down responds with 503. Retry on a new connection to see whether it is still listening.
     response.destroy();
-    return over(new Agent({ ...CONNECTIONS, keepAlive: false }));
+    return over(agentFor(place, { ...CONNECTIONS, keepAlive: false }));
   };
   const send = async (request: DaemonRequest): Promise<IncomingMessage> => {
     const response = await respond(request);

@@ -1,4 +1,4 @@
-import { connect } from "node:net";
+import { connectToAdminSocket } from "@concordat/system/sockets";
 
 export interface PlainAnswer {
   readonly status: number;
@@ -6,7 +6,7 @@ export interface PlainAnswer {
 }
 
 /**
- * Sends a GET request over a Unix socket and reads the whole response. This bypasses Node.js's HTTP client, which takes
+ * Sends a GET request over the admin socket and reads the whole response. This bypasses Node.js's HTTP client, which takes
  * longer to load than most short commands take to run.
  *
  * Rejects with the socket's error, or with `ECONNRESET` if the connection closes before the response is complete.
@@ -14,7 +14,7 @@ export interface PlainAnswer {
 export const plainGet = (socketPath: string, path: string): Promise<PlainAnswer> =>
   new Promise((resolve, reject) => {
     const pieces: Uint8Array[] = [];
-    const socket = connect(socketPath);
+    const socket = connectToAdminSocket(socketPath);
     socket.on("error", reject);
     socket.on("data", (piece: Uint8Array) => void pieces.push(piece));
     socket.on("end", () => {

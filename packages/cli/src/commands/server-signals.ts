@@ -1,3 +1,4 @@
+import { systemAbilities } from "@concordat/storage/operating-system";
 import { EXIT_CODE } from "@concordat/system";
 
 /**
@@ -13,6 +14,7 @@ export class ServerSignals {
   #isReloadAsked = false;
 
   constructor() {
+    const { stopSignals } = systemAbilities();
     this.stopped = new Promise((resolve) => {
       let isFirst = true;
       const onStop = (signal: NodeJS.Signals): void => {
@@ -20,9 +22,9 @@ export class ServerSignals {
         isFirst = false;
         resolve(signal);
       };
-      process.on("SIGTERM", onStop);
-      process.on("SIGINT", onStop);
+      for (const signal of stopSignals) process.on(signal, onStop);
     });
+    if (stopSignals.includes("SIGHUP")) return;
     process.on("SIGHUP", () => {
       if (this.#reload) this.#reload();
       else this.#isReloadAsked = true;

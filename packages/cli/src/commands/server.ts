@@ -10,7 +10,7 @@ import { serverSignals } from "./server-signals.js";
 export const addServer = (program: Command): void => {
   const command = program
     .command("server")
-    .description("Run the node until it receives SIGTERM or SIGINT. SIGHUP reloads the configuration.");
+    .description("Run the node until `concordat stop`, SIGTERM or SIGINT ends it. SIGHUP reloads the configuration.");
   defineCommand(command, "concordat server -c server.toml", async ({ terminal, file }) => {
     const signals = serverSignals();
     // If a stop signal arrives now, nothing is open yet, so the process can exit immediately.
@@ -41,6 +41,7 @@ export const addServer = (program: Command): void => {
     void tellReady(logger);
     const exitCode = await Promise.race([
       signals.stopped.then((signal) => logStopSignal(logger, signal)),
+      daemon.stopRequested.then(() => logStopRequest(logger)),
       daemon.storageLost.then((error) => logStorageLost(logger, error)),
     ]);
     void tellStopping(logger);
@@ -51,6 +52,11 @@ export const addServer = (program: Command): void => {
 
 const logStopSignal = (logger: Logger, signal: NodeJS.Signals): ExitCode => {
   logger.info({ event: "server_stopping", signal }, "shutting down (send the signal again to exit immediately)");
+  return EXIT_CODE.ok;
+};
+
+const logStopRequest = (logger: Logger): ExitCode => {
+  logger.info({ event: "server_stopping" }, "shutting down at the request of concordat stop");
   return EXIT_CODE.ok;
 };
 

@@ -1,5 +1,6 @@
 import { chmod, stat } from "node:fs/promises";
 import { identityFilePath, successorFilePath } from "@concordat/identity";
+import { effectiveMode } from "@concordat/storage/operating-system";
 import type { Logger } from "../log/logger.js";
 
 /**
@@ -24,7 +25,7 @@ export const closeKeyFiles = async (directory: string, logger: Logger): Promise<
 
 const isOpenToGroupAlone = async (path: string): Promise<boolean> => {
   const mode = await stat(path).then(
-    (found) => found.mode,
+    (found) => effectiveMode(found.mode),
     () => 0,
   );
   return (mode & 0o070) !== 0 && (mode & 0o007) === 0;

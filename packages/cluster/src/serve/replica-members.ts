@@ -1,4 +1,5 @@
 import { type InviteOptions, MembershipError, RETIRED_RIGHTS, type SeenMember } from "@concordat/membership";
+import { canExportKeys } from "@concordat/protocol/tls";
 import type { Replica } from "@concordat/replica";
 import { type AreaList, listAreas } from "../membership/area-list.js";
 import { inviteNode } from "../membership/invite-node.js";
@@ -72,11 +73,15 @@ export interface ReplicaMembers {
 export const membersOf = ({ service }: NodeMembership, replica: Replica): ReplicaMembers => ({
   list: () => service.members,
   invite: async ({ name, ...options } = {}) => {
+    expectTokenSupport();
     const named = name === undefined ? options : { ...options, name: callerOrigin(name).text };
     return (await inCalls(() => inviteNode(service, replica, named))).token;
   },
   join: (token, { onProgress = () => undefined, signal = NEVER, ...options } = {}) =>
-    inCalls(async () => joined(await joinTopology(service, replica, { token, ...options }, { onProgress, signal }))),
+    inCalls(async () => {
+      expectTokenSupport();
+      return joined(await joinTopology(service, replica, { token, ...options }, { onProgress, signal }));
+    }),
   remove: (origin) => inCalls(() => service.remove(origin)),
   setAreas: (name, areas) => inCalls(() => service.setAreas(name, areas)),
   retire: (name) => inCalls(() => service.setAreas(name, RETIRED_RIGHTS)),
@@ -86,6 +91,15 @@ export const membersOf = ({ service }: NodeMembership, replica: Replica): Replic
   recover: () => inCalls(() => service.recover()),
   approve: (origin) => inCalls(() => service.approve(origin)),
 });
+
+/** Rejects a runtime that cannot bind a join token to a TLS connection, as the inviter and the joining node must. */
+const expectTokenSupport = (): void => {
+  if (canExportKeys()) return;
+  throw new MembershipError(
+    "join_refused",
+    "Join tokens need TLSSocket.exportKeyingMaterial(), which this runtime lacks (Deno does not implement it). Pass the partners and their certificates to serve() instead, or use Node.js or Bun.",
+  );
+};
 
 const NEVER = new AbortController().signal;
 

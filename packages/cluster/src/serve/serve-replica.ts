@@ -1,9 +1,10 @@
-import { mkdir } from "node:fs/promises";
+import { resolve } from "node:path";
 import { type BindAddress, isCaller, isLoopbackHost, type Origin, parseBindAddress } from "@concordat/config";
 import { isCaller as isCallerName, profileOf } from "@concordat/membership";
 import { Calls, DEFAULT_LIMITS } from "@concordat/protocol";
 import { listenTls, type TlsListener } from "@concordat/protocol/tls";
 import { type Log, type Replica, ReplicaError, SILENT_LOG } from "@concordat/replica";
+import { ensureDirectory } from "@concordat/storage/durable-files";
 import { cannotListen, formatAddress } from "@concordat/system";
 import { tlsIdentity } from "../certificates/tls-identity.js";
 import { hostName } from "../files/host-name.js";
@@ -15,7 +16,6 @@ import { loggerOfPort } from "../log/log-of-port.js";
 import { readMembership } from "../membership/membership-file.js";
 import { NodeMembership } from "../membership/node-membership.js";
 import { NodeCertificates } from "../renewal/node-certificates.js";
-import { expectRuntime } from "./expect-runtime.js";
 import { membersOf, type ReplicaMembers } from "./replica-members.js";
 import { callerOrigin, originOf, partnerConfigs, type ServedPartner } from "./served-partner.js";
 
@@ -79,12 +79,11 @@ const RENEW_BEFORE_MS = 30 * 24 * 3_600_000;
  * @throws IdentityError if the key or certificate cannot be loaded
  */
 export const serve = async (replica: Replica, options: ServeOptions): Promise<ServedReplica> => {
-  expectRuntime(process.versions);
   const origin = await ownOrigin(options);
   const partners = partnerConfigs(options.partners ?? [], origin);
   const bindAddress = bindAddressOf(options, origin);
   const logger = loggerOfPort(options.log ?? SILENT_LOG);
-  await mkdir(options.directory, { recursive: true, mode: 0o700 });
+  await ensureDirectory(resolve(options.directory));
   const replication = { origin, bindAddress, partners, certificateRenewBeforeMs: RENEW_BEFORE_MS };
   const membership = await NodeMembership.open(replication, options.directory, logger);
   const all = { ...replication, partners: membership.partnersBeside(partners) };

@@ -20,6 +20,7 @@ import { membershipRoutes } from "./membership-routes.js";
 import { readBody } from "./read-body.js";
 import { renewalAnswer } from "./renewal-json.js";
 import { ruleRoutes } from "./rule-routes.js";
+import type { StopRequests } from "./stop-requests.js";
 
 export interface AdminContext {
   readonly replica: Replica;
@@ -39,6 +40,7 @@ export interface AdminContext {
   readonly logger: Logger;
   /** Aborts when the node shuts down. */
   readonly stopping: AbortSignal;
+  readonly stopRequests: StopRequests;
 }
 
 /** A request to pause or resume one partner or all partners. */
@@ -51,7 +53,7 @@ export interface PauseAnswer {
 
 const NDJSON = "application/x-ndjson";
 
-/** Creates the admin API. It has no authentication, so it must be served only on the Unix socket, never over TCP. */
+/** Creates the admin API. It has no authentication, so it must be served only on the admin socket, never over TCP. */
 export const createAdminApi = (context: AdminContext): Hono => {
   const { replica, reload, certificates, membership, discardedFiles, imports, logger, stopping } = context;
   /** Resolves a renamed member's former origin to its current one, unless server.toml still uses the former origin. */
@@ -109,6 +111,7 @@ export const createAdminApi = (context: AdminContext): Hono => {
     const { file, discardLocalChanges } = await readBody(c.req.raw, RESTORE, shape);
     return job((control) => replica.restore({ backup: backupFile(file), discardLocalChanges, ...control }));
   });
+  app.post("/stop", () => context.stopRequests.respond());
   app.post("/reload", async (c) => c.json(await reload({ dryRun: c.req.query("dry-run") === "true" })));
   for (const act of ["pause", "resume"] as const) {
     app.post(`/${act}`, async (c) => {

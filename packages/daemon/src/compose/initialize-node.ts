@@ -4,7 +4,7 @@ import { nodeIdentity } from "@concordat/cluster/certificates";
 import { type Config, ConfigError, parseConfig, type RenderConfigOptions, renderConfig } from "@concordat/config";
 import type { Identity } from "@concordat/identity";
 import { CommandError, codeOf, EXIT_CODE } from "@concordat/system";
-import { homeFor } from "../files/config-file.js";
+import { machineOptions } from "../files/config-file.js";
 
 /**
  * Creates a new node. Writes its configuration to `file`, readable only by the owner, and creates its identity in the
@@ -19,7 +19,7 @@ export const initializeNode = async (
   const text = render(options);
   await refuseExisting(file);
   const directory = dirname(resolve(file));
-  const parsed = parseConfig(text, { file, directory, ...homeFor(directory) });
+  const parsed = parseConfig(text, { file, directory, ...machineOptions(directory) });
   if (!parsed.ok) {
     throw new CommandError(`Cannot create a node here: ${parsed.errors.map(({ message }) => message).join(" ")}`, {
       remedy:

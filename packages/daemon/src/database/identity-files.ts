@@ -1,9 +1,10 @@
-import { mkdir, readdir, readFile, rm } from "node:fs/promises";
+import { readdir, readFile, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { learnedCertificatesPath, membershipPath, replicationOf, sitesPath } from "@concordat/cluster/files";
 import type { Config } from "@concordat/config";
 import { identityFilePath, successorFilePath } from "@concordat/identity";
 import type { BackupHeader, BackupOptions } from "@concordat/replica";
+import { ensureDirectory } from "@concordat/storage/durable-files";
 import { CommandError, codeOf } from "@concordat/system";
 import { writeWholeFile } from "@concordat/system/files";
 
@@ -78,7 +79,7 @@ export const writeIdentityFiles = async (dbPath: string, identity: IdentityFiles
 };
 
 const writePrivate = async (path: string, content: string): Promise<void> => {
-  await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+  await ensureDirectory(dirname(path));
   await writeWholeFile(path, { force: true }, (append) => append(new TextEncoder().encode(content)));
 };
 

@@ -1,4 +1,4 @@
-import { mkdir, stat } from "node:fs/promises";
+import { stat } from "node:fs/promises";
 import type { PartnerSet } from "@concordat/cluster/node";
 import type { Config } from "@concordat/config";
 import {
@@ -9,6 +9,7 @@ import {
   type ReplicaOptions,
 } from "@concordat/replica";
 import { StorageError } from "@concordat/storage";
+import { ensureDirectory } from "@concordat/storage/durable-files";
 import { formatEntries } from "@concordat/system";
 import type { Logger } from "../log/logger.js";
 import { replicaLog, type TellOfLink } from "../log/replica-log.js";
@@ -48,7 +49,7 @@ export const openNodeReplica = async ({
   onStorageLost,
 }: NodeReplicaOptions): Promise<Replica> => {
   const { dbPath, attributes, replication } = config;
-  await mkdir(dbPath, { recursive: true, mode: 0o700 });
+  await ensureDirectory(dbPath);
   return openReplica({
     storage: timedStorage(await nodeStorage(config), (seconds, error) => {
       metrics.observeCommit(seconds, error);

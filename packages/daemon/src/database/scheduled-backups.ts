@@ -1,8 +1,9 @@
 import { createReadStream } from "node:fs";
-import { mkdir, rm } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import type { BackupConfig } from "@concordat/config";
 import type { BackupFacts } from "@concordat/http-api/json";
 import { type BackupHeader, type BackupOptions, checkBackup, type Replica, readBackupHeader } from "@concordat/replica";
+import { ensureDirectory } from "@concordat/storage/durable-files";
 import { codeOf, systemFailure } from "@concordat/system";
 import { writeWholeFile } from "@concordat/system/files";
 import { expectFreeSpace } from "../files/free-space.js";
@@ -110,7 +111,7 @@ export class ScheduledBackups {
 
   async #backUp({ directory, everyMs, keepCount, withIdentity }: BackupConfig): Promise<string> {
     const { identityBackup, origin, record, replica } = this.#node;
-    await mkdir(directory, { recursive: true, mode: 0o700 });
+    await ensureDirectory(directory);
     await removeUnfinishedBackups(directory, replica.domainUuid);
     await expectFreeSpace(directory, replica.status().totals.recordBytes, "a backup");
     const atMs = Date.now();

@@ -3,6 +3,7 @@ import { readFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { type Config, formatIssue, type ParseConfigResult, parseConfig } from "@concordat/config";
+import { systemAbilities } from "@concordat/storage/operating-system";
 import { CommandError, codeOf, EXIT_CODE, systemReason } from "@concordat/system";
 
 /** Reads and parses a configuration file. Throws a `CommandError` if the file cannot be read. */
@@ -11,14 +12,20 @@ export const readConfigFile = async (file: string): Promise<ParseConfigResult> =
     throw unreadable(file, cause);
   });
   const directory = dirname(resolve(file));
-  return parseConfig(bytes, { file, directory, environment: process.env, ...homeFor(directory) });
+  return parseConfig(bytes, { file, directory, environment: process.env, ...machineOptions(directory) });
 };
+
+/** Returns the options of `parseConfig` that depend on this machine, for a configuration file in `directory`. */
+export const machineOptions = (directory: string): { readonly home?: string; readonly socketPathBytesMax: number } => ({
+  ...homeFor(directory),
+  socketPathBytesMax: systemAbilities().socketPathBytesMax,
+});
 
 /**
  * Returns the home directory for expanding `~`. Older releases did not expand it and created a directory named "~" next
  * to the file. If that directory exists it may hold the database, so `~` is not expanded.
  */
-export const homeFor = (directory: string): { readonly home?: string } => {
+const homeFor = (directory: string): { readonly home?: string } => {
   if (existsSync(join(directory, "~"))) return {};
   try {
     return { home: homedir() };

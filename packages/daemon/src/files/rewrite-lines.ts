@@ -1,7 +1,7 @@
 import { createReadStream } from "node:fs";
-import { open, rename, rm, stat } from "node:fs/promises";
+import { open, rm, stat } from "node:fs/promises";
 import { createInterface } from "node:readline";
-import { syncFile } from "@concordat/storage/durable-files";
+import { renameFile, syncFile } from "@concordat/storage/durable-files";
 import { beginUnfinished, endUnfinished } from "@concordat/system/files";
 
 /**
@@ -29,7 +29,7 @@ export const rewriteLines = async (
     }
     await syncFile(file);
     await file.close();
-    if (isChanged && (await stat(path)).size === size) await (count === 0 ? rm(path) : rename(rest, path));
+    if (isChanged && (await stat(path)).size === size) await (count === 0 ? rm(path) : renameFile(rest, path));
     return count;
   } finally {
     await file.close().catch(() => undefined);

@@ -1,9 +1,9 @@
 import { readFile, rm } from "node:fs/promises";
-import { connect } from "node:net";
 import { basename, dirname, join, resolve } from "node:path";
 import { type Config, parseConfig } from "@concordat/config";
 import { writeWholeFile } from "@concordat/system/files";
-import { homeFor } from "./config-file.js";
+import { isDaemonListening } from "@concordat/system/sockets";
+import { machineOptions } from "./config-file.js";
 
 /**
  * Keeps a copy of the configuration file while the node is running, so that commands can find the node even after the
@@ -29,9 +29,9 @@ export const readRunningConfig = async (file: string): Promise<Config | undefine
     const bytes = await readFile(path).catch(() => undefined);
     if (bytes === undefined) continue;
     const directory = dirname(resolve(file));
-    const read = parseConfig(bytes, { file, directory, environment: process.env, ...homeFor(directory) });
+    const read = parseConfig(bytes, { file, directory, environment: process.env, ...machineOptions(directory) });
     // Check the socket, because a killed node leaves its copy behind.
-    if (read.ok && (await answers(read.config.adminBindPath))) return read.config;
+    if (read.ok && (await isDaemonListening(read.config.adminBindPath).catch(() => false))) return read.config;
   }
   return undefined;
 };
@@ -47,13 +47,3 @@ const databaseNamedIn = async (file: string): Promise<string> => {
   const [, , named = "data"] = /^\s*db_path\s*=\s*(["'])(.+?)\1/m.exec(text) ?? [];
   return resolve(dirname(resolve(file)), process.env.CONCORDAT_DB_PATH || named);
 };
-
-const answers = (path: string): Promise<boolean> =>
-  new Promise((done) => {
-    const socket = connect(path);
-    const end = (isThere: boolean): void => {
-      socket.destroy();
-      done(isThere);
-    };
-    socket.once("connect", () => end(true)).once("error", () => end(false));
-  });

@@ -1,5 +1,6 @@
 import { dirname, resolve } from "node:path";
 import { formatIssue, parseConfig, withAttributes } from "@concordat/config";
+import { systemAbilities } from "@concordat/storage/operating-system";
 import { CommandError } from "@concordat/system";
 import { editFile } from "./edit-file.js";
 
@@ -10,7 +11,11 @@ import { editFile } from "./edit-file.js";
 export const takeRules = (file: string, rules: Readonly<Record<string, readonly string[]>>): Promise<void> =>
   editFile(file, (text) => {
     const taken = withAttributes(text, rules);
-    const result = parseConfig(Buffer.from(taken, "latin1"), { file, directory: dirname(resolve(file)) });
+    const result = parseConfig(Buffer.from(taken, "latin1"), {
+      file,
+      directory: dirname(resolve(file)),
+      socketPathBytesMax: systemAbilities().socketPathBytesMax,
+    });
     if (result.ok) return taken;
     throw new CommandError(`The schema cannot be used in ${file}. Nothing was changed.`, {
       code: "failed",

@@ -1,3 +1,5 @@
+import { shellWord } from "@concordat/storage/operating-system";
+
 /** One action for an operator to take. */
 export interface Step {
   /** The type of action. `run` is a shell command, and all other types are manual. */
@@ -87,6 +89,3 @@ const stepText = (step: Step, file: string | undefined): string => {
   if (step.act !== "run") return step.words ?? "";
   return step.on === undefined ? commandText(step, file) : `on ${step.on}: ${commandText(step)}`;
 };
-
-const shellWord = (word: string): string =>
-  /^[\w./@:+=,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;

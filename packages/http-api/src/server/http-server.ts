@@ -1,6 +1,7 @@
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import { createServer as createTlsServer, type Server as TlsServer } from "node:https";
 import type { AddressInfo } from "node:net";
+import type { TlsOptions } from "node:tls";
 import { Problem, problemOfError, problemResponse } from "@concordat/json";
 import { cannotListen, formatAddress } from "@concordat/system";
 import { getRequestListener, RequestError } from "@hono/node-server";
@@ -8,7 +9,7 @@ import { type Fetch, RunningRequests } from "./running-requests.js";
 import { answerUnreadRequest, HEADER_BYTES_MAX } from "./unread-request.js";
 
 export type ListenAddress =
-  | { readonly path: string }
+  | { readonly path: string; readonly tls?: TlsOptions | undefined }
   | { readonly host: string; readonly port: number; readonly tls?: ServerTls | undefined };
 
 /** A certificate and its key, both in PEM format. */
@@ -101,14 +102,14 @@ const REQUEST_OPTIONS = {
 };
 
 const serverOf = (at: ListenAddress, listener: ReturnType<typeof getRequestListener>): Server | TlsServer =>
-  "tls" in at && at.tls !== undefined
+  at.tls !== undefined
     ? createTlsServer({ ...REQUEST_OPTIONS, ...at.tls, handshakeTimeout: TLS_HANDSHAKE_TIMEOUT_MS }, listener)
     : createServer(REQUEST_OPTIONS, listener);
 
 const listen = (server: Server | TlsServer, at: ListenAddress, key: string): Promise<void> =>
   new Promise((resolve, reject) => {
     server.once("error", (cause) => reject(cannotListen("path" in at ? at.path : formatAddress(at), key, cause)));
-    server.listen("path" in at ? at : { host: at.host, port: at.port }, resolve);
+    server.listen("path" in at ? { path: at.path } : { host: at.host, port: at.port }, resolve);
   });
 
 const describeAddress = (server: Server | TlsServer, at: ListenAddress): string => {

@@ -1,8 +1,8 @@
 import { X509Certificate } from "node:crypto";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it, vi } from "vitest";
 import { checkPeer, type PeerFacts } from "./check-peer.js";
 import { parsePins } from "./pin.js";
-import { CertificateMaker } from "./testing/certificate-maker.js";
+import { CertificateMaker, type CertificateOptions, type MadeCertificate } from "./testing/certificate-maker.js";
 import { APPLICATION_PROTOCOL } from "./tls-identity.js";
 
 const maker = new CertificateMaker();
@@ -38,6 +38,44 @@ describe("checkPeer", () => {
     ["not-self-signed", { verifyError: "null" }],
   ])("returns the verdict %s for a handshake with %o", (kind, facts) => {
     expect(checkPeer({ ...good, ...facts }, pins, nowMs).kind).toBe(kind);
+  });
+
+  describe("if the TLS library reports an unknown issuer, as BoringSSL does for a self-signed certificate", () => {
+    const verdictFor = ({ certificatePem, der }: MadeCertificate, atMs = Date.now()) => {
+      const facts = {
+        ...good,
+        certificate: new X509Certificate(certificatePem),
+        verifyError: "UNABLE_TO_VERIFY_LEAF_SIGNATURE",
+      };
+      return checkPeer(facts, parsePins(new Map([["repl://b:1", [der]]])), atMs).kind;
+    };
+
+    it("trusts a pinned self-signed certificate", () => {
+      expect(verdictFor(partner)).toBe("trusted");
+    });
+
+    it.each<[string, () => CertificateOptions]>([
+      ["has another issuer", () => ({ issuer: maker.make({ isAuthority: true }) })],
+      [
+        "only claims to be self-signed",
+        () => ({ subject: "a", issuer: maker.make({ subject: "a", isAuthority: true }) }),
+      ],
+      ["is only for servers", () => ({ usage: "serverAuth" })],
+      ["is only for clients", () => ({ usage: "clientAuth" })],
+      ["has an unknown critical extension", () => ({ extension: "1.2.3.4=critical,ASN1:NULL" })],
+      ["is limited to email by a Netscape extension", () => ({ extension: "nsCertType=email" })],
+      ["does not use Ed25519", () => ({ keyAlgorithm: "EC" })],
+    ])("rejects a pinned certificate that %s", (_, options) => {
+      expect(verdictFor(maker.make(options()))).toBe("not-self-signed");
+    });
+
+    it("checks the validity period against the system clock", () => {
+      const atMs = Date.now();
+      const clock = vi.spyOn(Date, "now").mockReturnValue(partner.validToMs + 1);
+      const verdict = verdictFor(partner, atMs);
+      clock.mockRestore();
+      expect(verdict).toBe("not-valid-now");
+    });
   });
 
   it("also checks the validity period against the caller's clock", () => {

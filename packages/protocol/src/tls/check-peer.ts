@@ -1,5 +1,6 @@
 import type { X509Certificate } from "node:crypto";
 import type { TLSSocket } from "node:tls";
+import { isNodeCertificate } from "@concordat/identity";
 import { type Pin, type PinSet, publicKeyOf } from "./pin.js";
 import { APPLICATION_PROTOCOL, SUPPLY_PROTOCOL } from "./tls-identity.js";
 
@@ -26,6 +27,11 @@ export type PeerVerdict =
 
 /** OpenSSL reports this error for every valid self-signed certificate, because its trust store is empty. */
 const SELF_SIGNED = "DEPTH_ZERO_SELF_SIGNED_CERT";
+/**
+ * BoringSSL, which Bun and Electron use, reports this error instead. Both libraries also report it for a certificate
+ * from an unknown issuer, so it says nothing about whether the certificate is acceptable.
+ */
+const ISSUER_UNKNOWN = "UNABLE_TO_VERIFY_LEAF_SIGNATURE";
 /** Both protocols are allowed here, because each side negotiates only the protocols that it supports. */
 const PROTOCOLS: readonly PeerFacts["applicationProtocol"][] = [APPLICATION_PROTOCOL, SUPPLY_PROTOCOL];
 const OUT_OF_TIME: readonly string[] = ["CERT_HAS_EXPIRED", "CERT_NOT_YET_VALID"];
@@ -44,7 +50,8 @@ const OUT_OF_TIME: readonly string[] = ["CERT_HAS_EXPIRED", "CERT_NOT_YET_VALID"
  * - The certificate has exactly the bytes and public key of a pinned certificate. Names and issuers are ignored.
  * - The certificate is valid according to both the caller's clock and the system clock, which OpenSSL uses.
  * - OpenSSL reports no error other than the missing CA. It checks the CA first and keeps only its last error, so any
- *   other error would replace that one.
+ *   other error would replace that one. If the TLS library does not recognize the certificate as self-signed, its
+ *   signature, key type and extensions are verified here.
  */
 export const checkPeer = (facts: PeerFacts, pins: PinSet, nowMs: number): PeerVerdict => {
   const { applicationProtocol } = facts;
@@ -61,8 +68,11 @@ export const checkPeer = (facts: PeerFacts, pins: PinSet, nowMs: number): PeerVe
   if (pin === undefined) return { kind: "not-pinned", certificate: facts.certificate };
   if (pin.isAuthority) return { kind: "authority", pin };
   if (OUT_OF_TIME.includes(facts.verifyError) || !isValidAt(pin, nowMs)) return { kind: "not-valid-now", pin };
-  if (facts.verifyError !== SELF_SIGNED) return { kind: "not-self-signed", pin, verifyError: facts.verifyError };
-  return { kind: "trusted", pin };
+  if (facts.verifyError === SELF_SIGNED) return { kind: "trusted", pin };
+  if (facts.verifyError !== ISSUER_UNKNOWN || !isNodeCertificate(pin.der))
+    return { kind: "not-self-signed", pin, verifyError: facts.verifyError };
+  // The TLS library may have stopped at the unknown issuer, before it compared the dates with the system clock.
+  return isValidAt(pin, Date.now()) ? { kind: "trusted", pin } : { kind: "not-valid-now", pin };
 };
 
 export const peerFacts = (socket: TLSSocket): PeerFacts => ({

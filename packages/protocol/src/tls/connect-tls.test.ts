@@ -246,7 +246,13 @@ describe("the supplier's certificate", () => {
     const clientOnly = fixture.certificates.make({ usage: "clientAuth" });
     const { port } = await fakeSupplier(clientOnly);
     const error = await failureOf(fixture.connect(port, { pins: [clientOnly.der] }));
-    expect(error.message).toContain("INVALID_PURPOSE");
+    expect(error.message).toContain("is not a self-signed certificate for both client and server use");
+  });
+
+  it("rejects a certificate with an unknown critical extension", async () => {
+    const restricted = fixture.certificates.make({ extension: "1.2.3.4=critical,ASN1:NULL" });
+    const { port } = await fakeSupplier(restricted);
+    expect((await failureOf(fixture.connect(port, { pins: [restricted.der] }))).code).toBe("certificate_not_pinned");
   });
 
   it("rejects a certificate that has expired according to the system clock or the caller's clock", async () => {

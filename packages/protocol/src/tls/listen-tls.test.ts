@@ -113,7 +113,9 @@ describe("unknown clients", () => {
     const elliptic = fixture.certificates.make({ keyAlgorithm: "EC" });
     const served = await fixture.listen({ partners: new Map([[CONSUMER, [elliptic.der]]]) });
     await connectAs(served, { cert: elliptic.certificatePem, key: elliptic.privateKeyPem, sigalgs: undefined });
-    expect(await served.refusals.next()).toMatchObject({ error: { code: "certificate_missing" } });
+    // An OpenSSL client continues without a certificate. A BoringSSL client aborts the handshake instead.
+    const { error } = await served.refusals.next();
+    expect(`${error.code} ${error.message}`).toMatch(/^certificate_missing |does not support TLS 1\.3 with Ed25519/);
   });
 
   it("rejects a client without resetting the connection, however much data it has sent", async () => {

@@ -1,4 +1,4 @@
-import type { TLSSocket } from "node:tls";
+import { TLSSocket } from "node:tls";
 import type { Channel } from "../channel/channel.js";
 import { checkPeer, type PeerFacts, type PeerVerdict } from "./check-peer.js";
 import { parsePins } from "./pin.js";
@@ -19,6 +19,9 @@ export interface Meeting extends Channel {
   /** Derives 32 bytes that only the two ends of this connection know, for the purpose `label` (RFC 8446, 7.5). */
   exportKey(label: string): Uint8Array;
 }
+
+/** Returns whether this runtime supports `Meeting.exportKey`, which is needed to join a cluster. Deno does not. */
+export const canExportKeys = (): boolean => typeof TLSSocket.prototype.exportKeyingMaterial === "function";
 
 export class TlsMeeting extends TlsChannel implements Meeting {
   readonly isPeerValidNow: boolean;

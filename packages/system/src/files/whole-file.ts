@@ -1,6 +1,6 @@
-import { link, open, rename, stat, unlink } from "node:fs/promises";
+import { link, open, stat, unlink } from "node:fs/promises";
 import { dirname } from "node:path";
-import { syncDirectory, syncFile } from "@concordat/storage/durable-files";
+import { renameFile, syncDirectory, syncFile } from "@concordat/storage/durable-files";
 import { CommandError } from "../errors/command-error.js";
 import { codeOf } from "../errors/describe-failure.js";
 import { systemReason } from "../errors/system-reason.js";
@@ -47,7 +47,7 @@ export const writeWholeFile = async <T>(
     await syncFile(handle);
     await handle.close();
     await check?.(unfinished);
-    if (force) await rename(unfinished, file);
+    if (force) await renameFile(unfinished, file);
     else await renameToNew(unfinished, file);
     await syncDirectory(dirname(file));
     return result;
@@ -69,7 +69,7 @@ const renameToNew = async (from: string, to: string): Promise<void> => {
   } catch (error) {
     if (codeOf(error) === "EEXIST") throw exists(to);
     // The file system does not support hard links.
-    return rename(from, to);
+    return renameFile(from, to);
   }
   await unlink(from);
 };

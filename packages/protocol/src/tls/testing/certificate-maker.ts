@@ -19,6 +19,8 @@ export interface CertificateOptions {
   readonly days?: number;
   readonly subjectAltName?: string;
   readonly usage?: string;
+  /** An additional line for the extension file of openssl. */
+  readonly extension?: string;
   /** The key algorithm. Defaults to Ed25519. */
   readonly keyAlgorithm?: "EC";
   /** The issuing certificate. By default, the certificate is self-signed. */
@@ -84,6 +86,7 @@ const extensions = (options: CertificateOptions): string =>
     `keyUsage=critical,digitalSignature${options.isAuthority ? ",keyCertSign" : ""}`,
     `extendedKeyUsage=${options.usage ?? "serverAuth,clientAuth"}`,
     `subjectAltName=${options.subjectAltName ?? "DNS:localhost,IP:127.0.0.1"}`,
+    options.extension ?? "",
   ].join("\n");
 
 const algorithm = ({ keyAlgorithm }: CertificateOptions): string[] =>

@@ -1,0 +1,29 @@
+/** The requests of `concordat stop`. Each response stays open until the daemon has closed its database. */
+export class StopRequests {
+  #onRequest: () => void = () => undefined;
+  #onFinish: () => void = () => undefined;
+  /** Resolves at the first request. */
+  readonly first = new Promise<void>((resolve) => {
+    this.#onRequest = resolve;
+  });
+  readonly #finished = new Promise<void>((resolve) => {
+    this.#onFinish = resolve;
+  });
+
+  /** Responds with an event stream, because the shutdown waits for all other responses to end. */
+  respond(): Response {
+    this.#onRequest();
+    return new Response(ReadableStream.from(this.#events()), { headers: { "content-type": "text/event-stream" } });
+  }
+
+  /** Ends the responses. Call this once another process can open the database. */
+  finish(): void {
+    this.#onFinish();
+  }
+
+  async *#events(): AsyncGenerator<Uint8Array> {
+    yield Buffer.from("data: stopping\n\n");
+    await this.#finished;
+    yield Buffer.from("data: stopped\n\n");
+  }
+}
