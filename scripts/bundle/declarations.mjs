@@ -9,6 +9,21 @@ const packages = join(root, "packages");
 /** Matches an import from an npm package, which the compiler always writes on one line. */
 const NPM_IMPORT = /^(?:import|export) .* from "(?!\.|node:)/gm;
 
+/** Matches an import from a workspace package in a doc comment's example. */
+const EXAMPLE_IMPORT = /^(\s*\* import .* from )"@concordat\/([\w-]+)[^"]*"/gm;
+
+/** The entry point of the bundle that exports each workspace package, if it is not the main one. */
+const ENTRY_POINTS = {
+  "http-api": "concordat/http",
+  identity: "concordat/parts",
+  protocol: "concordat/parts",
+  "storage-postgres": "concordat/postgres",
+};
+
+/** Makes examples import from the bundle, because its users have not installed the workspace packages. */
+const withBundleExamples = (text) =>
+  text.replace(EXAMPLE_IMPORT, (_, before, name) => `${before}"${ENTRY_POINTS[name] ?? "concordat"}"`);
+
 /**
  * Writes the type declarations for `files` and everything that they import into the `types` directory, with relative
  * imports between them.
@@ -31,7 +46,8 @@ export const declare = (files, types) => {
   const keep = (file) => {
     if (kept.has(file)) return;
     kept.add(file);
-    const text = readFileSync(file, "utf8").replace(/((?:from|import)\s*\(?\s*)"([^"]+)"/g, (whole, before, name) => {
+    const declarations = withBundleExamples(readFileSync(file, "utf8"));
+    const text = declarations.replace(/((?:from|import)\s*\(?\s*)"([^"]+)"/g, (whole, before, name) => {
       const target = targetOf(name, file);
       if (!target) return whole;
       keep(target);

@@ -250,8 +250,17 @@ export interface KindWriter<All, K, Name = never> {
    * there is exactly one row.
    *
    * @example
+   * ```ts
+   * import { defineKinds, memoryStorage, openReplica } from "concordat";
+   *
+   * const kinds = defineKinds({
+   *   order: { shop: { type: "string" }, placedAt: { type: "date" }, cents: { type: "integer" } },
+   * });
+   * const { order } = (await openReplica({ storage: memoryStorage(), kinds })).kinds;
+   *
    * await order.totals({ of: "cents", by: ["shop", { attribute: "placedAt", per: "day", timeZone: "Europe/Zurich" }] });
    * // [{ group: { shop: "north", placedAt: "2026-01-31" }, count: 2, sum: 1130, min: 480, max: 650 }]
+   * ```
    */
   totals<N extends keyof K = never, const B extends GroupingOf<K> = never>(
     options?: TotalsOptions<K, N, B>,
@@ -288,7 +297,16 @@ export interface KindOf<All, K, Name = never> extends KindWriter<All, K, Name> {
    * `signal` aborts or the replica closes.
    *
    * @example
-   * for await (const rows of order.liveTotals({ of: "cents", by: "shop" }, signal)) render(rows);
+   * ```ts
+   * import { defineKinds, memoryStorage, openReplica } from "concordat";
+   *
+   * const kinds = defineKinds({
+   *   order: { shop: { type: "string" }, placedAt: { type: "date" }, cents: { type: "integer" } },
+   * });
+   * const { order } = (await openReplica({ storage: memoryStorage(), kinds })).kinds;
+   *
+   * for await (const rows of order.liveTotals({ of: "cents", by: "shop" })) console.table(rows);
+   * ```
    */
   liveTotals<N extends keyof K = never, const B extends GroupingOf<K> = never>(
     options?: TotalsOptions<K, N, B>,

@@ -15,7 +15,11 @@ import { inOneBuffer } from "./one-buffer.js";
  *
  * @throws ReplicaError `invalid_argument` if `search` is too long.
  * @example
+ * ```ts
+ * import { searchTest } from "@concordat/replica";
+ *
  * searchTest("cafe zurich")({ name: "Café Odeon", town: "Zürich" }); // true
+ * ```
  */
 export const searchTest = (search: string): ((attributes: Attributes) => boolean) => {
   const words = wordsOf(search);
