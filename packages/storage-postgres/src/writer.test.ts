@@ -77,7 +77,10 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     const other = postgresStorage(url, { lockWaitMs: 5_000 });
     await other.open();
     await other.close();
-    await expect(put("stale")).rejects.toMatchObject({ code: "store_io", message: expect.stringContaining("Another node has opened") });
+    await expect(put("stale")).rejects.toMatchObject({
+      code: "store_io",
+      message: expect.stringContaining("Another node has opened"),
+    });
     await expect(put("stale, too")).rejects.toMatchObject({ code: "store_io", isFinal: true });
     await expect(store.getMany([Buffer.from("mine")])).rejects.toMatchObject({ code: "store_io" });
     await storage.close();

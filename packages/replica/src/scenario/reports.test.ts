@@ -84,7 +84,7 @@ describe("where", () => {
   test("rejects a malformed alternative", async () => {
     const { person } = await people();
     // @ts-expect-error there is no such attribute
-    await expect(person.count({ or: [{ nmae: "Cy" }] })).rejects.toThrow('did you mean "name"');
+    await expect(person.count({ or: [{ nmae: "Cy" }] })).rejects.toThrow('Did you mean "name"');
     // @ts-expect-error alternatives are a list
     await expect(person.count({ or: { name: "Cy" } })).rejects.toMatchObject(INVALID);
     // @ts-expect-error a name is a string

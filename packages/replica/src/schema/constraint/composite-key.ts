@@ -1,6 +1,6 @@
 import type { Value } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
-import { encodeIndexed } from "./indexed-values.js";
+import { encodeIndexed } from "./indexed-encoding.js";
 
 /**
  * Encodes the values of a composite key, in the order of `EntryAttribute.key`, as the value that its unique row claims.
