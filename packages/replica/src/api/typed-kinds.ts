@@ -101,6 +101,7 @@ export interface PeriodGrouping<N = string> {
 
 type GroupingOf<K> = keyof K | PeriodGrouping<NamesOf<K, GivenDate | readonly GivenDate[]>>;
 
+/** The options of `totals`. */
 export interface TotalsOptions<K, N, B> extends Pick<QueryOptions, "search"> {
   readonly where?: KindWhere<K> | undefined;
   /** The attribute of which `sum`, `min` and `max` are computed. Without it, entries are only counted. */

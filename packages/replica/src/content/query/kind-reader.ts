@@ -18,6 +18,7 @@ import type { QuerySource } from "./query-source.js";
 import type { IncludingEntry } from "./run-query.js";
 import { type TotalsOptions, TotalsQuery, type TotalsRow } from "./totals-query.js";
 
+/** The options of `sum`, `min` and `max`. */
 export interface TotalOptions extends Pick<KindQueryOptions, "where" | "search"> {
   /** Groups the result by this attribute. */
   readonly by?: string | undefined;

@@ -10,11 +10,13 @@ import { expectAttributes, type KindQueryOptions, type ParsedQuery, parseQuery }
 
 type GivenGrouping = string | { readonly attribute: string; readonly per: Period; readonly timeZone?: string };
 
+/** The options of `totals`: the attribute to aggregate and what to group by. */
 export interface TotalsOptions extends Pick<KindQueryOptions, "where" | "search"> {
   readonly of?: string | undefined;
   readonly by?: GivenGrouping | readonly GivenGrouping[] | undefined;
 }
 
+/** The totals of one group of entries. */
 export interface TotalsRow {
   readonly group: Readonly<Record<string, Value | undefined>>;
   readonly count: number;
