@@ -83,8 +83,8 @@ it("reports each link state in status --json, /readyz, /metrics, the web UI and 
     [expired.origin]: { state: "certificate-expired", says: [expired.origin, /20\d\d-\d\d-\d\d/], mends: "renew" },
     [skewed.origin]: {
       state: "clock-skew",
-      says: ["10 minutes behind", /the clock of \S+ is wrong$/],
-      mends: "set the clock",
+      says: ["10 minutes behind", /the clock of \S+ is wrong\.$/],
+      mends: "correct the clock",
     },
     [NOBODY]: { state: "unreachable", says: ["localhost:1 "], mends: "check that" },
     [nowhere]: { state: "name-not-resolved", says: ["concordat.invalid"], mends: "correct" },
