@@ -89,6 +89,7 @@ const rowOf = (json: JsonObject, text: string, line: number): Row => {
     hiddenValues,
     exported: createdAt !== undefined && text.length >= LARGE_CHARACTERS_MIN ? true : undefined,
     state,
+    isLive: state !== undefined && json.deletedAt === undefined ? true : undefined,
     hasUnread: json.unread !== undefined,
     since: micros === undefined ? undefined : Date.parse(`${seconds}Z`) * 1_000 + Number(micros),
   };

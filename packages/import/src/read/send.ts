@@ -122,6 +122,7 @@ const textOfRow = (row: Row, identity: RowIdentity): RowText => {
     hiddenValues,
     exported,
     state,
+    isLive: row.isLive,
   });
   return { line, json, derived: former && uuid, isExported: (base ?? since) !== undefined };
 };

@@ -29,6 +29,8 @@ export interface ImportRow {
   readonly former?: readonly Uuid[];
   /** The stored state of an entry that a refresh or restore discarded, for recovering it. */
   readonly state?: string;
+  /** Whether `state` describes a live entry rather than a deletion. */
+  readonly isLive?: boolean;
 }
 
 /** One batch of rows from a file, with the options of its import. */

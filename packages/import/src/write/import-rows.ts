@@ -17,6 +17,12 @@ import { typedRow } from "./typed-row.js";
 const EXAMPLES_MAX = 10;
 
 /**
+ * Matches the file in which a rejoin keeps the entries that were deleted on other nodes. Version 0.2.0 wrote its lines
+ * with a `state`, so only the name distinguishes it from a file of discarded changes.
+ */
+const REMOVED_FILE = /(?:^|[\\/])removed-[^\\/]*$/;
+
+/**
  * Compares a batch of rows with the database, and writes the file's changes in one transaction.
  *
  * @param search the search state, which all batches of one import share
@@ -197,8 +203,13 @@ class ImportStep {
     const { transaction } = notes;
     const { state, hiddenValues, exported = false } = row;
     if (state !== undefined) {
-      this.recovered.set(uuid, before);
-      return (await recoverDiscarded(transaction, state)) === "unchanged" ? "same" : before ? "changed" : "created";
+      const isRecovered = (await recoverDiscarded(transaction, state)) === "recovered";
+      if (isRecovered || before || !row.isLive) {
+        this.recovered.set(uuid, before);
+        return isRecovered ? (before ? "changed" : "created") : "same";
+      }
+      // A deletion has seen everything in the state, so only the row's attributes can bring the entry back.
+      if (!(await this.#overridesDeletion(notes, uuid))) return "deleted";
     }
     const attributes = row.isPart || row.isDerived ? filledColumns(row.attributes, row.isPart) : row.attributes;
     const hidden = hiddenValues && attributesFromJson(hiddenValues, "/hiddenValues");
@@ -221,6 +232,14 @@ class ImportStep {
     note.isTakenBack = undefined;
     this.#written.push(uuid);
     return "created";
+  }
+
+  /** Returns whether a row with a `state` restores its entry even though the entry was deleted. */
+  async #overridesDeletion(notes: ImportNotes, uuid: Uuid): Promise<boolean> {
+    if (this.request.replaces) return true;
+    if (!REMOVED_FILE.test(this.request.file)) return false;
+    // The rejoin left no tombstone. A tombstone means that the entry was restored and then deleted again.
+    return (await notes.transaction.lookup(uuid)).kind === "absent" || (await notes.of(uuid)).isTakenBack === true;
   }
 
   async #noteChange(notes: ImportNotes, uuid: Uuid, before: EntryLife | undefined): Promise<RowOutcome> {
