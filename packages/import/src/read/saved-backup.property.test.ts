@@ -72,7 +72,7 @@ describe("a file that is not a usable backup", () => {
     ["copied as text", () => Buffer.from(asText("utf8"))],
     ["copied as text", () => Buffer.from(`\ufeff${asText("latin1")}`, "utf16le")],
     ["an export", () => Buffer.from('{"uuid":"0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f","attributes":{}}\n')],
-    ["cut off", () => backup.subarray(0, -40)],
+    ["it is truncated", () => backup.subarray(0, -40)],
     ["gzip file is corrupt or truncated", () => gzipSync(backup).subarray(0, -40)],
   ])("rejects an unusable backup with the message: %s", async (message, bytes) => {
     await expect(read(bytes())).rejects.toThrow(message);
