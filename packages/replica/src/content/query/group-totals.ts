@@ -44,9 +44,13 @@ interface GroupNode {
  * group of each element.
  *
  * @example
+ * ```ts
+ * import { GroupTotals } from "@concordat/replica";
+ *
  * const totals = new GroupTotals("cents", "shop");
  * totals.add({ shop: "north", cents: 480 });
  * totals.groups.get("north"); // { count: 1, sum: 480, min: 480, max: 480 }
+ * ```
  */
 export class GroupTotals {
   readonly #root: GroupNode = { values: [], children: undefined, group: undefined };
