@@ -42,6 +42,8 @@ it.each(rows)("ARCHITECTURE.md lists the entry points of $folder", ({ doors, fol
 });
 
 it("ARCHITECTURE.md lists each scenario in the row of the folder that it tests", () => {
-  const scenarios = REPOSITORY_FILES.flatMap((file) => /replica\/src\/scenario\/([\w-]+)\./.exec(file)?.[1] ?? []);
+  const scenarios = REPOSITORY_FILES.flatMap(
+    (file) => /replica\/src\/scenario\/([\w-]+)\..*test\.ts$/.exec(file)?.[1] ?? [],
+  );
   expect(new Set(rows.flatMap((row) => row.scenarios))).toEqual(new Set(scenarios));
 });

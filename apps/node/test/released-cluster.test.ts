@@ -63,7 +63,7 @@ describe.each(CLUSTER_RELEASES)("a cluster stored by version %s", (release) => {
     await holdsItsPart(shop, hq);
     expect((await hq.entry(order)).attributes).toEqual({ area: "shop", title: "paid", sold: 5 });
     expect([await shop.has(salaries), await shop.has(transferred)]).toEqual([false, false]);
-    await expect(shop.put({ area: "all", title: "outside its area" })).rejects.toThrow(/answered 4\d\d/);
+    await expect(shop.put({ area: "all", title: "outside its area" })).rejects.toThrow(/area_not_writable/);
   });
 
   it("enforces the shared schema on the full node and the outbound-only node", async () => {

@@ -21,6 +21,7 @@ interface Node {
   readonly function?: Node;
   readonly types?: readonly Node[];
   readonly members?: readonly Node[];
+  readonly elemTypes?: readonly Node[];
   readonly body?: readonly Node[];
 }
 
@@ -62,6 +63,8 @@ export class ComparableDeclarations {
     this.#visit((node, place) => {
       if (node.type === "TsUnionType")
         known.set(place, new Set(node.types?.map((member) => this.#nameOf(member) ?? "")));
+      if (node.type === "TsTupleType")
+        known.set(`${place}[]`, new Set(node.elemTypes?.map((one) => this.#textOf(one))));
       if (node.type === "VariableDeclarator") known.set(place, new Set(constantMembers(node).map(keyOf)));
     });
     return known;
@@ -71,6 +74,8 @@ export class ComparableDeclarations {
    * Returns the declarations in a form that the compiler can compare with a release:
    *
    * - New members of unions and constants are removed, because unions may grow and a constant's keys may form a union.
+   * - New features are removed from `FEATURES`, which grows with the protocol.
+   * - The title of a problem becomes a `string`, because it is a message for people.
    * - Methods become properties, so that their parameters are checked contravariantly.
    * - The types in `MADE_BY_LIBRARIES` are compared by name.
    * - Private members are removed, because they would make any two classes incompatible.
@@ -85,6 +90,13 @@ export class ComparableDeclarations {
       }
       for (const member of constantMembers(node))
         if (released.get(place)?.has(keyOf(member)) === false) edits.push({ ...member.span, text: "" });
+      if (node.type === "TsTupleType" && place === ".FEATURES") {
+        const features = node.elemTypes?.map((one) => this.#textOf(one)) ?? [];
+        const kept = features.filter((feature) => released.get(`${place}[]`)?.has(feature) ?? true);
+        edits.push({ ...node.span, text: `[${kept.join(", ")}]` });
+      }
+      if (node.type === "TsLiteralType" && /^\.PROBLEMS\.\w+\.title$/.test(place))
+        edits.push({ ...node.span, text: "string" });
       const { body = [], members = [], typeName } = node;
       if (node.type === "TsTypeReference" && MADE_BY_LIBRARIES.includes(typeName?.value ?? ""))
         edits.push({ ...node.span, text: `{ readonly madeBy: "${typeName?.value}" }` });

@@ -133,6 +133,8 @@ export const missingIn = (now: Surface | undefined, released: Surface, place = "
   }
   // A command may require fewer arguments than before.
   if (place.endsWith("/ requiredWords") && Number(now) <= Number(released)) return [];
+  // The contents of a JSON value are no longer described recursively, because client generators cannot handle that.
+  if (now === "any" && (released === "Value" || released === "Patch")) return [];
   if (typeof released !== "object")
     return now === released ? [] : [`${place}: ${released}, now ${JSON.stringify(now)}`];
   const members: Readonly<Record<string, Surface>> =

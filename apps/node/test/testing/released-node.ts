@@ -6,6 +6,7 @@ import type { EntryJson } from "@concordat/http-api/json";
 import { unpackFolder } from "../released/folder-archive.js";
 import type { MadeDatabase } from "../released/make-database.js";
 import { type ShownConflict, type ShownEntry, withOneEntryPerUuid } from "../released/one-entry.js";
+import { withoutMessage } from "../released/shown-node.js";
 import { freePort } from "./free-port.js";
 import { TestNode } from "./node.js";
 
@@ -28,9 +29,13 @@ export interface Shown {
   };
 }
 
+/** Removes the messages of schema violations from parsed JSON, because later versions may reword them. */
+const withoutWording = (key: string, value: unknown): unknown =>
+  key === "violations" && Array.isArray(value) ? value.map(withoutMessage) : value;
+
 /** Reads a release's recorded output, converted to the form that this version returns. */
 export const readShown = (release: string): Shown => {
-  const shown: Shown = JSON.parse(readFileSync(new URL("shown.json", folderOf(release)), "utf8"));
+  const shown: Shown = JSON.parse(readFileSync(new URL("shown.json", folderOf(release)), "utf8"), withoutWording);
   return { ...shown, node: withOneEntryPerUuid(shown.node), content: withOneEntryPerUuid(shown.content) };
 };
 

@@ -115,11 +115,11 @@ export const schemas: OpenapiObject = {
     // Client generators cannot express a schema that refers to itself here.
     type: ["string", "number", "boolean", "array", "object"],
     items: {},
-    additionalProperties: true,
+    additionalProperties: {},
   },
   Patch: {
     description: "A new value, null to remove the value, or an object whose properties are merged recursively.",
-    anyOf: [{ type: "null" }, ref("Value"), { type: "object", additionalProperties: true }],
+    anyOf: [{ type: "null" }, ref("Value"), { type: "object", additionalProperties: {} }],
   },
   Change: {
     description:
