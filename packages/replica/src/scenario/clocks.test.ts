@@ -99,10 +99,10 @@ describe("a clock that jumps back by an hour", () => {
     await becomes(a, b, "clock-skew");
     await becomes(b, a, "clock-skew");
     expect(statusOf(a).message).toContain(
-      `60 minutes behind that of repl://b (${localTimeText(early)} here, ${localTimeText(late)} there)`,
+      `60 minutes behind the clock of repl://b (${localTimeText(early)} here, ${localTimeText(late)} there)`,
     );
     expect(statusOf(b).message).toContain(
-      `60 minutes ahead of that of repl://a (${localTimeText(late)} here, ${localTimeText(early)} there)`,
+      `60 minutes ahead of the clock of repl://a (${localTimeText(late)} here, ${localTimeText(early)} there)`,
     );
     await write(a, { title: "of the slow one" });
     expect(await pullOnce(b, a)).toMatchObject({ kind: "applied" });
