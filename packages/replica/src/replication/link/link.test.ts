@@ -172,8 +172,10 @@ test("a link whose pull was overtaken by another pull continues immediately", as
   const channels = [held(dial(b, a), ({ type }) => (type === "end" ? gate.pass() : undefined))];
   b.replica.setPartners([partner(b, a, { connect: async () => channels.shift() ?? dial(b, a) })]);
   await gate.reached;
-  expect(await pullOnce(b, a)).toMatchObject({ kind: "applied" });
-  gate.open();
+  // The link may still be committing its first chunks. That commit would overtake the other pull instead.
+  await settled();
+  const overtaking = await pullOnce(b, a).finally(() => gate.open());
+  expect(overtaking).toMatchObject({ kind: "applied" });
   await becomes(b, a, "in-sync");
   expect(statusOf(b).failures).toBe(0);
   await expectConverged([a, b]);
