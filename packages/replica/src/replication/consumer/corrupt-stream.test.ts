@@ -245,10 +245,21 @@ describe("an invalid stream with a valid digest", () => {
       [twiceInAChunk, 5],
       [twiceInTheStream(), 4],
     ] as const) {
-      const over = tampered(dial(b, a), signed(change));
-      expect(await refreshFrom(b, a, { over })).toMatchObject({ kind: "refreshed", entries });
-      await expectSound([b]);
+      const empty = await testNode("empty");
+      const over = tampered(dial(empty, a), signed(change));
+      expect(await refreshFrom(empty, a, { over })).toMatchObject({ kind: "refreshed", entries });
+      await expectSound([empty]);
+      await empty.replica.close();
     }
+  });
+
+  test("a refresh keeps the database if the stream omits an entry that this node has", async () => {
+    await createEntries(a, 5);
+    await refreshFrom(b, a);
+    // The repeated chunk replaces the last one, which has the fifth entry.
+    const over = tampered(dial(b, a), signed(twiceInTheStream()));
+    expect(await refreshFrom(b, a, { over })).toMatchObject({ kind: "would-discard", entries: 1 });
+    await expectConverged([a, b]);
   });
 });
 
