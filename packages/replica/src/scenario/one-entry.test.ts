@@ -112,7 +112,10 @@ test("tools see kinds by their stored names, and can reopen the database without
     ["item", "at", "tags", "note"],
     2,
   ]);
-  expect(await order?.page({ where: { item: product }, orderBy: "at" })).toEqual({ uuids: orders, next: undefined });
+  const query = { where: { item: product }, orderBy: "at" };
+  const page = await order?.page(query);
+  expect(page).toEqual({ uuids: orders, next: undefined, nextAfter: expect.any(Function) });
+  expect((await order?.page({ ...query, after: page?.nextAfter(0) }))?.uuids).toEqual(orders.slice(1));
   await replica.close();
 
   const stored = await storedSchema(storage);
