@@ -1,0 +1,43 @@
+// Tests the packed tarball on other platforms, from a Linux x64 machine.
+//
+//     npm run test:platforms                          builds the package and runs all parts
+//     npm run test:platforms -- windows bun --built   runs selected parts with the existing build
+//
+// `windows` needs the Debian packages wine and wine64. The runtimes themselves come from npm.
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { npm } from "./npm.mjs";
+import { testBun } from "./platforms/bun.mjs";
+import { install, nativeRuntime } from "./platforms/runtime.mjs";
+import { testWindows } from "./platforms/windows.mjs";
+import { pnpm } from "./pnpm.mjs";
+
+const PARTS = { windows: testWindows, bun: testBun };
+
+const { values, positionals } = parseArgs({ options: { built: { type: "boolean" } }, allowPositionals: true });
+for (const name of positionals.filter((one) => !(one in PARTS))) {
+  process.stderr.write(`Unknown part "${name}". Choose from: ${Object.keys(PARTS).join(", ")}\n`);
+  process.exit(2);
+}
+if (!values.built) {
+  pnpm("install", "--frozen-lockfile", "--reporter=append-only", "--loglevel=warn");
+  pnpm("exec", "turbo", "run", "build", "--output-logs=errors-only");
+}
+
+const directory = mkdtempSync(join(tmpdir(), "concordat-platforms-"));
+try {
+  const packed = npm(["pack", "--silent", "--ignore-scripts", "--pack-destination", directory]);
+  if (packed.status !== 0) throw new Error(`npm pack failed:\n${packed.stderr}`);
+  const tarball = join(directory, packed.stdout.trim());
+  await install(join(directory, "linux"), tarball);
+  const linux = nativeRuntime(join(directory, "linux"));
+  for (const name of positionals.length > 0 ? positionals : Object.keys(PARTS)) {
+    const startedAt = performance.now();
+    await PARTS[name]({ directory: join(directory, name), tarball, linux });
+    process.stdout.write(`${name}: passed in ${Math.round((performance.now() - startedAt) / 1_000)} s\n`);
+  }
+} finally {
+  rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
+}
