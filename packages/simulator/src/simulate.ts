@@ -81,7 +81,10 @@ export type SimulationOutcome = SimulationReport &
         readonly kind: "converged";
         /** The number of rounds until all replicas had converged. Each round lasts two poll intervals. */
         readonly rounds: number;
-        /** The simulated time from the end of all faults until all replicas had converged. */
+        /**
+         * The simulated time from the start of the first round until all replicas had converged. The rounds start after
+         * all faults have ended and the run has waited for restarts and future timestamps.
+         */
         readonly equalAfterMs: number;
       }
     | {

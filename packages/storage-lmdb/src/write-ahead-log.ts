@@ -115,7 +115,8 @@ export class WriteAheadLog {
   /** Closes the log. Set `isVoid` to also remove its files, if LMDB contains all commits. */
   async close(isVoid: boolean): Promise<void> {
     await this.acknowledged.close();
-    // Remove this file first, because without the records it would make recovery report missing commits.
+    // Remove this file before the record files. If a crash left only this file, recovery could report that acknowledged
+    // commits are missing.
     if (isVoid) await this.acknowledged.remove();
     for (const file of [this.active, this.rotated]) {
       await file.close();

@@ -2,7 +2,10 @@ import { StorageError } from "@concordat/storage";
 import type { Connection } from "./connection.js";
 import { monotonicMs } from "./system-time.js";
 
-/** A read transaction that is shared by all snapshots of the same state. It ends when the last snapshot is closed. */
+/**
+ * A read transaction that is shared by all snapshots of the same state. The transaction ends when the last snapshot is
+ * closed. It can end earlier if it is idle while other readers wait for a session.
+ */
 export class SharedView {
   #users = 1;
   #reads = 0;

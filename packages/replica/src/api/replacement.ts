@@ -15,8 +15,8 @@ export interface RefreshOptions extends TaskOptions<RefreshProgress> {
   readonly keepLocalChanges?: boolean | undefined;
   /**
    * What to do with entries that were deleted here but still exist on the partner. `keep` deletes them on the partner
-   * too, and `undo` brings them back. If there are such entries and this option is not set, the outcome is
-   * `would-discard`.
+   * too, and `undo` brings them back. If there are such entries and neither this option nor `discardLocalChanges` is
+   * set, the outcome is `would-discard`. On a site (a partial replica), this option defaults to `keep` instead.
    */
   readonly localDeletions?: "keep" | "undo" | undefined;
   /** Allows the refresh to discard changes even though `onDiscard` is not set. */

@@ -37,8 +37,8 @@ export const parseFeedPosition = (text: string): FeedPosition | undefined => {
 const POSITION = /^([^.]+)\.(\d{1,15})(?:\.(\d{1,15})\.([0-9a-f]{16}))?$/;
 
 /**
- * Returns whether the feed still has every change since `position`. It does not after the database was replaced, the
- * disk was rolled back, or a later deletion was purged.
+ * Returns whether the feed still has every change since `position`. Returns `false` if the database was replaced, if
+ * the disk was rolled back to before `position` was issued, or if a deletion after `position` was purged.
  */
 export const canGoOnFrom = async (
   { serverUuid, state }: Database,

@@ -164,7 +164,7 @@ test.each(cases)("a link keeps reporting a problem during retries, until it is f
   expect([...seen]).toEqual([state]);
   if (sentence) expect([...says]).toEqual([sentence]);
 
-  // Check the status during an attempt too.
+  // Fix the problem during an attempt, to check that the link still recovers.
   await tryAgain();
   const cured = await cure();
   if (cured) expect(cured).toMatchObject({ kind: "refreshed" });

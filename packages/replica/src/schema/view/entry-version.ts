@@ -13,7 +13,8 @@ import { VersionHash } from "./version-hash.js";
 
 /**
  * Returns an entry's version, an entity tag of the form `STATE[.STATE.WITHHELD]`. `STATE` hashes the entry without its
- * tombstones, so a purge does not change it. `WITHHELD` hashes the values that readers do not see.
+ * tombstones, so a purge does not change it. `WITHHELD` is a hash of the values that constraints hide and of the names
+ * of unreadable attributes.
  */
 export const entryVersion = (entry: LiveEntry, withheld: string): string => {
   const state = lastingVersion(entry);
