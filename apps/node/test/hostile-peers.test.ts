@@ -221,7 +221,7 @@ describe("a trusted partner that sends invalid data", () => {
     [
       "changes dated next year",
       "clock-skew",
-      "stamped",
+      "timestamp",
       () => ({ rows: [rowOf({ seen: (Date.now() + 3e10) * 1_000 })] }),
     ],
   ])("applies nothing and reports the error in status when a partner claims %s", async (_what, state, word, change) => {

@@ -60,8 +60,8 @@ test("an outbound-only node cannot invite other nodes or be an administrator", a
   const network = new ServiceNetwork();
   const a = network.node("a");
   const caller = await joined(a, network.caller("laptop"), "laptop");
-  expect(await codeOf(caller.service.invite())).toMatch(/^not_administrator: .*on one that it calls$/);
-  expect(await codeOf(a.service.promote("laptop"))).toMatch(/^not_administrator: nobody can connect to laptop/);
+  expect(await codeOf(caller.service.invite())).toMatch(/^not_administrator: This node is outbound-only/);
+  expect(await codeOf(a.service.promote("laptop"))).toMatch(/^not_administrator: laptop is outbound-only/);
   expect(await codeOf(network.caller("alone").service.invite())).toMatch(/^not_administrator/);
   expect(await codeOf(a.service.rename("laptop", "repl://b:1"))).toMatch(/^rename_refused: laptop is outbound-only/);
   const reader = network.caller("screen");
