@@ -1,4 +1,4 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -83,7 +83,9 @@ describe("a file that is not TOML", () => {
     expect(outcomeOf(written)).toMatch(new RegExp(`^server\\.toml:1:1: ${message}[^\\n]*, not TOML\\n`));
   });
 
-  test("suggests commands that repair a damaged configuration file", async () => {
+  const hasTools = spawnSync("sh", ["-c", "command -v iconv && command -v gzip"]).status === 0;
+
+  test.runIf(hasTools)("suggests commands that repair a damaged configuration file", async () => {
     const directory = await mkdtemp(join(tmpdir(), "concordat-config-"));
     const lines = text.trimEnd().split("\n");
     const spoiled = [
