@@ -6,11 +6,11 @@ import { type ActKind, ALL_ACTS, ALL_KINDS, type FaultKind, type TroubleKind } f
 import { isPurging, type Plan } from "./plan.js";
 
 /**
- * An endless series of actions in order of time. It depends only on the plan and the generator, never on what the
- * actions cause.
+ * Yields an endless series of actions in time order. The series depends only on the plan and the random generator,
+ * never on the effects of the actions.
  */
 export function* drawActions(plan: Plan, random: SeededRandom): Generator<Action> {
-  // Actions of started acts that are still to come.
+  // The remaining actions of the acts (multi-step procedures) that have started.
   let later: readonly Action[] = [];
   let atMs = 0;
   for (;;) {
@@ -21,7 +21,7 @@ export function* drawActions(plan: Plan, random: SeededRandom): Generator<Action
     if (isAct(kind)) {
       const begun = drawAct(kind, plan, random).map(({ afterMs, action }) => actionAt(atMs + afterMs, action));
       later = [...later, ...begun].sort((left, right) => left.atMs - right.atMs);
-      // Mostly, nothing else happens during an act.
+      // In most cases, nothing else happens during an act.
       if (random.chance(0.8)) atMs = Math.max(atMs, ...begun.map((action) => action.atMs));
       continue;
     }
@@ -43,8 +43,9 @@ const drawKind = ({ faults }: Plan, random: SeededRandom): FaultKind | undefined
 const isAct = (kind: FaultKind | undefined): kind is ActKind => ALL_ACTS.some((act) => act === kind);
 
 /**
- * The actions that end a run, if its plan has such faults. All nodes become equal; then one node writes, sends a part
- * of it, and is lost or refreshed. No later write can hide a mistake.
+ * Yields the final actions of a run whose plan includes a restore or a discarding refresh. First, all nodes converge.
+ * Then one node writes, replicates some of the writes, and is restored or refreshed. No later write can then hide a
+ * bug.
  */
 export function* drawLastActions(plan: Plan, atMs: number, random: SeededRandom): Generator<Action> {
   const kinds = (["refresh-discarding", "restore"] as const).filter((kind) => plan.faults[kind] > 0);
@@ -61,7 +62,7 @@ export function* drawLastActions(plan: Plan, atMs: number, random: SeededRandom)
 
 const actionAt = (atMs: number, action: ActionKind): Action => ({ atMs: Math.round(atMs * 1_000) / 1_000, ...action });
 
-/** An action, in milliseconds after the one before it. */
+/** An action, with its delay in milliseconds after the previous action. */
 interface TimedAction {
   readonly afterMs: number;
   readonly action: ActionKind;
@@ -69,7 +70,7 @@ interface TimedAction {
 
 const atOnce = (action: ActionKind): TimedAction => ({ afterMs: 0, action });
 
-/** Bursts, pauses, and sometimes a long silence. */
+/** Draws the delay before the next action. The delays produce bursts, pauses, and occasionally a long silence. */
 const drawGapMs = (random: SeededRandom): number => {
   const draw = random.fraction();
   if (draw < 0.55) return random.fraction() * 40;
@@ -85,12 +86,15 @@ const drawFaultActions = (kind: TroubleKind | undefined, plan: Plan, random: See
   return isOfLoss(action) && random.chance(0.5) ? drawPartTold(action, plan, random) : [atOnce(action)];
 };
 
-/** An action that removes changes which only one node has. */
+/** An action that discards the changes that only one node has. */
 type Loss = Extract<ActionKind, { readonly kind: "refresh" | "restore" }>;
 
 const isOfLoss = (action: ActionKind): action is Loss => action.kind === "refresh" || action.kind === "restore";
 
-/** A node writes, its partners receive a part before they are cut off, and the node loses the rest. */
+/**
+ * Draws a sequence in which a node writes, its partners receive some of the writes before their connections break, and
+ * the node then loses its copy.
+ */
 const drawPartTold = (loss: Loss, { edges, latencyMs }: Plan, random: SeededRandom): readonly TimedAction[] => {
   const { node } = loss;
   const wayMs = (latencyMs[0] + latencyMs[1]) / 2;
@@ -103,7 +107,7 @@ const drawPartTold = (loss: Loss, { edges, latencyMs }: Plan, random: SeededRand
   const writes = Array.from({ length: random.between(2, 6) }, () =>
     atOnce({ kind: "write", node, seed: random.word() } as const),
   );
-  // A refresh takes about eight one-way latencies until the databases are swapped; its first chunk arrives after three.
+  // A refresh takes about eight one-way latencies until the databases are swapped. Its first chunk arrives after three.
   const waitMs = wayMs * (2 + 6 * random.fraction());
   const pause: TimedAction = { afterMs: waitMs, action: { kind: "pull-now", node } };
   if (loss.kind === "refresh") return [...cuts, atOnce(loss), pause, ...writes];
@@ -236,7 +240,7 @@ const drawFault = (kind: TroubleKind, plan: Plan, random: SeededRandom): ActionK
 const memoryAfter = ({ memorySnapshots }: Plan, downMs: number): "erased" | "kept" | "restored" =>
   memorySnapshots ? "restored" : downMs < 1_000 ? "kept" : "erased";
 
-/** Longer than `changelog_max_age`, if the run purges at all. */
+/** Draws the duration of an outage. If the run purges at all, the outage is longer than `changelog_max_age`. */
 const outageMs = (plan: Plan, random: SeededRandom): number => {
   const keptMs = isPurging(plan) ? plan.changelogMaxAgeMs : 60_000;
   return Math.round(keptMs * (1.1 + 4 * random.fraction()));
@@ -247,7 +251,7 @@ const drawHostile = (random: SeededRandom) => ({
   seed: random.word(),
 });
 
-/** The puller and the supplier of a random edge. */
+/** Returns the consumer and the supplier of a random edge. */
 const drawPair = ({ edges }: Plan, random: SeededRandom): readonly [number, number] => {
   const { from, to, pulls } = random.pick(edges);
   const isTurned = pulls === "to" || (pulls === "both" && random.chance(0.5));
