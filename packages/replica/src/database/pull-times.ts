@@ -15,8 +15,9 @@ export const PULL_TIMES = jsonRow<readonly (readonly [origin: string, times: Pul
 const WRITTEN_EVERY_MICROS = 60_000_000;
 
 /**
- * Holds the pull times of all partners, by origin. They are stored with other commits at most once a minute, and when
- * the replica closes. They belong to the database, so a restored database has the times of its backup.
+ * Holds the pull times of all partners, by origin. They are stored with other commits about once a minute, or sooner if
+ * the number of partners has changed, and when the replica closes. They belong to the database, so a restored database
+ * has the times of its backup.
  */
 export class PartnerPullTimes {
   readonly #times: Map<string, PullTimes>;

@@ -13,8 +13,8 @@ export interface StatedSnapshot {
 }
 
 /**
- * Takes a snapshot, which the caller must close. The version vector and the head come from memory unless a commit is
- * running.
+ * Takes a snapshot, which the caller must close. The version vector and the head come from memory, unless a commit
+ * overlaps with the call or the last commit has failed.
  */
 export const takeStatedSnapshot = async (database: Database): Promise<StatedSnapshot> => {
   const { isInDoubt, runningCommit, state } = database;

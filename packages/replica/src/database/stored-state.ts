@@ -22,7 +22,7 @@ export const stateOfRecord = ({ table }: Database, record: Uint8Array, names?: R
 
 /**
  * Decodes only the part of a stored entry that a merge with `incoming` needs: the incoming attributes, and those with
- * rules. Returns `undefined` if the other attributes are not plain.
+ * rules. Returns `undefined` if the other attributes are not plain, or if `incoming` is a tombstone.
  *
  * @throws ReplicaError `database_corrupt`.
  */

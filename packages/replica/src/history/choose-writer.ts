@@ -9,9 +9,10 @@ import { serverLimitOf } from "./server-limit.js";
 /**
  * Chooses the writer UUID for a database that has just been opened.
  *
- * The node continues with its previous writer only if the marker proves that the database contains that writer's last
- * commit. Otherwise the disk may have been rolled back or copied, and the node takes a new writer. A new writer adds a
- * row to the version vector with its first change, so a node that only reads adds none.
+ * The node continues with its previous writer if the marker proves that the database contains that writer's last
+ * commit. Otherwise the disk may have been rolled back or copied, and the node takes a new writer, unless the version
+ * vector is nearly full. A new writer adds a row to the version vector with its first change, so a node that only reads
+ * adds none.
  */
 export const chooseWriter = async (
   database: Database,

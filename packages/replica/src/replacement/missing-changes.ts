@@ -44,7 +44,8 @@ export const findMissingChanges = async (
   for (const { purged } of theirs.values()) purgedMicros = Math.max(purgedMicros, purged);
   const seen = seenIn(theirs);
   const isExpected = (change: ChangeId): boolean => change.ts > purgedMicros && !isUnseen(change, seen);
-  // A site's copy also lacks the entries that have left its areas, which only a reported fork tells apart.
+  // A site's copy also lacks the entries that have left its areas. An absent entry therefore counts as missing only if
+  // a fork of its creator has been reported.
   const isEntryExpected = ({ createdAt, kind }: EntryState): boolean =>
     kind === "live" && isExpected(createdAt) && (!isPartial || from.withdrawnServers.has(createdAt.server));
   for await (const rows of pagesIn(from.store, ALL_ENTRIES)) {

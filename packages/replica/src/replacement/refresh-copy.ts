@@ -52,8 +52,8 @@ export interface RefreshCopyContext extends ReplacingContext, LinkedContext {
 /**
  * Writes a supplier's full copy into a new database. See section 6 of the data model.
  *
- * Records are stored without decoding, because the new database adopts the supplier's server table. They arrive sorted
- * by UUID, so the store only appends. A UUID that arrives again is merged, which happens for the parts of a large entry
+ * Records are stored as they arrive, because the new database adopts the supplier's server table. They arrive sorted by
+ * UUID, so the store only appends. A UUID that arrives again is merged, which happens for the parts of a large entry
  * and for entries that changed after an interruption.
  */
 export class RefreshCopy {

@@ -51,8 +51,8 @@ export class ReplacementLock {
   }
 
   /**
-   * Reconnects the partners to the new database, and deletes all other databases. The replaced one is kept if it
-   * `stays`.
+   * Reconnects the partners to the new database, and deletes all other databases that are readable. The replaced
+   * database is kept if `replaced` is `"stays"`.
    */
   async finish(replaced: "stays" | "goes"): Promise<void> {
     const { log, meetAgain, served } = this.context;

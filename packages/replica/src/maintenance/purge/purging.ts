@@ -45,9 +45,9 @@ export class Purging {
   }
 
   /**
-   * Returns the time up to which tombstones are old enough, in microseconds, or `undefined` until a partner's clock is
-   * known. It uses the earlier of the local clock and the latest partner clock, so that one clock that jumps ahead
-   * cannot cause an early purge. See section 7 of the data model.
+   * Returns the time up to which tombstones are old enough, in microseconds, or `undefined` if this node has partners
+   * and knows none of their clocks yet. It uses the earlier of the local clock and the latest partner clock, so that
+   * one clock that jumps ahead cannot cause an early purge. See section 7 of the data model.
    */
   #horizonMicros(): number | undefined {
     const { clock, links, live, partnerClocks } = this.context;
@@ -63,7 +63,7 @@ export class Purging {
    *
    * The version vector must cover the tombstone and everything that it removed, and a partner must have it too.
    * Otherwise removed data could arrive again with nothing to remember the removal. The node that has that data may be
-   * gone permanently, so after twice the retention period, age alone decides.
+   * gone permanently, so after twice the retention period, it is enough that the version vector covers the tombstone.
    */
   #dueIn({ ruv, uncovered }: DatabaseState, throughMicros: number): IsDue {
     const { database, links, live } = this.context;

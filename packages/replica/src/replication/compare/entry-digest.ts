@@ -26,7 +26,10 @@ export const digestEntryOf = (state: EntryState, createHash: CreateHash, isLasti
   };
 };
 
-/** Hashes each attribute separately, as if it were the entry's only attribute. */
+/**
+ * Hashes each attribute separately, as if it were the entry's only attribute. Returns `undefined` if the entry has too
+ * many attributes.
+ */
 const attributeDigests = (state: EntryState, createHash: CreateHash): DigestEntry["attributes"] => {
   if (state.attributes.size > DIGEST_ATTRIBUTES_MAX) return undefined;
   return [...state.attributes].map(([name, attribute]) => {

@@ -7,7 +7,8 @@ import type { KnownSite } from "./site-rights.js";
 
 /**
  * Decides whether a full node may apply the changes that a site has sent in one batch. It judges by the areas of the
- * entries and not by the authors of the changes, because a site also hands back what others wrote. Model, section 10.
+ * entries and not by the authors of the changes, because a site also hands back what others wrote. See section 10 of
+ * the data model.
  */
 export class SitePermissions {
   private constructor(
