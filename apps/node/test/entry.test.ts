@@ -107,7 +107,7 @@ describe("concordat import and export", () => {
     const imported = await node.run("import", "data.ndjson");
     expect(imported).toMatchObject({ exitCode: 0, stdout: "" });
     expect(imported.stderr).toMatch(
-      /\nImported 2,345 entries in \d+\.\d s\. To undo the import, run: concordat import --undo [\da-f]{8}\n$/,
+      /\nTo undo the import, run: concordat import --undo [\da-f]{8}\n2,345 created, 0 updated, 0 unchanged, 0 skipped\n$/,
     );
 
     const { stdout: exported } = await node.run("export");
@@ -161,7 +161,7 @@ describe("concordat import and export", () => {
     await writeFile(join(node.directory, "data.ndjson"), text.replace("{oops", '{"attributes": {"mended": true}}'));
     const mended = await node.run("import", "data.ndjson");
     expect(mended).toMatchObject({ exitCode: 0 });
-    expect(mended.stderr).toContain("51 new, 700 equal\nImported 751 entries");
+    expect(mended.stderr).toContain("51 created, 0 updated, 700 unchanged, 0 skipped\n");
     expect((await node.run("digest")).stdout).toContain("751 entries");
     expect(await readdir(node.directory)).not.toContain("data.ndjson.import");
   });
@@ -178,7 +178,7 @@ describe("concordat import and export", () => {
 
     const mended = await node.runWith(text.replace('"":', '"title":'), "import", "-");
     expect(mended.exitCode).toBe(0);
-    expect(mended.stderr).toContain("111 new, 500 equal\n");
+    expect(mended.stderr).toContain("111 created, 0 updated, 500 unchanged, 0 skipped\n");
     expect((await node.run("digest")).stdout).toContain("611 entries");
   });
 

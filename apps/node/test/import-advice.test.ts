@@ -43,7 +43,7 @@ it("following the advice that import prints preserves references and a partner's
   const FEBRUARY = "1,Ann,Zug,555\n2,Ben,Zug,556\n3,Cy,Bern,557\n4,Dora,Zug,558\n";
   const [, key = ""] = /existing entries: +(--key \w+)/.exec((await importing("february.csv", FEBRUARY)).stderr) ?? [];
   const february = await importing("february.csv", FEBRUARY, ...key.split(" "));
-  expect(february.stderr).toContain("1 new, 2 changed, 1 equal");
+  expect(february.stderr).toContain("1 created, 2 updated, 1 unchanged");
   await converge(a, b);
   expect((await b.entry(ann)).attributes).toMatchObject({ town: "Zug", phone: 999 });
   expect((await b.entry(team)).attributes).toEqual({ leader: ben });

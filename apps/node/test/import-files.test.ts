@@ -56,7 +56,7 @@ describe("import file formats", () => {
     await node.run("import", "file");
     await writeFile(path("file"), "title,zip\nc,12345\nd,01234\n");
     expect((await node.run("import", "file")).stderr).toContain('--text "zip"');
-    expect((await node.run("import", "--text", "zip", "file")).stderr).toContain("Imported 2 entries");
+    expect((await node.run("import", "--text", "zip", "file")).stderr).toContain("2 created");
     expect((await node.run("export")).stdout.match(/"zip":[^,}]*/g)?.sort()).toEqual(
       ["01234", "01234", "12345", "12345"].map((zip) => `"zip":"${zip}"`),
     );
@@ -153,7 +153,7 @@ it("importing an exported CSV file reverts later changes, but an edited file app
   };
   await writeFile(path("table.csv"), (await node.run("export", "--csv")).stdout);
   await node.run("entry", "patch", uuid, '{"town":"Zug"}');
-  expect((await node.run("import", "table.csv")).stderr).toContain("1 changed");
+  expect((await node.run("import", "table.csv")).stderr).toContain("0 created, 1 updated");
   expect((await node.run("export")).stdout).toContain('"town":"Bern"');
   await node.run("entry", "patch", uuid, '{"town":"Zug"}');
   await writeFile(path("table.csv"), (await readFile(path("table.csv"), "utf8")).replace(/,a,/, ",b,"));

@@ -17,7 +17,9 @@ describe("matching rows to entries by key", () => {
   ])("matches rows by a key column %s", async (_, column, key) => {
     const desk = await ImportingNode.start();
     await desk.import(JANUARY.replace("number", column));
-    expect(await desk.import(FEBRUARY.replace("number", column), "--key", key)).toContain("1 changed, 2 equal");
+    expect(await desk.import(FEBRUARY.replace("number", column), "--key", key)).toContain(
+      "0 created, 1 updated, 2 unchanged",
+    );
   });
 
   it.each([[[]], [["number index"]]])(
@@ -59,7 +61,9 @@ describe("matching rows to entries by key", () => {
     const desk = await ImportingNode.start();
     await desk.import(JANUARY);
     await desk.import(FEBRUARY, ...BY_NUMBER);
-    expect(await desk.import(JANUARY.replace("Chur", "Sion"))).toMatch(/matched to entries by number.*1 changed/s);
+    expect(await desk.import(JANUARY.replace("Chur", "Sion"))).toMatch(
+      /matched to entries by number.*0 created, 1 updated/s,
+    );
     for (const _ of ["March", "February"]) await desk.undo();
     expect(await desk.refusal(FEBRUARY)).toContain("--key number");
   });
@@ -93,13 +97,15 @@ describe("matching rows to entries by key", () => {
   ])("matches rows in a new version of a file in which %s", async (_, first, next) => {
     const desk = await ImportingNode.start("number unique");
     await desk.import(`number,${first}\n`);
-    expect(await desk.import(`number,${next}\n`)).toContain("1 changed");
+    expect(await desk.import(`number,${next}\n`)).toContain("0 created, 1 updated");
   });
 
   it("matches a row by whichever unique attribute has not changed", async () => {
     const desk = await ImportingNode.start("email unique", "number unique");
     await desk.import("email,name,number\na@x,Ann,1\nb@x,Bob,2\n");
-    expect(await desk.import("email,name,number\nnew@x,Ann,1\nb@x,Bob,2\n")).toContain("1 changed, 1 equal");
+    expect(await desk.import("email,name,number\nnew@x,Ann,1\nb@x,Bob,2\n")).toContain(
+      "0 created, 1 updated, 1 unchanged",
+    );
   });
 });
 
@@ -124,7 +130,7 @@ describe("rejected imports", () => {
     expect(await desk.refusal(things)).toMatch(/rename its number column.*--replace/);
     await desk.import(things.replace("number", "article"));
     expect(await namesIn(desk)).toEqual(["Ann", "Bob", "Cy", "chair", "table"]);
-    expect(await desk.import(things, "--replace")).toContain("2 changed");
+    expect(await desk.import(things, "--replace")).toContain("0 created, 2 updated");
   });
 
   it("rejects a file in which every key belongs to a completely different row", async () => {
@@ -178,7 +184,7 @@ describe("rejected imports", () => {
     const desk = await ImportingNode.start();
     await desk.import(JANUARY);
     const advice = /has the same number as an existing entry.*--key number/s;
-    expect(await desk.import(list, "--dry-run")).toMatch(advice);
+    expect(await desk.refusal(list, "--dry-run")).toMatch(advice);
     expect(await desk.refusal(list)).toMatch(advice);
   });
 });
@@ -228,7 +234,7 @@ describe("importing without a key", () => {
     await desk.import("name,town\nAnn,Bern\nAnn,Zug\nBob,Zug\n");
     const bob = await desk.node.put({ name: "Bob", town: "Zug", note: "by hand" });
     const list = "town,name\nBern,Ann\nZug,Ann\nZug,Bob\nZug,Bob\nZug,Bob\n";
-    expect(await desk.import(list)).toContain("1 new, 4 equal");
+    expect(await desk.import(list)).toContain("1 created, 0 updated, 4 unchanged");
     await desk.node.patch(bob, { town: "Sion" });
     expect(await desk.import(list)).toContain("1 entry was changed in the database");
     expect(await namesIn(desk)).toEqual(["Ann", "Ann", "Bob", "Bob", "Bob"]);

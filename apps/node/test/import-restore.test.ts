@@ -26,7 +26,7 @@ it.each([false, true])(
   "a file can be imported again after a restore has removed its import (reboot: %s)",
   async (reboots) => {
     const desk = await restored({ reboots });
-    expect(await desk.import(FEBRUARY.replace("300", "30"))).toContain("1 new, 1 changed");
+    expect(await desk.import(FEBRUARY.replace("300", "30"))).toContain("1 created, 1 updated");
     expect(await desk.content()).toEqual([
       { name: "Ann", town: "Zug", stock: 30 },
       { name: "Bob", town: "Chur", stock: 1 },

@@ -121,7 +121,7 @@ describe("import previews and safeguards", () => {
       stderr: expect.stringContaining("line 3 has the same name as an existing entry"),
     });
     const [, option = "", name = ""] = /(--key) (\w+)/.exec(asked.stderr) ?? [];
-    expect((await node.run("import", option, name, "list.csv")).stderr).toContain("1 changed, 1 equal");
+    expect((await node.run("import", option, name, "list.csv")).stderr).toContain("0 created, 1 updated, 1 unchanged");
     expect(await uuids()).toEqual(before);
     expect((await node.run("export")).stdout).toContain('"size":4.5');
     for (const other of [["--dry-run"], ["--restart"], ["--uuid", randomUUID()]])
@@ -130,7 +130,7 @@ describe("import previews and safeguards", () => {
     expect((await node.run("export")).stdout).toContain('"size":3.5');
     expect((await node.run("import", "--undo")).stderr).toContain("removed 2 entries");
     expect((await node.run("import", "--undo", "list.csv")).exitCode).toBe(1);
-    expect((await node.run("import", "list.csv")).stderr).toContain("Imported 2 entries");
+    expect((await node.run("import", "list.csv")).stderr).toContain("2 created");
     expect(await entries()).toBe(2);
   });
 
@@ -152,7 +152,7 @@ describe("import previews and safeguards", () => {
     expect((await node.run("import", "list.csv")).exitCode).toBe(0);
     await list("1,Zo?,Basel,557", "2,Bo,Chur,556", "3,Cy,Bern,558");
     const planned = await node.run("import", "--dry-run", "--key", "number", "list.csv");
-    expect(planned.stderr).toMatch(/1 new, 1 changed, 1 equal\nline 2: phone 555 → 557/);
+    expect(planned.stderr).toMatch(/line 2: phone 555 → 557.*1 created, 1 updated, 1 unchanged/s);
     await writeFile(join(node.directory, "cut.csv"), 'number,name\n7,Eve\n8,"Fay\n');
     expect((await node.run("import", "--dry-run", "cut.csv")).stderr).toMatch(/would stop because line 3 /);
     expect(await entries()).toBe(2);

@@ -129,7 +129,7 @@ describe("changes that only this node has", () => {
     expect((await b.run("status")).stdout).toContain(path);
     expect(await b.status()).toMatchObject({ discardedFiles: [path] });
 
-    expect((await b.run("import", path, "--uuid", first.toUpperCase())).stderr).toContain("Imported 1 entry");
+    expect((await b.run("import", path, "--uuid", first.toUpperCase())).stderr).toContain("1 created");
     expect(await titles(b)).toContain("first of B");
     expect(await titles(b)).not.toContain("second of B");
     expect((await b.run("import", path)).exitCode).toBe(0);

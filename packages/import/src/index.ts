@@ -1,5 +1,5 @@
 export { type BackupSource, backupSource } from "./read/backup-source.js";
-export { quoted, shortened, writeCell } from "./read/cell.js";
+export { DEFAULT_NULLS, quoted, shortened, writeCell } from "./read/cell.js";
 export { type Decision, decisionOf } from "./read/decision.js";
 export { remedyOf } from "./read/file-refusal.js";
 export { presentMembers } from "./read/foreign-values.js";
@@ -9,6 +9,14 @@ export type { DecimalSign } from "./read/local-number.js";
 export { unpacked } from "./read/open-bytes.js";
 export { type OpenedImport, type OpenOptions, openImport, type PlannedBytes, planBytes } from "./read/open-import.js";
 export { rowsOf } from "./read/plan.js";
+export {
+  doubtRefusal,
+  doubtWords,
+  dryRunFailure,
+  expectDecided,
+  importFailure,
+  type MatchOptions,
+} from "./read/refusals.js";
 export { typedUuid } from "./read/row.js";
 export { RowIdentity } from "./read/row-identity.js";
 export { type SendOptions, sendRows } from "./read/send.js";

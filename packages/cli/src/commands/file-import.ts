@@ -7,8 +7,13 @@ import type { SentRows } from "@concordat/import";
 import {
   type Decision,
   decisionOf,
+  doubtRefusal,
+  doubtWords,
+  dryRunFailure,
+  expectDecided,
+  importFailure,
+  type MatchOptions,
   type OpenedImport,
-  type OpenOptions,
   openImport,
   rowsOf,
   rulesOfAll,
@@ -17,20 +22,19 @@ import {
   typedUuid,
 } from "@concordat/import";
 import type { ImportRequest, ImportSummary } from "@concordat/import/write";
-import { CommandError, formatEntries } from "@concordat/system";
+import { CommandError } from "@concordat/system";
 import type { DaemonClient } from "../client/daemon-client.js";
-import { doubtRefusal, doubtWords, expectOneList, importFailure } from "../import/refusals.js";
-import { planLines, reportLines } from "../import/report.js";
+import { explicitCommand } from "../import/explicit-command.js";
+import { planLines, reportLines, summaryLine } from "../import/report.js";
 import { type Answer, tell } from "../terminal/answer.js";
 import { confirm } from "../terminal/confirm.js";
 import { interruptible } from "../terminal/interruptible.js";
 import { reportProgress } from "../terminal/progress.js";
 import type { Terminal } from "../terminal/terminal.js";
 
-export interface Choices extends OpenOptions {
+export interface Choices extends MatchOptions {
   readonly restart?: boolean | undefined;
   readonly uuid?: readonly string[] | undefined;
-  readonly replace?: boolean | undefined;
   readonly yes?: boolean | undefined;
   readonly dryRun?: boolean | undefined;
 }
@@ -47,7 +51,7 @@ export class FileImport {
 
   /**
    * @param mayBeRefused whether a comparison could reject the file. In an empty database, that happens only if the file
-   * contradicts itself.
+   * contradicts itself, the options or the schema.
    */
   private constructor(
     private readonly terminal: Terminal,
@@ -66,13 +70,15 @@ export class FileImport {
     const request = { ...opened.request, id: isResumed ? last.id : attempt, attempt, file: name };
     const only = options.uuid && new Set(options.uuid.map((text) => typedUuid(text) ?? text));
     const restarts = options.restart ? "all" : options.key === false ? "new" : undefined;
-    this.#sending = { request: { ...request, replaces: options.replace, restarts }, post, only };
+    const scope = { kind: options.kind || undefined, area: options.area || undefined };
+    this.#sending = { request: { ...request, ...scope, replaces: options.replace, restarts }, post, only };
   }
 
   static async open(daemon: DaemonClient, terminal: Terminal, options: Choices, file: string): Promise<FileImport> {
     const post: SendOptions["post"] = (route, body) =>
       daemon.json({ method: "POST", path: `/v1/admin/imports/${route}`, body });
-    const textsAmong = (names: readonly string[]): Promise<readonly string[]> => post("texts", names);
+    const ofKind = options.kind ? `?kind=${encodeURIComponent(options.kind)}` : "";
+    const textsAmong = (names: readonly string[]): Promise<readonly string[]> => post(`texts${ofKind}`, names);
     await textsAmong([]).catch((cause: unknown) => {
       if (Object(cause).status !== 404) throw cause;
       const remedy = "Restart the node so that it runs the installed version.";
@@ -85,7 +91,7 @@ export class FileImport {
     const opened = await openImport(file, { ...options, textsAmong }, rules);
     const { totals } = await daemon.json<StatusJson>({ method: "GET", path: "/v1/status" });
     const hasUuids = opened.plan.kind === "table" && opened.plan.hasUuids;
-    const hasNames = hasUuids || Boolean(options.key) || Object.values(rules).some(({ unique }) => unique);
+    const hasNames = hasUuids || Boolean(options.key || options.kind || options.area) || Object.keys(rules).length > 0;
     const mayBeRefused = hasNames || totals.liveEntries + totals.tombstones > 0;
     return new FileImport(terminal, options, file, opened, await importsOf(daemon), mayBeRefused, post);
   }
@@ -95,25 +101,28 @@ export class FileImport {
     await tell(terminal, { json: [], says: planLines(file, opened) });
     const plan = this.mayBeRefused || options.dryRun ? await this.#compare() : undefined;
     const decision: Decision = plan ? decisionOf(plan, this.imports, nameOfImport(file)) : { kind: "write" };
+    const command = explicitCommand(file, opened, options, plan);
+    if (decision.kind !== "doubt") await tell(terminal, { json: [], says: [`Equivalent command: ${command}`] });
     if (plan && options.dryRun) return { json: [opened.plan], says: await this.#foretell(plan, decision) };
     const chosen = await this.#ask(plan, decision);
-    const startedAtMs = performance.now();
     const sent = plan && !chosen ? plan : await this.#write(chosen);
     const { id } = this.#sending.request;
     const counts = { ...sent.counts, kept: sent.counts.kept + sent.counts.deleted };
-    const isRecorded = counts.created + counts.changed > 0 || this.imports.some((one) => one.id === id);
+    const isRecorded = sent.written > 0 || this.imports.some((one) => one.id === id);
     if (isRecorded) await this.#sending.post(`${id}/end?print=${sent.print}`, undefined);
     await forgetReleasedImport(file);
-    for (const line of reportLines(sent)) terminal.say(line);
-    const named = new Set(options.uuid).size;
-    if (sent.imported < named)
-      throw new CommandError(`${file} contains only ${sent.imported} of the ${named} entries given with --uuid.`);
-    const seconds = ((performance.now() - startedAtMs) / 1_000).toFixed(1);
-    const back = isRecorded ? ` To undo the import, run: ${undoCommand(id)}` : "";
+    for (const line of reportLines(sent, { missing: plan?.missing })) terminal.say(line);
+    this.#expectNamed(sent);
     return {
-      json: [{ imported: sent.imported, ...counts, id }],
-      says: [`Imported ${formatEntries(sent.imported)} in ${seconds} s.${back}`],
+      json: [{ imported: sent.imported, ...counts, missing: plan?.missing ?? 0, id }],
+      says: [...(isRecorded ? [`To undo the import, run: ${undoCommand(id)}`] : []), summaryLine(sent)],
     };
+  }
+
+  #expectNamed({ imported }: SentRows): void {
+    const named = new Set(this.options.uuid).size;
+    if (imported < named)
+      throw new CommandError(`${this.file} contains only ${imported} of the ${named} entries given with --uuid.`);
   }
 
   /**
@@ -124,19 +133,31 @@ export class FileImport {
   async #compare(chosen?: Chosen): Promise<SentRows> {
     const request = { ...this.#sending.request, ...chosen, isPlan: true };
     const plan = await sendRows(this.opened.rowsBefore(), { ...this.#sending, request });
-    expectOneList(this.file, this.opened.plan.kind === "table", plan, request.replaces);
+    expectDecided(this.file, this.opened.plan, plan, this.options);
     return plan;
   }
 
-  /** Describes what the same command would do without `--dry-run` and without prompts. */
+  /**
+   * Describes what the same command would do without `--dry-run` and without prompts.
+   *
+   * @throws CommandError if that command would fail
+   */
   async #foretell(plan: SentRows, decision: Decision): Promise<readonly string[]> {
-    if (decision.kind === "put-back")
-      return [
-        `${UNEDITED}, so importing it would revert the entries to the exported values:`,
-        ...reportLines(await this.#compare({ replaces: true }), true),
-      ];
-    if (decision.kind !== "doubt") return reportLines(plan, true);
-    return [doubtWords(this.file, decision.doubt), doubtRefusal(this.file, decision.doubt).remedy ?? ""];
+    if (decision.kind === "doubt") throw doubtRefusal(this.file, decision.doubt);
+    const isPutBack = decision.kind === "put-back";
+    const request = { ...this.#sending.request, ...(isPutBack && { replaces: true }), isPlan: true, isTrial: true };
+    const writes = isPutBack || decision.kind === "write";
+    const tried = writes ? await sendRows(this.opened.rowsBefore(), { ...this.#sending, request }) : plan;
+    const failure = dryRunFailure(this.file, tried);
+    if (failure) throw failure;
+    this.#expectNamed(tried);
+    return [
+      ...(isPutBack ? [`${UNEDITED}, so importing it would revert the entries to the exported values:`] : []),
+      ...(decision.kind === "imported-before" ? [IMPORTED_BEFORE] : []),
+      ...reportLines(tried, { isPlan: true, missing: plan.missing }),
+      ...(tried.badRow ? [`Only the first ${tried.imported} rows of the pipe were checked.`] : []),
+      `Dry run, so nothing was written. The import would report: ${summaryLine(tried)}`,
+    ];
   }
 
   /**
@@ -164,7 +185,8 @@ export class FileImport {
       return { ...(await this.#ask(await this.#compare(chosen), { kind: "write" })), ...chosen };
     }
     if (!mayAsk || decision.kind === "note") return {};
-    for (const line of plan ? reportLines(plan, true) : []) terminal.say(line);
+    for (const line of plan ? [...reportLines(plan, { isPlan: true }), `Planned: ${summaryLine(plan)}`] : [])
+      terminal.say(line);
     // Other clients may have created entries while the prompt was open, so a new attempt ID makes the node search
     // again.
     if (await confirm("Import this file?")) return { attempt: randomUUID() };

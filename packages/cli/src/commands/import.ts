@@ -1,5 +1,6 @@
 import type { Command } from "@commander-js/extra-typings";
-import { openImport } from "@concordat/import";
+import { TextError } from "@concordat/config";
+import { dryRunFailure, openImport, type SentRows } from "@concordat/import";
 import type { ImportSummary, UndoAnswer } from "@concordat/import/write";
 import { CommandError, formatCount, formatEntries } from "@concordat/system";
 import { InvalidArgumentError } from "commander";
@@ -22,7 +23,10 @@ export const addImport = (program: Command): void => {
     )
     .addArgument(file)
     .option("-y, --yes", "Do not ask for confirmation.")
-    .option("--dry-run", "Show how the file would be read, without writing anything.")
+    .option(
+      "--dry-run",
+      "Show what the import would do and check the constraints, without writing anything. Exits as the import would.",
+    )
     .addOption(
       program
         .createOption(
@@ -40,6 +44,10 @@ export const addImport = (program: Command): void => {
       "--restart",
       "Like --no-key, but also insert rows that were already imported from a different file (creates duplicates).",
     )
+    .option("--kind <name>", "Give every row this kind, and look up its key only among entries of this kind.", notEmpty)
+    .option("--no-kind", "Create new entries without a kind, even if all matched entries have the same kind.")
+    .option("--area <name>", "Give every row this area, and look up its key only among entries in this area.", notEmpty)
+    .option("--no-area", "Create new entries without an area, even if all matched entries have the same area.")
     .option("--replace", "Use the file's values even for entries that were changed or deleted since the last import.")
     .option("--uuid <uuid>", "Import only this entry. Can be repeated.", collected)
     .option("--bare", 'JSON only: treat each object as the attributes of an entry, as in {"title": "hello"}.')
@@ -48,7 +56,11 @@ export const addImport = (program: Command): void => {
       "JSON only: the path of the array that holds the rows, such as data.users. With data.users.doc, the doc property of each element is imported.",
     )
     .option("--separator <sign>", "CSV only: the column separator, such as ; or tab.", knownSeparator)
-    .option("--columns <names>", "CSV only: comma-separated column names for a file without a header row.", listed)
+    .option(
+      "--columns <names>",
+      "CSV only: comma-separated column names, for a file without a header row or to override the case of its names.",
+      listed,
+    )
     .addOption(
       program
         .createOption("--decimal <sign>", "CSV only: the decimal separator in numbers.")
@@ -59,6 +71,11 @@ export const addImport = (program: Command): void => {
       "CSV only: import this column as strings, even if it contains numbers. Can be repeated.",
       collected,
     )
+    .option(
+      "--null <string>",
+      "CSV only: read unquoted cells with this content as empty, instead of NULL and \\N. Can be repeated.",
+      collected,
+    )
     .option("--encoding <name>", "The file's encoding if it is not UTF-8, such as windows-1252.", knownEncoding);
   const example = "concordat import entries.ndjson\nconcordat import --undo entries.ndjson";
   // Without a file argument, --undo applies to the last import.
@@ -66,6 +83,11 @@ export const addImport = (program: Command): void => {
   defineCommand(command, example, (context, options, name) =>
     options.undo ? undo(context, options, name) : importFile(context, options, name),
   );
+};
+
+const notEmpty = (name: string): string => {
+  if (name.trim() === "") throw new InvalidArgumentError("Expected a name.");
+  return name;
 };
 
 const listed = (names: string): readonly string[] => names.split(",").map((name) => name.trim());
@@ -106,8 +128,21 @@ const importFile = async (context: CommandContext, options: Choices, file: strin
     .catch(async (error: unknown) => {
       if (!options.dryRun || Object(error).code !== "daemon_not_running") throw error;
       const opened = await openImport(file, options, (await context.loadConfig()).attributes);
-      return { json: [opened.plan], says: planLines(file, opened) };
+      const failure = dryRunFailure(file, await firstBadRow(opened.rowsBefore()));
+      if (failure) throw failure;
+      const notes = ["The node is not running, so the rows were not compared with the entries or the constraints."];
+      return { json: [opened.plan], says: [...planLines(file, opened), ...notes] };
     });
+
+const firstBadRow = async (rows: AsyncIterable<unknown>): Promise<Pick<SentRows, "badRow">> => {
+  try {
+    for await (const _row of rows);
+    return {};
+  } catch (error) {
+    if (!(error instanceof TextError)) throw error;
+    return { badRow: error };
+  }
+};
 
 const undo = async (
   { terminal, withDaemon }: CommandContext,

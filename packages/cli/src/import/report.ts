@@ -1,6 +1,6 @@
 import type { Json } from "@concordat/http-api/json";
 import type { ColumnPlan, PlannedBytes, TablePlan } from "@concordat/import";
-import { EXAMPLES_MAX, quoted, type SentRows, shortened } from "@concordat/import";
+import { DEFAULT_NULLS, EXAMPLES_MAX, quoted, type SentRows, shortened } from "@concordat/import";
 import { formatCount, formatEntries } from "@concordat/system";
 import { formatTable } from "../terminal/table.js";
 
@@ -19,16 +19,25 @@ export const planLines = (file: string, { plan, encoding }: PlannedBytes): reado
 const COLUMNS_MAX = 12;
 const SEPARATORS: Readonly<Record<string, string>> = { ";": "semicolons", ",": "commas", "\t": "tabs", "|": "bars" };
 
-const tableLines = (subject: string, { separator, columns, decimal, linesAbove, hasUuids, notes }: TablePlan) => {
+const tableLines = (subject: string, plan: TablePlan): readonly string[] => {
+  const { separator, columns, decimal, linesAbove, hasUuids, notes } = plan;
+  const nulls = (plan.nulls ?? DEFAULT_NULLS).filter((cell) => cell !== "");
+  const layout =
+    columns.length === 1
+      ? "1 column"
+      : `${columns.length} columns separated by ${SEPARATORS[separator] ?? JSON.stringify(separator)}`;
   const above = linesAbove > 1 ? `, data starting at line ${formatCount(linesAbove + 1)}` : "";
   const sign = decimal === undefined ? "" : `, with a decimal ${decimal}`;
   return [
-    `${subject}, ${columns.length} columns separated by ${SEPARATORS[separator] ?? JSON.stringify(separator)}${sign}${above}:`,
+    `${subject}, ${layout}${sign}${above}:`,
     ...formatTable(columns.slice(0, COLUMNS_MAX).map((one) => ["", one.name, typeWords(one), quoted(one.sample)])),
     ...(columns.length > COLUMNS_MAX ? [`  and ${formatCount(columns.length - COLUMNS_MAX)} more`] : []),
     hasUuids
       ? "Each row creates its entry or updates only these attributes. An empty cell removes the value."
       : "Each row becomes an entry. Empty cells are skipped.",
+    ...(nulls.length > 0
+      ? [`An unquoted ${nulls.join(" or ")} counts as an empty cell. Use --null to change that.`]
+      : []),
     ...notes.map((note) => `Note: ${note}`),
   ];
 };
@@ -40,18 +49,34 @@ const typeWords = ({ use, type, isSet, path }: ColumnPlan): string => {
   return `${isSet ? "a set" : type === "boolean" ? "true or false" : (type ?? "as written")}${place}`;
 };
 
-/** Summarises what an import did, or what it would do if `isPlan` is set, with one line per topic. */
-export const reportLines = (sent: SentRows, isPlan = false): readonly string[] => {
-  const { counts, examples, imported, doubled, withUnread, badRow, key = "uuid" } = sent;
-  const { created, changed, same, kept, deleted } = counts;
-  const were = (count: number): string => `${formatEntries(count)} ${count === 1 ? "was" : "were"}`;
-  const some = Object.entries({ new: created, changed, equal: same }).flatMap(([what, count]) =>
-    count > 0 ? `${formatCount(count)} ${what}` : [],
+/** Counts the rows by outcome, and gives the reasons for skipped rows. */
+export const summaryLine = ({ counts: { created, changed, same, kept, deleted } }: SentRows): string => {
+  const outcomes = Object.entries({ created, updated: changed, unchanged: same, skipped: kept + deleted });
+  const reasons = Object.entries({ changed: kept, deleted }).flatMap(([what, count]) =>
+    count > 0 ? `${formatCount(count)} ${what} in the database` : [],
   );
+  const line = outcomes.map(([what, count]) => `${formatCount(count)} ${what}`).join(", ");
+  return reasons.length > 0 ? `${line} (${reasons.join(", ")})` : line;
+};
+
+interface ReportOptions {
+  /** Whether the report describes what an import would do. */
+  readonly isPlan?: boolean;
+  /** The number of entries that the file no longer has, which only the comparison before a write counts. */
+  readonly missing?: number | undefined;
+}
+
+/** Describes the details of an import, with one line per topic. */
+export const reportLines = (
+  sent: SentRows,
+  { isPlan = false, missing = sent.missing }: ReportOptions = {},
+): readonly string[] => {
+  const { counts, examples, imported, doubled, withUnread, badRow, key = "uuid" } = sent;
+  const { created, same, kept, deleted } = counts;
+  const were = (count: number): string => `${formatEntries(count)} ${count === 1 ? "was" : "were"}`;
   return [
     sent.key !== undefined && created < imported && `Rows are matched to entries by ${key}.`,
     same === imported && same > 0 && `${were(same)} already up to date. Nothing was changed.`,
-    same < imported && (created < imported || isPlan) && some.join(", "),
     ...(isPlan ? examples.edits : []).map(
       ({ operation, name, here, file }) => `line ${formatCount(operation)}: ${name} ${shown(here)} → ${shown(file)}`,
     ),
@@ -67,6 +92,8 @@ export const reportLines = (sent: SentRows, isPlan = false): readonly string[] =
     ),
     examples.contested.length > 0 &&
       "Add --replace to use all of the file's values, which also overwrites changes that others made.",
+    missing > 0 &&
+      `${were(missing)} created by an earlier import and ${missing === 1 ? "is" : "are"} no longer in the file. An import never deletes entries.`,
     isPlan && badRow?.line && `The import would stop because line ${formatCount(badRow.line)} ${badRow.message}.`,
     withUnread > 0 &&
       `${formatEntries(withUnread)} had attributes with unknown merge types ("unread"). These attributes were not imported, and their existing values are kept.`,

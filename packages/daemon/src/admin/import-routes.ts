@@ -59,7 +59,7 @@ export const importRoutes = (replica: Replica, ready?: Promise<void>): Hono => {
   app.get("/imports", async (c) => c.json(await listImports(replica)));
   // Version 0.2.0 lacks this route, which prevents an old node from mistaking a dry run for a real import.
   app.post("/imports/rows", async (c) => c.json(await write(c)));
-  app.post("/imports/texts", async (c) => c.json(await textsAmong(replica, await c.req.json())));
+  app.post("/imports/texts", async (c) => c.json(await textsAmong(replica, await c.req.json(), c.req.query("kind"))));
   app.post("/imports/:id/end", async (c) => {
     const id = await knownId(c);
     await withNotes(replica, (notes) => notes.noteRun({ id, isComplete: true, print: c.req.query("print") }));

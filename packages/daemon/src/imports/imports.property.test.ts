@@ -92,8 +92,14 @@ class PlainModel {
     const made = this.#lives((one) => this.undone.has(one)).filter(
       ({ at, maker, runs }) => this.undone.has(maker) && runs.has(run) && (run === maker || this.whole.has(at)),
     );
+    const created = this.#lives((one, { maker }) => one !== maker);
+    const standing = this.#lives((one, { maker }) => this.undone.has(one) && one !== maker);
+    const namesIn = (life: Life | undefined) =>
+      [...(life?.values.keys() ?? [])].map((place) => /^[a-z]+/i.exec(place)?.[0]);
+    const hasLostAttribute = (at: number): boolean =>
+      namesIn(created[at]).some((name) => name !== "hits" && !namesIn(standing[at]).includes(name));
     for (const { at, values } of made)
-      if (values.size > 0) this.whole.add(at);
+      if (values.size > 0 || hasLostAttribute(at)) this.whole.add(at);
       else this.whole.delete(at);
     for (let size = -1; size !== this.whole.size; ) {
       size = this.whole.size;

@@ -1,3 +1,4 @@
+import { isIPv4 } from "node:net";
 import { type Json, JsonError, parseTypedJson } from "@concordat/json";
 import { type DecimalSign, localNumber } from "./local-number.js";
 
@@ -26,22 +27,35 @@ export interface CellRules {
   readonly decimal: DecimalSign | undefined;
   /** Whether localised words such as WAHR and VRAI are read as booleans. */
   readonly hasTruths: boolean;
+  /** The cells that mean "no value", if the user has replaced `DEFAULT_NULLS`. */
+  readonly nulls?: readonly string[] | undefined;
 }
+
+/** The cells with which databases write a missing value. In a column of strings, `NULL` is a string. */
+export const DEFAULT_NULLS: readonly string[] = ["NULL", "\\N"];
+
+/** Writes a string in the notation that spreadsheets use for literal text, which is never read as a null. */
+export const literalCell = (cell: string): string => `="${cell}"`;
+
+const literalIn = (cell: string): string | undefined => /^="(.*)"$/s.exec(cell)?.[1];
+
+/** Returns whether a cell is an IPv4 address, whose dots would otherwise pass for thousands separators. */
+export const isAddress = (cell: string): boolean => cell.length <= 15 && isIPv4(cell);
 
 /** Matches the common case: a positive integer that is short enough to be exact as a double. */
 const PLAIN_NUMBER = /^[1-9]\d{0,14}$/;
 
 const EMPTY: Cell = { type: "empty", json: null };
 
-export const readCell = (cell: string, { isText, decimal, hasTruths }: CellRules): Cell => {
-  if (cell === "" || cell === "\\N" || (cell === "NULL" && !isText)) return EMPTY;
+export const readCell = (cell: string, { isText, decimal, hasTruths, nulls }: CellRules): Cell => {
+  if (cell === "" || (nulls?.includes(cell) ?? (cell === "\\N" || (cell === "NULL" && !isText)))) return EMPTY;
   if (/^[A-Za-z]/.test(cell)) return isText ? text(cell) : word(cell, hasTruths);
   if (!isText && PLAIN_NUMBER.test(cell)) return { type: "number", json: Number(cell) };
   const json = /^["[{]/.test(cell) ? jsonIn(cell) : undefined;
   if (json !== undefined) return { type: "json", json };
   // Some applications write ="01067" so that a spreadsheet keeps the leading zero.
-  const kept = /^="(.*)"$/s.exec(cell)?.[1];
-  if (isText || kept !== undefined) return text(kept ?? cell);
+  const kept = literalIn(cell);
+  if (isText || kept !== undefined || isAddress(cell)) return text(kept ?? cell);
   if (isShortened(cell)) return { type: "shortened", json: cell };
   const number = localNumber(/[０-９]/.test(cell) ? cell.normalize("NFKC") : cell, decimal);
   if (number === "ambiguous") return { type: "ambiguous", json: cell };
@@ -112,7 +126,7 @@ export const canonicalCell = (cell: string, { type, json }: Cell): string => {
 export const shortened = (text: string): string => (text.length > 40 ? `${text.slice(0, 39)}…` : text);
 
 /** Shortens a cell and puts it in quotes, for use in a message. */
-export const quoted = (cell: string): string => JSON.stringify(shortened(cell));
+export const quoted = (cell: string): string => JSON.stringify(shortened(literalIn(cell) ?? cell));
 
 /**
  * Formats a value as a CSV cell.

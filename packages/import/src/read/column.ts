@@ -1,4 +1,4 @@
-import { type Cell, type CellRules, type CellType, quoted, readCell, truthOf } from "./cell.js";
+import { type Cell, type CellRules, type CellType, isAddress, quoted, readCell, truthOf } from "./cell.js";
 import { UnclearFile } from "./import-options.js";
 import { type DecimalSign, localNumber } from "./local-number.js";
 
@@ -35,10 +35,15 @@ export const cellFault = (column: Column, cell: string, { type }: Cell): CellFau
     ];
   if (found === undefined || found === column.type) return undefined;
   const before = column.type === "boolean" ? "true or false" : "numbers";
-  return [`has ${quoted(cell)}, but earlier lines have ${before}`, `Correct the cell, or ${keep(column)}.`];
+  return [
+    `has ${quoted(cell)}, but earlier lines have ${before}`,
+    `Correct the cell, ${asNull(cell)}, or ${keep(column)}.`,
+  ];
 };
 
 const asText = ({ name }: Column): string => `--text ${JSON.stringify(name)}`;
+
+const asNull = (cell: string): string => `read it as empty with --null ${quoted(cell)}`;
 
 const keep = (column: Column): string => `import the column as strings with ${asText(column)}`;
 
@@ -48,7 +53,8 @@ const keep = (column: Column): string => `import the column as strings with ${as
  */
 export const decimalOf = (cells: readonly string[]): DecimalSign | undefined => {
   // Skip values such as 24.12, which may be dates.
-  const numbers = cells.filter((cell) => /\d[.,]\d/.test(cell) && !/^[0-3]?\d\.(?:0[1-9]|1[0-2])$/.test(cell));
+  const isDate = (cell: string): boolean => /^[0-3]?\d\.(?:0[1-9]|1[0-2])$/.test(cell);
+  const numbers = cells.filter((cell) => /\d[.,]\d/.test(cell) && !isDate(cell) && !isAddress(cell));
   const isShown = (sign: DecimalSign, other: DecimalSign): boolean =>
     numbers.some((cell) => localNumber(cell, sign) !== undefined && localNumber(cell, other) === undefined);
   const comma = isShown("comma", "point");
@@ -82,7 +88,7 @@ export const typeOf = (column: Column, cells: readonly string[]): CellType | und
   const isMeantAsText = plain.text.some((cell) => /^[+0]\d/.test(cell));
   if (isMeantAsText || plain.number.length <= plain.text.length + plain.boolean.length) return column.type;
   const above = odd === cells[0] ? "If that cell is the column name, remove the lines above it. " : "";
-  throw unclear(`has ${quoted(odd)} among numbers`, `${above}To import the rest, empty that cell or ${keep(column)}.`);
+  throw unclear(`has ${quoted(odd)} among numbers`, `${above}Correct the cell, ${asNull(odd)}, or ${keep(column)}.`);
 };
 
 /** Returns warnings about a column whose values a spreadsheet may have reformatted. */

@@ -1,4 +1,6 @@
-import { type CsvError, Parser } from "csv-parse";
+import { type CsvError, type Options, Parser } from "csv-parse";
+import { parse } from "csv-parse/sync";
+import { DEFAULT_NULLS, literalCell } from "./cell.js";
 import { ENTRY_BYTES_MAX } from "./row.js";
 
 export interface CsvRow {
@@ -17,9 +19,12 @@ export class CsvReader extends Parser {
   #unsplit: string | undefined = "";
   #linesSplit = 0;
 
-  constructor(private readonly delimiter: string) {
-    const relaxed = { relax_column_count: true, relax_quotes: true, trim: true };
-    super({ ...relaxed, delimiter, record_delimiter: ["\r\n", "\n", "\r"], max_record_size: ENTRY_BYTES_MAX });
+  /** @param nulls the cells that mean "no value". If such a cell is quoted, the reader returns it as literal text. */
+  constructor(
+    private readonly delimiter: string,
+    private readonly nulls = DEFAULT_NULLS,
+  ) {
+    super({ ...optionsFor(delimiter), raw: true });
   }
 
   /**
@@ -44,11 +49,36 @@ export class CsvReader extends Parser {
     return (failure as CsvError | undefined)?.code;
   }
 
-  override push(record: string[]): true {
-    this.rows.push({ record, line: this.#linesSplit + this.info.lines });
+  override push({ record, raw }: { readonly record: string[]; readonly raw: string }): true {
+    const isQuotedNull = (cell: string): boolean =>
+      cell !== "" && this.nulls.includes(cell) && raw.includes(`"${cell}"`);
+    const line = this.#linesSplit + this.info.lines;
+    this.rows.push({ record: record.some(isQuotedNull) ? this.#withLiterals(record, raw) : record, line });
     return true;
   }
+
+  /** Parses a row again to find its quoted cells. Asking the parser about every cell of a file would be much slower. */
+  #withLiterals(record: readonly string[], raw: string): readonly string[] {
+    const quoted = new Set<number>();
+    parse(raw, {
+      ...optionsFor(this.delimiter),
+      cast: (cell, { quoting, index }) => {
+        if (quoting && cell !== "" && this.nulls.includes(cell)) quoted.add(index);
+        return cell;
+      },
+    });
+    return record.map((cell, index) => (quoted.has(index) ? literalCell(cell) : cell));
+  }
 }
+
+const optionsFor = (delimiter: string): Options => ({
+  delimiter,
+  record_delimiter: ["\r\n", "\n", "\r"],
+  max_record_size: ENTRY_BYTES_MAX,
+  relax_column_count: true,
+  relax_quotes: true,
+  trim: true,
+});
 
 /** Lines longer than this go to the full parser, which enforces the size limit. */
 const LINE_MAX = 64 * 1024;

@@ -14,6 +14,8 @@ export interface ImportOptions {
   /** The columns to import as strings. */
   readonly text?: readonly string[] | undefined;
   readonly decimal?: DecimalSign | undefined;
+  /** The unquoted CSV cells that mean "no value". The default is `NULL` and `\N`. */
+  readonly null?: readonly string[] | undefined;
 }
 
 /** The schema settings that affect an import, by attribute name. */

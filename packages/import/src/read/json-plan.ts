@@ -1,6 +1,7 @@
 import { TextError } from "@concordat/config";
-import { isJsonObject, type Json } from "@concordat/json";
+import { isJsonObject, isTagged, type Json } from "@concordat/json";
 import { jsonIn } from "./cell.js";
+import { plainValues } from "./foreign-values.js";
 import { type ImportOptions, UnclearFile } from "./import-options.js";
 
 export interface JsonPlan {
@@ -22,10 +23,15 @@ const DOCUMENTS = /^\s*(?:\[|\{(?:[^\n]*[{,])?[^\S\n]*\n\s*["}]|\{[^\n]*\[[^\S\n
  * @throws UnclearFile if the file is a single object that wraps the rows, as many databases and tools print them
  */
 export const planJson = (head: string, isWhole: boolean, { bare = false, rows }: ImportOptions): JsonPlan => {
-  const { lists, isOneObject } = listsIn(head.trim(), isWhole);
+  const { lists, isOneObject, beginning } = listsIn(head.trim(), isWhole);
   if (rows !== undefined) {
     // In `data.users.doc`, the array may be `data.users` or `data.users.doc`. The file's content decides.
     const list = lists.find(({ path }) => `${rows}.`.startsWith(`${path}.`))?.path ?? rows.replace(/\..*/s, "");
+    if (isOneObject && !lists.some(({ path }) => path === list)) {
+      const path = rows.split(".");
+      const json = path.reduce((outer, name) => (isJsonObject(outer) ? outer[name] : undefined), jsonIn(beginning));
+      expectNoKeyedRows(json, path.map((name) => `[${JSON.stringify(name)}]`).join(""));
+    }
     const members = rows.slice(list.length + 1);
     return { kind: "json", layout: "documents", isBare: true, rows: [list, ...(members ? members.split(".") : [])] };
   }
@@ -40,18 +46,28 @@ export const planJson = (head: string, isWhole: boolean, { bare = false, rows }:
   const taken = lists.filter(({ path, length }) => !bare || !path.includes(".") || length > 0.8 * head.length);
   const [list, table] = ["{", "["].map((sign) => taken.find(({ first }) => first === sign)?.path);
   if (list) {
-    const remedy = `To import each element of the array, add --rows ${list}\nTo import the whole object as one entry, wrap it in [ ].`;
+    const remedy = `To import each element of the array, add --rows ${list}\n${AS_ONE_ENTRY}`;
     throw oneObject(`an array in ${JSON.stringify(list)}`, remedy);
   }
   if (table) {
     const remedy = `Convert it to CSV: jq -r '.${table}[] | @csv' FILE | concordat import -`;
     throw oneObject(`an array of arrays in ${JSON.stringify(table)}`, remedy);
   }
-  const keyed = isWhole && !bare ? keyedRows(jsonIn(head)) : undefined;
-  if (keyed === undefined) return plan;
-  const command = `jq -c '.${keyed} | to_entries[] | {key} + .value' FILE | concordat import --bare -`;
-  throw oneObject("one property per entry", `Convert it to one entry per line: ${command}`);
+  expectNoKeyedRows(jsonIn(beginning));
+  return plan;
 };
+
+/** Throws `UnclearFile` if an object holds one record per property, which must not become a single entry. */
+const expectNoKeyedRows = (json: Json | undefined, path = ""): void => {
+  if (!isJsonObject(json) || keyedRows(json) === undefined) return;
+  // MongoDB and DynamoDB wrap each plain value in an object.
+  const keyed = keyedRows(plainValues(json), path);
+  if (keyed === undefined) return;
+  const command = `jq -c '.${keyed} | to_entries[] | {key} + .value' FILE | concordat import --bare -`;
+  throw oneObject("one property per entry", `Convert it to one entry per line: ${command}\n${AS_ONE_ENTRY}`);
+};
+
+const AS_ONE_ENTRY = "To import the whole object as one entry, wrap it in [ ].";
 
 const oneObject = (content: string, remedy: string): UnclearFile =>
   new UnclearFile(`this file is a single JSON object with ${content}`, remedy);
@@ -59,7 +75,9 @@ const oneObject = (content: string, remedy: string): UnclearFile =>
 /** Returns the jq path of the entries in a document such as `{"users": {"u1": {…}, "u2": {…}}}`. */
 const keyedRows = (json: Json | undefined, path = ""): string | undefined => {
   const members = isJsonObject(json) ? Object.entries(json) : [];
-  const sizes = members.map(([, member]) => (isJsonObject(member) ? Object.keys(member).length : 0));
+  const sizes = members.map(([, member]) =>
+    isJsonObject(member) && !isTagged(member) ? Object.keys(member).length : 0,
+  );
   if (members.length === 0 || sizes.includes(0)) return undefined;
   const [name, largest] = members[sizes.indexOf(Math.max(...sizes))] as [string, Json];
   return keyedRows(largest, `${path}[${JSON.stringify(name)}]`) ?? (members.length > 1 ? path : undefined);
@@ -67,22 +85,26 @@ const keyedRows = (json: Json | undefined, path = ""): string | undefined => {
 
 /**
  * Returns the properties of the first object that hold arrays, longest first, and whether the file contains only that
- * object.
+ * object. `beginning` is the object up to the end of its last complete nested object, closed so that it is valid JSON.
  */
 const listsIn = (head: string, isWhole: boolean) => {
   const walk = new MemberWalk();
   const lists: { readonly path: string; readonly first: string | undefined; length: number }[] = [];
   let at = 0;
+  let closed = { at, depth: 0 };
   do {
     const wasInList = walk.listDepth > 0;
+    const depthBefore = walk.depth;
     walk.step(head.charAt(at));
     at += 1;
+    if (walk.depth < depthBefore) closed = { at, depth: walk.depth };
     const list = lists.at(-1);
     if (list && wasInList) list.length += 1;
     else if (walk.listDepth > 0) lists.push({ path: walk.path, first: head.slice(at, at + 100).trim()[0], length: 0 });
   } while (at < head.length && walk.isOpen);
   const isOneObject = head.startsWith("{") && at === head.length && (isWhole || walk.isOpen);
-  return { lists: lists.sort((one, other) => other.length - one.length), isOneObject };
+  const beginning = head.slice(0, closed.at) + "}".repeat(closed.depth);
+  return { lists: lists.sort((one, other) => other.length - one.length), isOneObject, beginning };
 };
 
 /**
@@ -117,6 +139,11 @@ class MemberWalk {
   /** The last string that was read outside an array. */
   #text = "";
   #state: "outside" | "string" | "escape" = "outside";
+
+  /** The number of open objects outside arrays. */
+  get depth(): number {
+    return this.#names.length;
+  }
 
   get isOpen(): boolean {
     return this.#names.length + this.listDepth > 0;

@@ -1,4 +1,5 @@
 import { isUtf8 } from "node:buffer";
+import { TextError } from "@concordat/config";
 import type { Json } from "@concordat/json";
 import { textLines } from "@concordat/system";
 import { type Schema, UnclearFile } from "./import-options.js";
@@ -17,11 +18,32 @@ export interface LdifPlan {
 export const planLdif = (head: string, schema: Schema): LdifPlan | undefined => {
   if (!/^\s*(?:[# ][^\n]*\n|\r?\n|(?:version|ref):[^\n]*\n)*dn::?\s/i.test(head)) return undefined;
   const lists = new Set(Object.keys(schema).filter((name) => schema[name]?.merge === "set"));
-  for (const { fields } of head.split(/\r?\n/).flatMap(recordReader())) {
-    const names = fields.map((field) => field.split(":", 1)[0] ?? "");
-    for (const [index, name] of names.entries()) if (names.indexOf(name) < index) lists.add(name);
+  addLists(lists, [...head.split(/\r?\n/), ""].flatMap(recordReader()));
+  return { kind: "ldif", lists: [...lists] };
+};
+
+/** Completes a plan from the whole file, because an attribute may get its second value only in the last entry. */
+export const planWholeLdif = async (text: AsyncIterable<string>, plan: LdifPlan): Promise<LdifPlan> => {
+  const lists = new Set(plan.lists);
+  const read = recordReader();
+  try {
+    for await (const lines of textLines(text, ENTRY_BYTES_MAX)) addLists(lists, lines.flatMap(read));
+    addLists(lists, read(""));
+  } catch (error) {
+    // Reading the rows reports this error, after the rows that precede it.
+    if (!(error instanceof TextError)) throw error;
   }
   return { kind: "ldif", lists: [...lists] };
+};
+
+const addLists = (lists: Set<string>, records: readonly LdifRecord[]): void => {
+  for (const { fields } of records) {
+    const seen = new Set<string>();
+    for (const field of fields) {
+      const name = field.split(":", 1)[0] ?? "";
+      (seen.has(name) ? lists : seen).add(name);
+    }
+  }
 };
 
 /** Reads the records of an LDIF file as rows. Throws a `TextError` at the first record that cannot be read. */
@@ -83,7 +105,7 @@ const readRecord = ({ line, fields }: LdifRecord, { lists }: LdifPlan): Row => {
       );
     throw new UnclearFile("starts an LDIF entry that has no dn");
   }
-  const values = new Map<string, readonly Json[]>();
+  const values = new Map<string, Json[]>();
   for (const field of fields) {
     const [, name, form, value = ""] = /^([\w.;=*-]+):([:<]?) *(.*)$/s.exec(field) ?? [];
     if (!name)
@@ -96,8 +118,9 @@ const readRecord = ({ line, fields }: LdifRecord, { lists }: LdifPlan): Row => {
       const message = `starts an entry whose ${name} refers to the URL ${value}, which is not supported`;
       throw new UnclearFile(message, `Include the value in base64, as "${name}:: …".`);
     }
-    if (!/^changetype$/i.test(name))
-      values.set(name, [...(values.get(name) ?? []), form ? bytesIn(value) : value.trimEnd()]);
+    if (/^changetype$/i.test(name)) continue;
+    if (!values.has(name)) values.set(name, []);
+    values.get(name)?.push(form ? bytesIn(value) : value.trimEnd());
   }
   const [key = "", [named = ""] = []] =
     UUID_NAMES.flatMap((one) => [...values].filter(([name]) => name.toLowerCase() === one))[0] ?? [];

@@ -4,6 +4,7 @@ import type { ImportRequest } from "../write/import-request.js";
 import { fileRefusal } from "./file-refusal.js";
 import { expectText } from "./foreign-format.js";
 import type { ImportOptions, Schema } from "./import-options.js";
+import { planWholeLdif } from "./ldif.js";
 import { headOf, openBytes, sizeOf, unpacked } from "./open-bytes.js";
 import { type ImportPlan, planImport, rowsOf } from "./plan.js";
 import type { Row } from "./row.js";
@@ -27,6 +28,8 @@ export interface OpenedImport extends PlannedBytes {
    * `TextError` at line 0.
    */
   rowsBefore(): AsyncIterable<Row>;
+  /** Closes the file, even if `text` has not been read to its end. */
+  close(): void;
 }
 
 /** The options for opening a file to import. */
@@ -49,8 +52,12 @@ const HELD_BYTES_MAX = 64 * 1024 * 1024;
 export const openImport = async (file: string, options: OpenOptions, schema: Schema): Promise<OpenedImport> => {
   const bytesTotal = await sizeOf(file);
   const source = openBytes(file);
+  const close = (): void => {
+    if (file !== "-") source.destroy();
+  };
   const { first, isWhole, all } = await headOf(unpacked(source), bytesTotal === undefined ? HELD_BYTES_MAX : 0);
   const planned = await planBytes(all, options, schema).catch((error: unknown) => {
+    close();
     throw fileRefusal(file, error);
   });
   async function* again(): AsyncGenerator<Uint8Array> {
@@ -58,10 +65,14 @@ export const openImport = async (file: string, options: OpenOptions, schema: Sch
     yield* first;
     if (!isWhole) throw new TextError("has not been read yet", 0, "");
   }
+  const textAgain = (): AsyncIterable<string> => strictTexts(again(), planned.encoding);
+  const plan = planned.plan.kind === "ldif" ? await planWholeLdif(textAgain(), planned.plan) : planned.plan;
   return {
     ...planned,
+    plan,
+    close,
     progress: () => ({ bytes: source.bytesRead, bytesTotal }),
-    rowsBefore: () => rowsOf(strictTexts(again(), planned.encoding), planned.plan),
+    rowsBefore: () => rowsOf(textAgain(), plan),
   };
 };
 

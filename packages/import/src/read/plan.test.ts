@@ -101,7 +101,10 @@ it.each<[string, string, Partial<ImportOptions>?]>([
 
 it.each<[string, string | RegExp, Partial<ImportOptions>?]>([
   ["Dear Anna,\n\nthank you for the list.\nBest regards\nBo\n", "no columns separated by"],
-  ["email\nanna@example.com\nbo@example.com\n", "--separator"],
+  ["name^town\nAnna^Lund\nBo^Oslo\n", "--separator"],
+  ["a,b,c\n1,1,x\n#N/A,-,y\n", 'column "a" has "#N/A", but earlier lines have numbers; column "b" has "-"'],
+  ['{"u1":{"name":"Anna"},"u2":{"name":"Bo"}}', "one property per entry", { bare: true }],
+  ['{"users":{"u1":{"name":"Anna"},"u2":{"name":"Bo"}}}', `jq -c '.["users"] |`, { rows: "users" }],
   ["--\n-- PostgreSQL database dump\n--\nSET a = 0;\nCOPY people (id, name) FROM stdin;\n", "an SQL dump"],
   ["INSERT INTO `people` VALUES (1,'Anna');\nINSERT INTO `people` VALUES (2,'Bo');\n", "an SQL dump"],
   ["BEGIN:VCARD\r\nVERSION:3.0\r\nN:Ek;Anna;;;\r\n", "an address book"],
@@ -168,6 +171,11 @@ it.each<[string, string, unknown, Partial<ImportOptions>?]>([
   ["a leading zero protected by a formula", 'a,b\n"=""01067""",x\n', { a: "01067", b: "x" }],
   ["a card number", "a,b\n89490200001234567890,x\n", { a: "89490200001234567890", b: "x" }],
   ["the null markers of databases", "a,b,c\n\\N,NULL,x\n", { c: "x" }],
+  ["quoted null markers", 'a,b,c\n"\\N","NULL",NULL\n', { a: "\\N", b: "NULL" }],
+  ["other null markers", 'a,b,c\n#N/A,NULL,"#N/A"\n', { b: "NULL", c: "#N/A" }, { null: ["#N/A"] }],
+  ["an IP address", "a;b\n192.168.178.101;129,50\n", { a: "192.168.178.101", b: 129.5 }, { decimal: "comma" }],
+  ["a single column", "email\nanna@example.com\nbo@example.com\n", { email: "anna@example.com" }],
+  ["a single column without a header row", '"Ek, Anna"\nBo\n', { name: "Ek, Anna" }, { columns: ["name"] }],
   ["a column that stays text", "a,b\n1.10,x\n", { a: "1.10", b: "x" }, { text: ["A"] }],
   ["an array in a cell", 'a,groups\nx,"[""staff"",""choir""]"\n', { a: "x", groups: ["staff", "choir"] }],
   ["a map key", "a,address.town\nx,Oslo\n", { a: "x", address: { town: "Oslo" } }],
@@ -190,6 +198,19 @@ it.each([
   ["name,birthday\nA,29292\nB,33543\n", "If they are dates"],
 ])("warns about content that may be unintended: %j", (text, expected) => {
   expect(planOf(text)).toMatchObject({ notes: [expect.stringContaining(expected)] });
+});
+
+it("rejects an object of records that is longer than the part that is planned", () => {
+  const head = '{"u1":{"name":"Anna"},"u2":{"name":"Bo"},"u3":{"na';
+  expect(() => planImport(head, false, { bare: true }, {})).toThrow("one property per entry");
+});
+
+it("reads an LDIF group with very many members", async () => {
+  const members = Array.from({ length: 200_000 }, (_, index) => `member: uid=${index}\n`).join("");
+  const text = `dn: cn=all\n${members}`;
+  // Copying the values for each member, which takes quadratic time, would exceed the test's timeout.
+  const [group] = await readRows(rowsOf(strictTexts(inPieces(text, 65_536), "utf-8"), planOf(text)));
+  expect(Object(group).member).toHaveLength(200_000);
 });
 
 const LDIF = `# extended LDIF
@@ -301,7 +322,7 @@ it("converts every DynamoDB type", async () => {
 it("reports the line number of a row that does not match the column types", async () => {
   const plan = planOf("a,b\n1,x\n");
   expect(await rowsIn('a,b\n1,x\n2,"x\ny"\nn/a,y\n', plan)).toContain(
-    'line 5 has "n/a", but earlier lines have numbers (column "a"). Correct the cell, or import the column as strings with --text "a".',
+    'line 5 has "n/a", but earlier lines have numbers (column "a"). Correct the cell, read it as empty with --null "n/a", or import the column as strings with --text "a".',
   );
   expect(await rowsIn("a,b\n1,x\nb,a\nx,1\n", plan)).toContainEqual(expect.stringMatching(/^line 3 .*different order/));
   expect(await rowsIn("a,b\n1,x\n1.200,x\n", plan)).toContainEqual(expect.stringContaining("--decimal comma"));

@@ -4,6 +4,7 @@ import { type JsonPlan, planJson } from "./json-plan.js";
 import { jsonRows } from "./json-rows.js";
 import { type LdifPlan, ldifRows, planLdif } from "./ldif.js";
 import type { Row } from "./row.js";
+import { isSingleColumn } from "./table-layout.js";
 import { planTable, type TablePlan } from "./table-plan.js";
 import { tableRows } from "./table-rows.js";
 
@@ -30,11 +31,14 @@ export const planImport = (head: string, isWhole: boolean, options: ImportOption
     if (/^\s*(?:\{\s*"|\[\s*\{)/m.test(head)) return lines;
   }
   // Drop the last line, which may be truncated.
-  const table = planTable(isWhole ? head : head.slice(0, head.lastIndexOf("\n") + 1), options, schema);
+  const wholeLines = isWhole ? head : head.slice(0, head.lastIndexOf("\n") + 1);
+  const table = planTable(wholeLines, options, schema);
   if (table) return table;
   expectNoOtherText(head);
   expectNoYaml(head);
   if (!head.trimEnd().includes("\n")) return lines;
+  const column = isSingleColumn(wholeLines, options) && planTable(wholeLines, { ...options, separator: "," }, schema);
+  if (column) return column;
   throw new UnclearFile(
     "no columns separated by commas, semicolons, tabs or vertical bars were found",
     "Specify the separator, as in --separator ^. For a file with a single column, use --separator ,",

@@ -1,8 +1,8 @@
 import { hash } from "node:crypto";
 import type { Uuid } from "@concordat/crdt";
-import type { ImportRow } from "../write/import-request.js";
+import type { ImportRequest, ImportRow } from "../write/import-request.js";
+import { SeenUuids } from "../write/seen-uuids.js";
 import type { Row } from "./row.js";
-import { SeenUuids } from "./seen-uuids.js";
 
 /**
  * Derives a UUID from the values of a row that has none. The same row therefore maps to the same entry in every import:
@@ -12,11 +12,26 @@ import { SeenUuids } from "./seen-uuids.js";
 export class RowIdentity {
   readonly #seen = new SeenUuids();
   readonly #repeated = new Map<Uuid, number>();
+  readonly #scope: string;
 
-  /** @param file the file's path, which version 0.2.0 included in its derived UUIDs */
-  constructor(private readonly file: string) {}
+  /**
+   * @param file the file's path, which version 0.2.0 included in its derived UUIDs
+   * @param scope the kind and area that the rows receive. Equal rows of different kinds are different entries.
+   */
+  constructor(
+    private readonly file: string,
+    scope: Pick<ImportRequest, "kind" | "area"> = {},
+  ) {
+    const { kind, area } = scope;
+    this.#scope = (kind ?? area) === undefined ? "" : `\n${JSON.stringify([kind, area])}`;
+  }
 
-  of({ attributes, identity = JSON.stringify(attributes), name }: Row): Pick<ImportRow, "uuid" | "former" | "times"> {
+  of({
+    attributes,
+    identity: values = JSON.stringify(attributes),
+    name,
+  }: Row): Pick<ImportRow, "uuid" | "former" | "times"> {
+    const identity = values + this.#scope;
     const digits = hash("sha1", identity);
     const beginning = name === undefined ? digits : hash("sha1", name);
     const single = rowUuid(beginning, digits);

@@ -59,6 +59,11 @@ export const sendRows = async (rows: AsyncIterable<Row>, options: SendOptions): 
   } finally {
     await inFlight;
   }
+  const isWholeList = sent.key !== undefined && sent.rows.listed > 0 && !sent.failure && !sent.badRow;
+  if (request.isPlan && !request.isTrial && isWholeList) {
+    const end = JSON.stringify({ ...request, line: sent.lastLineSent, rows: [], isEnd: true });
+    sent.missing = (await post<ImportedRows>("rows", end)).missing ?? 0;
+  }
   return sent;
 };
 
@@ -67,7 +72,7 @@ async function* batchesOf(
   { request, only }: SendOptions,
   sent: SentRows,
 ): AsyncGenerator<ImportBatch> {
-  const identity = new RowIdentity(request.file);
+  const identity = new RowIdentity(request.file, request);
   const ready = new Batches();
   const held = new Batches();
   try {

@@ -1,8 +1,15 @@
 import type { TextError } from "@concordat/config";
 import type { Uuid } from "@concordat/crdt";
-import type { ImportedRows, RowOutcome, SimilarRow } from "../write/import-request.js";
+import type {
+  ColumnMisfit,
+  ImportedRows,
+  RowOutcome,
+  ScopeName,
+  ScopeUse,
+  SimilarRow,
+} from "../write/import-request.js";
 import { hashOf } from "../write/print.js";
-import { SeenUuids } from "./seen-uuids.js";
+import { SeenUuids } from "../write/seen-uuids.js";
 
 /** A row serialised as JSON for the daemon. */
 export interface RowText {
@@ -38,6 +45,14 @@ export class SentRows {
    * (`exported`).
    */
   readonly rows: Record<"listed" | "keyed" | "exported", number> = { listed: 0, keyed: 0, exported: 0 };
+  /** The kinds and areas of the matched entries. `lacking` holds a line number. */
+  readonly scopes: Record<ScopeName, ScopeUse> = { kind: { matched: [] }, area: { matched: [] } };
+  /** The columns that do not fit the existing attributes, by name. */
+  readonly misfits = new Map<string, ColumnMisfit>();
+  /** Whether the node is too old to apply a kind or an area to the rows. */
+  isNodeOld = false;
+  /** The number of entries that earlier imports of the same list created, and that the file no longer has. */
+  missing = 0;
   imported = 0;
   unlike = 0;
   withUnread = 0;
@@ -63,6 +78,14 @@ export class SentRows {
     for (const kind of ["contested", "edits"] as const)
       this.examples[kind].push(...answer[kind].slice(0, EXAMPLES_MAX - this.examples[kind].length).map(inLine));
     this.#similar.push(...answer.similar.slice(0, SIMILAR_MAX - this.#similar.length).map(inLine));
+    for (const misfit of answer.misfits ?? [])
+      if (!this.misfits.has(misfit.column)) this.misfits.set(misfit.column, misfit);
+    this.isNodeOld ||= answer.scopes === undefined;
+    for (const [name, { matched, lacking }] of Object.entries(answer.scopes ?? {})) {
+      const own = this.scopes[name as ScopeName];
+      for (const value of matched) if (own.matched.length < 2 && !own.matched.includes(value)) own.matched.push(value);
+      own.lacking ??= batch[lacking ?? -1]?.line;
+    }
     const { deleted, givenAgain } = this.lines;
     for (const [at, { line, json, derived, isExported }] of batch.entries()) {
       this.counts[answer.outcomes[at] as RowOutcome] += 1;
@@ -75,6 +98,11 @@ export class SentRows {
       this.doubled.count += 1;
       this.doubled.firstLine ||= line;
     }
+  }
+
+  /** The number of rows that created or updated an entry. */
+  get written(): number {
+    return this.counts.created + this.counts.changed;
   }
 
   /** A fingerprint of the rows that does not depend on their order. */

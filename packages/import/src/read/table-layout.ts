@@ -1,4 +1,5 @@
 import { CsvReader, type CsvRow } from "./csv-reader.js";
+import type { ImportOptions } from "./import-options.js";
 
 /** The structure of a CSV file: its separator, its header row, and where its data starts. */
 export interface TableLayout {
@@ -19,15 +20,12 @@ const UUIDS_ALONE = /^"?uuid"?\r?\n/i;
 /**
  * Returns the plausible layouts of a CSV file. There are several if the file is ambiguous, and none if it is not CSV.
  */
-export const layoutsOf = (
-  head: string,
-  columns: readonly string[] | undefined,
-  separator = SEPARATOR_LINE.exec(head)?.[1] ?? (UUIDS_ALONE.test(head) ? "," : undefined),
-): readonly TableLayout[] => {
-  if (separator !== undefined) return [layoutOf(head, separator, columns)];
+export const layoutsOf = (head: string, options: ImportOptions): readonly TableLayout[] => {
+  const { columns, separator = SEPARATOR_LINE.exec(head)?.[1] ?? (UUIDS_ALONE.test(head) ? "," : undefined) } = options;
+  if (separator !== undefined) return [layoutOf(head, separator, options)];
   const present = [";", "\t", ",", "|"].filter((one) => head.includes(one));
   const found = present.flatMap((one) => {
-    const layout = layoutOf(head, one, columns);
+    const layout = layoutOf(head, one, options);
     const widest = columns ? Number.POSITIVE_INFINITY : layout.names.length;
     const fitting = layout.rows.filter(({ record }) => record.length > 1 && record.length <= widest).length;
     // In prose, every comma is followed by a space. In a real header row, no name contains a separator.
@@ -40,11 +38,20 @@ export const layoutsOf = (
   return found.filter(({ rank }) => rank === best).map(({ layout }) => layout);
 };
 
+/** Returns whether a file is a column name above values, and has no separator outside quotes. */
+export const isSingleColumn = (head: string, { columns }: ImportOptions): boolean => {
+  const [name = ""] = head.trimStart().split(/[\r\n]/, 1);
+  const isNamed = columns ? columns.length === 1 : COLUMN_NAME.test(name.replace(/^"(.*)"$/, "$1"));
+  return isNamed && !/[;\t,|]/.test(head.replace(/"[^"]*(?:"|$)/g, ""));
+};
+
+const COLUMN_NAME = /^[\p{L}\p{N}_ .#/()-]{0,40}$/u;
+
 /** A weight that exceeds the number of rows in any file head. */
 const HEAD_ROWS_MAX = 1e9;
 
-const layoutOf = (head: string, separator: string, columns: readonly string[] | undefined): TableLayout => {
-  const all = rowsOf(head.replace(SEPARATOR_LINE, ""), separator);
+const layoutOf = (head: string, separator: string, { columns, null: nulls }: ImportOptions): TableLayout => {
+  const all = rowsOf(head.replace(SEPARATOR_LINE, ""), new CsvReader(separator, nulls));
   const at = columns ? all.findIndex(({ record }) => isSameRow(record, columns)) : indexOfNames(all);
   const isSplit = ({ record }: CsvRow): boolean => record.length > 1 || columns?.length === 1;
   const first = columns && at < 0 ? Math.max(all.findIndex(isSplit), 0) : Math.max(at, 0) + 1;
@@ -85,8 +92,7 @@ const standsApart = (above: readonly CsvRow[], [names, ...below]: readonly CsvRo
 };
 
 /** Parses the first rows. If the head ends inside a quoted cell, the rows before that cell are enough. */
-const rowsOf = (head: string, separator: string): readonly CsvRow[] => {
-  const reader = new CsvReader(separator);
+const rowsOf = (head: string, reader: CsvReader): readonly CsvRow[] => {
   if (reader.feed(head) === undefined) reader.feed(undefined);
   return reader.rows.filter(({ record }) => record.some((cell) => cell !== "") && !isDrawn(record));
 };
@@ -99,7 +105,7 @@ const looksLikeTable = ({ names, rows }: TableLayout, fitting: number, isLoose: 
   if (names.length < 2) return false;
   const others = rows.length - fitting;
   if (others <= (rows.length < 4 ? 0 : Math.max(1, rows.length / 10))) return !isLoose || rows.length > 0;
-  return !isLoose && names.every((name) => /^[\p{L}\p{N}_ .#/()-]{0,40}$/u.test(name));
+  return !isLoose && names.every((name) => COLUMN_NAME.test(name));
 };
 
 const filled = (record: readonly string[]): readonly string[] => record.filter((cell) => cell !== "");

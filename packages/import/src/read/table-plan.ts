@@ -1,4 +1,4 @@
-import { hasTruths, quoted, readPath } from "./cell.js";
+import { type CellType, hasTruths, quoted, readPath } from "./cell.js";
 import { type Column, columnNotes, decimalOf, totalNotes, typeOf } from "./column.js";
 import { type ImportOptions, type Schema, UnclearFile } from "./import-options.js";
 import type { DecimalSign } from "./local-number.js";
@@ -10,6 +10,8 @@ export interface TablePlan extends Pick<TableLayout, "separator" | "linesAbove" 
   readonly kind: "table";
   readonly columns: readonly ColumnPlan[];
   readonly decimal: DecimalSign | undefined;
+  /** The unquoted cells that mean "no value", if the user has replaced the default. */
+  readonly nulls?: readonly string[] | undefined;
   /** Whether rows omit the separators of trailing empty cells. */
   readonly hasShortRows: boolean;
   /** Whether rows have a UUID column. Such rows change only the attributes that the columns name. */
@@ -19,7 +21,7 @@ export interface TablePlan extends Pick<TableLayout, "separator" | "linesAbove" 
 }
 
 /** Describes how one CSV column is read. */
-export interface ColumnPlan extends Omit<Column, "decimal"> {
+export interface ColumnPlan extends Omit<Column, "decimal" | "nulls"> {
   readonly use: "uuid" | "attribute" | "nothing" | "mark";
   /** The attribute name, followed by the path within its value. */
   readonly path: readonly string[];
@@ -33,7 +35,7 @@ export interface ColumnPlan extends Omit<Column, "decimal"> {
  * ambiguous.
  */
 export const planTable = (head: string, options: ImportOptions, schema: Schema): TablePlan | undefined => {
-  const [layout, other] = layoutsOf(head, options.columns, options.separator);
+  const [layout, other] = layoutsOf(head, options);
   if (layout === undefined) return undefined;
   if (other === undefined) return columnsOf(layout, options, schema);
   const [one, two] = [layout, other].map(({ separator }) => JSON.stringify(separator));
@@ -59,6 +61,17 @@ const columnsOf = (layout: TableLayout, options: ImportOptions, schema: Schema):
     !hasMarks || sample.some((record) => hadValue(record[markIndex] ?? "", record[uuidIndex] ?? "", path));
   const columns: ColumnPlan[] = [];
   const notes = [...totalNotes(sample)];
+  const { null: nulls } = options;
+  const unclear: UnclearFile[] = [];
+  const checkedType = (column: Column, cells: readonly string[]): CellType | undefined => {
+    try {
+      return typeOf(column, cells);
+    } catch (error) {
+      if (!(error instanceof UnclearFile)) throw error;
+      unclear.push(error);
+      return undefined;
+    }
+  };
   for (const [index, name] of names.entries()) {
     const cells = sample.map((record) => record[index] ?? "").filter((cell) => cell !== "");
     const place = isExport ? name.replace(/^attributes\./, "") : name;
@@ -78,17 +91,22 @@ const columnsOf = (layout: TableLayout, options: ImportOptions, schema: Schema):
       hasTruths: hasTruths(cells) || (hasUuids && wasExported(path)),
       sample: cells[0] ?? "",
     } as const;
-    const type = use === "attribute" ? typeOf({ ...column, decimal }, cells) : undefined;
+    const type = use === "attribute" ? checkedType({ ...column, decimal, nulls }, cells) : undefined;
     const isWhole = type === "number" && cells.every((cell) => !/[.,]/.test(cell));
     columns.push({ ...column, type, isWhole });
     if (notes.length < NOTES_MAX) notes.push(...columnNotes(name, type, cells));
     if (use === "attribute" && schema[path[0] ?? ""]?.merge === "counter")
       notes.push(`${name} is a counter, and every import adds to it. Import this file on only one node.`);
   }
+  if (unclear.length > 0)
+    throw new UnclearFile(
+      unclear.map(({ message }) => message).join("; "),
+      [...new Set(unclear.map(({ remedy }) => remedy))].join("\n"),
+    );
   const lengths = sample.map(({ length }) => length);
   const hasShortRows =
     lengths.some((length) => length > 1 && length < names.length) || lengths.every((length) => length === 1);
-  return { kind: "table", separator, titles, linesAbove, hasShortRows, columns, decimal, hasUuids, notes };
+  return { kind: "table", separator, titles, linesAbove, hasShortRows, columns, decimal, nulls, hasUuids, notes };
 };
 
 const isUuidName = (name: string): boolean => name.toLowerCase() === "uuid";

@@ -12,7 +12,7 @@ import { isMarkCell } from "./write-table.js";
 
 /** Reads the rows of a CSV file according to its plan. Throws a `TextError` at the first row that cannot be read. */
 export async function* tableRows(text: AsyncIterable<string>, plan: TablePlan): AsyncGenerator<Row> {
-  const csv = new CsvReader(plan.separator);
+  const csv = new CsvReader(plan.separator, plan.nulls);
   const names = plan.columns.map(({ name }) => name);
   const readRow = rowReader(plan);
   let lineBefore = 0;
@@ -54,12 +54,12 @@ const firstWord = (cell: string): string => cell.split(/[\s:]/, 1)[0] ?? "";
 const OPEN_QUOTE = "starts a quoted value that is never closed (write a literal quote as two quotes)";
 const TOO_LARGE = `is larger than ${formatBytes(ENTRY_BYTES_MAX)}, which exceeds the size limit for an entry`;
 
-const rowReader = ({ columns, decimal, hasShortRows }: TablePlan) => {
+const rowReader = ({ columns, decimal, nulls, hasShortRows }: TablePlan) => {
   const names = new Set(columns.map(({ name }) => name));
   const [uuidIndex = -1, markIndex = -1] = ["uuid", "mark"].map((one) => columns.findIndex(({ use }) => use === one));
   // Process parent paths before their nested properties.
   const ofAttributes = columns
-    .map((column, index) => ({ ...column, index, decimal }))
+    .map((column, index) => ({ ...column, index, decimal, nulls }))
     .filter(({ use }) => use === "attribute")
     .sort((one, other) => one.path.length - other.path.length);
   return (record: readonly string[], line: number): Row => {

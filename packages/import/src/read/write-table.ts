@@ -111,5 +111,11 @@ class AttributeColumns {
   }
 }
 
-const quotedCell = (cell: string, separator: string): string =>
-  cell.includes(separator) || /["\r\n]|^\s|\s$/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell;
+/**
+ * Quotes a cell that contains any usual separator, because a spreadsheet may split at several of them. A number with a
+ * decimal comma stays unquoted, so that it is not taken for text.
+ */
+const quotedCell = (cell: string, separator: string): string => {
+  const isNumber = separator !== "," && /^-?\d+,\d+$/.test(cell);
+  return !isNumber && /[,;\t|"\r\n]|^\s|\s$/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell;
+};

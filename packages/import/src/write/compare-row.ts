@@ -119,7 +119,9 @@ class RowComparison {
       if (prints && isCounter(schema, name)) prints[name] ||= notes.lastHashes(note, name)?.[name] ?? "";
     const { since, isDerived = false } = row;
     const had = Object.keys(this.#last ?? life.attributes);
-    const isUnlike = isDerived && request.key !== undefined && isAboutOthers(cells, had, request.isKeyRemembered);
+    // A row with a kind can match only entries of that kind, so there is nothing to guess.
+    const mayBeUnlike = isDerived && request.key !== undefined && (row.attributes.kind ?? null) === null;
+    const isUnlike = mayBeUnlike && isAboutOthers(cells, had, request.isKeyRemembered);
     const isEdited =
       since === undefined ? writes.size > 0 : cells.some((cell) => showsEdit(since, cell, this.#lastWrite(cell)));
     return { ...byVerdict, writes, prints, edits: this.#edits, isUnlike, isEdited };

@@ -1,7 +1,7 @@
 import type { Json, JsonObject } from "@concordat/json";
 import type { ChangeId, Entry, Place, Schema, Uuid } from "@concordat/replica";
 import { allPlaces, isCounter, type Places, placeOf } from "./places.js";
-import { isEqual } from "./print.js";
+import { isEqual, shortHashOf } from "./print.js";
 
 /** The state of a place before a change. */
 interface Before {
@@ -38,6 +38,8 @@ interface Count extends OfChange {
 export interface EntryNote {
   /** The import that created the entry, keyed by the creating change. */
   makers: Record<string, string>;
+  /** Hashes of the names of the attributes with which an import last created the entry, separated by spaces. */
+  made?: string | undefined;
   /** The replaced values, keyed by place and then by change. */
   places: Record<string, Record<string, Before>>;
   /** The increments that imports have added to counters. */
@@ -59,6 +61,8 @@ export interface EntryNote {
 }
 
 export const blankNote = (): EntryNote => ({ makers: {}, places: {}, counted: [], listed: [] });
+
+export const hashOfAttribute = (name: string): string => shortHashOf(name).slice(-3);
 
 export const nameOfChange = (change: ChangeId | undefined): string => (change ? `${change.ts} ${change.server}` : "");
 
@@ -96,7 +100,7 @@ export const noteDifference = (
   after: EntryLife,
 ): boolean => {
   const { created: life, schema } = after;
-  if (before === undefined) note.makers[life] = run;
+  if (before === undefined) [note.makers[life], note.made] = [run, undefined];
   let isChanged = before === undefined;
   for (const place of new Set([...(before?.here.keys() ?? []), ...after.here.keys()])) {
     const was = before?.here.get(place);

@@ -26,6 +26,11 @@ export class EntryRules {
     return (kind && this.#schemas.get(kind)) ?? this.replica.schema;
   }
 
+  /** Returns whether an attribute's settings apply to all entries, rather than to one kind. */
+  isGlobal(name: string): boolean {
+    return Object.hasOwn(this.replica.schema, name);
+  }
+
   /** Returns each schema with its kind. The global schema has no kind. */
   all(): readonly (readonly [Schema, DeclaredKind?])[] {
     return [[this.replica.schema], ...[...this.#schemas.keys()].map((kind) => [kind.schema, kind] as const)];

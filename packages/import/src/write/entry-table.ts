@@ -36,6 +36,15 @@ export class EntryTable {
     return new EntryTable(uuids, Float64Array.from(records).sort());
   }
 
+  /** Returns all entries that have `text`. A hash collision can occasionally add an entry with a different string. */
+  *all(text: string): Generator<Uuid> {
+    for (let skipped = 0; ; skipped += FOUND_MAX) {
+      const some = this.get(text, skipped);
+      yield* some;
+      if (some.length < FOUND_MAX) return;
+    }
+  }
+
   /**
    * Returns a few entries that have `text`, in order, after skipping the first `skipped`. A hash collision can
    * occasionally add an entry with a different string.

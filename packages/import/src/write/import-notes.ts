@@ -285,9 +285,10 @@ export class ImportNotes {
 /** Serialises a note without its empty properties. */
 const jsonOf = (note: EntryNote): string => {
   const filled = <T extends object>(member: T): T | undefined => (Object.keys(member).length > 0 ? member : undefined);
-  const { makers, places, counted, listed, edits, lines, files, isTakenBack, wasDeleted, means } = note;
+  const { makers, made, places, counted, listed, edits, lines, files, isTakenBack, wasDeleted, means } = note;
   return JSON.stringify({
     makers: filled(makers),
+    made: (filled(makers) && made) || undefined,
     places: filled(places),
     counted: filled(counted),
     listed: filled(listed),

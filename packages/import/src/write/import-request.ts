@@ -46,6 +46,10 @@ export interface ImportRequest {
   readonly attempt?: string | undefined;
   /** The column that matches rows without a UUID to entries. If omitted, the node chooses one. */
   readonly key?: string | undefined;
+  /** The kind of every row. A row that names another kind is rejected. */
+  readonly kind?: string | undefined;
+  /** The area of every row. A row that names another area is rejected. */
+  readonly area?: string | undefined;
   /** Whether the file's values win even if the entry was changed or deleted in the meantime. */
   readonly replaces?: boolean | undefined;
   /**
@@ -57,6 +61,10 @@ export interface ImportRequest {
   readonly texts?: readonly string[] | undefined;
   /** Whether this is a dry run, which reports what would happen without writing. */
   readonly isPlan?: boolean | undefined;
+  /** Whether a dry run also checks the constraints, by writing the rows in a transaction that it rolls back. */
+  readonly isTrial?: boolean | undefined;
+  /** Whether this request ends a dry run, and asks for `missing`. */
+  readonly isEnd?: boolean | undefined;
 }
 
 /**
@@ -87,7 +95,29 @@ export interface ImportedRows {
   unlike: number;
   /** In a dry run, whether any row shows that the file is not an unedited export. */
   isEdited: boolean;
+  /** The kinds and areas of the matched entries and the new rows. Nodes up to version 0.4.0 omit this. */
+  readonly scopes?: Readonly<Record<ScopeName, ScopeUse>>;
+  /** In a dry run, the columns that do not fit the existing attributes. */
+  readonly misfits?: ColumnMisfit[];
+  /** The number of entries that earlier imports of the same list created, and that the file no longer has. */
+  missing?: number;
 }
+
+/** The two properties within which a key is looked up. */
+export type ScopeName = "kind" | "area";
+
+/** How the rows of a batch use kinds, or areas. */
+export interface ScopeUse {
+  /** Up to two different values that the matched entries have. Null stands for an entry without one. */
+  readonly matched: (string | null)[];
+  /** The index of the first new row that has none. */
+  lacking?: number | undefined;
+}
+
+/** A CSV column that differs from an existing attribute in the case of its name, or in its type. */
+export type ColumnMisfit =
+  | { readonly column: string; readonly spelling: string }
+  | { readonly column: string; readonly type: string; readonly value: Json };
 
 /** A new row that shares a value with exactly one entry, in a column that may be the key. */
 export interface SimilarRow {
@@ -122,6 +152,8 @@ export const readImportRequest = (body: Json): ImportRequest => {
   const { id, file, line, rows } = Object(body) as Partial<ImportRequest>;
   const isRow = (row: Partial<ImportRow> | null) => parseUuid(String(row?.uuid)) && isJsonObject(row?.attributes);
   const hasHead = parseUuid(String(id)) && typeof file === "string" && Number.isSafeInteger(line);
-  if (hasHead && Array.isArray(rows) && rows.every(isRow)) return body as unknown as ImportRequest;
+  const { kind = "", area = "" } = Object(body) as Partial<ImportRequest>;
+  const hasScope = typeof kind === "string" && typeof area === "string";
+  if (hasHead && hasScope && Array.isArray(rows) && rows.every(isRow)) return body as unknown as ImportRequest;
   throw new Problem("invalid_body", "Expected a body such as {id, file, line, rows: [{uuid, attributes}]}.");
 };

@@ -1,15 +1,24 @@
 import { attributesFromJson, problemOfError } from "@concordat/json";
-import { type Entry, type Replica, recoverDiscarded, type Uuid } from "@concordat/replica";
+import {
+  checkTransaction,
+  type Entry,
+  mergeKindOf,
+  type Replica,
+  recoverDiscarded,
+  type Uuid,
+} from "@concordat/replica";
 import { isSpoilt } from "./cell-verdict.js";
 import { type Cell, filledColumns, isAsRow, nameOfCell, rowHashesOf } from "./cells.js";
 import { compareRow, isEditedRow } from "./compare-row.js";
 import { counterEdits } from "./counter-edit.js";
-import { type EntryLife, nameOfChange, noteDifference } from "./entry-life.js";
+import { type EntryLife, hashOfAttribute, nameOfChange, noteDifference } from "./entry-life.js";
 import { EntryRules } from "./entry-rules.js";
 import { type ImportNotes, withNotes } from "./import-notes.js";
 import type { DifferentValue, ImportedRows, ImportRequest, ImportRow, RowOutcome } from "./import-request.js";
-import { changesOf, isCounter, WITHIN } from "./places.js";
+import { changesType } from "./known-columns.js";
+import { changesOf, isCounter, placesOf, WITHIN } from "./places.js";
 import { shortHashOf } from "./print.js";
+import type { RowKey } from "./row-key.js";
 import type { RowSearch } from "./row-search.js";
 import { RowUuid } from "./row-uuid.js";
 import { typedRow } from "./typed-row.js";
@@ -33,7 +42,8 @@ export const importRows = async (
   request: ImportRequest,
   search: RowSearch,
 ): Promise<ImportedRows> => {
-  const step = new ImportStep(replica, request, search);
+  // A trial takes the path of a real import, and rolls its transaction back.
+  const step = new ImportStep(replica, request.isTrial ? { ...request, isPlan: false } : request, search);
   const { answer, recovered } = step;
   try {
     await step.run();
@@ -42,12 +52,14 @@ export const importRows = async (
     const operation = at < 0 ? step.at : at;
     throw operation === undefined ? problemOfError(error) : problemOfError(error).with({ operation });
   }
-  if (recovered.size > 0) await withNotes(replica, (notes) => step.noteRecovered(notes));
+  if (recovered.size > 0 && !request.isTrial) await withNotes(replica, (notes) => step.noteRecovered(notes));
   return answer;
 };
 
+const ROLLBACK = new Error("A dry run is rolled back.");
+
 class ImportStep {
-  readonly answer: ImportedRows = {
+  readonly answer: ImportedRows & Required<Pick<ImportedRows, "scopes" | "misfits">> = {
     outcomes: [],
     uuids: [],
     contested: [],
@@ -57,6 +69,8 @@ class ImportStep {
     keyed: 0,
     unlike: 0,
     isEdited: false,
+    scopes: { kind: { matched: [] }, area: { matched: [] } },
+    misfits: [],
   };
   /** The state of each entry before its recovery, whose result is visible only after the commit. */
   readonly recovered = new Map<Uuid, EntryLife | undefined>();
@@ -74,20 +88,27 @@ class ImportStep {
     const { answer, replica, search } = this;
     const { isPlan, texts } = this.request;
     const rules = new EntryRules(replica);
-    const key = await search.keyFor(this.request.rows);
+    const scoped = this.request.rows.map((row, at) => {
+      this.at = at;
+      return search.scoped(row);
+    });
+    this.at = undefined;
+    const key = await search.keyFor(scoped);
     [answer.key, answer.isKeyRemembered] = [key.column, key.isRemembered];
-    const rows = this.request.rows.map((row, at) => {
+    if (this.request.isEnd) answer.missing = await search.listed.countMissing(replica, key);
+    const rows = scoped.map((row, at) => {
       this.at = at;
       return key.atSite(typedRow(rules.of(row.attributes), row, undefined, texts));
     });
     this.at = undefined;
+    if (isPlan) answer.misfits.push(...(await search.columns.misfitsOf(rows, texts)));
     // When writing, rows with a UUID need no search, because the write reads their entries anyway.
     const found = await search.entriesOf(isPlan ? rows : rows.filter(({ isDerived }) => isDerived));
     const open = new Map<number, RowUuid>();
     for (const [at, row] of rows.entries()) {
       this.at = at;
       const entries = found && (found.get(row) ?? []);
-      if (isPlan) answer.isEdited ||= isEditedRow(this.request.rows[at] as ImportRow);
+      if (isPlan) answer.isEdited ||= isEditedRow(scoped[at] as ImportRow);
       const hasKey = key.valueIn(row) !== undefined;
       answer.keyed += Number(hasKey);
       const same =
@@ -98,13 +119,52 @@ class ImportStep {
       if (named && (found || !isPlan)) open.set(at, named);
     }
     this.at = undefined;
-    if (open.size > 0) await withNotes(replica, (notes) => this.#write(notes, open), isPlan);
+    if (open.size > 0 && this.request.isTrial) await this.#try(open);
+    else if (open.size > 0) await withNotes(replica, (notes) => this.#write(notes, open), isPlan);
     if (!isPlan || !found) return;
+    for (const [at, row] of rows.entries()) {
+      const uuid = answer.uuids[at] as Uuid;
+      if (key.column !== undefined) search.listed.add(key, row, uuid);
+      const entry = found.get(row)?.find((one) => one.uuid === uuid);
+      this.#noteScope(key, at, row, entry);
+    }
     const isNew = ([at, { row, first }]: [number, RowUuid]): boolean =>
       row.isDerived === true && answer.outcomes[at] === "created" && answer.uuids[at] === first;
     const created = new Map([...open].filter(isNew).map(([at, { row }]) => [at, row]));
     if (created.size === rows.length) search.noteNew(rows);
     answer.similar.push(...(await search.similarTo(created)));
+  }
+
+  /** Writes the rows and checks the constraints, but keeps nothing. */
+  async #try(rows: ReadonlyMap<number, RowUuid>): Promise<void> {
+    const { answer, search } = this;
+    await withNotes(this.replica, async (notes) => {
+      await this.#write(notes, rows);
+      await checkTransaction(notes.transaction);
+      for (const [at, { row }] of rows) {
+        this.at = at;
+        if (answer.outcomes[at] === "created") search.tried.add(notes.rules, answer.uuids[at] as Uuid, row);
+      }
+      throw ROLLBACK;
+    }).catch((error: unknown) => {
+      if (error !== ROLLBACK) throw error;
+    });
+  }
+
+  /** Records the kind and area of a row's entry, or that a new row has none. */
+  #noteScope(key: RowKey, at: number, row: ImportRow, entry: Entry | undefined): void {
+    const { scopes, outcomes } = this.answer;
+    const isNew = row.isDerived && outcomes[at] === "created";
+    for (const [use, name] of [
+      [scopes.kind, "kind"],
+      [scopes.area, key.areaAttribute],
+    ] as const) {
+      if (use === scopes.area && key.hasOwnArea) continue;
+      if (isNew && (row.attributes[name] ?? null) === null) use.lacking ??= at;
+      const stored = entry?.attributes[name];
+      const value = typeof stored === "string" ? stored : null;
+      if (entry && use.matched.length < 2 && !use.matched.includes(value)) use.matched.push(value);
+    }
   }
 
   /**
@@ -182,6 +242,7 @@ class ImportStep {
     const compared = compareRow(notes, { ...request, key, isKeyRemembered }, row, { uuid, life, note });
     if (compared.isUnlike) answer.unlike += 1;
     answer.isEdited ||= compared.isEdited;
+    if (isPlan && row.isPart && !replaces) this.#noteChangedTypes(compared.taken);
     this.#show(answer.edits, compared.taken);
     this.#show(answer.contested, compared.contested);
     const by = { run: id, change: compared.writes.size > 0 ? nameOfChange(notes.transaction.changeId) : undefined };
@@ -225,6 +286,10 @@ class ImportStep {
     const life = nameOfChange(transaction.changeId);
     const schema = notes.rules.of(attributes);
     note.makers[life] = run;
+    note.made = Object.entries(attributes)
+      .filter(([name, json]) => !isCounter(schema, name) && placesOf(mergeKindOf(schema, name), name, json).length > 0)
+      .map(([name]) => hashOfAttribute(name))
+      .join(" ");
     for (const name of Object.keys(attributes))
       if (isCounter(schema, name)) note.counted.push({ run, name, by: Number(attributes[name]), life });
     if (row.isDerived) notes.noteHashes(note, { run }, rowHashesOf(schema, uuid, row));
@@ -249,6 +314,16 @@ class ImportStep {
     note.isTakenBack = undefined;
     this.#written.push(uuid);
     return "changed";
+  }
+
+  #noteChangedTypes(cells: readonly Cell[]): void {
+    const { misfits } = this.answer;
+    for (const cell of cells) {
+      const { name, here, file = null } = cell;
+      if (!changesType(typeof here, file) || this.request.texts?.includes(name)) continue;
+      const column = nameOfCell(cell).replaceAll(WITHIN, ".");
+      if (!misfits.some((one) => one.column === column)) misfits.push({ column, type: typeof here, value: file });
+    }
   }
 
   #noteRun(notes: ImportNotes): void {

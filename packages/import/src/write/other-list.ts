@@ -3,7 +3,7 @@ import { WITHIN } from "./places.js";
 import { isEqual } from "./print.js";
 
 /**
- * Returns whether a row seems unrelated to the entry that has the same key. That is the case if only the key is equal
+ * Returns whether a row without a kind seems unrelated to the entry that has the same key. That is the case if only the key is equal
  * and the row replaces several words, or replaces one word and has different columns. Numbers and dates are ignored,
  * because they can all change at once.
  *
@@ -11,7 +11,7 @@ import { isEqual } from "./print.js";
  * @param isGuess whether the key was guessed rather than given for this file, in which case one replaced word is enough
  */
 export const isAboutOthers = (cells: readonly Cell[], had: readonly string[], isGuess = false): boolean => {
-  const said = cells.filter(({ name, file }) => file !== undefined && name !== "kind");
+  const said = cells.filter(({ file }) => file !== undefined);
   if (said.filter(({ file, here }) => isEqual(file, here)).length > 1) return false;
   const replaced = said.filter(({ file, here }) => here !== undefined && !isEqual(file, here));
   const words = replaced.filter(({ here }) => typeof here === "string" && /\p{L}{2}/u.test(here)).length;

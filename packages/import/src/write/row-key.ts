@@ -1,34 +1,67 @@
 import type { Json } from "@concordat/json";
-import { attributesToJson } from "@concordat/json";
+import { attributesToJson, Problem } from "@concordat/json";
 import { areaAttributeOf, type Entry, type Replica, type ReplicaStatus, type Uuid } from "@concordat/replica";
 import { valueAt } from "./cells.js";
 import { uuidOfText } from "./derived-uuid.js";
-import { EntryRules } from "./entry-rules.js";
-import type { ImportRow } from "./import-request.js";
+import type { ImportRequest, ImportRow } from "./import-request.js";
 import { looseText, textOf } from "./print.js";
+
+const AREA = "area";
 
 /** The key of an imported file. It determines which entries a row may match, and the UUID of a new entry. */
 export class RowKey {
   /** Whether the key is unique across all kinds and areas. */
   readonly isUnique: boolean;
   readonly #status: Pick<ReplicaStatus, "domainUuid" | "site">;
-  readonly #rules: EntryRules;
-  /** The attribute that holds the area, if the cluster has sites. */
+  /** The attribute that holds the area, if the cluster has sites or the import names an area. */
   readonly #area: string | undefined;
 
   /**
+   * @param scope the kind and area that the import gives to all rows
    * @param column the key column, or `undefined` if each row is identified by all of its values
    * @param isRemembered whether the key comes from an earlier import rather than from this request or the schema
    */
   constructor(
     replica: Replica,
+    private readonly scope: Pick<ImportRequest, "kind" | "area">,
     readonly column: string | undefined,
     readonly isRemembered = false,
   ) {
     this.isUnique = column !== undefined && replica.schema[column]?.unique === true;
     this.#status = replica.status();
-    this.#area = areaAttributeOf(replica);
-    this.#rules = new EntryRules(replica);
+    this.#area = areaAttributeOf(replica) ?? (scope.area === undefined ? undefined : AREA);
+  }
+
+  get areaAttribute(): string {
+    return this.#area ?? AREA;
+  }
+
+  /** Whether the node gives a new entry an area if its row has none. */
+  get hasOwnArea(): boolean {
+    return this.#status.site !== undefined;
+  }
+
+  /** Returns a string that is equal for rows with the same kind and area. */
+  scopeOf(row: ImportRow): string {
+    return textOf([row.attributes.kind ?? null, (this.#area && this.#areaOf(row)) ?? null]);
+  }
+
+  /** Gives a row the import's kind and area. Throws the problem `invalid_body` if the row names others. */
+  scoped(row: ImportRow): ImportRow {
+    const { kind, area } = this.scope;
+    if ((kind ?? area) === undefined) return row;
+    const attributes = { ...row.attributes };
+    for (const [option, name, value] of [
+      ["--kind", "kind", kind],
+      ["--area", this.areaAttribute, area],
+    ] as const) {
+      if (value === undefined) continue;
+      const own = looseText(attributes[name]) ?? value;
+      if (own !== value)
+        throw new Problem("invalid_body", `Its ${name} is ${textOf(own)}, but ${option} is ${textOf(value)}.`);
+      attributes[name] = value;
+    }
+    return { ...row, attributes };
   }
 
   /** Returns a row's key value, or `undefined` if the row has a UUID or its key cell is empty. */
@@ -37,29 +70,31 @@ export class RowKey {
   }
 
   /** Returns an entry's key value in the form that `looseText` produces. */
-  textIn({ attributes }: Entry): string | undefined {
-    const { column = "" } = this;
-    const value = attributes[column];
-    const isPlain = typeof value === "string" || Number.isSafeInteger(value);
-    return isPlain ? String(value) : looseText(valueAt(attributesToJson(attributes), column));
+  textIn(entry: Entry): string | undefined {
+    return textAt(entry, this.column ?? "");
   }
 
   /** Returns whether a row with a key value matches the entry. */
   finds(row: ImportRow, entry: Entry | undefined): boolean {
     if (entry === undefined || this.textIn(entry) !== looseText(this.valueIn(row))) return false;
-    return this.isUnique || this.isNear(row, entry);
+    if (!this.isUnique) return this.isNear(row, entry);
+    // A unique value identifies its entry anywhere, but must not take the entry away from another kind or area.
+    return ["kind", this.#area].every((name) => {
+      const [own, other] = name === undefined ? [] : [looseText(row.attributes[name]), textAt(entry, name)];
+      return own === undefined || other === undefined || own === other;
+    });
   }
 
   /**
    * Returns whether a row and an entry have the same kind and area. Each kind and each area may number its entries from
    * 1.
    */
-  isNear(row: ImportRow, { attributes }: Entry): boolean {
-    const { kind = null } = row.attributes;
-    const { site } = this.#status;
-    if (kind !== null && kind !== attributes.kind && this.#rules.kindOf(row.attributes)) return false;
-    const area = this.#areaOf(row);
-    return this.#area === undefined || (site === undefined && area === undefined) || area === attributes[this.#area];
+  isNear(row: ImportRow, entry: Entry): boolean {
+    const kind = looseText(row.attributes.kind);
+    if (kind !== undefined && kind !== textAt(entry, "kind")) return false;
+    if (this.#area === undefined) return true;
+    const area = looseText(this.#areaOf(row));
+    return (area === undefined && !this.hasOwnArea) || area === textAt(entry, this.#area);
   }
 
   /**
@@ -67,6 +102,13 @@ export class RowKey {
    * whole row.
    */
   nameOf(row: ImportRow): Uuid {
+    const name = this.kindlessNameOf(row);
+    const kind = looseText(row.attributes.kind);
+    return kind === undefined || this.isUnique || name === row.uuid ? name : uuidOfText(`${name}\n${kind}`);
+  }
+
+  /** Returns the name that a row would have without its kind. Versions up to 0.4.0 recorded all rows under it. */
+  kindlessNameOf(row: ImportRow): Uuid {
     const value = this.valueIn(row);
     if (value === undefined) return row.uuid;
     // The same key in another area means another entry, even if that entry has been deleted.
@@ -101,6 +143,12 @@ export class RowKey {
 
   #areaOf({ attributes }: ImportRow): Json | undefined {
     const { site } = this.#status;
-    return attributes[this.#area ?? "area"] ?? site?.writes[0];
+    return attributes[this.areaAttribute] ?? site?.writes[0];
   }
 }
+
+const textAt = ({ attributes }: Entry, column: string): string | undefined => {
+  const value = attributes[column];
+  const isPlain = typeof value === "string" || Number.isSafeInteger(value);
+  return isPlain ? String(value) : looseText(valueAt(attributesToJson(attributes), column));
+};

@@ -3,19 +3,27 @@ import { EntryRules } from "./entry-rules.js";
 import { EntryTable } from "./entry-table.js";
 import { withNotes } from "./import-notes.js";
 import type { ImportRequest, ImportRow, SimilarRow } from "./import-request.js";
+import { KnownColumns } from "./known-columns.js";
+import { ListedEntries } from "./listed-entries.js";
 import { looseText } from "./print.js";
 import { RowKey } from "./row-key.js";
 import { SimilarEntries } from "./similar-entries.js";
+import { TriedValues } from "./tried-values.js";
 import { otherReading } from "./typed-row.js";
 
 /** The candidate entries for each row. */
 export type FoundEntries = Map<ImportRow, readonly Entry[]>;
+
+type SearchRequest = Pick<ImportRequest, "key" | "restarts" | "kind" | "area">;
 
 /** One index lookup costs about as much as scanning this many entries. */
 const INDEX_COST = 8;
 
 /** Finds the entries for the rows of one import: by UUID, by key value, or else by all of a row's values. */
 export class RowSearch {
+  readonly columns: KnownColumns;
+  readonly listed = new ListedEntries();
+  readonly tried = new TriedValues();
   #key: RowKey;
   #mayChooseKey: boolean;
   /** The number of index lookups left before a single full scan becomes cheaper. */
@@ -27,19 +35,25 @@ export class RowSearch {
   /** @param isBlank whether the node has never had an entry, as far as it knows */
   private constructor(
     private readonly replica: Replica,
-    private readonly request: Pick<ImportRequest, "key" | "restarts">,
+    private readonly request: SearchRequest,
     private readonly isBlank: boolean,
   ) {
-    this.#key = new RowKey(replica, request.key);
+    this.#key = new RowKey(replica, request, request.key);
+    this.columns = new KnownColumns(replica);
     this.#mayChooseKey = request.key === undefined && !request.restarts;
     this.#indexedRowsLeft = replica.status().totals.liveEntries / INDEX_COST;
   }
 
-  static async open(replica: Replica, { key, restarts }: Pick<ImportRequest, "key" | "restarts">): Promise<RowSearch> {
+  static async open(replica: Replica, { key, restarts, kind, area }: SearchRequest): Promise<RowSearch> {
     const { totals } = replica.status();
     const isEmpty = totals.liveEntries + totals.tombstones === 0;
     const first = isEmpty ? await replica.transact((transaction) => notesIn(transaction).list("").next()) : undefined;
-    return new RowSearch(replica, { key, restarts }, first?.result.done === true);
+    return new RowSearch(replica, { key, restarts, kind, area }, first?.result.done === true);
+  }
+
+  /** Gives a row the import's kind and area. */
+  scoped(row: ImportRow): ImportRow {
+    return this.#key.scoped(row);
   }
 
   /**
@@ -52,7 +66,7 @@ export class RowSearch {
     const last = await withNotes(this.replica, (notes) => notes.keyOfList(Object.keys(listed[0]?.attributes ?? {})));
     const dn = listed[0]?.isComplete ? "dn" : undefined;
     const ruled = (await this.#uniqueColumnOf(listed)) ?? dn;
-    this.#key = new RowKey(this.replica, last ?? ruled, last !== undefined && last !== ruled);
+    this.#key = new RowKey(this.replica, this.request, last ?? ruled, last !== undefined && last !== ruled);
     this.#mayChooseKey = false;
     return this.#key;
   }
@@ -117,7 +131,8 @@ export class RowSearch {
     if (entries === undefined) {
       this.#byKey ??= EntryTable.of(this.replica.entries(), (entry) => [key.textIn(entry)]);
       const table = await this.#byKey;
-      const uuids = new Set<Uuid>(texts.flatMap((text) => table.get(text)));
+      // Every kind and every area may have an entry with the same key.
+      const uuids = new Set<Uuid>([...new Set(texts)].flatMap((text) => [...table.all(text)]));
       entries = (await this.replica.getMany([...uuids])).flatMap((entry) => entry ?? []);
     }
     const byText = new Map<string | undefined, Entry[]>(texts.map((text) => [text, []]));

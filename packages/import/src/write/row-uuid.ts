@@ -39,7 +39,7 @@ export class RowUuid {
       names.push(first, name);
       if (found === undefined || (one.#hasKey && found.length > 0)) continue;
       uuids.push(row.uuid, ...(row.former ?? []));
-      names.push(row.uuid);
+      names.push(row.uuid, one.key.kindlessNameOf(row));
     }
     return notes.load(uuids, names);
   }
@@ -62,7 +62,8 @@ export class RowUuid {
     for (const uuid of (found && row.former) ?? [])
       if ((await notes.transaction.lookup(uuid)).kind !== "absent") return renamed(notes, uuid);
     if (found && (await notes.wasThere(row.uuid))) return row.uuid;
-    const meant = await notes.meantBy(name);
+    const kindless = found && this.#hasKey ? key.kindlessNameOf(row) : name;
+    const meant = (await notes.meantBy(name)) ?? (kindless === name ? undefined : await notes.meantBy(kindless));
     if (!this.#hasKey) return meant && (await notes.wasThere(meant)) ? meant : this.first;
     for (const uuid of [meant ?? [], await this.#withoutKey(notes)].flat())
       if ((await notes.wasThere(uuid)) && (await this.#isSame(notes, uuid))) return uuid;

@@ -68,9 +68,15 @@ const VALUES_MAX = 100;
 
 /**
  * Returns the columns that hold strings, according to the schema or else to the majority of the first stored values.
+ *
+ * @param kind the only kind to consider
  */
-export const textsAmong = async (replica: Replica, names: readonly string[]): Promise<readonly string[]> => {
-  const schemas = new EntryRules(replica).all();
+export const textsAmong = async (
+  replica: Replica,
+  names: readonly string[],
+  kind?: string,
+): Promise<readonly string[]> => {
+  const schemas = new EntryRules(replica).all().filter(([, one]) => kind === undefined || !one || one.name === kind);
   const columns = names.map((name) => {
     const [type, other] = new Set(schemas.flatMap(([schema]) => schema[name]?.type ?? []));
     const isRuled = type !== undefined && other === undefined;
@@ -80,6 +86,7 @@ export const textsAmong = async (replica: Replica, names: readonly string[]): Pr
   for await (const entry of replica.entries()) {
     const open = columns.filter(({ values }) => values < VALUES_MAX);
     if (open.length === 0 || ++entries > ENTRIES_MAX) break;
+    if (kind !== undefined && entry.attributes.kind !== kind) continue;
     const attributes = attributesToJson(entry.attributes);
     for (const column of open) {
       const json = valueAt(attributes, column.name);

@@ -1,6 +1,6 @@
 import type { Json } from "@concordat/json";
 import type { Replica, Uuid } from "@concordat/replica";
-import { blankNote, type EntryLife, type EntryNote, nameOfChange, standingAt } from "./entry-life.js";
+import { blankNote, type EntryLife, type EntryNote, hashOfAttribute, nameOfChange, standingAt } from "./entry-life.js";
 import { EntryRules } from "./entry-rules.js";
 import { type ImportNotes, withNotes } from "./import-notes.js";
 import { forEachNote, STEP_ENTRIES } from "./import-runs.js";
@@ -146,11 +146,24 @@ class Undo {
     return open.filter((one) => this.isUndone(one.run) && !corrected.includes(one));
   }
 
+  /** Returns whether somebody has removed an attribute with which the entry was created. */
+  #hasLostAttribute(life: EntryLife, note: EntryNote): boolean {
+    if (!note.made) return false;
+    const isUndone = this.#undoneIn(life, note);
+    const standing = [...life.here.keys(), ...Object.keys(note.places)]
+      .filter((place) => standingAt(life, note, place, isUndone).value !== undefined)
+      .map((place) => placeOf(life.schema, place).name);
+    const counters = Object.keys(life.schema).filter((name) => isCounter(life.schema, name));
+    const present = new Set([...standing, ...counters].map(hashOfAttribute));
+    return note.made.split(" ").some((hash) => !present.has(hash));
+  }
+
   #stays(uuid: Uuid, life: EntryLife, note: EntryNote): boolean {
     const { here, created, hasUnread } = life;
     const maker = note.makers[created];
     if (!this.written.has(uuid) || maker === undefined || !this.isUndone(maker) || hasUnread || this.meant.has(uuid))
       return true;
+    if (this.#hasLostAttribute(life, note)) return true;
     const owed = this.#owed(life, note);
     const isOthers = (place: string): boolean =>
       isCounter(life.schema, place)

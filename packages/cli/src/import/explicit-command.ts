@@ -1,0 +1,48 @@
+import { commandText, run } from "@concordat/http-api/json";
+import type { MatchOptions, PlannedBytes, SentRows } from "@concordat/import";
+
+interface CommandOptions extends MatchOptions {
+  readonly restart?: boolean | undefined;
+  readonly uuid?: readonly string[] | undefined;
+}
+
+/**
+ * Returns the import command with a flag for everything that was detected or remembered.
+ *
+ * @param compared the comparison with the database, if there was one
+ */
+export const explicitCommand = (
+  file: string,
+  { plan, encoding }: PlannedBytes,
+  options: CommandOptions,
+  compared: SentRows | undefined,
+): string => {
+  const valued = (flag: string, values: string | readonly string[] | undefined): readonly string[] =>
+    [values ?? []].flat().flatMap((value) => [flag, value]);
+  const scope = (name: "kind" | "area"): readonly string[] => {
+    const value = options[name];
+    return value === false ? [`--no-${name}`] : valued(`--${name}`, value);
+  };
+  const table = plan.kind === "table" ? plan : undefined;
+  const key = options.key || compared?.key;
+  const hasListedRows = compared ? compared.rows.listed > 0 : table !== undefined;
+  const isKeyless = !key && (options.key === false || hasListedRows) && !options.restart;
+  const flags = [
+    ...scope("kind"),
+    ...scope("area"),
+    ...valued("--key", key),
+    ...(isKeyless ? ["--no-key"] : []),
+    ...(options.restart ? ["--restart"] : []),
+    ...(options.replace ? ["--replace"] : []),
+    ...valued("--uuid", options.uuid),
+    ...valued("--encoding", encoding.toLowerCase()),
+    ...(plan.kind === "json" && options.bare ? ["--bare"] : []),
+    ...valued("--rows", options.rows),
+    ...valued("--separator", table?.separator.replace("\t", "tab")),
+    ...valued("--decimal", table?.decimal),
+    ...valued("--columns", options.columns?.join()),
+    ...valued("--text", options.text),
+    ...valued("--null", options.null),
+  ];
+  return commandText(run("import", file, ...flags));
+};

@@ -1,0 +1,195 @@
+import { CommandError, formatCount, formatEntries } from "@concordat/system";
+import type { ColumnMisfit } from "../write/import-request.js";
+import { quoted } from "./cell.js";
+import { remedyOf } from "./file-refusal.js";
+import { CORRECT } from "./import-options.js";
+import type { OpenOptions } from "./open-import.js";
+import type { ImportPlan } from "./plan.js";
+import type { Doubt, SentRows } from "./sent-rows.js";
+
+/** The options that decide how rows are matched to entries. */
+export interface MatchOptions extends OpenOptions {
+  /** The kind of every row. `false` confirms that new entries are meant to have none. */
+  readonly kind?: string | false | undefined;
+  /** The area of every row. `false` confirms that new entries are meant to have none. */
+  readonly area?: string | false | undefined;
+  /** Whether the file's values win even if an entry was changed or deleted since the last import. */
+  readonly replace?: boolean | undefined;
+}
+
+/**
+ * Throws a `CommandError` that names the deciding option if the comparison with the database leaves something open.
+ *
+ * @param sent the result of that comparison
+ */
+export const expectDecided = (file: string, plan: ImportPlan, sent: SentRows, options: MatchOptions): void => {
+  if (sent.isNodeOld && (options.kind || options.area))
+    throw refusal(file, "the node is running an older version, which has no --kind and --area", RESTART);
+  if (plan.kind === "table") expectFittingColumns(file, plan, sent, options);
+  expectOneList(file, plan.kind === "table", sent, options.replace);
+  expectScopes(file, sent, options);
+};
+
+const RESTART = "Restart the node so that it runs the installed version.";
+
+const expectFittingColumns = (
+  file: string,
+  { columns }: Extract<ImportPlan, { kind: "table" }>,
+  sent: SentRows,
+  options: MatchOptions,
+): void => {
+  // Names that the user has typed are meant as they are.
+  const misfits = [...sent.misfits.values()].filter((one) => "type" in one || options.columns === undefined);
+  if (misfits.length === 0) return;
+  const names = columns.map(({ name }) => name);
+  const respelled = columns.map(({ name, path: [attribute = ""] }) => {
+    const misfit = sent.misfits.get(attribute);
+    return misfit && "spelling" in misfit ? name.replace(attribute, () => misfit.spelling) : name;
+  });
+  const retyped = misfits.filter((one) => "type" in one).map(({ column }) => option("--text", column));
+  const remedies = [
+    retyped.length < misfits.length && `To write to the existing attributes:  ${option("--columns", respelled.join())}`,
+    retyped.length < misfits.length && `To keep the names in the file:  ${option("--columns", names.join())}`,
+    retyped.length > 0 && `To keep the types, correct the file. To store strings instead:  ${retyped.join(" ")}`,
+    !options.kind && "If the rows are a different kind of entry:  --kind NAME",
+  ];
+  throw refusal(file, misfits.map(misfitWords).join("; "), remedies.filter(Boolean).join("\n"));
+};
+
+const misfitWords = (misfit: ColumnMisfit): string => {
+  const column = `column ${quoted(misfit.column)}`;
+  if ("spelling" in misfit) return `${column} differs only in case from the attribute ${quoted(misfit.spelling)}`;
+  const value = typeof misfit.value === "string" ? quoted(misfit.value) : String(misfit.value);
+  return `${column} has ${value}, but the attribute holds ${misfit.type === "number" ? "numbers" : "true or false"}`;
+};
+
+/** Throws if new entries would lack the kind or the area that all matched entries have. */
+const expectScopes = (file: string, { scopes }: SentRows, options: MatchOptions): void => {
+  const open = (["kind", "area"] as const).flatMap((name) => {
+    const { matched, lacking } = scopes[name];
+    const [value] = matched;
+    return options[name] === undefined && lacking !== undefined && matched.length === 1 && value
+      ? { name, value, lacking }
+      : [];
+  });
+  const [first] = open;
+  if (first === undefined) return;
+  const shared = open.map(({ name, value }) => `the ${name} ${quoted(value)}`).join(" and ");
+  throw refusal(
+    file,
+    `line ${formatCount(first.lacking)} would create an entry without ${shared}, which all matched entries have`,
+    [
+      `To create the new entries like the others:  ${open.map(({ name, value }) => option(`--${name}`, value)).join(" ")}`,
+      `To create them as they are in the file:  ${open.map(({ name }) => `--no-${name}`).join(" ")}`,
+    ].join("\n"),
+  );
+};
+
+/** Throws if the file lists an entry twice, lacks the key column, or matches entries that look unrelated. */
+const expectOneList = (file: string, isTable: boolean, sent: SentRows, replaces = false): void => {
+  const { doubled, unlike, counts, failure, key, rows } = sent;
+  const by = key ?? "uuid";
+  const refused = failure && refusedLine(failure);
+  if (refused) throw refusal(file, refused, key ? OTHER_KEY : CORRECT);
+  if (failure) throw failure.error;
+  if (key !== undefined && rows.listed > 0 && rows.keyed === 0)
+    throw refusal(file, `no row has a value for ${JSON.stringify(key)}`, "Choose another key with --key COLUMN.");
+  if (isTable && doubled.count > 0) {
+    const remedy =
+      key === undefined ? "To add a row as a new entry, empty its uuid cell." : `Keep only one line for each ${by}.`;
+    throw refusal(file, `line ${formatCount(doubled.firstLine)} has the same ${by} as an earlier line`, remedy);
+  }
+  if (!replaces && unlike > 0 && unlike === counts.changed + counts.same + counts.kept) {
+    const remedy = sent.isKeyRemembered
+      ? `If the file is unrelated to these entries, add --no-key or --kind NAME. To update them anyway, add ${keyOption(by)}.`
+      : `If the file is unrelated to these entries, add --kind NAME or rename its ${by} column. To update them anyway, add --replace.`;
+    throw refusal(file, `matching rows by ${by} finds ${formatEntries(unlike)} with unrelated content`, remedy);
+  }
+};
+
+const OTHER_KEY =
+  "Correct the file, choose another key with --key COLUMN, or limit the lookup with --kind NAME or --area NAME.";
+
+/** Describes a row that could be either an update to an existing entry or a new entry. */
+export const doubtWords = (file: string, { operation, key, differs }: Doubt): string =>
+  `${file}: line ${formatCount(operation)} has the same ${key} as an existing entry, but a different ${differs}.`;
+
+/** Returns the error for an import whose rows may be updates or inserts, when there is no terminal to ask the user. */
+export const doubtRefusal = (file: string, doubt: Doubt): CommandError => {
+  const remedy = [
+    `To update the existing entries:  ${keyOption(doubt.key)}`,
+    "To insert the rows as new ones:  --no-key",
+    "To also insert rows that other files have already imported:  --restart",
+  ].join("\n");
+  return new CommandError(`${doubtWords(file, doubt)} Nothing was imported.`, { code: "other_import", remedy });
+};
+
+const option = (flag: string, value: string): string =>
+  `${flag} ${/^[\w,.-]+$/.test(value) ? value : JSON.stringify(value)}`;
+
+const keyOption = (key: string): string => option("--key", key);
+
+const refusal = (file: string, message: string, remedy: string): CommandError =>
+  new CommandError(`${file}: ${withFullStop(message)} Nothing was imported.`, { code: "import_stopped", remedy });
+
+const withFullStop = (message: string): string => (message.endsWith(".") ? message : `${message}.`);
+
+/** Describes the row that the daemon rejected, if its error identifies one. */
+const refusedLine = ({ batch, error }: NonNullable<SentRows["failure"]>): string | undefined => {
+  // The daemon's error has the index as a property, and a local `Problem` has it among its members.
+  const { operation = Object(error).members?.operation } = Object(error);
+  const row = batch[operation ?? -1];
+  // Strip references to the HTTP request, which the user never sees.
+  const reason = String(Object(error).message).replace(/^Invalid request body: |\/attributes\//g, "");
+  return row && `line ${formatCount(row.line)} was rejected: ${reason}`;
+};
+
+/** Returns the error that explains at which line an import would stop, or `undefined` if it would complete. */
+export const dryRunFailure = (file: string, { failure, badRow }: Pick<SentRows, "failure" | "badRow">): unknown => {
+  const wouldStop = (reason: string, remedy: string, cause: unknown): CommandError =>
+    new CommandError(`${file}: the import would stop because ${withFullStop(reason)}`, {
+      ...(cause instanceof CommandError && { exitCode: cause.exitCode }),
+      code: "import_stopped",
+      remedy,
+      cause,
+    });
+  const refused = failure && refusedLine(failure);
+  if (failure) return refused ? wouldStop(refused, CORRECT, failure.error) : failure.error;
+  // Line 0 stands for the part of a long pipe that a dry run does not read.
+  if (!badRow?.line) return undefined;
+  return wouldStop(`line ${formatCount(badRow.line)} ${badRow.message}`, remedyOf(badRow), badRow);
+};
+
+/** Returns the error that explains why an import stopped and at which line, or `undefined` if the import completed. */
+export const importFailure = (file: string, sent: SentRows, isCancelled: boolean): CommandError | undefined => {
+  const { written, lastLineSent, failure } = sent;
+  // Rows are parsed ahead of sending, so a cancelled import may have seen a bad row that it never reached.
+  const badRow = isCancelled ? undefined : sent.badRow;
+  const lines = failure?.batch.map(({ line }) => formatCount(line)) ?? [];
+  const next = lines[0] ?? formatCount(badRow?.line ?? lastLineSent + 1);
+  const again = `Rerun the command to resume at line ${next} without creating duplicates.`;
+  const after = lastLineSent === 0 ? "Nothing was sent." : `No line after ${formatCount(lastLineSent)} was imported.`;
+  const stopped = (message: string, rest: string, remedy = CORRECT, cause?: unknown): CommandError =>
+    new CommandError(`${file}: ${withFullStop(message)}`, {
+      ...(cause instanceof CommandError && { exitCode: cause.exitCode }),
+      code: "import_stopped",
+      details: [`Imported ${formatEntries(written)}. ${rest}`],
+      remedy: `${remedy}\n${again}`,
+      cause,
+    });
+  if (failure) {
+    const { error } = failure;
+    const what = refusedLine(failure) ?? (error instanceof Error ? error.message : String(error));
+    const isRefused = typeof Object(error).status === "number";
+    const verdict = isRefused
+      ? "were not imported, because they share one transaction"
+      : "may or may not have been imported";
+    return stopped(what, `Lines ${lines[0]} to ${lines.at(-1)} ${verdict}. ${after}`, undefined, error);
+  }
+  if (badRow) return stopped(`line ${formatCount(badRow.line)} ${badRow.message}`, after, remedyOf(badRow));
+  if (!isCancelled) return undefined;
+  return new CommandError(`Cancelled after importing ${formatEntries(written)}.`, {
+    code: "cancelled",
+    remedy: again,
+  });
+};

@@ -1,0 +1,82 @@
+import { attributesToJson, type Json } from "@concordat/json";
+import type { Replica } from "@concordat/replica";
+import { EntryRules } from "./entry-rules.js";
+import type { ColumnMisfit, ImportRow } from "./import-request.js";
+
+/** The number of entries that are read to learn which attributes exist. It bounds the cost in a large database. */
+const ENTRIES_MAX = 10_000;
+
+/** The types of the values that each attribute has, as `typeof` names them. */
+type AttributeTypes = Map<string, Set<string>>;
+
+/** Compares the columns of a CSV file with the attributes that the schema declares and that existing entries have. */
+export class KnownColumns {
+  /** The attributes of the sampled entries of each kind. The key `undefined` holds those of all entries. */
+  #sampled: Promise<ReadonlyMap<Json | undefined, AttributeTypes>> | undefined;
+
+  constructor(private readonly replica: Replica) {}
+
+  /**
+   * Returns the columns that do not fit the attributes of their row's kind.
+   *
+   * @param texts the attributes that the user wants as strings
+   */
+  async misfitsOf(rows: readonly ImportRow[], texts: readonly string[] = []): Promise<readonly ColumnMisfit[]> {
+    const misfits = new Map<string, ColumnMisfit>();
+    const byKind = new Map<Json | undefined, AttributeTypes>();
+    for (const { attributes, isPart, base } of rows) {
+      if (!isPart) continue;
+      const kind = typeof attributes.kind === "string" ? attributes.kind : undefined;
+      const known = byKind.get(kind) ?? (await this.#attributesOf(kind));
+      byKind.set(kind, known);
+      for (const [column, value] of Object.entries(attributes)) {
+        if (value === null || misfits.has(column)) continue;
+        const types = known.get(column);
+        const spelling = types ? undefined : otherSpelling(column, known);
+        if (spelling !== undefined) misfits.set(column, { column, spelling });
+        // An exported row has the types of its own entry, which the comparison with that entry checks.
+        const [type = ""] = types?.size === 1 && base === undefined && !texts.includes(column) ? types : [];
+        if (changesType(type, value)) misfits.set(column, { column, type, value });
+      }
+    }
+    return [...misfits.values()];
+  }
+
+  async #attributesOf(kind: string | undefined): Promise<AttributeTypes> {
+    this.#sampled ??= sample(this.replica);
+    const known = new Map((await this.#sampled).get(kind));
+    for (const [name, { type }] of Object.entries(new EntryRules(this.replica).of({ kind: kind ?? null })))
+      if (typeof type === "string") known.set(name, new Set([type === "integer" ? "number" : type]));
+      else if (!known.has(name)) known.set(name, new Set());
+    return known;
+  }
+}
+
+/** Returns whether a cell would replace a number or a boolean with a plain value of another type. */
+export const changesType = (type: string, value: Json | undefined): boolean =>
+  (type === "number" || type === "boolean") &&
+  value !== undefined &&
+  typeof value !== "object" &&
+  typeof value !== type;
+
+const otherSpelling = (column: string, known: AttributeTypes): string | undefined => {
+  const lower = column.toLowerCase();
+  for (const name of known.keys()) if (name.length === column.length && name.toLowerCase() === lower) return name;
+  return undefined;
+};
+
+const sample = async (replica: Replica): Promise<ReadonlyMap<Json | undefined, AttributeTypes>> => {
+  const byKind = new Map<Json | undefined, AttributeTypes>();
+  let count = 0;
+  for await (const entry of replica.entries()) {
+    const attributes = attributesToJson(entry.attributes);
+    for (const kind of typeof attributes.kind === "string" ? [undefined, attributes.kind] : [undefined]) {
+      const known: AttributeTypes = byKind.get(kind) ?? new Map();
+      byKind.set(kind, known);
+      for (const [name, value] of Object.entries(attributes))
+        known.set(name, (known.get(name) ?? new Set<string>()).add(typeof value));
+    }
+    if (++count === ENTRIES_MAX) break;
+  }
+  return byKind;
+};

@@ -1,0 +1,55 @@
+import type { Replica, Uuid } from "@concordat/replica";
+import { nameOfChange } from "./entry-life.js";
+import { isOfList, withNotes } from "./import-notes.js";
+import type { ImportRow } from "./import-request.js";
+import { listImports, STEP_ENTRIES } from "./import-runs.js";
+import type { RowKey } from "./row-key.js";
+import { SeenUuids } from "./seen-uuids.js";
+
+/** Remembers which entries a file with a key lists, to count the entries that only earlier versions of it listed. */
+export class ListedEntries {
+  readonly #uuids = new SeenUuids();
+  /** One row for each combination of kind and area in the file. */
+  readonly #scopes = new Map<string, ImportRow>();
+
+  add(key: RowKey, row: ImportRow, uuid: Uuid): void {
+    this.#uuids.add(uuid);
+    if (row.isDerived) this.#scopes.set(key.scopeOf(row), row);
+  }
+
+  /**
+   * Counts the live entries that the file does not list, although a recorded import with the same columns created them
+   * in one of the file's kinds and areas.
+   */
+  async countMissing(replica: Replica, key: RowKey): Promise<number> {
+    const rows = [...this.#scopes.values()];
+    const columns = Object.keys(rows[0]?.attributes ?? {});
+    let missing = 0;
+    for (const { id, undoneAt } of await listImports(replica)) {
+      if (undoneAt !== undefined) continue;
+      const written = await withNotes(replica, (notes) => notes.writtenBy(id), true);
+      const others = [...written].filter((uuid) => !this.#uuids.has(uuid));
+      // An import whose first entries come from another list is skipped, so that its entries are not all read.
+      for (let at = 0, isSameList = true; at < others.length && isSameList; at += STEP_ENTRIES) {
+        const some = others.slice(at, at + STEP_ENTRIES);
+        isSameList = await withNotes(
+          replica,
+          async (notes) => {
+            await notes.load(some);
+            let hasListed = false;
+            for (const uuid of some) {
+              if (!isOfList(await notes.listedAs(uuid), columns)) continue;
+              hasListed = true;
+              const entry = await notes.transaction.get(uuid);
+              const isMade = entry && (await notes.of(uuid)).makers[nameOfChange(entry.createdAt)] === id;
+              if (isMade && rows.some((row) => key.isNear(row, entry))) missing += 1;
+            }
+            return hasListed;
+          },
+          true,
+        );
+      }
+    }
+    return missing;
+  }
+}
