@@ -88,7 +88,7 @@ class RowComparison {
     this.#exported = replaces ? undefined : exportedBase(row);
     this.#edits = counterEdits(life.schema, row);
     this.#own = row.isDerived ? rowHashesOf(life.schema, uuid, row) : undefined;
-    this.#last = notes.lastHashes(note);
+    this.#last = notes.lastPrints(note);
     this.#isOwnBase = this.#last ? restarts !== undefined && key === undefined : isUuidOf(row, uuid);
   }
 
@@ -116,7 +116,7 @@ class RowComparison {
     }
     // An empty cell leaves a counter's recorded number unchanged.
     for (const name of Object.keys(prints ?? {}))
-      if (prints && isCounter(schema, name)) prints[name] ||= notes.lastHashes(note, name)?.[name] ?? "";
+      if (prints && isCounter(schema, name)) prints[name] ||= notes.lastPrints(note, name)?.[name] ?? "";
     const { since, isDerived = false } = row;
     const had = Object.keys(this.#last ?? life.attributes);
     // A row with a kind can match only entries of that kind, so there is nothing to guess.
@@ -164,7 +164,7 @@ class RowComparison {
   /** Returns the hashes of the imported row that serves as the base for a cell. */
   #listed({ name }: Cell): Prints | undefined {
     if (!this.row.isDerived || this.request.replaces) return undefined;
-    return this.#isOwnBase ? this.#own : this.notes.lastHashes(this.entry.note, name);
+    return this.#isOwnBase ? this.#own : this.notes.lastPrints(this.entry.note, name);
   }
 
   #baseOf(cell: Cell): Base | undefined {
@@ -194,7 +194,7 @@ const isUuidOf = ({ uuid: own, former = [] }: ImportRow, uuid: Uuid): boolean =>
 
 /** Adds an empty cell for each attribute that the row removes by omitting it. */
 const withLacking = (notes: ImportNotes, row: ImportRow, { life, note }: NotedEntry): ImportRow => {
-  const had = isWhole(row) ? life.attributes : row.isComplete && notes.lastHashes(note, Object.keys(row.attributes)[0]);
+  const had = isWhole(row) ? life.attributes : row.isComplete && notes.lastPrints(note, Object.keys(row.attributes)[0]);
   const lacking = had ? Object.keys(life.attributes).filter((name) => Object.hasOwn(had, name)) : [];
   return { ...row, attributes: { ...Object.fromEntries(lacking.map((name) => [name, null])), ...row.attributes } };
 };

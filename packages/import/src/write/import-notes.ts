@@ -239,7 +239,7 @@ export class ImportNotes {
   /**
    * Returns the hashes of the last imported row that had the attribute `name`, or of the last row if `name` is omitted.
    */
-  lastHashes({ listed, makers }: EntryNote, name?: string): Record<string, string> | undefined {
+  lastPrints({ listed, makers }: EntryNote, name?: string): Record<string, string> | undefined {
     // An entry that survives an undo keeps the values from the import that created it.
     const counts = (run: string): boolean => !this.isUndone(run) || Object.values(makers).includes(run);
     return listed.findLast(({ run, prints }) => counts(run) && (!name || Object.hasOwn(prints, name)))?.prints;
@@ -249,8 +249,8 @@ export class ImportNotes {
    * Records an imported row. An earlier row is dropped once an import that can no longer be undone has superseded all
    * of its cells.
    */
-  noteHashes(note: EntryNote, by: OfChange, prints: Record<string, string>): void {
-    if (isEqual(this.lastHashes(note), prints)) return;
+  notePrints(note: EntryNote, by: OfChange, prints: Record<string, string>): void {
+    if (isEqual(this.lastPrints(note), prints)) return;
     const final = note.listed.findLastIndex((one) => !this.runs.has(one.run));
     const isSuperseded = (cell: string): boolean => cell.includes(WITHIN) || cell in (note.listed[final]?.prints ?? {});
     const kept = note.listed.filter((one, at) => at >= final || !Object.keys(one.prints).every(isSuperseded));

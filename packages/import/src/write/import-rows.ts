@@ -246,7 +246,7 @@ class ImportStep {
     this.#show(answer.edits, compared.taken);
     this.#show(answer.contested, compared.contested);
     const by = { run: id, change: compared.writes.size > 0 ? nameOfChange(notes.transaction.changeId) : undefined };
-    if (compared.prints && !isPlan) notes.noteHashes(note, by, compared.prints);
+    if (compared.prints && !isPlan) notes.notePrints(note, by, compared.prints);
     if (!isPlan) notes.noteEdits(note, by, compared.edits);
     const isReplaced = !hasBase && !row.isPart && !row.isAddition;
     const hasMore = isReplaced && (row.state ?? row.hiddenValues) !== undefined;
@@ -292,7 +292,7 @@ class ImportStep {
       .join(" ");
     for (const name of Object.keys(attributes))
       if (isCounter(schema, name)) note.counted.push({ run, name, by: Number(attributes[name]), life });
-    if (row.isDerived) notes.noteHashes(note, { run }, rowHashesOf(schema, uuid, row));
+    if (row.isDerived) notes.notePrints(note, { run }, rowHashesOf(schema, uuid, row));
     if (row.base !== undefined) notes.noteEdits(note, { run }, counterEdits(schema, row));
     note.isTakenBack = undefined;
     this.#written.push(uuid);

@@ -97,14 +97,14 @@ export class RowUuid {
     if (found.kind === "absent") return isOfList(listedAs, names);
     const note = await notes.of(uuid);
     const schema = notes.rules.of(row.attributes);
-    const known = names.filter((name) => name !== key.column && notes.lastHashes(note, name) !== undefined);
+    const known = names.filter((name) => name !== key.column && notes.lastPrints(note, name) !== undefined);
     if (known.length === 0 && found.kind === "live") return false;
     if (known.length === 0) return listedAs === undefined || names.length === 1 || isOfList(listedAs, names);
     // LDIF turns a single value into an array once another entry has several.
     const single = mapMembers(row.attributes, (json) => (Array.isArray(json) && json.length === 1 ? json[0] : json));
     const own = [row.attributes, single].map((attributes) => rowHashesOf(schema, uuid, { ...row, attributes }));
     const differs = (name: string): boolean =>
-      own.every((prints) => hashesAt(prints, name) !== hashesAt(notes.lastHashes(note, name), name));
+      own.every((prints) => hashesAt(prints, name) !== hashesAt(notes.lastPrints(note, name), name));
     if (found.kind === "live") return !names.some(differs);
     const unlike = known.filter(differs);
     return !unlike.includes("kind") && unlike.length * 2 < known.length;
