@@ -2,7 +2,10 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { writeWholeFile } from "@concordat/system/files";
 
-/** The address of a node's web UI. It stays the same across restarts, so that bookmarks and open tabs keep working. */
+/**
+ * The address of a node's web UI. It is reused after a restart if the port is still free, so that bookmarks and open
+ * tabs keep working.
+ */
 export interface UiPlace {
   readonly port: number;
   /** The secret first segment of every path. */

@@ -8,7 +8,7 @@ import { temporaryDirectory } from "./temporary-directory.js";
 /** A prime stride makes the reads visit all entries in a scattered order. */
 const STRIDE = 7_919;
 
-/** Returns the time in milliseconds to read all sample entries sequentially, by UUID or by the indexed `name`. */
+/** Returns the time in milliseconds to read all sample entries one at a time, by UUID or by the indexed `name`. */
 export const readOneByOne = async (by: "uuid" | "name", entries: number): Promise<number> => {
   const { replica } = opened();
   const scattered = Array.from({ length: entries }, (_, read) => (read * STRIDE) % entries);

@@ -1,7 +1,7 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** The network fault that the proxy applies to existing and new connections. */
+/** The network fault that the proxy simulates. `refusing` and `cutting` affect only new connections. */
 export type NetworkFault =
   | { readonly kind: "none" }
   /** Resets each new connection immediately. */

@@ -58,7 +58,7 @@ const releasedPackages = {
   },
 };
 
-/** Bundles scripts with their dependencies, except native ones. */
+/** Bundles scripts with their dependencies, except `lmdb` and `pg`. */
 const bundle = (entryPoints, outdir, options) =>
   esbuild.build({
     entryPoints,

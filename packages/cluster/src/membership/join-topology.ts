@@ -58,8 +58,8 @@ const LOOK_INTERVAL_MS = 50;
  * Joins a cluster, copies its data, and checks that a change replicates in each direction. It is safe to call again
  * after an interruption.
  *
- * @throws MembershipError if the join is rejected, or ProtocolError if the inviter cannot be reached. In both cases
- * nothing has changed.
+ * @throws MembershipError if the join is rejected, or ProtocolError if the inviter cannot be reached. If the error
+ * occurs before this node is admitted, nothing has changed.
  */
 export const joinTopology = async (
   service: MembershipService,
@@ -160,8 +160,8 @@ const becomeMember = async (
 };
 
 /**
- * Makes an empty test change on both nodes, and waits until each has received the other's. Returns a description of the
- * change that did not arrive in time, if any.
+ * Makes an empty test change on the inviter and, unless this node is a reader, on this node. Waits until each node has
+ * received the other's change. Returns a description of the change that did not arrive in time, if any.
  */
 const missingChange = async (
   service: MembershipService,

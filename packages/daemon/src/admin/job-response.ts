@@ -4,7 +4,7 @@ import { codeOf } from "@concordat/system";
 export type JobLine<Progress, Outcome> =
   | ({ readonly kind: "progress" } & Progress)
   | Outcome
-  /** The job failed without changing anything. */
+  /** The job stopped with an error. */
   | { readonly kind: "failed"; readonly code: string; readonly message: string };
 
 export interface JobControl<Progress> {

@@ -1,7 +1,10 @@
 import type { Config } from "@concordat/config";
 import { DEFAULT_THRESHOLDS, type Thresholds } from "@concordat/http-api/json";
 
-/** Derives the health thresholds from the configuration. A healthy link never lags by more than four poll intervals. */
+/**
+ * Derives the health thresholds from the configuration. A link may lag by four poll intervals, or by five seconds if
+ * that is longer.
+ */
 export const thresholdsOf = ({ replication }: Config): Thresholds => {
   if (replication === undefined) return DEFAULT_THRESHOLDS;
   const { taskPollIntervalMs, maxClockSkewMs } = replication;

@@ -24,8 +24,8 @@ export interface BackedUpNode {
   /** Returns the options for a backup that includes this node's identity. */
   readonly identityBackup: () => Promise<BackupOptions>;
   /**
-   * Returns false until a new node has finished its first pull, because its backup would not contain the cluster's
-   * data.
+   * Returns false while the node is not ready because it is waiting for its first pull or for a refresh. Its backup
+   * would not contain the cluster's data.
    */
   readonly holdsEverything: () => boolean;
 }

@@ -3,7 +3,10 @@ import type { Replica } from "@concordat/replica";
 const COUNTED_MAX = 1_000;
 const RECOUNT_AFTER_MS = 30_000;
 
-/** Returns a function that counts conflicts. The count is cached, because counting has to list the conflicts. */
+/**
+ * Returns a function that counts conflicts, up to 1,000. The count is cached, because counting has to list the
+ * conflicts.
+ */
 export const conflictCount = (
   replica: Pick<Replica, "conflicts">,
   monotonicMs: () => number,

@@ -88,7 +88,8 @@ const CONDITION: StatusMetric = {
 };
 
 /**
- * All metrics that are derived from the status. Every label has low cardinality: configured partners, states and codes.
+ * All metrics that are derived from the status. Every label has few possible values, such as partners, states and
+ * codes.
  */
 export const STATUS_METRICS: readonly StatusMetric[] = [
   BUILD,

@@ -19,7 +19,10 @@ export type ConfigChange =
   | { readonly kind: "attribute-changed"; readonly name: string; readonly settings: readonly SettingChange[] }
   | ({ readonly kind: "setting-changed"; readonly takesEffect: "now" | "on-restart" } & SettingChange);
 
-/** A changed setting. The values are as written in server.toml, or null if the setting is absent. */
+/**
+ * A changed setting. The values use the notation of server.toml, except that certificates appear as fingerprints. A
+ * value is null if the setting is absent and has no default.
+ */
 export interface SettingChange {
   readonly key: string;
   readonly from: SettingValue;

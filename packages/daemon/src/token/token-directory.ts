@@ -8,7 +8,7 @@ import { readableContent } from "@concordat/system/files";
 
 /**
  * Stores a node's access tokens, one per file, as `<db_path>/tokens/<name>.json` with mode 0600 in a directory with
- * mode 0700. Commands change the files directly, and the daemon rereads them the next time it checks a token.
+ * mode 0700. Commands change the files directly, and the daemon sees a change within a second.
  */
 export class TokenDirectory {
   readonly #directory: string;

@@ -80,7 +80,10 @@ export const failedCondition = (
   return ifNoneMatch && names(ifNoneMatch) ? "If-None-Match" : undefined;
 };
 
-/** Throws the problem `precondition_failed`, with the entry's current ETag, if a precondition fails. */
+/**
+ * Throws the problem `precondition_failed` if a precondition fails. If the entry exists, the problem includes its
+ * current ETag.
+ */
 export const demandPrecondition = (
   precondition: Precondition,
   entry: Entry | undefined,

@@ -55,7 +55,10 @@ export class LateDeletions {
   }
 }
 
-/** Deletes the entries that have arrived, and returns the UUIDs that are still missing. */
+/**
+ * Deletes the entries that have arrived, and returns the UUIDs that are still awaited. A deletion that has waited for
+ * 30 days is dropped.
+ */
 const carryOut = async (transaction: Transaction): Promise<ReadonlySet<Uuid>> => {
   const { server, ts } = transaction.changeId;
   const notes = notesIn(transaction);

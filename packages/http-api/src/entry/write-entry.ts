@@ -65,7 +65,7 @@ export interface OperationResult {
 
 /**
  * Applies one write in its own transaction, and responds with the resulting entry. The status is 201 if the entry is
- * new.
+ * new, and 204 without a body if the entry was deleted.
  */
 export const writeEntry = async (replica: Replica, operation: EntryOperation): Promise<Response> => {
   const { result } = await replica.transact(async (transaction) => {

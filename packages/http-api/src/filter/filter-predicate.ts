@@ -6,9 +6,9 @@ import type { Comparison, Filter, FilterOperand } from "./filter.js";
 /**
  * Compiles a filter to a predicate on attributes.
  *
- * An array matches if any element matches. `ne` negates `eq`, so it also matches a missing value. A value of a
- * different type than the operand never matches. Like `unique`, the operators `eq`, `co`, `sw` and `ew` ignore
- * differences in Unicode normalisation. The other operators compare strings by UTF-16 code units.
+ * An array matches if any element matches. A value of a different type than the operand does not match. `ne` negates
+ * `eq`, so it does match such a value, and also a missing one. Like `unique`, the operators `eq`, `ne`, `co`, `sw` and
+ * `ew` ignore differences in Unicode normalisation. The other operators compare strings by UTF-16 code units.
  */
 export const filterPredicate = (filter: Filter): ((attributes: Attributes) => boolean) => {
   switch (filter.kind) {

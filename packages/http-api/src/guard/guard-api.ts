@@ -21,8 +21,8 @@ export interface ApiGuard {
 }
 
 /**
- * Passes a request to `answer` if its token allows it and it is not a cross-origin browser request. A change feed is
- * closed when its token expires or is revoked.
+ * Passes a request to `answer` if it is not a cross-origin browser request and its token allows it. `/livez`, `/readyz`
+ * and `/openapi.json` need no token. A change feed is closed when its token expires or is revoked.
  *
  * @throws Problem `unauthenticated`, `insufficient_scope`, `foreign_host` or `foreign_origin`
  */

@@ -1,4 +1,7 @@
-/** How often to recheck the token of a change feed. A feed can continue for this long after its token is revoked. */
+/**
+ * How often to recheck the token of a change feed. After its token is revoked, a feed can continue for this long, plus
+ * the time for which the token is cached.
+ */
 const LOOK_AGAIN_MS = 2_000;
 
 export const endWhenRevoked = (response: Response, isValid: () => Promise<boolean>): Response => {

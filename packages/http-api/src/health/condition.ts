@@ -9,7 +9,7 @@ export type Severity = "unready" | "degraded" | "note";
 
 /** A problem or notable state of a node, with its remedy. */
 export interface Condition {
-  /** A stable code that scripts and alerts can branch on. For a link, the code is the link's state. */
+  /** A stable code that scripts and alerts can branch on. For a link, the code is usually the link's state. */
   readonly code: ConditionCode;
   /** The subject of the condition, such as a partner's origin. */
   readonly about: string;

@@ -1,7 +1,10 @@
 export const HTTP_LIMITS = {
   /** The limit is four times the largest entry, because base64 and escapes make JSON larger than the stored record. */
   bodyBytesMax: 16 * 1024 * 1024,
-  /** Each array or object takes some fifty bytes of memory, and as few as two in the body. One value may have 262,144. */
+  /**
+   * The maximum number of arrays and objects in a body. Each takes about fifty bytes of memory, but as few as two bytes
+   * in the body. A single value may contain 262,144 of them.
+   */
   bodyContainersMax: 524_288,
   /** How many seconds a request waits by default for the write named in its consistency token. */
   waitDefaultS: 10,

@@ -6,8 +6,8 @@ import type { ApiContext } from "./api-context.js";
 
 /**
  * Serves the change feed as server-sent events: `put` with the entry, `delete` with the UUID, and `reset` when the
- * client has to read everything again. Each event's ID is its position in the feed. The feed resumes after
- * `Last-Event-ID` or starts now, and sends an ID before any event.
+ * client has to read everything again. Each event's ID is its position in the feed. The feed resumes after the
+ * `Last-Event-ID` header or the `after` parameter, and otherwise starts now. It sends an ID before any event.
  */
 export const registerChangesRoute = (app: Hono, { replica, heartbeatIntervalMs }: ApiContext): void => {
   app.get("/v1/changes", ({ req }) => {

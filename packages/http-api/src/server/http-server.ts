@@ -26,7 +26,8 @@ export interface HttpServer {
   setTls(tls: ServerTls): void;
   /**
    * Keeps serving, but disables keep-alive so that clients reconnect and reach another node. Resolves once no request
-   * is running and none has arrived for a second, or after `timeoutMs`.
+   * is running and none has arrived for a second, or after `timeoutMs`. The one-second wait is skipped if the server
+   * has had no client in the last 15 seconds.
    */
   leave(timeoutMs: number): Promise<void>;
   /**

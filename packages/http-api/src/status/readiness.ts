@@ -5,9 +5,9 @@ import { type PartnerJson, type StatusJson, statusJson } from "./status-json.js"
 export type Readiness = { readonly ready: true } | { readonly ready: false; readonly reasons: readonly string[] };
 
 /**
- * Whether clients should be sent to this node. It is not ready while it has no content, while its content is being
- * replaced, or while it knows that it is stale. An unreachable partner does not make it unready
- * (docs/internals/design/node-health.md).
+ * Returns whether clients should be sent to this node. The node is not ready while it is empty and waiting for its
+ * first pull, or while it knows that it is stale. During a refresh, it is ready only if it was recently up to date with
+ * a partner. An unreachable partner alone does not make it unready (docs/internals/design/node-health.md).
  */
 export const readinessOf = (status: ReplicaStatus): Readiness => readinessFrom(statusJson(status, ""));
 
@@ -26,8 +26,8 @@ export const readinessFrom = ({
 };
 
 /**
- * Returns whether this node expects to pull from the partner. Paused links are ignored, because the operator chose to
- * pause them.
+ * Returns whether this node expects to pull from the partner. Paused links and outbound-only nodes that are offline are
+ * ignored, because neither is a fault.
  */
 const isPulled = ({ type, state }: PartnerJson): boolean =>
   type !== "allow-pull" && state !== "paused" && state !== "away";

@@ -12,8 +12,8 @@ export interface Failure {
 }
 
 /**
- * Converts any error to a `Failure`. Errors with a code keep their message, which already includes a remedy. All other
- * errors are marked as unexpected.
+ * Converts any error to a `Failure`. An operating system error gets a readable message, and other errors with a code
+ * keep their own. Errors without a code are marked as unexpected.
  */
 export const describeFailure = (error: unknown): Failure => {
   if (error instanceof CommandError) return error;
