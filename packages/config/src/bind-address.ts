@@ -16,7 +16,10 @@ export const parseBindAddress = (text: string): BindAddressResult => {
   return parsed.ok ? { ok: true, address: parsed.value } : parsed;
 };
 
-/** Returns whether two listeners conflict: they use the same port, and their hosts are equal or include a wildcard. */
+/**
+ * Returns whether two listeners conflict: they use the same port other than 0, and their hosts are equal or include a
+ * wildcard.
+ */
 export const addressesOverlap = (one: BindAddress, other: BindAddress): boolean =>
   one.port !== 0 && one.port === other.port && (one.host === other.host || isEveryHost(one) || isEveryHost(other));
 

@@ -10,8 +10,8 @@ export type CertificateResult =
  * Decodes one DER certificate with an Ed25519 key from base64 or base64url, with or without padding.
  *
  * Pasted text is accepted with line breaks, as PEM, or with the label and quotes that `show-replication-certificate`
- * prints. Any other character is rejected, and so are extra bytes around the certificate, which OpenSSL would ignore.
- * The validity period is not checked until a connection is made.
+ * prints. Text around a PEM block is ignored. Any other character is rejected, and so are extra bytes around the
+ * certificate, which OpenSSL would ignore. The validity period is not checked until a connection is made.
  */
 export const parseCertificate = (text: string): CertificateResult => {
   const bare = withoutWrapping(text);

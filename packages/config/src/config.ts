@@ -48,7 +48,7 @@ export interface BackupConfig {
 export interface ApiConfig {
   /**
    * The absolute paths of the PEM files `tls_cert` and `tls_key`. They are required if `bindAddress` is not a loopback
-   * address, unless `proxyHost` is set.
+   * address, even if `proxyHost` is set.
    */
   readonly tls: { readonly certificateFile: string; readonly keyFile: string } | undefined;
   /** The host name of a reverse proxy that forwards requests to the API (`proxy_host`), in lower case. */

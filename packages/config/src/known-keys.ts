@@ -51,7 +51,10 @@ const laterKeys: Readonly<Partial<Record<TableKind, readonly string[]>>> = {
 
 export const keysOf = (kind: TableKind): readonly string[] => [...knownKeys[kind], ...(laterKeys[kind] ?? [])];
 
-/** Describes the table in which a misplaced key belongs. Returns `undefined` unless exactly one table has that key. */
+/**
+ * Describes the table in which a misplaced key belongs. Returns `undefined` unless exactly one other table has that
+ * key.
+ */
 export const homeOfKey = (key: string, notIn: TableKind): string | undefined => {
   const homes = tables.filter(({ kind }) => kind !== notIn && keysOf(kind).includes(key));
   return homes.length === 1 ? homes[0]?.home : undefined;

@@ -1,6 +1,6 @@
 /**
  * Returns the candidate that is most similar to `typed`, ignoring case, or `undefined` if no candidate is similar. The
- * Damerau-Levenshtein distance may be up to a third of the candidate's length.
+ * Damerau-Levenshtein distance may be 1, or up to a third of the candidate's length.
  */
 export const nearestKey = (typed: string, candidates: readonly string[]): string | undefined => {
   const plain = typed.toLowerCase().replaceAll("-", "_");

@@ -39,7 +39,8 @@ export const strictText = (bytes: Uint8Array): string => {
 
 /**
  * Decodes a stream of chunks in the given encoding, as strictly as `strictText`. If the encoding is a single-byte code
- * page, lines in UTF-8 are still decoded as UTF-8, because people concatenate files from different applications.
+ * page, UTF-8 lines that contain only characters of that code page are still decoded as UTF-8, because people
+ * concatenate files from different applications.
  */
 export async function* strictTexts(chunks: AsyncIterable<Uint8Array>, encoding: string): AsyncGenerator<string> {
   const decoder = new TextDecoder(encoding, { fatal: true });

@@ -105,7 +105,7 @@ export class TableReader {
     this.log.report({ kind: "key", path: [...this.path, ...(key === undefined ? [] : [key])] }, code, message, remedy);
   }
 
-  /** Reports `key` if it is missing. */
+  /** Reports `key` if it is missing, unless a line with a syntax error tried to set it. */
   require(key: string, help: string): void {
     if (this.has(key) || this.wasAttempted(key)) return;
     this.wrongKey(undefined, "missing_key", `${headerOf(this.path)} is missing the required key ${key}`, {

@@ -65,7 +65,7 @@ export class Unreachable extends Error {
   override readonly name = "Unreachable";
 }
 
-/** Thrown when the peer aborts the TLS handshake. */
+/** Thrown when the peer aborts the TLS handshake, or does not complete it in time. */
 export class HandshakeRefused extends Error {
   override readonly name = "HandshakeRefused";
 }

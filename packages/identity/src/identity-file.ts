@@ -139,7 +139,8 @@ const readSecret = async (path: string): Promise<string | undefined> => {
   if (file === undefined) return undefined;
   try {
     const { mode, size } = await file.stat();
-    // Kubernetes grants a volume's group (`fsGroup`) access to every file on each mount.
+    // Group access is allowed, because Kubernetes grants a volume's group (`fsGroup`) access to every file on each
+    // mount.
     if ((effectiveMode(mode) & 0o007) !== 0) {
       const rights = (mode & 0o777).toString(8).padStart(4, "0");
       throw new IdentityError(

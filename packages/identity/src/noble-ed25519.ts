@@ -14,8 +14,6 @@ export const createPublicKey = (seed: Uint8Array): Uint8Array => getPublicKey(se
 /** Returns a deterministic 64-byte signature. */
 export const ed25519Sign = (message: Uint8Array, seed: Uint8Array): Uint8Array => sign(message, seed);
 
-/**
- * Verifies a signature strictly according to RFC 8032. Returns `false` if the key or signature has the wrong length.
- */
+/** Verifies a signature strictly according to RFC 8032. Throws if the key or signature has the wrong length. */
 export const verifyNewSignature = (signature: Uint8Array, message: Uint8Array, publicKey: Uint8Array): boolean =>
   verify(signature, message, publicKey, { zip215: false });

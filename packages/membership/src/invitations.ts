@@ -83,8 +83,8 @@ export class Invitations {
    * Returns the invitation for which `proof` is valid.
    *
    * The result is `undefined` for an invalid proof and for an unknown, expired, revoked or used invitation alike, so
-   * that guessing reveals nothing. Only `take` uses up a token. The node that used it can redeem it again until it
-   * expires.
+   * that guessing reveals nothing. It is also `undefined` for every proof while the limit of invalid proofs is reached.
+   * Only `take` uses up a token. The node that used it can redeem it again until it expires.
    */
   redeem(tokenId: Uint8Array, proof: Uint8Array, context: JoinContext, nowMs: number): Redeemed | undefined {
     this.#forgetExpired(nowMs);

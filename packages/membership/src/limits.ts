@@ -2,8 +2,8 @@
 export const MEMBERS_MAX = 256;
 
 /**
- * The maximum number of statements, whose IDs must fit in one request. A member needs two statements, and a removed
- * non-administrator needs one.
+ * The maximum number of statements, whose IDs must fit in one request. A member normally needs two statements, even
+ * after it has been removed.
  */
 export const STATEMENTS_MAX = 4_000;
 

@@ -16,7 +16,7 @@
  * - `not_administrator`: The member is not allowed to admit or remove other members.
  * - `recovery_refused`: The cluster still has an administrator, so no member can promote itself.
  * - `not_a_member`: No member has this key.
- * - `areas_invalid`: An invitation has invalid areas, or a role that does not match its areas.
+ * - `areas_invalid`: The areas of a site are invalid, or an invitation has a role that does not match its areas.
  * - `too_many_members`: The cluster has reached its member limit.
  * - `too_many_invitations`: The node has reached its limit of open invitations.
  */
@@ -40,7 +40,7 @@ export type MembershipErrorCode =
   | "too_many_members"
   | "too_many_invitations";
 
-/** The only error class that this package throws. Its message never contains a secret. */
+/** The error class of this package. Its message never contains a secret. */
 export class MembershipError extends Error {
   override readonly name = "MembershipError";
 

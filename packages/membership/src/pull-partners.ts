@@ -8,11 +8,14 @@ const MESH_MAX = 5;
 /** The number of nodes that an outbound-only node stays connected to, so that losing one causes no gap. */
 const CALLED = 2;
 
-/** Returns whether the reachable members form a full mesh, in which each always pulls from every other. */
+/**
+ * Returns whether the reachable members form a full mesh, in which each always pulls from all others except readers.
+ */
 export const isMesh = (members: readonly Member[]): boolean => members.filter(isReachable).length <= MESH_MAX;
 
 /**
- * Returns the members that `self` pulls from. `canReach` tells whether a member has responded recently.
+ * Returns the members that `self` pulls from, which are never readers. `canReach` tells whether a member has responded
+ * recently.
  *
  * Up to five members form a full mesh. A larger cluster forms a ring, ordered by key. Each member pulls from the next
  * member that it can reach and from two more distant members, so that a change crosses fifty nodes in about nine hops.

@@ -72,7 +72,7 @@ export interface Rights {
   /** The areas that the site reads. `undefined` means all areas, which this version never signs. */
   readonly reads: readonly string[] | undefined;
   readonly writes: readonly string[];
-  /** All areas that the site was ever allowed to write. The list also carries `gives`: see `wasOf`. */
+  /** The areas that the site was ever allowed to write, up to a limit. The list also carries `gives`: see `wasOf`. */
   readonly was: readonly string[];
   /** When the site joined, as in `Admission.joinedAtMs`. */
   readonly joinedAtMs: number;

@@ -111,7 +111,7 @@ const isReadable = async (played: PlayedSite, { created }: DescribedRecord): Pro
   return records.some((record) => record.created === created && record.attributes.title !== undefined);
 };
 
-/** Returns a live entry that has never moved, in an area that the site may only read and that `isWanted`. */
+/** Returns a live entry that has never moved, in an area that the site may only read and that `isWanted` accepts. */
 const readOnlyEntry = async (played: PlayedSite, isWanted = (_: string) => true): Promise<DescribedRecord> => {
   const entry = [...(await played.copy()).records.values()].find((one) => {
     const { area, hasMoved } = played.placeOf(one);

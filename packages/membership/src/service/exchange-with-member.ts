@@ -38,8 +38,8 @@ export interface AskedNotes extends Notes {
 
 export type MeetingOutcome =
   /**
-   * Both nodes now have the same statements. `change` is the requested empty change. `takesCalls` is false for older
-   * versions, which do not support outbound-only nodes.
+   * Each node now has all statements of the other that it may learn. `change` is the requested empty change.
+   * `takesCalls` is false for older versions, which do not support outbound-only nodes.
    */
   | { readonly kind: "equal"; readonly change: ChangeId | undefined; readonly takesCalls: boolean }
   /** Another machine is connecting to the peer under this node's name. */
@@ -49,7 +49,7 @@ export type MeetingOutcome =
   /** The peer does not consider this node a member. `removedAtMs` is set if it knows of a removal. */
   | { readonly kind: "refused"; readonly removedAtMs?: number | undefined };
 
-/** Exchanges statements and reports with the responding node, so that both end up with the same information. */
+/** Exchanges statements and reports with the responding node, so that each node has everything that it may learn. */
 export const meetMember = async (
   meeting: Meeting,
   state: MembershipState,

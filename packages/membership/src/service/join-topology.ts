@@ -22,7 +22,7 @@ export type JoinAnswer =
 /**
  * Performs the new node's side of a join.
  *
- * @throws MembershipError if the join fails, in which case nothing has changed.
+ * @throws MembershipError if the join fails, in which case nothing has changed on this node.
  */
 export const askToJoin = async (
   host: MembershipHost,

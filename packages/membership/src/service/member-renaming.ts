@@ -11,7 +11,10 @@ import type { Request } from "./message.js";
 import type { OwnStatements } from "./own-statements.js";
 import { answerRename, askToRename, assertLeadsTo } from "./rename-member.js";
 
-/** Changes a member's origin. A node can rename itself, and an administrator can rename any other member. */
+/**
+ * Changes the origin of a member that is not outbound-only. A node can rename itself, and an administrator can rename
+ * other members.
+ */
 export class MemberRenaming {
   readonly #host: MembershipHost;
   readonly #kept: KeptMembership;

@@ -9,7 +9,10 @@ import type { MembershipHost } from "./membership-host.js";
 
 /** The number of rounds between link changes, because changing a link costs more than an exchange with a member. */
 const ROUNDS_PER_LINK = 6;
-/** After this time, a new member is treated like any other, so that a stuck first refresh becomes visible. */
+/**
+ * How long a member counts as new. After this time, a member without a report is treated like any other, so that a
+ * stuck first refresh becomes visible.
+ */
 const FIRST_REFRESH_MS = 600_000;
 
 /** Chooses the members that this node pulls from and exchanges statements with in each round. */
@@ -115,9 +118,9 @@ export class SupplierChoice {
   }
 
   /**
-   * Returns whether a member is still in its first refresh: it joined after this node, and reports a different domain
-   * or has not reported yet. If the member reports a domain mismatch with this node, its own database is established,
-   * and it is this node that lost its database.
+   * Returns whether a member is still in its first refresh: it joined after this node, and either reports a different
+   * domain or is new and has neither reported nor responded. If the member reports a domain mismatch with this node,
+   * its own database is established, and it is this node that lost its database.
    */
   #isInFirstRefresh({ key, joinedAtMs, origin }: Member, isOwnDomain: (domain: DomainUuid) => boolean): boolean {
     const ownJoinedAtMs = this.#kept.members.members.find((member) => member.key === this.#kept.key)?.joinedAtMs ?? 0;

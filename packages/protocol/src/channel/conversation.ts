@@ -49,7 +49,8 @@ export interface Conversation<R extends Role> {
   release(chunk: Chunk): void;
 
   /**
-   * Closes the conversation, and sends `reason` to the partner unless the connection itself has failed. Never rejects.
+   * Closes the conversation, and sends `reason` to the partner unless the connection itself has failed or another
+   * message is still being sent. Never rejects.
    */
   close(reason?: Error): Promise<void>;
 }

@@ -14,8 +14,8 @@ export const frameHeader = (payloadBytes: number): Uint8Array => {
 /**
  * Splits a byte stream into frame payloads.
  *
- * Memory use grows with the bytes received, not with the announced length. Each payload has its own buffer, which is
- * reused after `release`.
+ * Beyond an initial buffer of at most 512 KiB, memory use grows with the bytes received, not with the announced length.
+ * Each payload has its own buffer, which is reused after `release`.
  *
  * After an error, the frame boundaries are lost and the caller must close the connection.
  */

@@ -15,7 +15,8 @@ import { WireReader } from "./wire-reader.js";
  *
  * @param where The name of the value in error messages, which is followed by a path: `attributes.tags[3]`.
  * @throws ProtocolError `shape` for `undefined` anywhere else, a non-finite number, a bigint beyond 64 bits, a lone
- * surrogate, an object that is not plain, or nesting deeper than `depthMax`.
+ * surrogate, a function, a symbol, an object that is not plain, too many arrays and objects, or nesting deeper than
+ * `depthMax`.
  *
  * @example
  * ```ts

@@ -17,7 +17,7 @@ export const FEATURES = [
   "rules",
   /** The node can be a site (a partial replica), and applies the rights in a full node's `Hello`. */
   "site",
-  /** Knows writer UUIDs, and sends its version vector if it differs for any writer of the consumer. */
+  /** The node knows writer UUIDs, and sends its version vector if it differs for any writer of the consumer. */
   "writers",
   VECTOR_PARTS_FEATURE,
   FOLLOW_FEATURE,

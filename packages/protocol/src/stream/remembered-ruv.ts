@@ -69,7 +69,8 @@ export class RememberedRuv {
   /**
    * Returns the changed rows of `ruv` for the consumer's next request.
    *
-   * @throws ProtocolError `shape` if the vector has more rows than the partner supports.
+   * @throws ProtocolError `shape` if vectors are not exchanged in parts and `ruv` has more rows than the partner
+   * supports.
    */
   requestFor(ruv: PartedRuv): Pick<Incremental, "rows" | "frozenDigest"> {
     const known = this.#consumer;

@@ -44,7 +44,7 @@ export const arbitraryScalar: fc.Arbitrary<Value> = fc.oneof(
   arbitraryBytes,
 );
 
-/** Generates any value that can be encoded, with integers both as numbers and as bigints. */
+/** Generates values of every type except null, with integers both as numbers and as bigints. */
 export const arbitraryValue: fc.Arbitrary<Value> = fc.letrec<{ value: Value }>((tie) => ({
   value: fc.oneof(
     { depthSize: "small", withCrossShrink: true, maxDepth: 8 },

@@ -11,7 +11,7 @@ const FAST_LINE = 3 * SLOW_LINE;
 const MEASURED_MS = 1_000;
 /** Compression must save at least a tenth. */
 const WORTHWHILE = 0.9;
-/** The number of frames to send uncompressed after a frame did not shrink. */
+/** After a frame did not shrink, compression is tried on only one in this many large frames. */
 const FRAMES_SKIPPED = 16;
 
 /** Decides which frames to compress, based on the measured link speed and on how much frames shrink. */

@@ -5,7 +5,9 @@ import { parsePins } from "./pin.js";
 import { TlsChannel, type TlsChannelOptions } from "./tls-channel.js";
 import { APPLICATION_PROTOCOL, MEETING_PROTOCOL } from "./tls-identity.js";
 
-/** The frame limit for unpinned nodes. It is small, because any client can send such a frame. */
+/**
+ * The frame limit for incoming connections from unpinned nodes. It is small, because any client can send such a frame.
+ */
 export const MEETING_FRAME_BYTES_MAX = 512 * 1024;
 
 /**
