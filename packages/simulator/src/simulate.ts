@@ -61,7 +61,7 @@ export interface SimulationOptions {
 export interface SimulationReport {
   readonly seed: number;
   readonly plan: Plan;
-  /** All actions that were performed, in order. They form a complete schedule that can be replayed. */
+  /** All actions that were attempted, in order. They form a complete schedule that can be replayed. */
   readonly actions: readonly Action[];
   readonly steps: number;
   /** How often each fault took effect. */

@@ -29,8 +29,8 @@ export interface WorkloadContext {
 }
 
 /**
- * Makes one write on one node. Throwing a `ReplicaError` means that no write was possible. Any other error is a
- * violation.
+ * Makes one write on one node. Throwing a `ReplicaError` other than `database_corrupt` means that no write was
+ * possible. Any other error is a violation, unless a simulated disk fault caused it.
  */
 export type Workload = (context: WorkloadContext) => Promise<void>;
 

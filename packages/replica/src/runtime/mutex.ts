@@ -1,6 +1,6 @@
 import { ReplicaError } from "../api/replica-error.js";
 
-/** A first-in, first-out mutex. Its main use is the replica's write lock, which reads never need. */
+/** A first-in, first-out mutex. Its main use is the replica's write lock, which ordinary reads do not take. */
 export class Mutex {
   isTransacting = false;
   #last: Promise<unknown> = Promise.resolve();
@@ -28,8 +28,8 @@ export class Mutex {
 }
 
 /**
- * The name of the function that awaits an application's transaction callback. Every call inside the transaction has
- * this name in its stack trace, even after an `await`. It is a property name so that minifiers keep it.
+ * The name of the function that awaits an application's transaction callback. The calls that the callback makes have
+ * this name in their stack traces, even after an `await`. It is a property name so that minifiers keep it.
  */
 export const TRANSACTION_FRAME = "concordat transaction";
 

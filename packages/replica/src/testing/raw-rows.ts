@@ -35,7 +35,7 @@ export const exposedStorage = (): ExposedStorage => {
   };
 };
 
-/** The rows of each key space, by its letter (`database/key-space.ts`). */
+/** The rows of the key spaces in `LETTERS`, by letter. See `database/key-space.ts`. */
 export type RawRows = Readonly<Record<(typeof LETTERS)[number], readonly Row[]>>;
 
 const LETTERS = ["b", "c", "e", "f", "i", "j", "k", "m", "p", "r", "u", "v", "x", "y"] as const;

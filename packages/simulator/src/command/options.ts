@@ -10,14 +10,17 @@ export interface CommandOptions {
   readonly minutes?: number;
   /** No new seed is started after this many seconds. */
   readonly secondsMax?: number;
-  /** The run fails if any fault class took effect fewer than this many times. */
+  /**
+   * The run fails if any fault class took effect fewer than this many times. Less is required of an operator's
+   * procedures, and of a run that the time limit has ended early.
+   */
   readonly eachFault: number;
   /** The file to which the statistics are written during the run. */
   readonly figures?: string;
   readonly workers: number;
   /** The fault classes that are added to every seed. */
   readonly with: readonly FaultKind[];
-  /** The only fault classes to use. An empty list means all classes. */
+  /** The only fault classes to use. If the list is empty, the fault classes are not restricted. */
   readonly only: readonly FaultKind[];
   /** Whether every seed uses sites (partial replicas). */
   readonly sites?: boolean | undefined;

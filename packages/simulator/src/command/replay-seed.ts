@@ -4,7 +4,8 @@ import { optionsOf } from "./job.js";
 import type { CommandOptions } from "./options.js";
 
 /**
- * Runs a single seed and returns the exit code. If the seed fails, searches for the shortest schedule that still fails.
+ * Runs a single seed and returns the exit code. If the seed fails, searches for the shortest schedule that still fails,
+ * unless `--json` or `--no-shrink` is given.
  */
 export const replaySeed = async (options: CommandOptions, seed: number, signal: AbortSignal): Promise<number> => {
   const { shrink, json } = options;

@@ -6,7 +6,7 @@ export interface ScaleFigures {
   readonly nodes: number;
   readonly links: number;
   readonly changes: number;
-  /** The time from the last write until all replicas had converged. */
+  /** The time from the start of the first round, which follows the last write, until all replicas had converged. */
   readonly equalAfterMs: number;
   readonly rounds: number;
   readonly bytesPerNode: number;

@@ -6,8 +6,8 @@ import type { Way } from "./way.js";
 import { type Ambush, type Endpoint, lost, type NetworkContext, type Wire } from "./wire.js";
 
 /**
- * Simulates TCP between all nodes. Bytes arrive complete and in order, or the connection breaks. A partition delays
- * them.
+ * Simulates TCP between all nodes. Bytes arrive complete and in order, or the connection breaks or stalls. A partition
+ * delays them.
  */
 export class Network implements Wire {
   readonly context: NetworkContext;

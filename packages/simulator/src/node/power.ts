@@ -16,7 +16,8 @@ export class Power {
   }
 
   /**
-   * Schedules the end of the process after `effects` more disk or network operations, or after `effects` more commits.
+   * Schedules the end of the process. `effects` counts down with each disk or network operation, or only with commits,
+   * and the process ends during the one that reaches zero.
    */
   cutAfter(effects: number, counted: "middle" | "commit", onEnd: () => void): void {
     this.#counted = counted;

@@ -17,15 +17,19 @@ const DEADLINES_MS = 2 * SETTINGS.deadlines.idleMs;
 export interface Healed {
   /** The number of rounds until the nodes converged. Each round lasts two poll intervals. */
   readonly rounds: number;
-  /** The time from the end of all faults until the nodes converged. */
+  /**
+   * The time from the start of the first round until the nodes converged. The rounds start after all faults have ended
+   * and the run has waited for restarts and future timestamps.
+   */
   readonly equalAfterMs: number;
   /** The entries that existed on any node when all faults ended. Empty unless a history forked. */
   readonly held: ReadonlySet<string>;
 }
 
 /**
- * Ends all faults and writes, and waits until the nodes have converged (invariant 1). The simulated operators do only
- * what the link statuses ask for.
+ * Ends all faults and writes, and waits until the nodes have converged (invariant 1). The simulated operators do what
+ * the link statuses ask for. They also refresh a pull-only node that has extra changes, and refresh all nodes together
+ * if a fork is still unresolved after half of the rounds.
  */
 export const heal = async (world: World): Promise<Healed> => {
   endFaults(world);

@@ -4,9 +4,9 @@ import { isOfDisk, type World } from "./world.js";
 
 /**
  * Refreshes `node` from its partner `from`, as an operator would. If `isAgreed` is true, discards the changes that only
- * `node` has. Otherwise, refreshes only if no changes would be lost.
+ * `node` has. Otherwise, those changes must be kept or exported, or the refresh is rejected.
  *
- * Returns whether the refresh happened. If it failed with an error, the trace records why.
+ * Returns whether the refresh happened. If it failed with an error other than a disk fault, the trace records why.
  */
 export const refreshNode = (world: World, node: SimulatedNode, from: string, isAgreed = true): Promise<boolean> =>
   replaceContent(world, node, isAgreed, async (replica) => {
@@ -21,7 +21,7 @@ export const joinDomain = (world: World, node: SimulatedNode, from: string): Pro
     return kind === "refreshed";
   });
 
-/** Restores a backup made at `node`, under the same conditions as `refreshNode`. */
+/** Restores a backup made at `node`. Unless `isAgreed` is true, it does so only if no changes would be lost. */
 export const restoreBackup = (
   world: World,
   node: SimulatedNode,

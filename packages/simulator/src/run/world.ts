@@ -70,7 +70,7 @@ export class World {
   /** How often each fault took effect. */
   readonly counts = new Map<string, number>();
   readonly observer: Observer;
-  /** When a snapshot with memory was restored or copied, which happens at most once in a run. */
+  /** When a snapshot with memory was restored or copied, or when a node last corrected its timestamps. */
   forkedAtMs: number | undefined;
   /** The time up to which a partner had confirmed the forked node's changes, according to that node's disk. */
   agreedAtForkMicros = Number.POSITIVE_INFINITY;
@@ -229,7 +229,10 @@ export class World {
     throw this.#violation;
   }
 
-  /** Reports a rejection of `work` as a violation, unless the disk or the end of a process caused it. */
+  /**
+   * Reports a rejection of `work` as a violation, unless `mayReject` accepts the error, or the disk or the end of a
+   * process caused it.
+   */
   watch(what: string, work: Promise<unknown>, mayReject: (error: unknown) => boolean = () => false): void {
     work.catch((error: unknown) => {
       if (mayReject(error) || isOfDisk(error)) return;

@@ -24,7 +24,7 @@ export type ActionKind =
       readonly isSilent: boolean;
     }
   | { readonly kind: "restart"; readonly node: number; readonly downMs: number }
-  /** The node is down for longer than `changelog_max_age`. */
+  /** The node is down for a long time. In a run that purges, that is longer than `changelog_max_age`. */
   | { readonly kind: "outage"; readonly node: number; readonly downMs: number }
   | {
       readonly kind: "partition";
@@ -83,7 +83,7 @@ export type ActionKind =
     }
   /** An operator refreshes the node from a partner and discards changes that only the node has. */
   | { readonly kind: "refresh"; readonly node: number; readonly from: number }
-  /** An operator refreshes the node from a partner, unless changes would be lost. */
+  /** An operator refreshes the node from a partner, without agreeing to discard changes. */
   | { readonly kind: "refresh-asking"; readonly node: number; readonly from: number }
   /** An operator makes a backup of the running replica. */
   | { readonly kind: "backup"; readonly node: number }

@@ -9,7 +9,7 @@ const SITE_ACTS: readonly FaultKind[] = ["written-while-away", "backup-restored"
 /** The probability of each of these acts, in the half of the seeds that has it. */
 const ACT_PROBABILITY = 0.02;
 
-/** The fault classes that may lose changes. Half of the runs have none of them, and must keep every write. */
+/** The fault classes that may lose changes. Half of the runs with sites exclude them, and must keep every write. */
 export const LOSING = ["restore", "refresh-discarding", "disk-rolled-back", "disk-cloned", "backup-restored"] as const;
 
 /** Returns `plan` with one to three full nodes in a mesh, and two or three sites that each call up to two of them. */

@@ -183,9 +183,9 @@ const partsToSend = (
 };
 
 /**
- * Reads, for each of `rows`, the other creations of the same UUID. They must be sent in one chunk, because one write
- * can change several of them, and an interrupted pull would otherwise deliver only part of that write. See section 3 of
- * the data model.
+ * Reads, for each of `rows`, the other creations of the same UUID. They are sent in one chunk if they fit, because one
+ * write can change several of them, and an interrupted pull would otherwise deliver only part of that write. See
+ * section 3 of the data model.
  */
 const otherCreations = async (snapshot: Snapshot, rows: readonly StoredRow[]): Promise<OtherCreations> => {
   const uuids = rows.map(({ uuid }) => uuidFromBytes<Uuid>(uuid));

@@ -136,7 +136,7 @@ const valueAt = (place: string, json: Json): string => `${place} ${textOf(json)}
 
 const drawUuid = (random: SeededRandom): Uuid => randomUuid(random.bytes(16));
 
-/** Draws a cell. Except for references and counts, its value is one that the workload never writes. */
+/** Draws a cell. Except for removals, references and counts, its value is one that the workload never writes. */
 const drawCell = (random: SeededRandom): JsonObject => {
   const text = `i${random.below(1_000)}`;
   return random.pick<JsonObject>([
