@@ -8,8 +8,9 @@ import { filteredRegister, type RegisterState, type Version, versionsOf } from "
 import { isUnseen, type Seen } from "./ruv.js";
 
 /**
- * Returns the attributes that have values, elements or increments that none of the entry's deletions had seen, or
- * `undefined` if there are none. Removals never count as lost updates. See section 3 of the data model.
+ * Returns the attributes that have values, elements or increments that none of the entry's deletions had seen. Returns
+ * `undefined` if there are none, or if a site has hidden the entry. Removals never count as lost updates. See section 3
+ * of the data model.
  */
 export const lostUpdates = (tombstone: Tombstone): ReadonlyMap<string, AttributeState> | undefined => {
   if (isElsewhere(tombstone)) return undefined;

@@ -15,8 +15,9 @@ import type { ServerUuid } from "./uuid.js";
  * Rewrites each due deletion and element tombstone at `changeId`, which must be later than all changes in `entry`. This
  * prevents them from being purged before all nodes have received them. Returns `entry` itself if nothing is due.
  *
- * An element tombstone that beat a concurrent write is left unchanged, because it is not purged. So are those in a
- * deleted entry, because the deletion covers them. See section 6 of the data model.
+ * An element tombstone is left unchanged if it beat a concurrent write or its attribute has several merge types,
+ * because it is then not purged. Those in a deleted entry are left unchanged too, because the deletion covers them. See
+ * section 6 of the data model.
  */
 export const renewedRemovals = (
   entry: EntryState,

@@ -47,8 +47,8 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
   /** The size of the chunks in which changes are sent to partners. The default is 512 entries or 256 KiB. */
   readonly chunk?: ChunkLimits | undefined;
   /**
-   * Whether a replaced database is kept until the next refresh succeeds (the default). If false, it is deleted the next
-   * time that the replica is opened.
+   * Whether a replaced database is kept until the next refresh, restore or compaction succeeds (the default). If false,
+   * it is deleted the next time that the replica is opened.
    */
   readonly keepReplacedDatabase?: boolean | undefined;
   /**
@@ -57,8 +57,8 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
    */
   readonly onDiscard?: ((entries: AsyncIterable<DiscardedEntry>, cause?: "removed") => Promise<void>) | undefined;
   /**
-   * Allows automatic refreshes to discard changes even though `onDiscard` is not set. By default, such a refresh is
-   * rejected.
+   * Allows refreshes to discard changes even though `onDiscard` is not set. By default, such a refresh is rejected,
+   * unless it is called with `discardLocalChanges`.
    */
   readonly mayDiscard?: boolean | undefined;
   /** The software name that is sent to partners in `Hello`. */

@@ -4,7 +4,10 @@ import type { GivenValue } from "./given-value.js";
 /** The values of an entry, by attribute name. */
 export type Attributes = Readonly<Record<string, Value>>;
 
-/** The attributes of a write. `undefined` omits an attribute. Only an attribute with `type: "json"` accepts `null`. */
+/**
+ * The attributes of a write. `undefined` omits an attribute. An attribute accepts `null` only if its type is `"json"`,
+ * or a validator that allows `null`.
+ */
 export type GivenAttributes = Readonly<Record<string, GivenValue | null | undefined>>;
 
 /** The values of an entry, without its metadata. */
@@ -55,8 +58,7 @@ export interface Entry<A = Attributes> extends EntryContent<A> {
    */
   readonly version: string;
   /**
-   * For each attribute, the change that wrote its value, with its time and server. Only `Replica.lookup` returns this
-   * field.
+   * For each attribute, the change that wrote its value, with its time and server. Only `lookup` returns this field.
    */
   readonly written?: Readonly<Record<string, ChangeId>>;
 }

@@ -31,7 +31,7 @@ export interface ForkEvidence {
   readonly partner: ServerUuid;
   /**
    * The time of the newest change by `server` on this node, in microseconds. `theirsMicros` is the same for the
-   * partner.
+   * partner, or 0 with `same-server`.
    */
   readonly oursMicros: number;
   readonly theirsMicros: number;

@@ -4,7 +4,10 @@ import type { RefreshProgress } from "./replica-status.js";
 
 /** The options of `Replica.refresh`. */
 export interface RefreshOptions extends TaskOptions<RefreshProgress> {
-  /** The origin of the partner to copy. It is optional if this node pulls from only one partner. */
+  /**
+   * The origin of the partner to copy. The default is the full node that this site follows, or else the only full node
+   * that this node connects to and pulls from.
+   */
   readonly from?: string | undefined;
   /** Keeps only the partner's data. Changes that only this node has are passed to `onDiscard`. */
   readonly discardLocalChanges?: boolean | undefined;

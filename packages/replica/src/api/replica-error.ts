@@ -2,7 +2,7 @@ import type { Uuid } from "@concordat/crdt";
 
 /** The stable code of a `ReplicaError`. */
 export type ReplicaErrorCode =
-  /** No live entry has this UUID. */
+  /** No live entry has this UUID, or the entry is not of the kind through which it was written. */
   | "entry_not_found"
   /** The entry was deleted. Write it with `again: true` to bring it back. */
   | "entry_deleted"
@@ -12,7 +12,8 @@ export type ReplicaErrorCode =
   | "version_mismatch"
   /**
    * The entry would exceed the size limit, possibly because of removed values that are kept until the next purge.
-   * Deletions, and writes that make the entry smaller, always succeed.
+   * Deletions are never rejected for their size. Nor are writes that make the entry smaller, unless a value of a custom
+   * merge type remains too large to replicate.
    */
   | "entry_too_large"
   /** Another entry already has this value for a unique attribute. */

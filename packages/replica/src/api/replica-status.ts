@@ -139,7 +139,7 @@ export interface PartnerStatus {
   /** The time of the last connection attempt, in microseconds since the Unix epoch. */
   readonly lastAttemptAtMicros: number | undefined;
   readonly lastPullAtMicros: number | undefined;
-  /** The number of entries that pulls from this partner have changed since the replica was opened. */
+  /** The number of entries that pulls from this partner have changed since the link was created. */
   readonly entriesApplied: number;
   readonly bytesReceived: number;
   /** The number of failed attempts since the last success. */
@@ -164,7 +164,10 @@ export interface PartnerStatus {
    * request. The value survives a restart, unless the partner is a site.
    */
   readonly behindBy: BehindBy | undefined;
-  /** The version vector in the partner's last request since the replica was opened. Do not modify it. */
+  /**
+   * The version vector that the partner has acknowledged, or `undefined` before its first request on this link. Do not
+   * modify it.
+   */
   readonly acknowledgedRuv: Ruv | undefined;
   /** Whether the partner has all of this node's own changes, from any source. It is absent if that is unknown. */
   readonly hasOwnChanges?: boolean;

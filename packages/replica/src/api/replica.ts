@@ -54,7 +54,8 @@ export interface Replica<
    * Creates an entry, and returns its UUID. The write is durable when the promise resolves, and replicates in the
    * background.
    *
-   * @throws ReplicaError with the same codes as `Transaction.create`.
+   * @throws ReplicaError with the same codes as `Transaction.create`, or `entry_invalid`, `unique_violation`,
+   * `area_not_writable` or `read_only`.
    *
    * @example
    * ```ts
@@ -70,7 +71,8 @@ export interface Replica<
    * Changes the given attributes of an entry, and leaves the others unchanged. `undefined` removes an attribute. The
    * write is durable when the promise resolves.
    *
-   * @throws ReplicaError with the same codes as `Transaction.modify`.
+   * @throws ReplicaError with the same codes as `Transaction.modify`, or `entry_invalid`, `unique_violation`,
+   * `area_not_writable` or `read_only`.
    *
    * @example
    * ```ts
@@ -87,7 +89,7 @@ export interface Replica<
    * Deletes an entry. The deletion is durable when the promise resolves. If another node modifies the entry
    * concurrently, the deletion wins, and the modification is listed as a conflict.
    *
-   * @throws ReplicaError `entry_not_found`, `entry_deleted`, `version_mismatch`.
+   * @throws ReplicaError `entry_not_found`, `entry_deleted`, `version_mismatch`, `area_not_writable`, `read_only`.
    *
    * @example
    * ```ts
@@ -187,8 +189,8 @@ export interface Replica<
    */
   find(options: F): Promise<EntryPage<A>>;
   /**
-   * Returns a sorted page of the entries that match all conditions. The query needs an index: `index` for equality, or
-   * `ordered` for ranges and sorting.
+   * Returns a sorted page of the entries that match all conditions. A query with conditions needs an index for one of
+   * them or for `orderBy`: `index` for equality, or `ordered` for ranges and sorting.
    *
    * @throws ReplicaError `not_indexed`, `invalid_argument`.
    *
@@ -260,7 +262,7 @@ export interface Replica<
 
   /**
    * Lists the unresolved conflicts, which come from concurrent writes and from schema violations. Nodes with the same
-   * data and schema list the same conflicts.
+   * data and schema list the same conflicts, except those of the kind `waiting`.
    *
    * @example
    * ```ts
@@ -304,7 +306,8 @@ export interface Replica<
    * their entries, and each difference costs a few KiB on the wire. Writes continue meanwhile, so entries are compared
    * at different moments.
    *
-   * @throws ReplicaError `unknown_partner`, or a `ProtocolError` if the connection fails.
+   * @throws ReplicaError `unknown_partner`, or `invalid_argument` if either node is a site.
+   * @throws ProtocolError if the connection fails.
    */
   compareWith(origin: string, options?: CompareOptions): Promise<ComparisonOutcome>;
   /** Checks every invariant of the stored database, and reports the problems that it finds. It reads every entry. */
@@ -424,10 +427,11 @@ export interface Replica<
   pullNow(): void;
 
   /**
-   * Replaces this replica's database with a copy of a partner's. Reads and writes continue on the old database until
-   * the copy is swapped in atomically.
+   * Replaces this replica's database with a copy of a partner's. Within one domain, local changes are merged into the
+   * copy by default. Reads and writes continue on the old database until the copy is swapped in atomically.
    *
-   * If the refresh fails, nothing is changed, and the next attempt continues where this one stopped.
+   * If the refresh fails, nothing is changed. The next attempt continues where this one stopped, unless this node is a
+   * site or its disk was full.
    *
    * @throws ProtocolError, StorageError, or ReplicaError `unknown_partner` or `partner_paused`.
    */
@@ -457,7 +461,8 @@ export interface Replica<
    * newer than the backup.
    *
    * Reads and writes continue on the old database until the whole backup has been checked and is swapped in atomically.
-   * The old database is kept until the next refresh or restore. If the restore fails or is aborted, nothing is changed.
+   * By default, the old database is kept until the next refresh, restore or compaction. If the restore fails or is
+   * aborted, nothing is changed.
    *
    * @throws ReplicaError `backup_damaged` or `backup_unsupported`, a StorageError, or the reason of `signal`.
    *
@@ -481,7 +486,8 @@ export interface Replica<
 
   /**
    * Purges the tombstones of entries and elements that are older than `changelogMaxAgeMs`. The replica also does this
-   * automatically about once an hour. Other writes can run between its steps.
+   * automatically once an hour, or more often if `changelogMaxAgeMs` is under ten hours. Other writes can run between
+   * its steps.
    */
   purge(): Promise<PurgeOutcome>;
 

@@ -14,7 +14,8 @@ export type ConvertPart = (type: StandardSchema, part: unknown, key?: string) =>
  * Converts a change to its stored form. Dates become strings, dates and UUIDs are normalized, and a validator's output
  * replaces its input.
  *
- * @throws ReplicaError `invalid_change` for a `null` outside a JSON attribute.
+ * @throws ReplicaError `invalid_change` for `null` as a value or inside a set or map, unless the type is `"json"` or a
+ * validator.
  */
 export const storedChange = (
   change: AttributeChange | null,

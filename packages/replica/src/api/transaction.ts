@@ -37,8 +37,8 @@ export interface Transaction<
    * Replaces the attributes of an entry with `attributes`, or creates the entry. It is always safe to write back the
    * attributes that a read returned.
    *
-   * Attributes that a typed schema does not declare are kept. Hidden values are kept too, except in registers that are
-   * given a new value.
+   * Unreadable attributes, and those that a typed schema does not declare, are kept. So is the entry's area, unless
+   * `attributes` names one. Hidden values are kept too, except in registers that are given a new value.
    *
    * @throws ReplicaError `entry_deleted`, `version_mismatch`, `invalid_change`, `entry_too_large`.
    */
@@ -64,7 +64,7 @@ export interface CreateOptions extends HiddenOptions, ReturnOptions {
   readonly uuid?: Uuid | undefined;
   /**
    * Writes the values as defaults, so that anything that other nodes have written under `uuid` wins, however old it is.
-   * Use it for settings that every node creates at its first start.
+   * Unique attributes are written normally. Use it for settings that every node creates at its first start.
    */
   readonly defaults?: boolean | undefined;
 }
@@ -103,7 +103,8 @@ export interface ModifyOptions extends WriteOptions {
   /**
    * The values that the client last read, for a write that may arrive late or twice. Only the differences from them are
    * written, so changes that others made in the meantime are kept. The write throws `version_mismatch` if both have
-   * changed the same value.
+   * changed the same register to different values. A counter is incremented each time that the write arrives, unless
+   * the change is a `ClientCount`.
    */
   readonly seen?: GivenAttributes | undefined;
 }

@@ -221,8 +221,8 @@ export interface KindWriter<All, K, Name = never> {
     options?: KindQuery<K, I>,
   ): Promise<KindPage<All, K, I>>;
   /**
-   * Returns the first entry that matches. If several entries share a unique value, it returns the one that had the
-   * value first.
+   * Returns the first entry that matches. If `where` asks for a unique value that several entries share, it returns the
+   * one that had the value first.
    */
   first<const I extends KindInclude<K, All, Name> = Readonly<Record<never, never>>>(
     options?: KindQuery<K, I>,

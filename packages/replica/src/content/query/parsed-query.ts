@@ -44,7 +44,12 @@ export interface KindQueryOptions extends QueryOptions {
 const QUERY = { after: true, limit: true, filter: true, where: true, search: true, orderBy: true, reverse: true };
 const KIND_QUERY = { ...QUERY, include: true };
 
-/** @param of names the attributes, if it is given. @throws ReplicaError `invalid_argument`. */
+/**
+ * Validates and parses the options of a query.
+ *
+ * @param of the kind that is queried. The options may then name only its attributes.
+ * @throws ReplicaError `invalid_argument`.
+ */
 export const parseQuery = (options: KindQueryOptions = {}, schema: Schema, of?: EntryKind): ParsedQuery => {
   expectKnownOptions<QueryOptions>(options, of ? KIND_QUERY : QUERY);
   const { where = {}, include: included = {}, limit, search } = options;

@@ -27,8 +27,10 @@ const ENTRIES_TOGETHER = 256;
 const INDEX_ROWS_TOGETHER = 1_024;
 
 /**
- * Passes all matches of a query to `sink` in one pass over the cheapest index, and decodes only the attributes that
- * the query and the sink need. Ignores the order, the limit and the cursor. @throws ReplicaError `not_indexed`.
+ * Passes all matches of a query to `sink` in one pass over the cheapest index. Where possible, it decodes only the
+ * attributes that the query and the sink need. Ignores the order, the limit and the cursor.
+ *
+ * @throws ReplicaError `not_indexed`.
  */
 export const scanMatches = async (
   context: QueryContext,

@@ -36,7 +36,10 @@ export const countUnsent = async (database: Database): Promise<UnsentWrites> => 
   return { entries, sinceMicros };
 };
 
-/** Resolves when a full node has acknowledged the local writes that `token` covers, or all that were made so far. */
+/**
+ * Resolves when a full node has acknowledged the local writes that `token` covers, or all that were made so far. It
+ * also resolves when the wait times out or is aborted.
+ */
 export const waitUntilSent = async (
   { clock, closing, database }: ReplicaContext,
   { token, timeoutMs = TIMEOUT_DEFAULT_MS, signal }: WaitUntilSentOptions,

@@ -15,7 +15,7 @@ import { writeNamed } from "./kind-writes.js";
 
 /**
  * A hidden note next to the area of a child: `[uuid of the parent, time of the parent's area]`. It stops a node that
- * has an older area of the parent from moving the child back. Model, section 10.
+ * has an older area of the parent from moving the child back. See section 10 of the data model.
  */
 const FOLLOWS: NamedKind = "x.concordat/follows";
 

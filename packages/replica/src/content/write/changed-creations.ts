@@ -27,9 +27,9 @@ import {
 import { replacedAttribute } from "./write-attribute.js";
 
 /**
- * Distributes a change to a combined entry over its creations, and returns the creations that change. New values go
- * into the first live creation, and the values that they replace are removed from the others. A deletion deletes all
- * creations. See section 3 of the data model.
+ * Distributes a change to a combined entry over its live creations, and returns the creations that change. New values
+ * go into the first one, and the values that they replace are removed from the others. A deletion deletes all of them.
+ * See section 3 of the data model.
  */
 export const changedCreations = (
   creations: readonly EntryState[],

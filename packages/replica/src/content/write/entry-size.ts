@@ -9,8 +9,9 @@ import type { WriteBatch } from "./write-batch.js";
  * Checks a record that exceeds the entry size limit. Returns why the write must be rejected, or `undefined` if it is
  * allowed. See section 9 of the data model.
  *
- * Removed values do not count towards the limit. Deletions, and writes that make an entry smaller, are always allowed.
- * An entry that has become too large through merging still accepts small changes.
+ * Removed values count only towards a second, higher limit. Deletions are always allowed. So are writes that make an
+ * entry smaller, unless a single value is too large to replicate. An entry that has become too large through merging
+ * still accepts small changes.
  *
  * @param isTakenOver whether the entry is a copy of existing data, which merging may have made large.
  */

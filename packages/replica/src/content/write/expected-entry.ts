@@ -69,9 +69,10 @@ export const expectVersion = (
 
 /**
  * Works out what a client meant to change, by comparing the complete values that it wrote with those that it had
- * `seen`. The result is safe to apply late or twice.
+ * `seen`. The write is then safe to apply late. It is also safe to apply twice, unless it changes a counter by a number
+ * or an increment.
  *
- * @throws ReplicaError `version_mismatch` if another writer has changed the same register since.
+ * @throws ReplicaError `version_mismatch` if another writer has changed the same register to a different value since.
  */
 export const meantChanges = (
   { uuid, attributes }: LiveEntry,

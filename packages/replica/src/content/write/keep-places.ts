@@ -20,9 +20,9 @@ import type { WriteBatch } from "./write-batch.js";
 export const FAMILIES_PLACED = jsonRow<string>("families-placed");
 
 /**
- * Adds the writes with which a full node keeps the entries of `batch` in their areas. Creations of one uuid in
- * different areas stay apart, and children move to the area of their parent. Nothing is written where the areas
- * already agree, so nodes do not answer each other's moves. Model, section 10.
+ * Adds the writes with which a full node keeps the entries of `batch` in their areas. Creations of one UUID in
+ * different areas stay apart, and children move to the area of their parent. Nothing is written where the areas already
+ * agree, so nodes do not answer each other's moves. See section 10 of the data model.
  *
  * @param attribute the area attribute; `undefined` if this node knows no sites, or may not write.
  */

@@ -50,7 +50,10 @@ export const parentOf = (database: Database, entry: EntryState | undefined): Par
   return rule && reference && uuid && { ...rule, uuid, changeId: reference.changeId };
 };
 
-/** Agrees with `schemaOfRules`: the first rule of a kind by name counts, and the latest kind for unnamed entries. */
+/**
+ * Extracts the `belongs` rules as `schemaOfRules` does. If a kind has several, the first by attribute name counts.
+ * Entries without a kind belong to the kind that was most recently declared as `unnamed`.
+ */
 const readParentRules = (list: RuleList): ParentRules => {
   const byKind = new Map<string | undefined, ParentRule>();
   let unnamed: { readonly kind: string; readonly atMicros: number } | undefined;

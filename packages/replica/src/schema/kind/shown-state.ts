@@ -134,7 +134,7 @@ const sinceThen = (shown: AttributeState, standings: readonly Standing[]): Attri
   return standings.length === 0 ? shown : { ...shown, register, set };
 };
 
-/** Combines all creations of a UUID into the one entry that readers see. */
+/** Combines the creations of a UUID into the one entry that readers see, as `unitedEntry` describes. */
 export const shownEntry = (creations: readonly EntryState[], merges: DeclaredMerges): EntryState | undefined => {
   const hasValue = ({ attributes }: EntryState, name: string): boolean => !!attributes.get(name)?.register?.value;
   const shownOf = (name: string, state: AttributeState): AttributeState => {
