@@ -9,7 +9,7 @@ const attributes = {
   place: { type: "string" },
 } as const;
 
-/** Creates more products than a filter may reject for one page, and more orders than are sorted in memory. */
+/** There are more products than a filter may reject for one page, and more orders than are sorted in memory. */
 const [PRODUCTS, ORDERS] = [300, 40];
 const LIMITS = { refusedEntriesMax: 100, gatheredEntriesMax: 16 };
 
