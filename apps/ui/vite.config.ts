@@ -2,10 +2,10 @@ import { defineConfig } from "vite";
 
 export default defineConfig({
   root: "src",
-  // The base path of the web UI changes on every start, so all URLs are relative.
+  // The base path of the web UI is a secret that is chosen at run time, so all URLs are relative.
   base: "./",
   build: {
-    // `apps/node` copies `dist/static` into its own `dist`.
+    // The build of `packages/concordat` copies this directory into its own `dist`.
     outDir: "../dist/static/ui",
     emptyOutDir: true,
     target: "es2022",

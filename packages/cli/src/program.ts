@@ -10,8 +10,8 @@ export type { ProgramOptions };
 /**
  * Creates the command line. A usage error throws Commander's error instead of exiting the process.
  *
- * @param word the first argument. If it names a command, only that command is loaded. If it asks for help or for the
- * version, no command is loaded.
+ * @param word the first argument. If it names a command other than `completion`, only that command is loaded. If it is
+ * `--help`, `-h` or `--version`, no command is loaded.
  */
 export const createProgram = async (options: ProgramOptions, word = ""): Promise<Command> => {
   // The typed `Command` infers the options of each command from its declaration.

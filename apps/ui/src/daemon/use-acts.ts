@@ -29,7 +29,7 @@ const enqueue = <T>(work: () => Promise<T>): Promise<T> => {
   return done;
 };
 
-/** Tracks the user's actions for undo. An action is dropped from the history once someone else overwrites it. */
+/** Tracks the user's actions for undo. The latest action is dropped from the history if someone else overwrites it. */
 export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
   const [acts, setActs] = useState<DoneActs>([]);
   const [note, setNote] = useState<string | undefined>();

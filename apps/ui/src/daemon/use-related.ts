@@ -133,7 +133,10 @@ const referenceAttributes = ({ attributes, kinds = {} }: SchemaJson): readonly R
   ];
 };
 
-/** Counts the other entries that refer to any of the given entries. Returns `undefined` until the count is complete. */
+/**
+ * Counts the other entries that refer to any of the given entries, up to 10,000 for each entry and attribute. Returns
+ * `undefined` until the count is complete.
+ */
 export const useReferrerCount = (api: DataApi, schema: SchemaJson, uuids: readonly string[]): number | undefined => {
   const [count, setCount] = useState<number | undefined>();
   const asked = uuids.join(" ");

@@ -12,15 +12,15 @@ import { problemOf } from "./problem-of.js";
 export interface DaemonRequest {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
   readonly path: string;
-  /** The request body, which is sent as JSON. */
+  /** The request body, which is sent as JSON. A string is taken to be JSON already, and is sent unchanged. */
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal;
 }
 
 /**
- * An HTTP client for the daemon's admin socket. Every method throws a `CommandError` if the daemon is not running,
- * denies access, or reports an error.
+ * An HTTP client for the daemon's admin socket. Every request throws a `CommandError` if the daemon is not running or
+ * denies access. All methods except `response` also throw one if the daemon reports an error.
  */
 export interface DaemonClient {
   /** Returns the parsed JSON response, or `undefined` if the response has no body. */
@@ -58,7 +58,8 @@ const CONNECTIONS = {
   keepAlive: true,
   maxSockets: 4,
   /**
-   * The idle timeout. The daemon closes an idle connection after five seconds, which could race with the next request.
+   * The idle timeout. It is shorter than the daemon's, so that the daemon never closes a connection just as the next
+   * request starts.
    */
   timeout: 1_000,
   // Without this option, Node.js checks whether the host name is an IP address, which takes longer than the request.

@@ -4,8 +4,8 @@ import { completionScript, SHELLS } from "../reference/shell-completion.js";
 import { writeOutput } from "../terminal/standard-output.js";
 
 /**
- * Adds `concordat completion`. The script is generated from the command definitions, so it always includes every
- * command.
+ * Adds `concordat completion`. The script is generated from the command definitions, so it includes every command that
+ * is not hidden.
  */
 export const addCompletion = (program: Command): void => {
   program

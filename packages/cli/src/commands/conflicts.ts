@@ -75,7 +75,7 @@ const addShow = (conflicts: Command): void => {
   });
 };
 
-/** Fetches the conflict with this ID, or else all conflicts with this cause. */
+/** Fetches the conflict with this ID, or else the first 1,000 conflicts with this cause. */
 const foundBy = async (daemon: DaemonClient, id: string): Promise<readonly [ConflictJson, ...ConflictJson[]]> => {
   try {
     return [await daemon.json({ method: "GET", path: pathOf(id) })];

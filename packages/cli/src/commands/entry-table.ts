@@ -15,8 +15,9 @@ export interface EntryTable {
 const COLUMN_WIDTH_MIN = 12;
 
 /**
- * Formats entries as a table of at most `width` columns, with the full UUID first and one column per attribute. The
- * most common attributes come first. Long values are shortened, and attributes that still do not fit are omitted.
+ * Formats entries as a table that is at most `width` characters wide, with the full UUID first and one column per
+ * attribute. The most common attributes come first. Long values are shortened, and attributes that still do not fit are
+ * omitted.
  *
  * @param first an attribute that goes before all others, such as the one that the entries are sorted by
  */

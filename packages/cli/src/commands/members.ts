@@ -132,7 +132,7 @@ const addRename = (members: Command): void => {
         says: [`Renamed ${from} to ${origin}. Commands still accept the old name.`],
       };
     } catch (error) {
-      // The other members learn the new origin when the node starts.
+      // A stopped node can rename only itself. The other members learn the new origin when the node starts.
       if (codeOf(error) !== "daemon_not_running" || replication?.origin.text !== from) throw error;
       const { renameOrigin } = await import("@concordat/daemon/setup");
       await renameOrigin(context.file, from, origin);

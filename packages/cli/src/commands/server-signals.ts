@@ -6,9 +6,9 @@ import { EXIT_CODE } from "@concordat/system";
  * starting, and PID 1 in a container would ignore SIGTERM.
  */
 export class ServerSignals {
-  /** Resolves with the first SIGTERM or SIGINT. */
+  /** Resolves with the first stop signal, such as SIGTERM or SIGINT. */
   readonly stopped: Promise<NodeJS.Signals>;
-  /** Called for the second SIGTERM or SIGINT. */
+  /** Called for the second stop signal. */
   onSecondStop: (signal: NodeJS.Signals) => void = () => process.exit(EXIT_CODE.failed);
   #reload: (() => void) | undefined;
   #isReloadAsked = false;

@@ -61,8 +61,8 @@ const logStopRequest = (logger: Logger): ExitCode => {
 };
 
 /**
- * The supervisor starts the node again, and meanwhile other nodes serve the same content:
- * docs/internals/design/write-ahead-log.md.
+ * Logs that the storage has failed, and returns the exit code. The supervisor then restarts the node, while other nodes
+ * serve the same data (docs/internals/design/write-ahead-log.md).
  */
 const logStorageLost = (logger: Logger, { code, message }: StorageError): ExitCode => {
   logger.fatal(

@@ -14,7 +14,7 @@ import { FINDINGS, type FindingCode } from "./finding-codes.js";
 
 /** A problem or note that `concordat doctor` reports, with its meaning and its remedies. */
 export interface Finding {
-  /** A stable code that scripts can branch on. For a link, the code is the link's state. */
+  /** A stable code that scripts can branch on. For a link, the code is usually the link's state. */
   readonly code: FindingCode;
   /** The subject of the finding, such as a partner's origin or a path. */
   readonly about: string;

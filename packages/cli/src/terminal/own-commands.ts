@@ -9,7 +9,8 @@ const COMMAND_AT_END = /(^ *|: )concordat( [a-z][\w-]*){1,3}( (--?[\w-]+( [a-z][
 const IS_FOR_OTHERS = /\bon (repl:\S+|each of the others): concordat /;
 
 /**
- * Appends this node's `-c` option to a command at the end of `line`, so that the printed command works as shown.
+ * Appends this node's `-c` option to a command at the end of `line`, so that the printed command works as shown. A
+ * command that already has the option, or that is meant for another node, is left unchanged.
  *
  * @param file the configuration file, or `undefined` if commands find it by default
  */

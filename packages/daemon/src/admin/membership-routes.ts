@@ -56,7 +56,10 @@ export interface MembersAnswer {
 /** A member of the cluster as the admin API returns it. */
 export interface MemberJson {
   readonly id: string;
-  /** The member's origin. It is absent if other nodes cannot connect to the member. */
+  /**
+   * The member's origin, or its name if it is outbound-only. It is absent for a reader that has neither, and if an
+   * earlier member has the same origin.
+   */
   readonly origin?: string;
   /** The member's previous origins, which commands still accept. Omitted if this node knows of none. */
   readonly formerOrigins?: readonly string[];

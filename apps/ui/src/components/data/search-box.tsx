@@ -13,7 +13,8 @@ export interface SearchBoxProps {
 }
 
 /**
- * Renders the search box. Input that parses as a filter is applied as a filter, and any other input is a text search.
+ * Renders the search box. A UUID opens its entry. Input that parses as a filter on known attributes is applied as a
+ * filter, and any other input is a text search.
  *
  * The "Edit filter" button shows the conditions in filter syntax, with autocompletion. The arrow keys move through the
  * suggestions, Enter or Tab accepts one, and Escape closes the list.
