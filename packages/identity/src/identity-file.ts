@@ -23,11 +23,11 @@ export const successorFilePath = (directory: string): string => join(directory, 
 const FILE_BYTES_MAX = 64 * 1024;
 
 /**
- * Loads the identity in `directory`, or returns `undefined` if there is no identity file. Requires a POSIX system.
+ * Loads the identity in `directory`, or returns `undefined` if there is no identity file.
  *
- * Throws `key_file_permissions` if any user can access or replace the file, with a `chmod` command in the message.
- * Group access is allowed, because some systems grant it on every mount. Also throws `identity_file_io` and the errors
- * of `decodeIdentity`, with the path in the message.
+ * Except on Windows, throws `key_file_permissions` if all users can access or replace the file, with a `chmod` command
+ * in the message. Group access is allowed, because some systems grant it on every mount. Also throws `identity_file_io`
+ * and the errors of `decodeIdentity`, with the path in the message.
  */
 export const loadIdentity = (directory: string): Promise<Identity | undefined> => load(identityFilePath(directory));
 

@@ -15,9 +15,9 @@ export interface DirectoryLock {
 /**
  * Locks `directory`, or throws `storage_locked`.
  *
- * The lock is a kernel lock on the file LOCK, which works between processes, threads and containers, and also within
- * one thread. LOCK is also an empty LMDB file in which the holder registers as a reader, because earlier versions lock
- * the directory that way.
+ * Where the `flock` command is available, the lock is a kernel lock on the file LOCK, which works between processes,
+ * threads and containers, and also within one thread. LOCK is also an empty LMDB file in which the holder registers as
+ * a reader, because earlier versions and systems without `flock` lock the directory that way.
  */
 export const lockDirectory = async (directory: string): Promise<DirectoryLock> => {
   const file = join(directory, "LOCK");

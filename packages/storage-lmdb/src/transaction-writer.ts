@@ -20,7 +20,7 @@ export class TransactionWriter {
 
   /**
    * Writes all `batches` in one transaction, which is durable once the promise resolves. On failure, nothing is
-   * written.
+   * written, except that the outcome is unknown if the final meta page could not be written or synced.
    *
    * After a partial write, the disk counts as full if it still has no space. Otherwise the transaction is retried once,
    * because space may have been freed meanwhile. A second partial write counts as a device failure. MDB_BAD_TXN is also

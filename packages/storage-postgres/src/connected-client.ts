@@ -13,8 +13,8 @@ const BYTEA = 17;
 const TYPES = { getTypeParser: (oid: number) => (oid === BYTEA ? parseBytea : (text: string) => text) };
 
 /**
- * Connects like libpq, to the first host that accepts writes, with TLS as `sslmode` specifies. If all attempts fail, it
- * rejects with the most informative error, preferring one from a server that responded.
+ * Connects like libpq, with TLS as `sslmode` specifies. Of several hosts, it uses the first that is not a standby. If
+ * all attempts fail, it rejects with the most informative error, preferring one from a server that responded.
  */
 export const connectedClient = async (
   address: ServerAddress,
@@ -44,7 +44,10 @@ export const connectedClient = async (
 
 const isThisMachine = (host: string): boolean => /^(localhost|127\.[\d.]+|::1)$/.test(host);
 
-/** Returns the hosts to try. Like libpq, it falls back to the environment variables and then to the Unix socket. */
+/**
+ * Returns the hosts to try. Like libpq, it falls back to the environment variables and then to the Unix socket. If
+ * `PGHOST` is not set, `localhost` is tried last.
+ */
 const hostsOf = ({ hosts, parameters }: ServerAddress): readonly { readonly host: string; readonly port: number }[] => {
   const portGiven = Number(parameters.get("port") || variable("PGPORT") || PORT_DEFAULT);
   const named = hosts.filter(({ host }) => host !== "");
@@ -63,8 +66,8 @@ const refuseStandby = async (client: pg.Client, host: string): Promise<void> => 
 const REFUSED_BY_RULES = "28000";
 
 /**
- * Ranks an error, with 0 as the most informative. Server errors rank first, and network errors or missing TLS support
- * last.
+ * Ranks an error, with 0 as the most informative. Server errors rank first, except for rejections by `pg_hba.conf`.
+ * Network errors and missing TLS support rank last.
  */
 const saysLess = (error: unknown): number => {
   const state = sqlState(error);

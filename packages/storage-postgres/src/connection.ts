@@ -110,7 +110,7 @@ export class Connection {
     return (await this.#answer(this.#client.query(query))).rows as unknown as Columns[];
   }
 
-  /** Never rejects. Also closes a connection that no longer responds. */
+  /** Closes the session, even if the server no longer responds. Never rejects. */
   async close(): Promise<void> {
     const cancel = later(CLOSE_TIMEOUT_MS, () => this.#cut());
     await this.#client.end().catch(() => {});

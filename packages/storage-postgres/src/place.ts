@@ -29,7 +29,10 @@ export const placeNames = (schema: string): PlaceNames => {
 };
 
 export interface PlaceState {
-  /** A fencing token that is incremented each time the storage is opened. Commits with an older epoch are rejected. */
+  /**
+   * A fencing token that is incremented each time the storage is opened or its writer reconnects. Commits with an older
+   * epoch are rejected.
+   */
   readonly epoch: string;
   /** The commit count, which reveals whether a commit took effect when its response was lost. */
   readonly commits: number;

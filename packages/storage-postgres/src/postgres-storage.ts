@@ -39,15 +39,16 @@ export interface PostgresStorageOptions {
 }
 
 /**
- * Returns a storage in a PostgreSQL database. `url` is `postgres://user@host/database?schema=name`, or any other
- * connection string that `psql` accepts. Throws a `StorageError` if the URL is invalid.
+ * Returns a storage in a PostgreSQL database. `url` is `postgres://user@host/database?schema=name`, or another
+ * connection string that `psql` accepts. Throws a `StorageError` if the URL is invalid or has an unsupported parameter,
+ * such as `service`.
  *
  * The storage uses only the given schema, which defaults to `concordat`, so several nodes can share a server. An
  * advisory lock ensures that it is open only once at a time, and every commit also checks that no other node has opened
  * it since.
  *
- * A resolved commit is on the server's disk. If the server restarts, the storage reconnects, and no commit is lost or
- * applied twice.
+ * A resolved commit is on the server's disk, unless the server has `fsync` turned off. If the server restarts, the
+ * storage reconnects, and no commit is lost or applied twice.
  *
  * @example
  * ```ts

@@ -3,7 +3,8 @@ import { StorageError } from "@concordat/storage";
 /** A parsed libpq connection string, which specifies where a database is and how to connect to it. */
 export interface ServerAddress {
   /**
-   * The hosts to try, in order. A host that starts with `/` is a socket directory. An empty list means this machine.
+   * The hosts to try, in order. A host that starts with `/` is a socket directory. An empty list means `PGHOST`, or
+   * else this machine.
    */
   readonly hosts: readonly { readonly host: string; readonly port: number | undefined }[];
   /** The connection parameters that were given, such as `user`, `password`, `dbname` and `sslmode`. */

@@ -6,8 +6,8 @@ import { readText, variable } from "./this-machine.js";
 export type Encryption = Exclude<ClientConfig["ssl"], true | undefined>;
 
 /**
- * Returns the TLS options to try, in order, so that `sslmode` behaves as it does in libpq. The default is `prefer`, or
- * `allow` for a server on this machine.
+ * Returns the TLS options to try, in order, so that `sslmode` behaves as it does in libpq. The default is `verify-full`
+ * if `sslrootcert` is set. Otherwise, unless `ssl` is set, it is `prefer`, or `allow` for a server on this machine.
  *
  * Throws a `StorageError` for a combination that libpq rejects, and for a file that cannot be read.
  */

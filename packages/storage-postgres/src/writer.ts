@@ -40,7 +40,10 @@ export class Writer {
 
   private constructor(private readonly options: WriterOptions) {}
 
-  /** Opens the writer's session and locks the schema. Throws `storage_locked`, `store_io` or `store_corrupt`. */
+  /**
+   * Opens the writer's session and locks the schema. Throws `storage_locked`, `store_io`, `store_corrupt`, or an error
+   * from the driver or server.
+   */
   static async open(
     options: WriterOptions,
   ): Promise<{ readonly writer: Writer; readonly current: string | undefined }> {

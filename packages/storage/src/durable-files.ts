@@ -22,7 +22,7 @@ export const syncFile = (handle: FileHandle): Promise<void> =>
     fsync(handle.fd, (error) => (error ? reject(error) : resolve()));
   });
 
-/** Syncs `directory`, so that the creation, renaming and removal of its files are durable. */
+/** Syncs `directory`, so that the creation, renaming and removal of its files are durable. Does nothing on Windows. */
 export const syncDirectory = async (directory: string): Promise<void> => {
   if (!systemAbilities().syncsDirectories) return;
   const handle = await open(directory, "r");

@@ -9,8 +9,8 @@ export class PageBuilder {
   constructor(private readonly limits: PageLimits) {}
 
   /**
-   * Returns whether a row with `rowBytes` of key and value still fits. Once a row does not fit, the page reports more
-   * rows.
+   * Returns whether a row with `rowBytes` of key and value still fits. The first row always fits. Once a row does not
+   * fit, the page reports more rows.
    */
   takes(rowBytes: number): boolean {
     const fits = this.#rows.length < this.limits.rowsMax && this.#bytes + rowBytes <= this.limits.bytesMax;

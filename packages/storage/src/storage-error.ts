@@ -22,11 +22,17 @@ export type StorageErrorCode =
    * The database name does not match `[a-z0-9-]{1,64}`, or the database does not exist. This is a programming error.
    */
   | "database_name"
-  /** The database cannot be dropped because it is current or open, or cannot be opened because it is already open. */
+  /**
+   * The database cannot be dropped because it is current or open, cannot be opened because it is already open, or was
+   * set aside.
+   */
   | "database_in_use"
   /** The storage is already open, in this process or another. */
   | "storage_locked"
-  /** A library that the storage needs is missing or does not run on this machine. The data was not accessed. */
+  /**
+   * A library that the storage needs is missing, or cannot use the storage's file format on this machine. The data was
+   * not changed.
+   */
   | "storage_unavailable";
 
 /** The optional properties of a `StorageError`. */

@@ -30,8 +30,9 @@ export interface Store {
    * Applies all operations atomically. If `supports.durable` is set, the commit resolves and becomes visible only once
    * it is durable. Commits take effect in call order.
    *
-   * Rejects with `store_full` or `store_io` if nothing was applied. Later commits can still succeed, unless the error
-   * has `isFinal` set. In that case, all commits fail until the storage is reopened.
+   * If it rejects with `store_full` or `store_io`, nothing was applied and later commits can still succeed, unless the
+   * error has `isFinal` set. In that case, the commit may or may not have been applied, and all commits fail until the
+   * storage is reopened.
    */
   commit(batch: Batch): Promise<void>;
 
@@ -62,8 +63,8 @@ export interface StoreSupport {
   readonly durable: boolean;
   readonly keyBytesMax: number;
   /**
-   * The maximum number of open snapshots of different states. At this limit, `snapshot` waits for one to close. It is
-   * omitted if the store supports thousands.
+   * The maximum number of open snapshots of different states. At this limit, `snapshot` waits for one to close, and may
+   * end an idle one. It is omitted if the store supports thousands.
    */
   readonly snapshotsMax?: number;
 }
@@ -92,7 +93,10 @@ export interface KeyRange {
   readonly reverse?: boolean;
 }
 
-/** Limits the size of a page, which ends before it would exceed either limit. `bytesMax` counts keys and values. */
+/**
+ * Limits the size of a page, which ends before it would exceed either limit. The first row is always included.
+ * `bytesMax` counts keys and values.
+ */
 export interface PageLimits {
   readonly rowsMax: number;
   readonly bytesMax: number;

@@ -60,7 +60,8 @@ export interface TlsChannelOptions {
  *
  * The channel reads from the socket only during `receive`, so it buffers at most one frame plus the data that arrived
  * with it. For a large frame, `send` resolves once the kernel has accepted it, so at most one is in memory. For a small
- * frame, `send` resolves immediately, and the frame is sent at the end of the event loop tick or on `flush`.
+ * frame, `send` resolves immediately unless the write buffer is full, and the frame is sent at the end of the event
+ * loop tick or on `flush`.
  */
 export class TlsChannel implements Channel {
   readonly partner: string;
