@@ -9,7 +9,7 @@ export interface ReleasedLibrary {
   readonly storage: typeof import("@concordat/storage");
 }
 
-/** The native dependencies, and the workspace packages from which they are linked. */
+/** The dependencies that are not bundled, and the workspace packages from which they are linked. */
 const INSTALLED = { lmdb: "storage-lmdb", pg: "storage-postgres" };
 
 export const unpackProgram = async (release: string): Promise<string> => {
