@@ -1,4 +1,4 @@
-// Everything that differs between operating systems. No other source file of the libraries reads `process.platform`.
+// The differences between operating systems. No other source file of the libraries reads `process.platform`.
 import { execFile } from "node:child_process";
 import { statfsSync } from "node:fs";
 import { constants, tmpdir, uptime } from "node:os";

@@ -26,7 +26,7 @@ test("encodes the same bytes with and without a base record", () => {
   expect(shared).toBeGreaterThan(200);
 });
 
-/** Keeps only registers without siblings, like a typical entry. With `hasEmptied`, removed values are kept too. */
+/** Keeps only the registers, and drops their siblings. With `hasEmptied`, removed values are kept too. */
 const registers = ({ uuid, createdAt, attributes }: EntryState, hasEmptied: boolean): LiveEntry => ({
   kind: "live",
   uuid,

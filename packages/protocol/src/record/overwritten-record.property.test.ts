@@ -38,7 +38,7 @@ const writesTo = (entry: EntryState, writes: readonly Write[]): EntryState => {
   return { ...entry, attributes } as EntryState;
 };
 
-/** Keeps only registers without siblings, with or without a value. */
+/** Keeps only the registers, with or without a value, and drops their siblings. */
 const registersOf = (entry: EntryState): EntryState => {
   const registers = [...entry.attributes].flatMap(([name, { register }]) =>
     register ? [[name, { register: { ...register, siblings: [] } }] as const] : [],
