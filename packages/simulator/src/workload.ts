@@ -14,10 +14,7 @@ import type { SeededRandom } from "./seeded-random.js";
 export interface WorkloadContext {
   /** Use this for writes. The simulator checks these writes against an independent model. */
   readonly writer: RecordedWriter;
-  /**
-   * Use this for reads. Writes made through it are replicated and compared between nodes, but the model does not check
-   * them.
-   */
+  /** Use this for reads. The model does not record writes made through it, and may report them as violations. */
   readonly replica: Replica;
   /** The kinds of the application version that is running on the node, if the simulation has the `kinds` option. */
   readonly kinds?: Kinds | undefined;
