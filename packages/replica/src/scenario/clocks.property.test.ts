@@ -58,7 +58,10 @@ interface History {
   count: number;
 }
 
-/** These nodes have no configured partners, whose clocks would stop a purge from trusting a wrong clock. */
+/**
+ * A retention period that is too long for any purge. These nodes have no configured partners, so a purge would trust a
+ * wrong clock.
+ */
 const WITHOUT_PURGES = { changelogMaxAgeMs: (10 * YEAR_MICROS) / 1_000 };
 
 const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);

@@ -36,7 +36,7 @@ const others = ["entry 0", "entry 1", "entry 2", "entry 3", "entry 4"];
 const pulled = ["pulled 0", "pulled 1", "pulled 2", "pulled 3", "pulled 4"];
 const group = ["two", "three", "four"];
 
-/** Every type of action that writes to the disk. */
+/** The actions that a crash can interrupt: local writes, refreshes and a pull. */
 const history: readonly Step[] = [
   { name: "creates", run: (node) => create(node, "one"), after: ["one"] },
   { name: "modifies", run: (node) => retitle(node, "one", "first"), after: ["first"] },

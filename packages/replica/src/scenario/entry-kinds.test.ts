@@ -163,7 +163,7 @@ describe("kinds of entries", () => {
     await other.waitFor(shop.token());
     connection.disconnect();
     const first = await shop.kinds.product.create({ sku: "C1", name: "Coffee", price: 1 });
-    // The earlier of the two entries holds the number.
+    // The earlier of the two entries holds the SKU.
     const createdAtMs = Date.now();
     await expect.poll(Date.now, { interval: 1 }).toBeGreaterThan(createdAtMs);
     await other.kinds.product.create({ sku: "C1", name: "Cocoa", price: 2 });

@@ -1,4 +1,4 @@
-// Children that follow their parent (`belongs`), and initial values (`initial`). Model, section 10.
+// Children that follow their parent (`belongs`), and initial values (`initial`). See section 10 of the data model.
 import type { Uuid } from "@concordat/crdt";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { defineKinds, type Kinds, type KindTransaction } from "../index.js";

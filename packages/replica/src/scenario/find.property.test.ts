@@ -146,7 +146,10 @@ const play = async (nodes: readonly [TestNode, TestNode], one: Step): Promise<vo
   }
 };
 
-/** Creates the entries that do not exist. If two nodes do so, one UUID has two creations. */
+/**
+ * Writes `value` to each entry, and first creates those that do not exist. If two nodes do so, one UUID has two
+ * creations.
+ */
 const writeAll = async (
   { replica }: TestNode,
   uuids: readonly Uuid[],

@@ -629,7 +629,7 @@ describe("a disk that was rolled back", () => {
     photograph = await photographDisk(a);
     await forgetAfter(() => createEntries(a, 1, "forgotten"));
     await b.replica.delete(entry);
-    // C lacks the deletion, and therefore does not supply.
+    // B's request reveals the fork, so A does not supply. A cannot ask B for the fork point.
     expect(kindOf(await pullOnce(b, a))).toBe("unwilling");
     await eventually(() => expect(a.replica.serverUuid).not.toBe(former));
     await heal([a, b, c]);

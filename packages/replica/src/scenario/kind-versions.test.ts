@@ -175,7 +175,7 @@ describe("a database that is opened by another version of the application", () =
       const after = await reopened(storage, next as typeof first);
       const { product } = after.kinds;
       expect((await after.verify()).problems).toEqual([]);
-      // The indexes are converted between these schemas.
+      // These writes may overlap with the conversion of the indexes.
       for (const uuid of uuids.slice(0, 30)) await product.modify(uuid, { price: -1 });
       expect(await product.count()).toBe(1_000);
       expect(await product.first({ where: { sku: "s7" } })).toMatchObject({ attributes: { price: -1 } });

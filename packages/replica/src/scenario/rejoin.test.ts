@@ -199,7 +199,7 @@ test("a deletion reaches a creation that an interrupted copy has moved to a deri
     expect(await pullOnce(c, a, { afterFrames: frames })).toBe("cut");
     frames += 1;
   }
-  // This node still has the deletion, and does not have the new entry yet.
+  // B still has the deletion, and does not have the new entry yet.
   await pullOnce(c, b);
   await heal(nodes);
   for (const { replica } of nodes) {

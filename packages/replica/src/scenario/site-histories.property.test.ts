@@ -1,5 +1,5 @@
-// Random histories of two full nodes and three sites, judged by a ledger of every write. Model, section 10.
-// A failure prints its shortest history. Add that to the last test to replay it.
+// Random histories of two full nodes and three sites, judged by a ledger of every write. See section 10 of the data
+// model. A failure prints its shortest history. Add that to the last test to replay it.
 import fc from "fast-check";
 import { test } from "vitest";
 import { checkHistory } from "../testing/site-history/check-history.js";

@@ -1,4 +1,5 @@
-// What a site may write, which writes wait for a decision, and which backups a node accepts. Model, section 10.
+// What a site may write, which writes wait for a decision, and which backups a node accepts. See section 10 of the data
+// model.
 import type { Uuid } from "@concordat/crdt";
 import { describe, expect, test } from "vitest";
 import { defineKinds, defineMergeKind, type KindTransaction, type SiteOptions } from "../index.js";

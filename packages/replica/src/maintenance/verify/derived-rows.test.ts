@@ -55,8 +55,8 @@ let tombstone: Uuid;
 let sound: Uuid;
 
 /**
- * Sets up rows in every key space, with a tombstone, an overwrite, a contested and an uncontested unique value, a
- * reference and an invalid entry.
+ * Sets up the derived rows that these tests damage, with a tombstone, an overwrite, a contested and an uncontested
+ * unique value, a reference and an invalid entry.
  */
 beforeEach(async () => {
   const other = await testNode("other", { attributes: {} });

@@ -383,7 +383,7 @@ describe("a partner that never stops sending", () => {
     };
     victim.replica.setPartners([{ ...liar({}), connect: async () => dialLiar(victim, lie) }]);
     await eventually(() => expect(victim.clock.sleepsMs.some((ms) => ms <= REPLICA_LIMITS.retryBaseMs)).toBe(true));
-    // Allow one more, because the first request only fetches the liar's hello.
+    // Allow one more, because `dialLiar` also calls `lie` once to get the liar's hello.
     expect(pulls).toBeLessThanOrEqual(REPLICA_LIMITS.emptyNotificationsMax + 3);
     const before = pulls;
     victim.clock.advance(REPLICA_LIMITS.retryBaseMs);

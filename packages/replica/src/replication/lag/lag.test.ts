@@ -49,7 +49,10 @@ const cuttable = () => {
   return { options, cut, reconnect: () => (isCut = false) };
 };
 
-/** Returns up to when this node has its own changes, and up to when its partner has acknowledged them. */
+/**
+ * Returns up to when this node has its own changes. `acknowledgedOf` returns up to when its partner has acknowledged
+ * them.
+ */
 const seenOf = ({ replica }: TestNode): number => {
   const { ruv, serverUuid } = replica.status();
   return ruv.get(serverUuid)?.seen ?? Number.NaN;
