@@ -403,6 +403,9 @@ importers:
       '@concordat/replica':
         specifier: workspace:^
         version: link:../replica
+      '@concordat/storage':
+        specifier: workspace:^
+        version: link:../storage
       '@concordat/system':
         specifier: workspace:^
         version: link:../system
@@ -410,9 +413,6 @@ importers:
         specifier: 1.5.0
         version: 1.5.0(typescript@7.0.2)
     devDependencies:
-      '@concordat/storage':
-        specifier: workspace:^
-        version: link:../storage
       pino:
         specifier: 10.4.0
         version: 10.4.0
