@@ -217,7 +217,6 @@ describe("a three-node cluster from the manifest", () => {
     expect(exitCode).toBe(0);
   });
 
-  // Mounting gives the pod's group access to the volumes that hold the keys.
   it("the first node rejoins after losing its volume, instead of starting a new cluster", async () => {
     const [first, second, third] = pods as [Pod, Pod, Pod];
     const { [nameOf(1)]: used = "" } = files.get("concordat-tokens") ?? {};

@@ -151,7 +151,7 @@ it("the commands in the operations guides work on a cluster of four nodes", asyn
   await follow("concordat members promote repl://c.example:8444", [0], founder, known);
   await follow("concordat members rename repl://e.example:8444 repl://e2.example:8444", [0], renamed, known);
 
-  // A partner stands still
+  // Pause a partner
   await follow("concordat pause repl://b.example:8444");
   expect((await a.run("status")).exitCode).toBe(6);
   const told = await b.linkIs(a, "unwilling");
@@ -160,7 +160,7 @@ it("the commands in the operations guides work on a cluster of four nodes", asyn
   await follow("concordat resume repl://b.example:8444");
   await allWell();
 
-  // A node that only reads
+  // A read-only node
   await a.editConfig((text) => `read_only = true\n${text}`);
   await a.reload();
   expect((await a.run("entry", "delete", note)).exitCode).toBe(4);

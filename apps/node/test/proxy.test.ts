@@ -56,8 +56,8 @@ const caddy: Proxy = {
   program: installedProgram("caddy", "caddy", "the data API behind Caddy"),
   configure: async (directory, port, nodePort) => {
     const site = (await blockOf("api.example {", nodePort)).replace("api.example", `http://api.example:${port}`);
-    // The default admin port could conflict with another Caddy on this machine.
     const compressing = site.replace("{", "{\n  encode {\n    gzip\n    minimum_length 1\n  }");
+    // The default admin port could conflict with another Caddy on this machine.
     await writeFile(join(directory, "Caddyfile"), `{\n  admin off\n}\n${compressing}\n`);
     return ["run", "--config", join(directory, "Caddyfile")];
   },

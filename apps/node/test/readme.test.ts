@@ -25,8 +25,8 @@ it("runs the README's first example", async () => {
       expect(await daemon.ready()).toMatch(/^ready /);
       continue;
     }
-    // Rejects for an exit code other than 0.
     const script = `concordat() { "${process.execPath}" "${CLI}" "$@"; }; ${line}`;
+    // Rejects for an exit code other than 0.
     await run("/bin/sh", ["-c", script], { cwd, env: cleanEnvironment() });
   }
   expect(await daemon?.stop()).toBe(0);

@@ -39,7 +39,7 @@ it("import restores the entries that a rejoin of version 0.2.0 moved to a file",
 
   b.program = CLI;
   await b.start();
-  // Under any other name, the lines could be discarded changes, which do not override a deletion unasked.
+  // Without the file name, the lines look like discarded changes, which override a deletion only with --replace.
   expect((await b.runWith(text, "import", "-")).stderr).toContain("Add --replace");
   expect(await b.has(uuid)).toBe(false);
 
