@@ -80,8 +80,8 @@ describe("concordat entry", () => {
     };
     expect(await sizes("--sort", "size")).toEqual([1, 9, 10, 100]);
     expect(await sizes("--sort=-size", "--filter", "size lt 100", "--limit", "2")).toEqual([10, 9]);
-    const refused = await node.run("entry", "list", "--sort", "name");
-    expect(refused).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("ordered") });
+    for (const name of ["b", "a"]) await node.put({ name, size: name.charCodeAt(0) });
+    expect(await sizes("--sort", "name"), "an attribute without an index").toEqual([97, 98]);
   });
 
   it("exits with 2 if the attributes are not a JSON object", async () => {
