@@ -68,7 +68,7 @@ describe("a data directory with a corrupt CURRENT file", () => {
   it("refuses to start with a corrupt CURRENT file, lists the databases, and keeps them during a restore", async () => {
     const [name = ""] = (await readFile(current, "utf8")).split("\n");
     await writeFile(current, name.slice(0, -2));
-    await expect(node.start()).rejects.toThrow(`there is ${name}`);
+    await expect(node.start()).rejects.toThrow(`available: ${name}`);
     for (const _ of [1, 2, 3]) expect((await node.run("restore", backup)).exitCode).toBe(0);
     expect(await isOnDisk("since the backup")).toBe(true);
     await rename(join(data, `${name}.set-aside`), current);

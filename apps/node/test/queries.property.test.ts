@@ -66,7 +66,7 @@ const openWith = async (storage: Storage, indexes: readonly Rules[], count: numb
   const order = Object.fromEntries(
     Object.entries(ORDER).map(([name, rules]) => [name, Object.assign({}, rules, ...indexes.map((one) => one[name]))]),
   );
-  const peer = await openReplica({ storage: memoryStorage(), attributes: { tags: { merge: "set" } } });
+  const peer: Replica = await openReplica({ storage: memoryStorage(), attributes: { tags: { merge: "set" } } });
   const model = new Map<Uuid, ModelEntry>();
   await peer.transact(async (tx) => {
     for (const [at, entry] of fc.sample(orders(true), { numRuns: count, seed: count }).entries()) {

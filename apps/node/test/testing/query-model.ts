@@ -95,7 +95,8 @@ const comparisonsOf = (name: Name): fc.Arbitrary<Comparisons> => {
 const plainWhere = (minLength: number): fc.Arbitrary<Where> =>
   fc
     .shuffledSubarray<Name>([...NAMES, "shop", "shop", "status", "at"], { minLength, maxLength: 3 })
-    .chain((names) => fc.record(Object.fromEntries(names.map((name) => [name, comparisonsOf(name)]))));
+    .chain((names) => fc.record(Object.fromEntries(names.map((name) => [name, comparisonsOf(name)]))))
+    .map((where) => where as Where);
 
 const wheres: fc.Arbitrary<Where> = fc.oneof(
   { arbitrary: plainWhere(0), weight: 5 },

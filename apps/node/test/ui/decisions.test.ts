@@ -57,7 +57,7 @@ describe.runIf(hasChromium)("conflicts in the web UI", () => {
     await row.getByRole("link", { name: "conflict" }).waitFor();
     await page.getByRole("link", { name: "Conflicts 2" }).click();
     const cards = page.getByRole("article");
-    expect(await cards.first().locator("mark").allInnerTexts()).toEqual(["large ", "green", "white"]);
+    await expect.poll(() => cards.first().locator("mark").allInnerTexts()).toEqual(["large ", "green", "white"]);
     await cards.first().focus();
     await page.keyboard.press("2");
     await expect.poll(() => cards.count()).toBe(1);
