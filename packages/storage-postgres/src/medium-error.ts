@@ -14,7 +14,8 @@ export const toStorageError = (error: unknown, doing: string): StorageError => {
 /** Returns an error's SQLSTATE, or `undefined` if the error did not come from the server. */
 export const sqlState = (error: unknown): string | undefined => {
   const { code } = Object(error) as { readonly code?: unknown };
-  return typeof code === "string" && /^[0-9A-Z]{5}$/.test(code) ? code : undefined;
+  // No SQLSTATE class starts with "E", but system error codes such as EPIPE do.
+  return typeof code === "string" && /^(?!E)[0-9A-Z]{5}$/.test(code) ? code : undefined;
 };
 
 /**

@@ -35,7 +35,10 @@ export const guardApi = async (
   const { pathname } = new URL(request.url);
   const needed = neededScope(request.method, pathname);
   const token = bearerToken(request);
-  if (needed === undefined) return token === undefined ? withoutReasons(await answer()) : answer();
+  if (needed === undefined) {
+    const isAuthenticated = token !== undefined && (await tokens.check(token)).kind === "valid";
+    return isAuthenticated ? answer() : withoutReasons(await answer());
+  }
   if (token === undefined) throw unauthenticated("This route requires a token.");
   await assertAllowed(tokens, token, needed);
   const response = await answer();
