@@ -1,4 +1,3 @@
-import { isIPv4 } from "node:net";
 import { type Json, JsonError, parseTypedJson } from "@concordat/json";
 import { type DecimalSign, localNumber } from "./local-number.js";
 
@@ -40,7 +39,9 @@ export const literalCell = (cell: string): string => `="${cell}"`;
 const literalIn = (cell: string): string | undefined => /^="(.*)"$/s.exec(cell)?.[1];
 
 /** Returns whether a cell is an IPv4 address, whose dots would otherwise pass for thousands separators. */
-export const isAddress = (cell: string): boolean => cell.length <= 15 && isIPv4(cell);
+export const isAddress = (cell: string): boolean => IPV4_ADDRESS.test(cell);
+
+const IPV4_ADDRESS = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
 
 /** Matches the common case: a positive integer that is short enough to be exact as a double. */
 const PLAIN_NUMBER = /^[1-9]\d{0,14}$/;
