@@ -41,7 +41,7 @@ export type KnownMembers = ReadonlyMap<string, ReadonlySet<string>>;
  * The types that applications receive and pass back but never construct, and that may therefore gain required members.
  * A type that applications construct may only gain optional members.
  */
-export const MADE_BY_LIBRARIES = ["Replica", "Transaction", "Identity", "Certificate"];
+export const MADE_BY_LIBRARIES = ["Replica", "Transaction", "Identity", "Certificate", "DeclaredKind", "RowSearch"];
 
 /** The declarations of one file, for comparison with another version. */
 export class ComparableDeclarations {

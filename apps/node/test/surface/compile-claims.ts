@@ -87,7 +87,8 @@ const writeComparable = (
       const declarations = [...one.files].map(([path, text]) => [path, new ComparableDeclarations(text)] as const);
       if (version === "old")
         known.set(one.name, new Map(declarations.flatMap(([, declaration]) => [...declaration.unions()])));
-      const unions = known.get(one.name) ?? new Map();
+      // A package that the release did not have contains code that has moved there from any of the others.
+      const unions = known.get(one.name) ?? new Map([...known.values()].flatMap((members) => [...members]));
       return { ...one, files: new Map(declarations.map(([path, declaration]) => [path, declaration.text(unions)])) };
     });
     // The compiler treats two packages with equal names and versions as the same.
