@@ -21,8 +21,9 @@ export type { Meeting } from "./service/conversation.js";
 export type { JoinStep } from "./service/join-topology.js";
 export type { Invited, InviteOptions } from "./service/member-admission.js";
 export type { MemberPartner, MembersAndTables } from "./service/member-partners.js";
+export type { OwnRemoval, SeenMember } from "./service/member-views.js";
 export type { MembershipHost, MembershipState, Renaming } from "./service/membership-host.js";
-export { MembershipService, type OwnRemoval, type SeenMember } from "./service/membership-service.js";
+export { MembershipService } from "./service/membership-service.js";
 export {
   BACKUPS_MAX,
   type BackupReport,

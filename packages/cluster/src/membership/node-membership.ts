@@ -9,26 +9,22 @@ import {
   type ReplicationConfig,
 } from "@concordat/config";
 import { fingerprint } from "@concordat/identity";
-import {
-  type MembershipHost,
-  MembershipService,
-  type NodeBackup,
-  type NodeReport,
-  type Renaming,
-} from "@concordat/membership";
+import { type MembershipHost, MembershipService, type Renaming } from "@concordat/membership";
 import { DEFAULT_LIMITS } from "@concordat/protocol";
 import { type Meeting, meetTls } from "@concordat/protocol/tls";
 import type { Replica } from "@concordat/replica";
 import { CommandError, EXIT_CODE } from "@concordat/system";
-import { summarizeCertificate } from "../certificates/certificate-summary.js";
 import { tlsIdentity } from "../certificates/tls-identity.js";
 import type { PartnerSet } from "../links/partner-set.js";
 import type { Logger } from "../log/logger.js";
 import type { NodeCertificates } from "../renewal/node-certificates.js";
 import type { MemberOrigins } from "../renewal/partner-certificates.js";
-import { VERSION } from "../version.js";
+import { ExchangeSchedule } from "./exchange-schedule.js";
 import { leaveIfRetired } from "./leave-if-retired.js";
+import { memberConfigs } from "./member-configs.js";
 import { readMembership, writeMembership } from "./membership-file.js";
+import { MembershipLog } from "./membership-log.js";
+import { type ClusterBackups, type NodeFindings, ownReport } from "./own-report.js";
 
 /** The parts of the configuration that determine the node's partners. */
 export type MembershipConfig = Pick<ReplicationConfig, "origin" | "partners" | "certificateRenewBeforeMs">;
@@ -40,29 +36,6 @@ export interface MembershipEffects {
   readonly partners: PartnerSet;
 }
 
-/** Stores what a node knows about its own backups and those of the other members. */
-export interface BackupReports {
-  /** Returns the backups to report to the other members, given those that they have reported. */
-  known(origin: string, reported: readonly NodeBackup[]): readonly NodeBackup[];
-  /** Remembers the newest of the reported backups. */
-  noteNewest(reported: readonly NodeBackup[]): Promise<void>;
-}
-
-/** The state of backups in the whole cluster. */
-export interface ClusterBackups {
-  /** Whether every member reports its backups. */
-  readonly isKnown: boolean;
-  /** The newest backup that any member knows of. */
-  readonly last: NodeBackup | undefined;
-}
-
-/** The information that a daemon reports about itself to the other members. */
-export interface NodeFindings {
-  /** Returns the code of the node's most severe condition. */
-  readonly worst?: () => string | undefined;
-  readonly backups?: BackupReports;
-}
-
 /** Updates the listener and the configuration file when the node's origin changes. */
 export interface OriginKeeper {
   /** Listens on the port of another origin until the returned function is called. */
@@ -70,10 +43,6 @@ export interface OriginKeeper {
   /** Stores the new origin, and resolves once it is durable. */
   readonly write: (from: string, to: string) => Promise<void>;
 }
-
-const EXCHANGE_INTERVAL_MS = 10_000;
-/** The first exchanges are more frequent, because members often start together and may not all be up yet. */
-const FIRST_EXCHANGE_INTERVAL_MS = 1_000;
 
 /** These timeouts are short, because an unresponsive member delays contact with the next one. */
 const MEETING_LIMITS = { ...DEFAULT_LIMITS, handshakeTimeoutMs: 5_000, frameTimeoutMs: 15_000 };
@@ -85,20 +54,18 @@ const JOIN_LIMITS = { ...DEFAULT_LIMITS, handshakeTimeoutMs: 20_000, frameTimeou
 export class NodeMembership {
   readonly service: MembershipService;
   readonly #logger: Logger;
+  readonly #log: MembershipLog;
   readonly #keeper: OriginKeeper | undefined;
   #origin: Origin;
   #fileConfig: MembershipConfig;
   #effects: MembershipEffects | undefined;
   #findings: NodeFindings = {};
-  #timer: NodeJS.Timeout | undefined;
   #isFileReadOnly = false;
   #occasional: ReadonlySet<string> = new Set();
   #memberOrigins: ReadonlySet<string> = new Set();
   #applied = "";
-  #told: ReadonlySet<string> = new Set();
-  readonly #warnedOf = new Set<string>();
   readonly #stopping = new AbortController();
-  #running: Promise<void> = Promise.resolve();
+  readonly #schedule = new ExchangeSchedule(() => this.#exchangeOnce());
 
   private constructor(
     replication: MembershipConfig,
@@ -112,6 +79,7 @@ export class NodeMembership {
     this.#fileConfig = replication;
     this.#logger = logger;
     this.service = new MembershipService(this.#host(directory), state);
+    this.#log = new MembershipLog(this.service, logger);
   }
 
   /**
@@ -172,24 +140,11 @@ export class NodeMembership {
     );
     const named = partners.flatMap((partner) => {
       const certificates = tables.get(partner.origin.text);
-      this.#warnOfTable(partner, certificates === undefined);
+      this.#log.warnOfTable(partner, certificates === undefined);
       return certificates ? [{ ...partner, certificates }] : [];
     });
     this.#occasional = new Set(members.flatMap(({ isOccasional, origin }) => (isOccasional ? [origin] : [])));
-    const others = members.flatMap(
-      ({ origin: text, certificates: claimed, type, automaticRefresh, site }): PartnerConfig[] => {
-        const parsed = parseNodeName(text);
-        const certificates = claimed.filter(isCertificate);
-        if (!parsed.ok || text === this.origin || certificates.length === 0) return [];
-        const identity = {
-          origin: parsed.origin,
-          certificates,
-          acceptRenewedCertificates: true,
-          ...(site && { site }),
-        };
-        return [type === "allow-pull" ? { ...identity, type } : { ...identity, type, automaticRefresh }];
-      },
-    );
+    const others = memberConfigs(members, this.origin);
     this.#memberOrigins = new Set(others.map(({ origin }) => origin.text));
     return [...named, ...others];
   }
@@ -213,12 +168,12 @@ export class NodeMembership {
   /** Connects the membership to the running node, and starts the periodic exchange with other members. */
   async attach(effects: MembershipEffects, findings: NodeFindings = {}): Promise<void> {
     this.#effects = effects;
-    this.#told = originsOf(this.service);
+    this.#log.begin();
     // Apply the membership now, because the replica must know the area attribute before any write, and only the replica
     // knows which full node a site follows.
     if (this.service.areaAttribute !== undefined) await this.#apply();
     this.#findings = findings;
-    if (!this.#stopping.signal.aborted) this.#timer = setTimeout(() => this.#exchange(), 0);
+    this.#schedule.start();
   }
 
   /** Records the current settings from the configuration file. */
@@ -243,20 +198,12 @@ export class NodeMembership {
    * delay.
    */
   tellOfItself(): void {
-    if (this.#effects !== undefined) this.#running = this.#running.then(() => this.#exchangeOnce());
+    if (this.#effects !== undefined) this.#schedule.runNow();
   }
 
   async close(): Promise<void> {
     this.#stopping.abort();
-    clearTimeout(this.#timer);
-    await this.#running;
-  }
-
-  #exchange(intervalMs = FIRST_EXCHANGE_INTERVAL_MS): void {
-    this.#running = this.#exchangeOnce().then(() => {
-      const next = Math.min(2 * intervalMs, EXCHANGE_INTERVAL_MS);
-      if (!this.#stopping.signal.aborted) this.#timer = setTimeout(() => this.#exchange(next), intervalMs);
-    });
+    await this.#schedule.stop();
   }
 
   async #exchangeOnce(): Promise<void> {
@@ -293,7 +240,7 @@ export class NodeMembership {
       connect: (text, signal, isPatient) => this.#connect(text, signal, isPatient),
       keep: (state) => writeMembership(directory, state),
       onChange: () => this.#apply(),
-      report: () => this.#report(),
+      report: () => ownReport({ ...this.#node, origin: this.origin, service: this.service, findings: this.#findings }),
       announce: () => this.#node.replica.announce(),
       renewCertificate: () => this.#node.certificates.renewal.renew({ now: true, isAnother: true }),
       ...((this.#keeper || isCaller(this.#origin)) && { rename: (text: string) => this.#rename(text) }),
@@ -335,46 +282,9 @@ export class NodeMembership {
     return next === undefined ? [identity.certificate.der] : [identity.certificate.der, next];
   }
 
-  /** Warns once about a partner table that the operator has to remove from the configuration file. */
-  #warnOfTable({ origin: { text: origin }, certificates }: PartnerConfig, isVoid: boolean): void {
-    const isPinned = (der: Uint8Array): boolean => certificates.some((one) => Buffer.compare(one, der) === 0);
-    const site = this.service.sites.find((member) => member.certificates.some(isPinned));
-    if (this.#warnedOf.has(origin) || !(site || isVoid)) return;
-    this.#warnedOf.add(origin);
-    const remedy = "remove its table from server.toml";
-    if (site)
-      this.#logger.warn(
-        { event: "site_configured", origin },
-        `${origin} is configured with the certificate of the site ${site.origin}, which locks both out; ${remedy}`,
-      );
-    else
-      this.#logger.warn(
-        { event: "removed_partner_configured", origin },
-        `${origin} was removed from the cluster and is no longer a partner; ${remedy}`,
-      );
-  }
-
-  #tellOfMembers(): void {
-    const before = this.#told;
-    const after = originsOf(this.service);
-    this.#told = after;
-    const renamed = new Set([...before].map((origin) => this.service.currentOrigin(origin)));
-    for (const origin of after) {
-      if (before.has(origin) || renamed.has(origin)) continue;
-      this.#logger.info({ event: "member_joined", origin }, `${origin} joined the cluster`);
-    }
-    for (const origin of before) {
-      const now = this.service.currentOrigin(origin);
-      if (after.has(now) && now !== origin) {
-        this.#logger.info({ event: "member_renamed", origin: now, from: origin }, `${origin} was renamed to ${now}`);
-      } else if (!after.has(origin))
-        this.#logger.info({ event: "member_left", origin }, `${origin} is no longer a member`);
-    }
-  }
-
   async #apply(): Promise<void> {
     if (this.#effects === undefined) return;
-    this.#tellOfMembers();
+    this.#log.logChanges();
     const { certificates, partners, replica } = this.#effects;
     const all = this.partnersBeside(this.#fileConfig.partners);
     // A removed site becomes read-only, because its writes could never replicate.
@@ -390,40 +300,8 @@ export class NodeMembership {
     this.#applied = text;
   }
 
-  #report(): Omit<NodeReport, "key" | "atMs"> {
-    const { certificates, replica } = this.#node;
-    const { backups } = this.#findings;
-    return {
-      version: VERSION,
-      domainUuid: replica.domainUuid,
-      worst: this.#findings.worst?.(),
-      ...(backups && { backups: { last: backups.known(this.origin, this.service.backups.last) } }),
-      certificateEndsMs: certificates.identity.certificate.notAfterMs,
-      links: replica
-        .status()
-        .partners.filter(({ type }) => type !== "allow-pull")
-        .map(({ origin, state, lag }) => ({ origin, state, lagSeconds: lag?.seconds })),
-    };
-  }
-
   get #node(): MembershipEffects {
     if (this.#effects === undefined) throw new Error("The node has not started yet.");
     return this.#effects;
   }
 }
-
-/**
- * Returns whether the bytes are a valid certificate. A member can sign arbitrary bytes, and one invalid pin would make
- * the listener reject all pins.
- */
-const isCertificate = (der: Uint8Array): boolean => {
-  try {
-    const { notBeforeMs, notAfterMs } = summarizeCertificate(der);
-    return !Number.isNaN(notBeforeMs + notAfterMs);
-  } catch {
-    return false;
-  }
-};
-
-const originsOf = ({ members }: MembershipService): ReadonlySet<string> =>
-  new Set(members.flatMap(({ origin }) => origin ?? []));

@@ -1,0 +1,26 @@
+import { type PartnerConfig, parseNodeName } from "@concordat/config";
+import type { MemberPartner } from "@concordat/membership";
+import { summarizeCertificate } from "../certificates/certificate-summary.js";
+
+/** Converts members to the form that partners have in `server.toml`. Omits members without a usable name or certificate. */
+export const memberConfigs = (members: readonly MemberPartner[], ownOrigin: string): readonly PartnerConfig[] =>
+  members.flatMap(({ origin: text, certificates: claimed, type, automaticRefresh, site }): PartnerConfig[] => {
+    const parsed = parseNodeName(text);
+    const certificates = claimed.filter(isCertificate);
+    if (!parsed.ok || text === ownOrigin || certificates.length === 0) return [];
+    const identity = { origin: parsed.origin, certificates, acceptRenewedCertificates: true, ...(site && { site }) };
+    return [type === "allow-pull" ? { ...identity, type } : { ...identity, type, automaticRefresh }];
+  });
+
+/**
+ * Returns whether the bytes are a valid certificate. A member can sign arbitrary bytes, and one invalid pin would make
+ * the listener reject all pins.
+ */
+const isCertificate = (der: Uint8Array): boolean => {
+  try {
+    const { notBeforeMs, notAfterMs } = summarizeCertificate(der);
+    return !Number.isNaN(notBeforeMs + notAfterMs);
+  } catch {
+    return false;
+  }
+};

@@ -1,0 +1,54 @@
+import type { MembershipService, NodeBackup, NodeReport } from "@concordat/membership";
+import type { Replica } from "@concordat/replica";
+import type { NodeCertificates } from "../renewal/node-certificates.js";
+import { VERSION } from "../version.js";
+
+/** Stores what a node knows about its own backups and those of the other members. */
+export interface BackupReports {
+  /** Returns the backups to report to the other members, given those that they have reported. */
+  known(origin: string, reported: readonly NodeBackup[]): readonly NodeBackup[];
+  /** Remembers the newest of the reported backups. */
+  noteNewest(reported: readonly NodeBackup[]): Promise<void>;
+}
+
+/** The state of backups in the whole cluster. */
+export interface ClusterBackups {
+  /** Whether every member reports its backups. */
+  readonly isKnown: boolean;
+  /** The newest backup that any member knows of. */
+  readonly last: NodeBackup | undefined;
+}
+
+/** The information that a daemon reports about itself to the other members. */
+export interface NodeFindings {
+  /** Returns the code of the node's most severe condition. */
+  readonly worst?: () => string | undefined;
+  readonly backups?: BackupReports;
+}
+
+interface ReportingNode {
+  readonly origin: string;
+  readonly replica: Replica;
+  readonly certificates: NodeCertificates;
+  readonly service: MembershipService;
+  readonly findings: NodeFindings;
+}
+
+/** Returns the status report that this node sends to the other members. */
+export const ownReport = ({
+  origin,
+  replica,
+  certificates,
+  service,
+  findings,
+}: ReportingNode): Omit<NodeReport, "key" | "atMs"> => ({
+  version: VERSION,
+  domainUuid: replica.domainUuid,
+  worst: findings.worst?.(),
+  ...(findings.backups && { backups: { last: findings.backups.known(origin, service.backups.last) } }),
+  certificateEndsMs: certificates.identity.certificate.notAfterMs,
+  links: replica
+    .status()
+    .partners.filter(({ type }) => type !== "allow-pull")
+    .map(({ origin, state, lag }) => ({ origin, state, lagSeconds: lag?.seconds })),
+});

@@ -1,0 +1,79 @@
+import type { Member } from "../members.js";
+import { profileOf } from "../membership.js";
+import type { KeptMembership } from "./kept-membership.js";
+import type { MemberMeetings } from "./member-meetings.js";
+import type { MemberNames } from "./member-names.js";
+import { latestBackups, type NodeBackup, type NodeReport } from "./node-report.js";
+
+/** A member as this node sees it. */
+export interface SeenMember extends Member {
+  readonly isSelf: boolean;
+  /** The member's former origins that this node knows of. Commands accept them too. */
+  readonly formerOrigins: readonly string[];
+  readonly report: NodeReport | undefined;
+  /** Whether the member responded to this node's last attempt, or `undefined` before the first attempt. */
+  readonly answers: boolean | undefined;
+}
+
+export interface OwnRemoval {
+  /** The time of the removal, in milliseconds since the Unix epoch on the signing node's clock. */
+  readonly atMs: number;
+  /** The origin of the signing node if it is known, or "itself" if this node left voluntarily. */
+  readonly by: string | undefined;
+}
+
+/** Combines the signed statements with what the members have reported, for status output. It changes nothing. */
+export class MemberViews {
+  readonly #kept: KeptMembership;
+  readonly #names: MemberNames;
+  readonly #meetings: MemberMeetings;
+
+  constructor(kept: KeptMembership, names: MemberNames, meetings: MemberMeetings) {
+    this.#kept = kept;
+    this.#names = names;
+    this.#meetings = meetings;
+  }
+
+  get all(): readonly SeenMember[] {
+    return this.#kept.members.members.map((member) => this.#seen(member));
+  }
+
+  named(name: string): SeenMember {
+    return this.#seen(this.#names.find(name));
+  }
+
+  get copiedCallers(): readonly string[] {
+    return this.#kept.members.members.flatMap(({ key, origin }) =>
+      origin !== undefined && this.#meetings.isCopyOf(key) ? [origin] : [],
+    );
+  }
+
+  get removal(): OwnRemoval | undefined {
+    const { key, members, state } = this.#kept;
+    const elsewhere = this.#meetings.removalElsewhere;
+    if (this.#kept.role !== undefined && elsewhere)
+      return { atMs: elsewhere.atMs, by: this.#names.nameOf(elsewhere.key) };
+    const [first] = [...((key && members.removed.get(key)) ?? [])].sort((a, b) => a.removedAtMs - b.removedAtMs);
+    if (state === undefined || first === undefined) return undefined;
+    const { author, removedAtMs } = first;
+    return { atMs: removedAtMs, by: author === key ? "itself" : profileOf(state.membership, author)?.content.origin };
+  }
+
+  get backups(): { readonly isKnown: boolean; readonly last: readonly NodeBackup[] } {
+    const reports = this.#kept.others.map(({ key }) => this.#meetings.reportOf(key)?.backups);
+    return {
+      isKnown: reports.every((report) => report !== undefined),
+      last: latestBackups(reports.flatMap((report) => report?.last ?? [])),
+    };
+  }
+
+  #seen(member: Member): SeenMember {
+    return {
+      ...member,
+      isSelf: member.key === this.#kept.key,
+      formerOrigins: this.#names.formerOriginsOf(member.key),
+      report: this.#meetings.reportOf(member.key),
+      answers: this.#meetings.hasAnswered(member.key),
+    };
+  }
+}
