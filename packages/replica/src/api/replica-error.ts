@@ -41,6 +41,10 @@ export type ReplicaErrorCode =
   | "read_expired"
   /** No conflict has this ID. It may already have been resolved. */
   | "conflict_not_found"
+  /** The history has no transaction with this ID. Its record may have expired, or may not have arrived yet. */
+  | "transaction_not_found"
+  /** The call needs history, which is turned off. */
+  | "history_off"
   /** The token was not returned by `Replica.token`. */
   | "invalid_token"
   /** This node has no suitable partner with this origin. */

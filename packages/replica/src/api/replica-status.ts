@@ -1,5 +1,6 @@
 import type { DomainUuid, Ruv, ServerUuid } from "@concordat/crdt";
 import type { AttributeRules } from "@concordat/protocol";
+import type { HistoryStatus } from "./history.js";
 import type { PartnerType } from "./partner.js";
 import type { SiteOptions, SiteStatus } from "./site.js";
 
@@ -32,6 +33,8 @@ export interface ReplicaStatus {
   readonly rollback?: Rollback;
   /** Set once the version vector has reached a quarter of its maximum size. */
   readonly serverLimit?: ServerLimit;
+  /** Set if history has ever been turned on in the cluster. */
+  readonly history?: HistoryStatus;
 }
 
 /** A rollback of this node's disk, as revealed by a partner. Times are in microseconds since the Unix epoch. */

@@ -109,9 +109,20 @@ export interface ModifyOptions extends WriteOptions {
   readonly seen?: GivenAttributes | undefined;
 }
 
+/** The options of `Replica.transact` and `Replica.resolveConflict`. */
+export interface TransactOptions {
+  /**
+   * Says who makes the transaction, for the history. It is appended to the actor, so `by: "ann"` is recorded as
+   * `app ann`. It may have up to 200 characters, and no control characters.
+   */
+  readonly by?: string | undefined;
+}
+
 /** The outcome of a transaction, with the value that its callback returned. */
 export interface Committed<T> {
   readonly result: T;
   /** The transaction's change ID, or `undefined` if it wrote nothing. */
   readonly changeId: ChangeId | undefined;
+  /** The ID under which the history lists the transaction. It is absent if nothing was recorded. */
+  readonly transactionId?: string;
 }

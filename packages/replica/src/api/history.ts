@@ -1,0 +1,330 @@
+import type { ChangeId, Uuid } from "@concordat/crdt";
+import type { GivenDate } from "./date-value.js";
+import type { Attributes } from "./entry.js";
+
+/** The history settings, which all nodes of a cluster share. */
+export interface HistorySettings {
+  /** Whether transactions are recorded. The default is false. */
+  readonly enabled: boolean;
+  /** The total size of the records, beyond which the purge removes the oldest ones. The default is 1 GiB. */
+  readonly bytesMax: number;
+  /** The kinds whose entries are not recorded, such as sensor readings. By default, every kind is recorded. */
+  readonly excludedKinds: readonly string[];
+}
+
+/** The settings to change with `Replica.setHistory`. Omitted settings keep their value. */
+export type HistorySettingsChange = { readonly [Name in keyof HistorySettings]?: HistorySettings[Name] | undefined };
+
+/** The history settings of the cluster, and the records that this node holds. */
+export interface HistoryStatus extends HistorySettings {
+  /** The number of records. A transaction has one record for every 500 entries that it wrote. */
+  readonly records: number;
+  /** The total size of the records. */
+  readonly bytes: number;
+}
+
+/**
+ * A point in time. It is a `Date`, or an object whose `ts` is in microseconds since the Unix epoch, such as the
+ * `changeId` of a transaction.
+ */
+export type HistoryTime = GivenDate | Pick<ChangeId, "ts">;
+
+/** Selects transactions. A transaction must match every condition. */
+export interface HistoryFilter {
+  /** The IDs or short IDs of the transactions. */
+  readonly transactions?: readonly string[] | undefined;
+  /** The first words of the actor. `"token price-job"` matches `"token price-job nightly"`, but `"token price"` does not. */
+  readonly by?: string | undefined;
+  /** The earliest time, inclusive. */
+  readonly since?: HistoryTime | undefined;
+  /** The latest time, inclusive. */
+  readonly until?: HistoryTime | undefined;
+}
+
+/** The options of `Replica.history`. */
+export interface HistoryOptions extends HistoryFilter {
+  /** Returns only the transactions that wrote this entry, and only their changes to it. The entry may be deleted. */
+  readonly entry?: Uuid | undefined;
+  /** Returns the oldest transaction first. By default, the newest one is first. */
+  readonly oldestFirst?: boolean | undefined;
+  /** The maximum number of transactions on a page. The default is 100. */
+  readonly limit?: number | undefined;
+  /** The `next` cursor of the previous page. */
+  readonly after?: string | undefined;
+  /** The maximum length of `RecordedTransaction.entries`. The default is 20. Pass 0 if you need only the summary. */
+  readonly entriesMax?: number | undefined;
+}
+
+/** The options of `Replica.followHistory`. */
+export interface FollowHistoryOptions extends Pick<HistoryOptions, "by" | "entry" | "entriesMax"> {
+  /** Also yields the transactions since this time that the node already has, oldest first. */
+  readonly since?: HistoryTime | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** One page of the history. */
+export interface HistoryPage<A = Attributes> {
+  readonly transactions: readonly RecordedTransaction<A>[];
+  /** Pass this as `after` to get the next page. It is `undefined` on the last page. */
+  readonly next: string | undefined;
+}
+
+/** Identifies a recorded transaction. Both IDs are the same on every node. */
+export interface TransactionName {
+  readonly id: string;
+  /** Eight hexadecimal digits, for people to type. A short ID that several transactions share is rejected. */
+  readonly shortId: string;
+}
+
+/** One transaction in the history: who made it, when, and what it changed. */
+export interface RecordedTransaction<A = Attributes> extends TransactionName {
+  /** The time of the transaction, and the writer UUID of the node that made it. */
+  readonly changeId: ChangeId;
+  /** The actor, such as `app`, `app ann` or `token price-job`. See `actingAs`. */
+  readonly by: string;
+  /** The areas in which a site wrote. It is absent if a full node made the transaction. A site can claim any actor. */
+  readonly areas?: readonly string[];
+  /** Whether a revert has undone this transaction. For a revert, whether that revert has been reverted. */
+  readonly isReverted: boolean;
+  /** Set if the transaction is a revert, or one step of a revert. */
+  readonly revert?: RecordedRevert;
+  /** Set if the transaction resolved a conflict. */
+  readonly resolvesConflict?: true;
+  readonly summary: TransactionSummary;
+  /** The changes to the first `entriesMax` entries. */
+  readonly entries: readonly RecordedChange<A>[];
+}
+
+/** What a revert did. A large revert has several steps, which all have the ID of the first step here. */
+export interface RecordedRevert extends TransactionName {
+  /** The transactions that it undid. */
+  readonly undone: readonly TransactionName[];
+  /** The transactions that it put in force again, because it reverted an earlier revert. */
+  readonly redone: readonly TransactionName[];
+}
+
+/** The number of entries that a transaction created, changed and deleted. */
+export interface TransactionSummary {
+  readonly created: number;
+  readonly changed: number;
+  readonly deleted: number;
+  /** The stored names of the attributes that it wrote in the changed entries, sorted. */
+  readonly attributes: readonly string[];
+}
+
+/** What one transaction did to one entry. */
+export interface RecordedChange<A = Attributes> {
+  readonly uuid: Uuid;
+  /** The entry's kind, if it has one. */
+  readonly kind: string | undefined;
+  /** A deleted entry that returns counts as `created`. */
+  readonly action: "created" | "changed" | "deleted";
+  /**
+   * The previous values of the changed attributes, as the writing node saw them. A set has only the removed elements,
+   * and a map has only the changed keys. For a deletion, it has all values of the entry.
+   */
+  readonly before: Partial<A>;
+  /**
+   * The new values of the changed attributes. A set has only the added elements, and a map has only the changed keys.
+   * For a creation, it has all values of the entry.
+   */
+  readonly after: Partial<A>;
+  /** The merge type of each attribute in `before` or `after`. */
+  readonly merges: Readonly<Record<string, "register" | "set" | "map" | "counter" | "custom">>;
+}
+
+/** The options of a read as of an earlier time. */
+export interface PastOptions {
+  /** Includes the changes up to and including this time. */
+  readonly at: HistoryTime;
+}
+
+/** An entry with all changes up to some time that this node has now. */
+export interface PastEntry<A = Attributes> {
+  readonly uuid: Uuid;
+  readonly attributes: A;
+  /**
+   * False if the entry has a later change without a record, so that some values may be missing or too new. That happens
+   * if history was off, if the record has expired, or if an older version of Concordat made the change.
+   */
+  readonly isComplete: boolean;
+}
+
+/** The result of `lookup` as of an earlier time. An entry is `absent` before its creation and after its deletion. */
+export type PastLookup<A = Attributes> =
+  | { readonly kind: "live"; readonly entry: PastEntry<A> }
+  | { readonly kind: "absent"; readonly isComplete: boolean };
+
+/** The options of `Replica.deletedEntries`. The filter applies to the transaction that deleted the entry. */
+export interface DeletedEntriesOptions extends HistoryFilter, Pick<HistoryOptions, "after"> {
+  /** Returns only the entries of this kind. */
+  readonly kind?: string | undefined;
+  /** The maximum number of entries on a page. The default is 100. */
+  readonly limit?: number | undefined;
+}
+
+/** An entry that a recorded transaction deleted, and that has not returned since. */
+export interface DeletedEntry<A = Attributes> {
+  readonly uuid: Uuid;
+  /** The entry's kind, if it has one. */
+  readonly kind: string | undefined;
+  /** The last values of the entry. */
+  readonly attributes: A;
+  /** The transaction that deleted the entry. */
+  readonly deletion: Pick<RecordedTransaction, "id" | "shortId" | "changeId" | "by">;
+}
+
+/** One page of deleted entries, with the latest deletion first. */
+export interface DeletedEntriesPage<A = Attributes> {
+  readonly entries: readonly DeletedEntry<A>[];
+  /** Pass this as `after` to get the next page. It is `undefined` on the last page. */
+  readonly next: string | undefined;
+}
+
+/** The options of `Replica.revert`. */
+export interface RevertOptions {
+  /** Returns the plan, and writes nothing. */
+  readonly dryRun?: boolean | undefined;
+  /** Is appended to the actor of the revert, like the `by` of `transact`. */
+  readonly by?: string | undefined;
+  /** The maximum length of `RevertOutcome.entries` and of `RevertOutcome.skippedEntries`. The default is 100. */
+  readonly entriesMax?: number | undefined;
+  /** Is called after each step, with the number of entries that are done and the number of all entries. */
+  readonly onProgress?: ((progress: { readonly done: number; readonly total: number }) => void) | undefined;
+  /** Stops the revert after the current step. Run the same revert again to finish it. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** What a revert did, or what it would do in a dry run. */
+export interface RevertOutcome<A = Attributes> {
+  /** The IDs of the revert itself. It is `undefined` in a dry run, and if there was nothing to write. */
+  readonly revert: TransactionName | undefined;
+  /** The transactions that the filter selected, oldest first. */
+  readonly transactions: readonly TransactionName[];
+  /** The number of deleted entries that returned. */
+  readonly returned: number;
+  /** The number of entries that got earlier values. */
+  readonly changed: number;
+  /** The number of entries that were deleted. */
+  readonly deleted: number;
+  /** The number of entries that were left alone, completely or in part. An entry can be both changed and skipped. */
+  readonly skipped: number;
+  /** The changes to the first `entriesMax` entries. */
+  readonly entries: readonly RecordedChange<A>[];
+  /** The first `entriesMax` of the skipped entries. */
+  readonly skippedEntries: readonly SkippedEntry[];
+}
+
+/** An entry that a revert left alone, completely or in part. */
+export interface SkippedEntry {
+  readonly uuid: Uuid;
+  /**
+   * Why the entry was skipped:
+   *
+   * - `changed-since`: somebody else has written to it since.
+   * - `deleted-since`: somebody else has deleted it, or it has been purged.
+   * - `referenced`: the revert would delete it, but another entry refers to it.
+   * - `rejected`: the schema or a site's rights reject the earlier values, for example because one must be unique.
+   * - `not-revertible`: an attribute has a custom merge type, whose values only grow.
+   */
+  readonly reason: "changed-since" | "deleted-since" | "referenced" | "rejected" | "not-revertible";
+  /** The stored names of the attributes that were left alone. It is empty if the whole entry was left alone. */
+  readonly attributes: readonly string[];
+  /** A human-readable explanation. */
+  readonly message: string;
+}
+
+/** The calls of a replica that read and use its history. `A` is the type of an entry's attributes. */
+export interface HistoryCalls<A = Attributes> {
+  /**
+   * Turns history on or off for the whole cluster, or changes its settings. Other nodes adopt the settings with their
+   * next pull. Turning history off keeps the existing records until they expire.
+   *
+   * @throws ReplicaError `invalid_argument`, or `read_only` on a site or a read-only node.
+   *
+   * @example
+   * ```ts
+   * import { memoryStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: memoryStorage() });
+   * await replica.setHistory({ enabled: true, excludedKinds: ["reading"] });
+   * console.log(replica.status().history?.enabled); // true
+   * ```
+   */
+  setHistory(settings: HistorySettingsChange): Promise<void>;
+  /**
+   * Returns a page of the recorded transactions of all nodes, newest first. Records last as long as deletions do. A
+   * site has only the records that sites wrote in its areas.
+   *
+   * @throws ReplicaError `invalid_argument`, or `transaction_not_found` for an unknown ID in `transactions`.
+   *
+   * @example
+   * ```ts
+   * import { memoryStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: memoryStorage(), history: true });
+   * const tea = await replica.create({ name: "Tea", price: 480 });
+   * await replica.transact((tx) => tx.modify(tea, { price: 0 }), { by: "ann" });
+   *
+   * const { transactions } = await replica.history({ entry: tea, limit: 1 });
+   * for (const { by, entries } of transactions) console.log(by, entries[0]?.before, entries[0]?.after);
+   * // app ann { price: 480 } { price: 0 }
+   * ```
+   */
+  history(options?: HistoryOptions): Promise<HistoryPage<A>>;
+  /**
+   * Yields each transaction when its record reaches this node, whether it is local or replicated. The iteration ends
+   * when `signal` aborts or the replica closes.
+   *
+   * @example
+   * ```ts
+   * import { memoryStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: memoryStorage(), history: true });
+   * for await (const { by, summary } of replica.followHistory({ signal: AbortSignal.timeout(1_000) })) {
+   *   console.log(`${by} deleted ${summary.deleted} entries`);
+   * }
+   * ```
+   */
+  followHistory(options?: FollowHistoryOptions): AsyncIterable<RecordedTransaction<A>>;
+  /**
+   * Returns a page of the entries that recorded transactions have deleted, with their last values.
+   *
+   * @example
+   * ```ts
+   * import { memoryStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: memoryStorage(), history: true });
+   * await replica.delete(await replica.create({ name: "Tea" }));
+   *
+   * const { entries } = await replica.deletedEntries();
+   * console.log(entries[0]?.attributes.name, entries[0]?.deletion.by); // Tea app
+   * ```
+   */
+  deletedEntries(options?: DeletedEntriesOptions): Promise<DeletedEntriesPage<A>>;
+  /**
+   * Undoes the transactions that match `filter`, on every node. Later changes by others are left alone, and their
+   * entries are listed in the outcome. The filter must have at least one condition.
+   *
+   * A revert writes in steps of 500 entries. Running it again finishes it after an interruption, and otherwise writes
+   * nothing. It counts once even if several nodes run it. To undo a revert, pass its ID in `transactions`. The other
+   * conditions never select a revert.
+   *
+   * @throws ReplicaError `invalid_argument`, `transaction_not_found`, `history_off` or `read_only`.
+   *
+   * @example
+   * ```ts
+   * import { memoryStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: memoryStorage(), history: true });
+   * const tea = await replica.create({ name: "Tea", price: 480 });
+   * await replica.transact((tx) => tx.modify(tea, { price: 0 }), { by: "price-job" });
+   *
+   * const plan = await replica.revert({ by: "app price-job" }, { dryRun: true });
+   * console.log(plan.changed); // 1
+   * await replica.revert({ by: "app price-job" });
+   * console.log((await replica.get(tea))?.attributes.price); // 480
+   * ```
+   */
+  revert(filter: HistoryFilter, options?: RevertOptions): Promise<RevertOutcome<A>>;
+}
