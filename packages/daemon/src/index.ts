@@ -16,6 +16,7 @@ export type {
   InvitationJson,
   InviteAnswer,
   MemberJson,
+  MemberSettingsRequest,
   MembersAnswer,
   SiteAnswer,
 } from "./admin/membership-routes.js";
@@ -28,3 +29,11 @@ export { logConsoleOutput } from "./log/console-output.js";
 export { createLogger, type Logger, type LogLevel } from "./log/logger.js";
 export type { ConfigChange, SettingChange } from "./reload/config-difference.js";
 export type { ConfigDifference, ReloadOutcome } from "./reload/reload.js";
+export type {
+  CreatedTokenAnswer,
+  RevokedTokenAnswer,
+  TokenJson,
+  TokenRequest,
+  TokensAnswer,
+  UninformedJson,
+} from "./token/token-json.js";

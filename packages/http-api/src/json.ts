@@ -67,6 +67,7 @@ export {
   type Way,
 } from "./health/remedy.js";
 export { areasText } from "./health/site-conditions.js";
+export type { SiteContactJson } from "./status/site-shape.js";
 export {
   type CatchingUpJson,
   type CertificateJson,

@@ -9,6 +9,7 @@ import {
 } from "@concordat/cluster/node";
 import { parseCallerName, parseOrigin } from "@concordat/config";
 import { Problem } from "@concordat/http-api";
+import type { SiteContactJson } from "@concordat/http-api/json";
 import {
   type Areas,
   type Invitation,
@@ -68,6 +69,8 @@ export interface MemberJson {
   readonly site?: Areas;
   /** Set for a site that was told to retire and has not left yet. */
   readonly isRetiring?: true;
+  /** What the full nodes know about their contact with a site. Present only for a site, and only on a full node. */
+  readonly contact?: SiteContactJson;
   readonly isSelf: boolean;
   /**
    * Whether the member responded to this node's last attempt to contact it. Absent before the first attempt, and for
@@ -93,6 +96,15 @@ export interface SiteAnswer {
   readonly member: MemberJson;
 }
 
+/** The body of `POST /v1/admin/members/set`, which responds with the members. It has either `names` or `allSites`. */
+export interface MemberSettingsRequest {
+  /** The names or IDs of the sites to change. */
+  readonly names?: readonly string[] | undefined;
+  readonly allSites?: boolean | undefined;
+  /** How often each site is expected to connect, or 0 to expect nothing. */
+  readonly expectEveryMs: number;
+}
+
 /** The response of `GET /v1/admin/areas`, and the output of `concordat areas --json`. */
 export type AreasAnswer = AreaList;
 
@@ -104,6 +116,10 @@ export interface InvitationJson {
   readonly requiresApproval: boolean;
   /** The areas of the invited node. Present only if the invitation is for a site. */
   readonly site?: Areas;
+  /** The name that the invited node gets if it is outbound-only. */
+  readonly name?: string;
+  /** How often the invited site is expected to connect. */
+  readonly expectEverySeconds?: number;
   readonly usedBy?: string;
 }
 

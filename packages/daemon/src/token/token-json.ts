@@ -1,0 +1,53 @@
+import type { TokenScope } from "@concordat/http-api/tokens";
+
+/** An API token without its secret, as `GET /v1/admin/tokens` and `concordat token list --json` return it. */
+export interface TokenJson {
+  readonly name: string;
+  readonly scope: TokenScope;
+  readonly createdAt: string;
+  /** Absent for a token that never expires. */
+  readonly expiresAt?: string;
+  /** When the token was last used on this node, accurate to the minute. */
+  readonly lastUsedAt?: string;
+  /** Set for a cluster token, which every full node accepts. */
+  readonly everywhere?: true;
+}
+
+/** The response of `GET /v1/admin/tokens`. */
+export interface TokensAnswer {
+  readonly tokens: readonly TokenJson[];
+}
+
+/** The body of `POST /v1/admin/tokens`. */
+export interface TokenRequest {
+  readonly name: string;
+  readonly scope: TokenScope;
+  /** The token's lifetime. By default it never expires. */
+  readonly lifetimeMs?: number | undefined;
+  /** Creates a cluster token. Only an administrator can do this. */
+  readonly everywhere?: boolean | undefined;
+}
+
+/** The full nodes that do not know yet that a cluster token was created or revoked, by origin. */
+export interface UninformedJson {
+  /** The nodes that could not be reached. They learn of the change when they next meet a member. */
+  readonly unreached: readonly string[];
+  /** The nodes whose version does not support cluster tokens. They reject all cluster tokens until they are upgraded. */
+  readonly outdated: readonly string[];
+}
+
+/** The response of `POST /v1/admin/tokens`, and the output of `concordat token create --json`. */
+export interface CreatedTokenAnswer extends TokenJson {
+  /** The secret token. It is not stored, so it cannot be shown again. */
+  readonly token: string;
+  /** Present only for a cluster token. */
+  readonly uninformed?: UninformedJson;
+}
+
+/** The response of `DELETE /v1/admin/tokens/NAME`, and the output of `concordat token revoke --json`. */
+export interface RevokedTokenAnswer {
+  /** The name of the token. */
+  readonly revoked: string;
+  /** Present only for a cluster token, which is revoked with `?everywhere=true`. */
+  readonly uninformed?: UninformedJson;
+}

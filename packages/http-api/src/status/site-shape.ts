@@ -1,0 +1,34 @@
+import { listOf, shape, timeShape } from "@concordat/json";
+import * as v from "valibot";
+
+const optional = v.exactOptional;
+
+export const siteContactShape = shape({
+  isOnline: v.pipe(v.boolean(), v.description("Whether the site is connected to a full node.")),
+  lastSeenAt: optional(
+    v.pipe(timeShape, v.description("When a full node last heard from the site. Absent if none is known to have.")),
+  ),
+  writesArrivedUntil: optional(
+    v.pipe(
+      timeShape,
+      v.description(
+        "Every write that the site made before this time has arrived at a full node. Absent for a site that only reads, and if it is unknown.",
+      ),
+    ),
+  ),
+  follows: optional(
+    v.pipe(v.string(), v.description("The origin of the full node to which the site is or was last connected.")),
+  ),
+  version: optional(v.pipe(v.string(), v.description("The site's version of Concordat."))),
+  writesWaitingAt: v.pipe(
+    listOf(v.string()),
+    v.description("The origins of the full nodes at which writes from the site are waiting for a decision."),
+  ),
+  expectEverySeconds: optional(
+    v.pipe(v.number(), v.description("How often the site is expected to connect, as set with `--expect-every`.")),
+  ),
+  isOverdue: v.pipe(v.boolean(), v.description("Whether the site has been offline for longer than expected.")),
+});
+
+/** What the full nodes of a cluster know about their contact with one site. */
+export type SiteContactJson = v.InferOutput<typeof siteContactShape>;
