@@ -49,6 +49,18 @@ test("a restore returns to the state of the backup under a new server UUID, and 
   await expectConverged([a, b]);
 });
 
+test("a database that was empty when it was restored records the schema by which its entries are indexed", async () => {
+  const empty = await testNode("empty");
+  const backup = await backupOf(empty);
+  await empty.replica.setSchema({ name: { index: true } });
+
+  expect(await empty.replica.restore({ backup: inPieces(backup) })).toMatchObject({ kind: "restored", entries: 0 });
+  await empty.replica.create({ name: "first" });
+
+  expect((await empty.replica.verify()).problems).toEqual([]);
+  await closeAll([empty]);
+});
+
 test("a restore changes nothing if it would discard changes", async () => {
   const backup = await backupOf(a);
   const [late] = await createEntries(a, 1, "late");
