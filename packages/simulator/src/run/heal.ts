@@ -59,8 +59,10 @@ const isAtRest = ({ process }: SimulatedNode): boolean => process?.writes === 0 
 const endFaults = (world: World): void => {
   world.say("all faults end");
   world.rightSinceMs = world.time.nowMs;
-  world.hasForkWitness = world.nodes.some(({ ruv }) =>
-    [...ruv].some(([server, row]) => world.history.isLostHistory(row, server)),
+  // No node heals a fork on the word of a site.
+  world.hasForkWitness = world.nodes.some(
+    ({ index, ruv }) =>
+      !world.isSite(index) && [...ruv].some(([server, row]) => world.history.isLostHistory(row, server)),
   );
   world.network.heal();
   for (const [original, copy] of world.siteCopies) world.scrapSiteCopy(original, copy);

@@ -14,7 +14,9 @@ import type { World } from "./world.js";
  */
 export const isForkHidden = (world: World): boolean => {
   const { nodes, history, counts, forkedAtMs = 0, rightSinceMs, time } = world;
-  if (history.forkedWriter === undefined || !history.hasTwoHistories) return false;
+  // A run with sites records its writes in a ledger that has no change IDs, so both histories may have changes.
+  const hasTwoHistories = world.siteWrites !== undefined || history.hasTwoHistories;
+  if (history.forkedWriter === undefined || !hasTwoHistories) return false;
   if (history.isForkLeft || history.isForkInterleaved || history.isForkIgnored) return true;
   // After a running machine was cloned, one of the two nodes may keep the server UUID.
   if (nodes.filter((node) => isOfFork(node, history)).length <= (counts.has("memory-cloned") ? 1 : 0)) return false;
