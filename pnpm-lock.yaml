@@ -256,9 +256,18 @@ importers:
       '@concordat/replica':
         specifier: workspace:*
         version: link:../../packages/replica
+      '@concordat/storage':
+        specifier: workspace:*
+        version: link:../../packages/storage
+      '@fontsource-variable/inter':
+        specifier: 5.3.2
+        version: 5.3.2
       diff:
         specifier: 9.0.0
         version: 9.0.0
+      lucide-preact:
+        specifier: 1.74.0
+        version: 1.74.0(preact@11.2.0)
       preact:
         specifier: 11.2.0
         version: 11.2.0
@@ -778,16 +787,15 @@ importers:
       '@concordat/replica':
         specifier: workspace:^
         version: link:../replica
+      '@concordat/storage':
+        specifier: workspace:^
+        version: link:../storage
       '@concordat/system':
         specifier: workspace:^
         version: link:../system
       hono:
         specifier: 4.13.19
         version: 4.13.19
-    devDependencies:
-      '@concordat/storage':
-        specifier: workspace:^
-        version: link:../storage
 
   scripts/node-versions:
     optionalDependencies:
@@ -1126,6 +1134,9 @@ packages:
     engines: {node: '>=18'}
     cpu: [x64]
     os: [win32]
+
+  '@fontsource-variable/inter@5.3.2':
+    resolution: {integrity: sha512-uCZvVMkXSHx/ZIfx4ahVFFH1iyI+Lm2utPI5X12NXXfoAjWBm50tC6N9clm5vBrAl0Fm0sa5Vrnr1qYGcEs67A==}
 
   '@fontsource/inter@5.3.1':
     resolution: {integrity: sha512-RaUCOltVCcHt10SO6RK5+93r+TfQkvgqZNetztdxEfEwb/+nLNGrDryDKg3giaDv5w5b9jL3WGFh4PIBUHhRHw==}
@@ -2724,6 +2735,11 @@ packages:
   ltgt@2.2.1:
     resolution: {integrity: sha512-AI2r85+4MquTw9ZYqabu4nMwy9Oftlfa/e/52t9IjtfG+mGBbTNdAoZ3RQKLHR6r0wQnwZnPIEh/Ya6XTWAKNA==}
 
+  lucide-preact@1.74.0:
+    resolution: {integrity: sha512-DWVC7Nvz9z9F9aQHKtiY0PYP75K4+FMR8jS7ygYJH1fzIrHybAt+DHSjBIsHCC3ajnpDpQGydlZy9OIkx5NoDw==}
+    peerDependencies:
+      preact: ^10.27.2 || ^11.0.0-0
+
   lunr@2.3.9:
     resolution: {integrity: sha512-zTU3DaZaF3Rt9rhN3uBMGQD3dD2/vFQqnvZCDv4dl5iOzq2IZQqTxu90r4E5J+nP70J3ilqVCrbho2eWaeW8Ow==}
 
@@ -4005,6 +4021,8 @@ snapshots:
 
   '@esbuild/win32-x64@0.27.7':
     optional: true
+
+  '@fontsource-variable/inter@5.3.2': {}
 
   '@fontsource/inter@5.3.1': {}
 
@@ -5326,6 +5344,10 @@ snapshots:
   lru-cache@11.5.3: {}
 
   ltgt@2.2.1: {}
+
+  lucide-preact@1.74.0(preact@11.2.0):
+    dependencies:
+      preact: 11.2.0
 
   lunr@2.3.9: {}
 

@@ -2,6 +2,7 @@ import { options, render } from "preact";
 import { App } from "./components/app.js";
 import { exchangeToken, httpDaemon } from "./daemon/daemon.js";
 import { keepPlace } from "./daemon/keep-place.js";
+import { loadTypeface } from "./style/typeface.js";
 
 // Effects move focus, open dialogs and add key listeners. Run them as microtasks, before the next key event, because a
 // fast typist can press several keys before the next animation frame.
@@ -19,7 +20,7 @@ const enter = async (): Promise<void> => {
 
 const page = document.querySelector("#page");
 if (page)
-  void enter().then(() => {
+  void Promise.all([enter(), loadTypeface()]).then(() => {
     keepPlace();
     render(<App daemon={httpDaemon} />, page);
   });

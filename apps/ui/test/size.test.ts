@@ -15,7 +15,7 @@ const sources = readdirSync(new URL("../src/", import.meta.url), { recursive: tr
   .map((name) => readFileSync(new URL(`../src/${name}`, import.meta.url), "utf8"));
 
 /** The size budget, so that the web UI loads quickly over a slow connection. */
-const COMPRESSED_BYTES_MAX = 150_000;
+const COMPRESSED_BYTES_MAX = 200_000;
 
 it("keeps the compressed bundle within its size budget", () => {
   const compressed = files.reduce((sum, { bytes }) => sum + gzipSync(bytes).length, 0);
@@ -37,7 +37,7 @@ it("includes the full licence text of every bundled package", () => {
     [...source.matchAll(/from "((?:@[\w-]+\/)?[\w-]+)/g)].map(([, name]) => name),
   );
   const packages = [...new Set(imported)].filter((name) => name !== undefined && !name.startsWith("@concordat/"));
-  expect(packages.sort()).toEqual(["diff", "preact", "uplot"]);
+  expect(packages.sort()).toEqual(["@fontsource-variable/inter", "diff", "lucide-preact", "preact", "uplot"]);
   for (const name of packages) {
     const licence = readFileSync(new URL(`../node_modules/${name}/LICENSE`, import.meta.url), "utf8");
     expect(text).toContain(licence.trim());

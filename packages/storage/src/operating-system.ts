@@ -3,6 +3,7 @@ import { execFile } from "node:child_process";
 import { statfsSync } from "node:fs";
 import { constants, tmpdir, uptime } from "node:os";
 import { join } from "node:path";
+import { quoteFor, type Shell } from "./shell-quoting.js";
 
 /** The abilities in which Linux, macOS and Windows differ. */
 export interface SystemAbilities {
@@ -91,12 +92,11 @@ export const restrictToOwner = async (directory: string): Promise<void> => {
   );
 };
 
-/** Quotes `word` as one argument, if necessary: for PowerShell on Windows, and for a POSIX shell elsewhere. */
-export const shellWord = (word: string): string => {
-  if (!isWindows()) return /^[\w./@:+=,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
-  // PowerShell splits an option at a dot or a colon, and treats typographic quotes like plain ones.
-  return /^(-[\w-]*|[\w./\\][\w./\\:+=-]*)$/.test(word) ? word : `'${word.replace(/['\u2018-\u201b]/g, "$&$&")}'`;
-};
+/** Returns the shell of this operating system: PowerShell on Windows, and a POSIX shell elsewhere. */
+export const systemShell = (): Shell => (isWindows() ? "powershell" : "posix");
+
+/** Quotes `word` as one argument for the shell of this operating system, if necessary. */
+export const shellWord = (word: string): string => quoteFor(systemShell(), word);
 
 const DISK_FULL_NAMES: readonly unknown[] = ["ENOSPC", "EDQUOT", "EFBIG"];
 /** ERROR_HANDLE_DISK_FULL, ERROR_DISK_FULL, ERROR_FILE_TOO_LARGE and ERROR_DISK_QUOTA_EXCEEDED. */

@@ -1,6 +1,7 @@
 import { createApi } from "@concordat/http-api";
 import { statusJson } from "@concordat/http-api/json";
 import type { Replica } from "@concordat/replica";
+import { capabilitiesOf } from "./ui-capabilities.js";
 import type { UiSource } from "./ui-source.js";
 import { VERSION } from "./version.js";
 
@@ -25,6 +26,7 @@ export const replicaSource = (replica: Replica, { name, isReadOnly }: ReplicaSou
           partners: partners.map((partner) => ({ ...partner, certificates: [] })),
           refusedConnections: [],
         },
+        can: capabilitiesOf(status, isReadOnly),
         findings: [],
         commandSuffix: "",
         replicaName: name,

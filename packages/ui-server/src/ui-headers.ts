@@ -4,7 +4,7 @@ const NOTHING = ["'none'"];
 const OWN = ["'self'"];
 
 /**
- * Sets a content security policy that allows scripts, styles, images and data only from the UI's own origin, and
+ * Sets a content security policy that allows scripts, styles, images, fonts and data only from the UI's own origin, and
  * forbids inline code and framing.
  */
 export const uiHeaders = secureHeaders({
@@ -13,6 +13,7 @@ export const uiHeaders = secureHeaders({
     scriptSrc: OWN,
     styleSrc: OWN,
     imgSrc: OWN,
+    fontSrc: OWN,
     connectSrc: OWN,
     baseUri: NOTHING,
     formAction: NOTHING,

@@ -1,10 +1,13 @@
 import type { NodeStatusJson } from "@concordat/http-api/json";
+import type { UiCapabilities } from "./ui-capabilities.js";
 
 /** The answer to the web UI's `GET api/overview`. A source for a daemon adds its members, invitations and schema. */
 export interface UiOverview {
   /** The current time on the node's machine, in ISO 8601. */
   readonly at: string;
   readonly status: NodeStatusJson;
+  /** What the web UI may do. If it is absent, the web UI offers no changes. */
+  readonly can?: UiCapabilities;
 }
 
 /** Provides the data that the web UI displays, from a daemon or from a replica in this process. */

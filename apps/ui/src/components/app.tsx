@@ -7,22 +7,26 @@ import { useDecisions } from "../daemon/use-decisions.js";
 import { useRefresh } from "../daemon/use-refresh.js";
 import { useRoute } from "../daemon/use-route.js";
 import { useView } from "../daemon/use-view.js";
-import type { Route } from "../model/data/route.js";
+import { type AppRoute, isClusterRoute, sectionOf } from "../model/app-route.js";
+import { capabilitiesIn } from "../model/capabilities.js";
+import { setShell } from "../model/command-twin.js";
 import type { View } from "../model/view.js";
 import { ConnectionNotice } from "./connection-notice.js";
 import { DataPage } from "./data/data-page.js";
-import { Masthead } from "./masthead.js";
 import { NodePage } from "./node-page.js";
+import { ShellContext } from "./shell-context.js";
+import { Sidebar } from "./sidebar.js";
 
 export const App = ({ daemon }: { readonly daemon: Daemon }) => {
   const [view, askAgain] = useView(daemon);
   const refresh = useRefresh(daemon, askAgain);
-  // This state is kept at the root, so that the user can still undo an edit after visiting the Node page.
+  // This state is kept at the root, so that the user can still undo an edit after visiting another section.
   const acts = useActs(httpData, databaseFeed);
   const decisions = useDecisions(httpData, databaseFeed);
   const { overview, connection } = view;
-  const home: Route = { view: overview?.replicaName === undefined ? "node" : "table" };
-  const route = useRoute() ?? home;
+  const can = overview && capabilitiesIn(overview);
+  if (can) setShell(can.shell);
+  const route = availableRoute(useRoute(), can?.isDaemon === true);
   const [shown, setShown] = useState<string | undefined>();
   const title = titleOf(view, route, shown);
   useEffect(() => {
@@ -36,34 +40,54 @@ export const App = ({ daemon }: { readonly daemon: Daemon }) => {
         suffix={overview?.commandSuffix ?? ""}
         replicaName={overview?.replicaName}
       />
-      {overview && (
-        <div class={isStale ? "stale" : ""}>
-          <Masthead api={httpData} overview={overview} view={route.view} decisions={decisions} />
-          {route.view === "node" ? (
-            <NodePage daemon={daemon} view={view} overview={overview} refresh={refresh} onDone={askAgain} />
-          ) : (
-            <DataPage
-              daemon={daemon}
-              api={httpData}
-              feed={databaseFeed}
-              acts={acts}
-              decisions={decisions}
-              onTitle={setShown}
-              overview={overview}
-              route={route}
-            />
-          )}
-        </div>
+      {overview && can && (
+        <ShellContext.Provider
+          value={{
+            daemon,
+            overview,
+            can,
+            suffix: overview.commandSuffix,
+            nowMs: Date.parse(overview.at),
+            poll: askAgain,
+            onTitle: setShown,
+          }}
+        >
+          <div class={isStale ? "shell stale" : "shell"}>
+            <Sidebar api={httpData} current={sectionOf(route)} decisions={decisions} />
+            <div class="content">
+              {isClusterRoute(route) ? (
+                <NodePage daemon={daemon} view={view} overview={overview} refresh={refresh} onDone={askAgain} />
+              ) : (
+                <DataPage
+                  daemon={daemon}
+                  api={httpData}
+                  feed={databaseFeed}
+                  acts={acts}
+                  decisions={decisions}
+                  onTitle={setShown}
+                  overview={overview}
+                  route={route}
+                />
+              )}
+            </div>
+          </div>
+        </ShellContext.Provider>
       )}
     </>
   );
 };
 
+/** Returns the route to show. A replica inside an application has only the sections that show its data. */
+const availableRoute = (route: AppRoute | undefined, isDaemon: boolean): AppRoute => {
+  if (isDaemon) return route ?? { view: "overview" };
+  return route === undefined || isClusterRoute(route) ? { view: "table" } : route;
+};
+
 /** Returns the title of the browser tab for the current view. */
-const titleOf = ({ connection, overview }: View, route: Route, shown: string | undefined): string => {
+const titleOf = ({ connection, overview }: View, route: AppRoute, shown: string | undefined): string => {
   const name = overview?.replicaName ?? overview?.status.origin ?? "Concordat";
   if (connection.kind === "opening") return "Concordat";
   if (connection.kind !== "live") return `No connection: ${name}`;
-  if (route.view !== "node") return shown ?? name;
+  if (route.view !== "overview") return shown ?? name;
   return overview?.status.health === "ok" ? name : `Attention: ${name}`;
 };

@@ -1,6 +1,15 @@
+import { Check, Copy } from "lucide-preact";
 import { useState } from "preact/hooks";
+import { Button } from "./button.js";
 
-export const CommandLine = ({ command }: { readonly command: string }) => {
+export interface CommandLineProps {
+  readonly command: string;
+  /** Whether the text is a value, such as a token, instead of a command. It then has no prompt. */
+  readonly isValue?: boolean;
+}
+
+/** Renders a command with a button that copies it. */
+export const CommandLine = ({ command, isValue = false }: CommandLineProps) => {
   const [copied, setCopied] = useState(false);
   const copy = async (): Promise<void> => {
     await navigator.clipboard.writeText(command);
@@ -9,11 +18,15 @@ export const CommandLine = ({ command }: { readonly command: string }) => {
   };
   const label = copied ? "Copied" : "Copy";
   return (
-    <div class="command">
+    <div class={isValue ? "command value" : "command"}>
       <code>{command}</code>
-      <button type="button" class="quiet" aria-label={`${label}: ${command}`} onClick={() => void copy()}>
-        {label}
-      </button>
+      <Button
+        variant="quiet"
+        icon={copied ? Check : Copy}
+        title={label}
+        aria-label={`${label}: ${command}`}
+        onClick={() => void copy()}
+      />
     </div>
   );
 };

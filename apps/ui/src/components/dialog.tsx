@@ -1,5 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useId, useRef } from "preact/hooks";
+import { Button } from "./button.js";
 import { CommandLine } from "./command-line.js";
 
 export interface DialogChoice {
@@ -13,10 +14,16 @@ export interface DialogChoice {
 export interface DialogProps {
   readonly title: string;
   /** The command that is equivalent to the action. */
-  readonly command: string | undefined;
+  readonly command?: string | undefined;
   /** The label of the action button. If it is undefined, the dialog only has a Close button. */
   readonly action?: string | undefined;
   readonly isDangerous?: boolean;
+  /** Whether the content is a form. The browser then validates its fields, and Enter in a field runs the action. */
+  readonly isForm?: boolean;
+  /** Whether the action is running. The action button keeps focus, but does nothing. */
+  readonly isBusy?: boolean;
+  /** Widens the dialog for a table or a preview. */
+  readonly isWide?: boolean;
   readonly onAction: () => void;
   readonly alternative?: DialogChoice;
   readonly onClose: () => void;
@@ -25,7 +32,8 @@ export interface DialogProps {
 
 /** Renders a confirmation dialog. Escape or the first button cancels it. */
 export const Dialog = (props: DialogProps) => {
-  const { title, command, action, isDangerous, onAction, alternative, onClose, children } = props;
+  const { title, command, action, isDangerous, isForm, isBusy, isWide, onAction, alternative, onClose, children } =
+    props;
   const element = useRef<HTMLDialogElement>(null);
   const id = useId();
   useEffect(() => {
@@ -42,39 +50,62 @@ export const Dialog = (props: DialogProps) => {
     if (document.activeElement === document.body)
       element.current?.querySelector<HTMLElement>(".buttons button")?.focus();
   }, [action]);
+  const act = (): void => {
+    if (!isBusy && action !== undefined) onAction();
+  };
+  const content = (
+    <>
+      <h2 id={id}>{title}</h2>
+      {children}
+      {command !== undefined && (
+        <div class="twins">
+          <p class="twin">Equivalent command</p>
+          <CommandLine command={command} />
+          {alternative && <CommandLine command={alternative.command} />}
+        </div>
+      )}
+      <div class="buttons">
+        <Button onClick={onClose}>{action === undefined ? "Close" : "Cancel"}</Button>
+        {alternative && (
+          <Button variant={alternative.isDangerous ? "dangerous" : "primary"} onClick={alternative.onAction}>
+            {alternative.action}
+          </Button>
+        )}
+        {action !== undefined && (
+          <Button
+            variant={isDangerous ? "dangerous" : "primary"}
+            aria-disabled={isBusy}
+            {...(isForm ? { type: "submit" } : { onClick: act })}
+          >
+            {action}
+          </Button>
+        )}
+      </div>
+    </>
+  );
   return (
     <dialog
       ref={element}
+      class={isWide ? "wide" : undefined}
       aria-labelledby={id}
       onCancel={(event) => {
         event.preventDefault();
         onClose();
       }}
     >
-      <h2 id={id}>{title}</h2>
-      {children}
-      {command !== undefined && (
-        <>
-          <p class="twin">Equivalent command:</p>
-          <CommandLine command={command} />
-        </>
+      {isForm ? (
+        <form
+          class="dialog-form"
+          onSubmit={(event) => {
+            event.preventDefault();
+            act();
+          }}
+        >
+          {content}
+        </form>
+      ) : (
+        content
       )}
-      {alternative && <CommandLine command={alternative.command} />}
-      <div class="buttons">
-        <button type="button" onClick={onClose}>
-          {action === undefined ? "Close" : "Cancel"}
-        </button>
-        {alternative && <ChoiceButton {...alternative} />}
-        {action !== undefined && (
-          <ChoiceButton action={action} isDangerous={isDangerous ?? false} onAction={onAction} />
-        )}
-      </div>
     </dialog>
   );
 };
-
-const ChoiceButton = ({ action, isDangerous, onAction }: Omit<DialogChoice, "command">) => (
-  <button type="button" class={isDangerous ? "dangerous" : "primary"} onClick={onAction}>
-    {action}
-  </button>
-);

@@ -1,8 +1,8 @@
 import { useEffect, useState } from "preact/hooks";
-import { addressOf, parseRoute, type Route } from "../model/data/route.js";
+import { type AppRoute, hrefOf, parseAppRoute } from "../model/app-route.js";
 
 /** Returns the route in the URL fragment, or `undefined` if the fragment is not a route. */
-export const useRoute = (): Route | undefined => {
+export const useRoute = (): AppRoute | undefined => {
   const [hash, setHash] = useState(location.hash);
   useEffect(() => {
     const follow = (): void => setHash(location.hash);
@@ -10,9 +10,9 @@ export const useRoute = (): Route | undefined => {
     addEventListener("popstate", follow);
     return () => removeEventListener("popstate", follow);
   }, []);
-  return parseRoute(hash);
+  return parseAppRoute(hash);
 };
 
-export const goTo = (route: Route): void => {
-  location.hash = addressOf(route);
+export const goTo = (route: AppRoute): void => {
+  location.hash = hrefOf(route);
 };

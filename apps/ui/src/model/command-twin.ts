@@ -1,3 +1,4 @@
+import { quoteFor, type Shell } from "@concordat/storage/shell-quoting";
 import { type RefreshDecision, refreshOptions } from "./refresh-decision.js";
 
 /**
@@ -31,6 +32,13 @@ export const TWINS = {
     command("conflicts", "resolve", shellWord(id), ...flags),
 } as const;
 
-/** Quotes an argument for the shell if necessary. */
-export const shellWord = (text: string): string =>
-  /^[\w./:@%+=,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+/** The node's shell. A page belongs to one node, so the value is the same for every command. */
+let shell: Shell = "posix";
+
+/** Sets the shell for which `shellWord` quotes. */
+export const setShell = (nodeShell: Shell): void => {
+  shell = nodeShell;
+};
+
+/** Quotes an argument for the node's shell if necessary. */
+export const shellWord = (text: string): string => quoteFor(shell, text);

@@ -1,5 +1,8 @@
-/** The severity of a state: `well` is healthy, `under-way` is transient, and `trouble` requires action. */
-export type Tone = "well" | "under-way" | "trouble";
+/**
+ * The severity of a state: `well` is healthy, `neutral` is neither good nor bad, `under-way` is transient, `warning`
+ * deserves a look, and `trouble` requires action.
+ */
+export type Tone = "well" | "neutral" | "under-way" | "warning" | "trouble";
 
 const WELL = ["in-sync", "supply-only", "away"];
 const UNDER_WAY = ["catching-up", "refreshing", "never-connected"];

@@ -1,23 +1,14 @@
 import { Readable } from "node:stream";
 import type { UiSource } from "@concordat/ui-server";
 import type { DaemonClient, DaemonRequest } from "../client/daemon-client.js";
-import { readOverview } from "./ui-overview.js";
+import { type OverviewOptions, readOverview } from "./ui-overview.js";
 import { reloadFor } from "./ui-reload.js";
 
-export interface NodeSourceOptions {
-  /** The option to append to commands shown in the web UI, such as `-c /etc/concordat/server.toml`. */
-  readonly commandSuffix: string;
-  readonly isReadOnly: boolean;
-}
-
-export const nodeSource = (daemon: DaemonClient, { commandSuffix, isReadOnly }: NodeSourceOptions): UiSource => ({
-  overview: async (nowMs) => ({
-    ...(await readOverview(daemon, commandSuffix, nowMs)),
-    ...(isReadOnly && { isReadOnly }),
-  }),
+export const nodeSource = (daemon: DaemonClient, options: OverviewOptions): UiSource => ({
+  overview: (nowMs) => readOverview(daemon, options, nowMs),
   data: (request) => forwardToDaemon(daemon, request),
-  reload: (options) => reloadFor(daemon, options),
-  isReadOnly,
+  reload: (reload) => reloadFor(daemon, reload),
+  isReadOnly: options.isReadOnly,
 });
 
 /** The request headers to forward: write preconditions and the change feed position. */

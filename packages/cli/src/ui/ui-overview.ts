@@ -1,5 +1,6 @@
 import type { InvitationJson, MembersAnswer, NodeStatus, RuleJson } from "@concordat/daemon";
 import { commandText, type Way } from "@concordat/http-api/json";
+import { capabilitiesOf, type DaemonFacts, type UiCapabilities } from "@concordat/ui-server";
 import type { DaemonClient } from "../client/daemon-client.js";
 import { type Finding, findingOf, lastingConditions } from "../doctor/finding.js";
 
@@ -32,6 +33,8 @@ export interface Overview {
    */
   readonly at: string;
   readonly status: NodeStatus;
+  /** What the web UI may do. If it is absent, the web UI offers no changes. */
+  readonly can?: UiCapabilities;
   readonly findings: readonly ShownFinding[];
   /** The cluster's members. Present only if `[replication]` is configured. */
   readonly members?: MembersAnswer;
@@ -47,7 +50,17 @@ export interface Overview {
   readonly isReadOnly?: boolean;
 }
 
-export const readOverview = async (daemon: DaemonClient, commandSuffix: string, nowMs: number): Promise<Overview> => {
+export interface OverviewOptions {
+  /** The option to append to commands shown in the web UI, such as `-c /etc/concordat/server.toml`. */
+  readonly commandSuffix: string;
+  readonly isReadOnly: boolean;
+}
+
+export const readOverview = async (
+  daemon: DaemonClient,
+  { commandSuffix, isReadOnly }: OverviewOptions,
+  nowMs: number,
+): Promise<Overview> => {
   const status = await daemon.json<NodeStatus>({ method: "GET", path: "/v1/status" });
   const file = /^ -c (.*)$/.exec(commandSuffix)?.[1];
   const findings = lastingConditions(status).map((condition) => {
@@ -64,7 +77,27 @@ export const readOverview = async (daemon: DaemonClient, commandSuffix: string, 
   const rules = await daemon
     .json<readonly RuleJson[]>({ method: "GET", path: "/v1/admin/rules" })
     .catch(() => undefined);
-  return { at: new Date(nowMs).toISOString(), status, findings, ...membership, ...(rules && { rules }), commandSuffix };
+  const facts: DaemonFacts = {
+    role: roleOf(membership.members),
+    isOutboundOnly: status.origin?.includes("://") === false,
+    features: rules ? ["schema"] : [],
+  };
+  return {
+    at: new Date(nowMs).toISOString(),
+    status,
+    can: capabilitiesOf(status, isReadOnly, facts),
+    findings,
+    ...membership,
+    ...(rules && { rules }),
+    commandSuffix,
+    ...(isReadOnly && { isReadOnly }),
+  };
+};
+
+const roleOf = (answer: MembersAnswer | undefined): DaemonFacts["role"] => {
+  if (answer === undefined || answer.removal !== undefined) return "none";
+  if (answer.members.length === 0) return "unjoined";
+  return answer.members.find(({ isSelf }) => isSelf)?.role ?? "none";
 };
 
 const readMembership = async (daemon: DaemonClient): Promise<Pick<Overview, "members" | "invitations">> => {

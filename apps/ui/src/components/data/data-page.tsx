@@ -27,7 +27,7 @@ export interface DataPageProps {
   readonly decisions: Decisions;
   readonly onTitle: DataContext["onTitle"];
   readonly overview: Overview;
-  readonly route: Exclude<Route, { readonly view: "node" }>;
+  readonly route: Route;
 }
 
 export const DataPage = (props: DataPageProps) => {

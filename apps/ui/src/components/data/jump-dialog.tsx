@@ -1,3 +1,4 @@
+import { Search } from "lucide-preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { DataApi } from "../../daemon/data-api.js";
 import { goTo } from "../../daemon/use-route.js";
@@ -29,7 +30,8 @@ export const JumpDialog = ({ api }: { readonly api: DataApi }) => {
   };
   return (
     <>
-      <button type="button" class="quiet" aria-keyshortcuts="Control+K" onClick={() => setOpen(true)}>
+      <button type="button" class="find" aria-keyshortcuts="Control+K" onClick={() => setOpen(true)}>
+        <Search />
         Find <kbd>Ctrl K</kbd>
       </button>
       {isOpen && (

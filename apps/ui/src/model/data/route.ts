@@ -1,6 +1,6 @@
-/** The current view, as encoded in the URL fragment. */
+/** A view of the sections Data, Conflicts and History, as encoded in the URL fragment. */
 export type Route =
-  | { readonly view: "node" }
+  | { readonly view: "history" }
   | { readonly view: "conflicts" }
   | ({ readonly view: "table" } & TableRoute)
   | { readonly view: "entry"; readonly uuid: string }
@@ -31,7 +31,7 @@ export const parseRoute = (hash: string): Route | undefined => {
   const [path = "", query = ""] = hash.replace(/^#/, "").split(/\?(.*)/s);
   const parameters = new URLSearchParams(query);
   const get = (name: string): string | undefined => parameters.get(name) ?? undefined;
-  if (path === "/node") return { view: "node" };
+  if (path === "/history") return { view: "history" };
   if (path === "/conflicts") return { view: "conflicts" };
   if (path === "/data") {
     const page = Number(get("page") ?? 1);
@@ -47,7 +47,7 @@ export const parseRoute = (hash: string): Route | undefined => {
 
 export const addressOf = (route: Route): string => {
   switch (route.view) {
-    case "node":
+    case "history":
     case "conflicts":
       return `#/${route.view}`;
     case "entry":

@@ -1,0 +1,64 @@
+import { addressOf, parseRoute, type Route } from "./data/route.js";
+
+/** A view of the sections Overview, Nodes and Settings. */
+export type ClusterRoute =
+  | { readonly view: "overview" }
+  | { readonly view: "nodes" }
+  /** The page of one node. `name` is its origin or name, and is absent for the node that serves the web UI. */
+  | { readonly view: "node"; readonly name?: string | undefined }
+  | { readonly view: "settings"; readonly tab: SettingsTab };
+
+export const SETTINGS_TABS = ["schema", "backups", "tokens"] as const;
+export type SettingsTab = (typeof SETTINGS_TABS)[number];
+
+/** Any view of the web UI, as encoded in the URL fragment. */
+export type AppRoute = ClusterRoute | Route;
+
+/** An item of the sidebar. */
+export type SectionName = "overview" | "nodes" | "data" | "conflicts" | "history" | "settings";
+
+/** The last segment of the address of this node's own page. It is not a valid node name. */
+const SELF = "~";
+
+/** Returns the route in a URL fragment, or `undefined` if the fragment is not a route. */
+export const parseAppRoute = (hash: string): AppRoute | undefined => {
+  const [, section, rest] = /^#?\/(\w+)(?:\/(.+))?$/.exec(hash) ?? [];
+  // `#/node` is the address that the status page had up to version 0.4, which users may have bookmarked.
+  if (section === "overview" || section === "node") return { view: "overview" };
+  if (section === "settings") return { view: "settings", tab: SETTINGS_TABS.find((tab) => tab === rest) ?? "schema" };
+  if (section !== "nodes") return parseRoute(hash);
+  if (rest === undefined) return { view: "nodes" };
+  return rest === SELF ? { view: "node" } : { view: "node", name: decoded(rest) };
+};
+
+/** Returns the URL fragment of a route. */
+export const hrefOf = (route: AppRoute): string => {
+  switch (route.view) {
+    case "overview":
+    case "nodes":
+      return `#/${route.view}`;
+    case "node":
+      return `#/nodes/${route.name === undefined ? SELF : encodeURIComponent(route.name)}`;
+    case "settings":
+      return `#/settings/${route.tab}`;
+    default:
+      return addressOf(route);
+  }
+};
+
+export const isClusterRoute = (route: AppRoute): route is ClusterRoute =>
+  ["overview", "nodes", "node", "settings"].includes(route.view);
+
+/** Returns the item of the sidebar that a route belongs to. */
+export const sectionOf = ({ view }: AppRoute): SectionName => {
+  if (view === "node") return "nodes";
+  return (["overview", "nodes", "conflicts", "history", "settings"] as const).find((name) => name === view) ?? "data";
+};
+
+const decoded = (text: string): string => {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
+};

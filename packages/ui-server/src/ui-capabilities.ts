@@ -1,0 +1,65 @@
+import type { StatusJson } from "@concordat/http-api/json";
+import { systemShell } from "@concordat/storage/operating-system";
+import type { Shell } from "@concordat/storage/shell-quoting";
+
+/** What the web UI may do on a node. The web UI offers no other actions. */
+export interface UiCapabilities {
+  /** The shell for which the web UI quotes the commands that it prints. */
+  readonly shell: Shell;
+  /** Whether the node is a daemon. A replica inside an application has no admin API. */
+  readonly isDaemon: boolean;
+  /** Whether entries can be written. A site can write only in the areas of `status.site.writes`. */
+  readonly writeEntries: boolean;
+  /** Whether links can be paused and resumed, the data refreshed, the certificate renewed and `server.toml` reloaded. */
+  readonly operate: boolean;
+  /** Whether other nodes can be invited. */
+  readonly invite: boolean;
+  /** Whether other members can be approved, promoted, renamed and removed. */
+  readonly manageMembers: boolean;
+  /** Whether the areas of a site can be changed, and a site retired. */
+  readonly manageSites: boolean;
+  /** Whether the cluster's shared schema can be changed. */
+  readonly editSchema: boolean;
+  /** Whether backups can be made and downloaded. */
+  readonly backUp: boolean;
+  /** Whether API tokens can be created and revoked. */
+  readonly manageTokens: boolean;
+}
+
+/** The facts about a daemon that determine its capabilities. */
+export interface DaemonFacts {
+  /** The node's role. It is `unjoined` before the node invites or joins another, and `none` if it can do neither. */
+  readonly role: "administrator" | "writer" | "reader" | "unjoined" | "none";
+  readonly isOutboundOnly: boolean;
+  /** The optional parts of the admin API that the daemon has. An older daemon has fewer. */
+  readonly features: readonly string[];
+}
+
+/**
+ * Returns what the web UI may do on a node.
+ *
+ * @param isReadOnly whether the web UI was opened in read-only mode
+ * @param daemon the facts about the daemon, or `undefined` for a replica inside an application
+ */
+export const capabilitiesOf = (
+  { readOnly, site }: Pick<StatusJson, "readOnly" | "site">,
+  isReadOnly: boolean,
+  daemon?: DaemonFacts,
+): UiCapabilities => {
+  const operate = daemon !== undefined && !isReadOnly;
+  const has = (feature: string): boolean => operate && daemon.features.includes(feature);
+  const manageMembers = operate && daemon.role === "administrator";
+  const canFound = operate && daemon.role === "unjoined" && site === undefined;
+  return {
+    shell: systemShell(),
+    isDaemon: daemon !== undefined,
+    writeEntries: !isReadOnly && !readOnly && site?.writes.length !== 0,
+    operate,
+    invite: (manageMembers || canFound) && !daemon.isOutboundOnly,
+    manageMembers,
+    manageSites: manageMembers && has("site-rights"),
+    editSchema: has("schema") && site === undefined && daemon?.role !== "reader" && !readOnly,
+    backUp: operate,
+    manageTokens: has("tokens"),
+  };
+};
