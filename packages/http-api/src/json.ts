@@ -67,6 +67,16 @@ export {
   type Way,
 } from "./health/remedy.js";
 export { areasText } from "./health/site-conditions.js";
+export type {
+  DeletedEntryJson,
+  DeletedPageJson,
+  HistoryPageJson,
+  PastEntryJson,
+  RecordedChangeJson,
+  RecordedTransactionJson,
+  RevertOutcomeJson,
+  TransactionNameJson,
+} from "./history/history-json.js";
 export type { SiteContactJson } from "./status/site-shape.js";
 export {
   type CatchingUpJson,

@@ -90,6 +90,7 @@ export const statusJson = (status: ReplicaStatus, version: string, node?: NodeFa
       return { ...partnerJson(partner), message, ...(remedy && { remedy }), ...(remedies && { remedies }) };
     }),
     ...(status.site && { site: siteJson(status.site) }),
+    ...(status.history && { history: { ...status.history } }),
     ...(status.refresh && { refresh: { ...status.refresh } }),
     ...(status.rollback && { rollback: rollbackJson(status.rollback) }),
     ...(status.serverLimit && { serverLimit: serverLimitJson(status.serverLimit) }),

@@ -174,6 +174,14 @@ const serverLimitShape = shape({
   remedy: v.string(),
 });
 
+const historyShape = shape({
+  enabled: v.pipe(v.boolean(), v.description("Whether the cluster records transactions.")),
+  bytesMax: v.pipe(count, v.description("The total size beyond which the oldest records are purged.")),
+  excludedKinds: v.pipe(listOf(v.string()), v.description("The kinds whose entries are not recorded.")),
+  records: v.pipe(count, v.description("The number of records on this node.")),
+  bytes: v.pipe(count, v.description("The total size of the records on this node.")),
+});
+
 const statusEntries = {
   verdict: v.pipe(v.string(), v.description("A one-sentence summary of the node's state.")),
   health: v.picklist(["ok", "degraded"]),
@@ -190,6 +198,7 @@ const statusEntries = {
       v.description("Present only if this node is a site (a partial replica that holds only some areas)."),
     ),
   ),
+  history: optional(v.pipe(historyShape, v.description("Present if history has ever been turned on."))),
   refresh: optional(refreshShape),
   rollback: optional(
     v.pipe(rollbackShape, v.description("Present if the node has detected a rollback of its disk since it started.")),
