@@ -4,6 +4,15 @@ export { type Decision, decisionOf } from "./read/decision.js";
 export { remedyOf } from "./read/file-refusal.js";
 export { presentMembers } from "./read/foreign-values.js";
 export { CORRECT, rulesOfAll, type Schema, UnclearFile } from "./read/import-options.js";
+export { type ImportTarget, replicaTarget } from "./read/import-target.js";
+export {
+  importUpload,
+  type UploadedValue,
+  type UploadFormat,
+  type UploadOptions,
+  type UploadOutcome,
+  type UploadReport,
+} from "./read/import-upload.js";
 export { jsonRow } from "./read/json-rows.js";
 export type { DecimalSign } from "./read/local-number.js";
 export { unpacked } from "./read/open-bytes.js";

@@ -1,5 +1,6 @@
 import { createApi } from "@concordat/http-api";
 import { statusJson } from "@concordat/http-api/json";
+import { replicaTarget } from "@concordat/import";
 import type { Replica } from "@concordat/replica";
 import { capabilitiesOf } from "./ui-capabilities.js";
 import type { UiSource } from "./ui-source.js";
@@ -34,6 +35,7 @@ export const replicaSource = (replica: Replica, { name, isReadOnly }: ReplicaSou
       };
     },
     data: async (request) => api.fetch(request),
+    importTarget: replicaTarget(replica),
     isReadOnly,
   };
 };

@@ -8,6 +8,7 @@ import { HTTPException } from "hono/http-exception";
 import { sameOriginOnly } from "./same-origin.js";
 import type { UiFiles } from "./ui-files.js";
 import { uiHeaders } from "./ui-headers.js";
+import { importRoutes } from "./ui-import.js";
 import { isSame, type UiSessions } from "./ui-session.js";
 import type { UiSource } from "./ui-source.js";
 import { tableResponse } from "./ui-table.js";
@@ -84,6 +85,7 @@ export const createUiApp = (options: UiAppOptions): Hono => {
   api.get("/table", ({ req }) => tableResponse(source, new URL(req.url).searchParams));
   for (const path of DATA)
     api.all(path, bodyLimit({ maxSize: DATA_BYTES_MAX }), ({ req }) => source.data(below(req.raw)));
+  if (source.importTarget) api.route("/imports", importRoutes(source.importTarget));
   const { reload } = source;
   if (reload !== undefined) {
     api.post("/reload", async (context) =>
@@ -122,6 +124,9 @@ const DATA = [
   "/v1/schema",
   "/v1/kinds",
   "/v1/export",
+  "/v1/history",
+  "/v1/history/*",
+  "/v1/reverts",
 ];
 
 /** The request size limit, which is the same as the data API's. */

@@ -1,4 +1,5 @@
 import type { NodeStatusJson } from "@concordat/http-api/json";
+import type { ImportTarget } from "@concordat/import";
 import type { UiCapabilities } from "./ui-capabilities.js";
 
 /** The answer to the web UI's `GET api/overview`. A source for a daemon adds its members, invitations and schema. */
@@ -17,6 +18,8 @@ export interface UiSource {
   data(request: Request): Promise<Response>;
   /** Reloads the daemon's configuration. The admin routes are served only if the source has this method. */
   readonly reload?: (options: { readonly dryRun: boolean }) => Promise<object>;
+  /** The database that receives uploaded files. The import routes are served only if the source has one. */
+  readonly importTarget?: ImportTarget;
   /** Whether the web UI is read-only. */
   readonly isReadOnly: boolean;
 }

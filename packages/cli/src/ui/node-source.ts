@@ -1,12 +1,14 @@
 import { Readable } from "node:stream";
 import type { UiSource } from "@concordat/ui-server";
 import type { DaemonClient, DaemonRequest } from "../client/daemon-client.js";
+import { daemonTarget } from "../import/daemon-target.js";
 import { type OverviewOptions, readOverview } from "./ui-overview.js";
 import { reloadFor } from "./ui-reload.js";
 
 export const nodeSource = (daemon: DaemonClient, options: OverviewOptions): UiSource => ({
   overview: (nowMs) => readOverview(daemon, options, nowMs),
   data: (request) => forwardToDaemon(daemon, request),
+  importTarget: daemonTarget(daemon),
   reload: (reload) => reloadFor(daemon, reload),
   isReadOnly: options.isReadOnly,
 });

@@ -1,20 +1,9 @@
-import { randomUUID } from "node:crypto";
 import { resolve } from "node:path";
-import { parseJson } from "@concordat/json";
-import { mergeKindOf, type Replica, type Uuid } from "@concordat/replica";
-import { EntryRules } from "../write/entry-rules.js";
-import { withNotes } from "../write/import-notes.js";
-import { readImportRequest } from "../write/import-request.js";
-import { importRows } from "../write/import-rows.js";
-import { listImports } from "../write/import-runs.js";
-import { RowSearch } from "../write/row-search.js";
-import { textsAmong } from "../write/typed-row.js";
-import { decisionOf } from "./decision.js";
-import type { Schema } from "./import-options.js";
+import type { Replica, Uuid } from "@concordat/replica";
+import { replicaTarget } from "./import-target.js";
 import { openImport } from "./open-import.js";
-import { rowsOf } from "./plan.js";
-import { doubtRefusal, dryRunFailure, expectDecided, importFailure, type MatchOptions } from "./refusals.js";
-import { type SendOptions, sendRows } from "./send.js";
+import type { MatchOptions } from "./refusals.js";
+import { runImport } from "./run-import.js";
 
 /** The options of `importFile`. Each has the meaning of the `concordat import` flag with the same name. */
 export interface FileImportOptions extends Omit<MatchOptions, "textsAmong"> {
@@ -53,54 +42,15 @@ export const importFile = async (
   path: string,
   options: FileImportOptions = {},
 ): Promise<FileImportResult> => {
-  const [kind, area] = [options.kind || undefined, options.area || undefined];
-  const texts = (names: readonly string[]) => textsAmong(replica, names, kind);
-  const opened = await openImport(path, { ...options, textsAmong: texts }, schemaOf(replica));
+  const target = replicaTarget(replica);
+  const textsAmong = (names: readonly string[]) => target.textsAmong(names, options.kind || undefined);
+  const opened = await openImport(path, { ...options, textsAmong }, await target.schema());
   try {
     const file = path === "-" ? path : resolve(path);
-    const imports = await listImports(replica);
-    const last = imports.find((one) => one.file === file);
-    // An interrupted import continues under its old ID, so that an undo covers both parts.
-    const isResumed = last && !last.isComplete && last.undoneAt === undefined && file !== "-";
-    const id = isResumed ? last.id : (randomUUID() as Uuid);
-    const restarts = options.key === false ? ("new" as const) : undefined;
-    const request = { ...opened.request, id, file, kind, area, restarts, replaces: options.replace };
-    const search = await RowSearch.open(replica, request);
-    const post = ((_route: string, body: unknown) =>
-      importRows(replica, readImportRequest(parseJson(String(body))), search)) as SendOptions["post"];
-
-    const plan = await sendRows(opened.rowsBefore(), { request: { ...request, isPlan: true }, post });
-    expectDecided(path, opened.plan, plan, options);
-    const decision = decisionOf(plan, imports, file);
-    if (decision.kind === "doubt") throw doubtRefusal(path, decision.doubt);
-    const isNeedless = decision.kind === "nothing" || decision.kind === "imported-before";
-    const { dryRun } = options;
-    const chosen = {
-      ...request,
-      replaces: request.replaces || decision.kind === "put-back",
-      isPlan: dryRun,
-      isTrial: dryRun,
-    };
-    const rows = dryRun ? opened.rowsBefore() : rowsOf(opened.text, opened.plan);
-    const sent = isNeedless ? plan : await sendRows(rows, { request: chosen, post });
-    const failure = dryRun ? dryRunFailure(path, sent) : importFailure(path, sent, false);
-    if (failure) throw failure;
-
-    const isRecorded = !dryRun && (sent.written > 0 || isResumed);
-    if (isRecorded) await withNotes(replica, (notes) => notes.noteRun({ id, isComplete: true, print: sent.print }));
+    const { id, sent, missing } = await runImport(target, opened, { ...options, name: path, file, putsBack: true });
     const { created, changed: updated, same: unchanged, kept: changed, deleted } = sent.counts;
-    const { missing } = plan;
-    return { id: isRecorded ? id : undefined, created, updated, unchanged, skipped: { changed, deleted }, missing };
+    return { id, created, updated, unchanged, skipped: { changed, deleted }, missing };
   } finally {
     opened.close();
   }
 };
-
-/** Returns the attribute settings of all kinds as one schema. */
-const schemaOf = (replica: Replica): Schema =>
-  Object.fromEntries(
-    new EntryRules(replica)
-      .all()
-      .toReversed()
-      .flatMap(([schema]) => Object.keys(schema).map((name) => [name, { merge: String(mergeKindOf(schema, name)) }])),
-  );

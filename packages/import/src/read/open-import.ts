@@ -44,6 +44,8 @@ export interface OpenOptions extends ImportOptions {
 const HEAD_BYTES = 256 * 1024;
 /** The maximum number of bytes from a pipe that are buffered so that they can be read twice. */
 const HELD_BYTES_MAX = 64 * 1024 * 1024;
+/** The chunk size of a file stream. An upload is read in the same chunks, so that it gets the same plan as the file. */
+const CHUNK_BYTES = 64 * 1024;
 
 /**
  * Opens a file and reads enough of it to plan the import. Throws a `CommandError` if the user has to correct the file
@@ -56,24 +58,46 @@ export const openImport = async (file: string, options: OpenOptions, schema: Sch
     if (file !== "-") source.destroy();
   };
   const { first, isWhole, all } = await headOf(unpacked(source), bytesTotal === undefined ? HELD_BYTES_MAX : 0);
-  const planned = await planBytes(all, options, schema).catch((error: unknown) => {
-    close();
-    throw fileRefusal(file, error);
-  });
   async function* again(): AsyncGenerator<Uint8Array> {
     if (bytesTotal !== undefined) return yield* unpacked(openBytes(file));
     yield* first;
     if (!isWhole) throw new TextError("has not been read yet", 0, "");
   }
+  const planned = await planTwice(all, again, options, schema).catch((error: unknown) => {
+    close();
+    throw fileRefusal(file, error);
+  });
+  return { ...planned, close, progress: () => ({ bytes: source.bytesRead, bytesTotal }) };
+};
+
+/** Plans the import of a file that is held in memory. It throws the same errors as `openImport`. */
+export const openUpload = async (
+  name: string,
+  bytes: Uint8Array,
+  options: OpenOptions,
+  schema: Schema,
+): Promise<OpenedImport> => {
+  async function* chunks(): AsyncGenerator<Uint8Array> {
+    for (let at = 0; at < bytes.length; at += CHUNK_BYTES) yield bytes.subarray(at, at + CHUNK_BYTES);
+  }
+  const read = (): AsyncIterable<Uint8Array> => unpacked(chunks());
+  const planned = await planTwice(read(), read, options, schema).catch((error: unknown) => {
+    throw fileRefusal(name, error);
+  });
+  return { ...planned, close: () => undefined, progress: () => ({ bytes: undefined, bytesTotal: bytes.length }) };
+};
+
+/** Plans an import from `bytes`. The function `again` reads the same bytes once more, for previews. */
+const planTwice = async (
+  bytes: AsyncIterable<Uint8Array>,
+  again: () => AsyncIterable<Uint8Array>,
+  options: OpenOptions,
+  schema: Schema,
+): Promise<Omit<OpenedImport, "close" | "progress">> => {
+  const planned = await planBytes(bytes, options, schema);
   const textAgain = (): AsyncIterable<string> => strictTexts(again(), planned.encoding);
   const plan = planned.plan.kind === "ldif" ? await planWholeLdif(textAgain(), planned.plan) : planned.plan;
-  return {
-    ...planned,
-    plan,
-    close,
-    progress: () => ({ bytes: source.bytesRead, bytesTotal }),
-    rowsBefore: () => rowsOf(textAgain(), plan),
-  };
+  return { ...planned, plan, rowsBefore: () => rowsOf(textAgain(), plan) };
 };
 
 /**

@@ -2,6 +2,7 @@ import type { TextError } from "@concordat/config";
 import type { Uuid } from "@concordat/crdt";
 import type {
   ColumnMisfit,
+  DifferentValue,
   ImportedRows,
   RowOutcome,
   ScopeName,
@@ -26,6 +27,9 @@ export type ImportBatch = readonly RowText[];
 /** The first new row that could instead be an update to an existing entry. `operation` holds its line number. */
 export type Doubt = Pick<SimilarRow, "operation" | "key" | "differs">;
 
+/** A value that differs between the file and an entry. `operation` holds the line number. */
+export type RowExample = DifferentValue & { readonly uuid: Uuid };
+
 /** The maximum number of examples of each kind in an import report. */
 export const EXAMPLES_MAX = 10;
 /** The number of similar rows to keep, which is enough to distinguish a key column from coincidental matches. */
@@ -35,7 +39,7 @@ const SIMILAR_MAX = 10_000;
 export class SentRows {
   readonly counts: Record<RowOutcome, number> = { created: 0, changed: 0, same: 0, kept: 0, deleted: 0 };
   /** The first few examples of each kind. `operation` holds the line number. */
-  readonly examples: Pick<ImportedRows, "contested" | "edits"> = { contested: [], edits: [] };
+  readonly examples: Record<"contested" | "edits", RowExample[]> = { contested: [], edits: [] };
   /** The lines that refer to the same entry as an earlier line. */
   readonly doubled: { count: number; firstLine: number } = { count: 0, firstLine: 0 };
   /** The first few lines whose entries were deleted, and the first few whose key used to belong to another entry. */
@@ -76,7 +80,8 @@ export class SentRows {
     [this.key, this.isKeyRemembered] = [answer.key, answer.isKeyRemembered === true];
     this.isEdited ||= answer.isEdited || answer.contested.length > 0;
     for (const kind of ["contested", "edits"] as const)
-      this.examples[kind].push(...answer[kind].slice(0, EXAMPLES_MAX - this.examples[kind].length).map(inLine));
+      for (const one of answer[kind].slice(0, EXAMPLES_MAX - this.examples[kind].length))
+        this.examples[kind].push({ ...inLine(one), uuid: answer.uuids[one.operation] as Uuid });
     this.#similar.push(...answer.similar.slice(0, SIMILAR_MAX - this.#similar.length).map(inLine));
     for (const misfit of answer.misfits ?? [])
       if (!this.misfits.has(misfit.column)) this.misfits.set(misfit.column, misfit);

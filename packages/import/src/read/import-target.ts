@@ -1,0 +1,51 @@
+import { parseJson } from "@concordat/json";
+import { mergeKindOf, type Replica, type Uuid } from "@concordat/replica";
+import { EntryRules } from "../write/entry-rules.js";
+import { type ImportSummary, withNotes } from "../write/import-notes.js";
+import { readImportRequest } from "../write/import-request.js";
+import { importRows } from "../write/import-rows.js";
+import { listImports } from "../write/import-runs.js";
+import { RowSearch } from "../write/row-search.js";
+import { textsAmong } from "../write/typed-row.js";
+import { type UndoAnswer, undoImport } from "../write/undo-import.js";
+import type { Schema } from "./import-options.js";
+import type { SendOptions } from "./send.js";
+
+/** The database that receives an import: a replica in this process, or a daemon. */
+export interface ImportTarget {
+  /** Returns the attribute settings of all kinds as one schema. */
+  schema(): Promise<Schema>;
+  /** Lists the recorded imports, newest first. */
+  imports(): Promise<readonly ImportSummary[]>;
+  /** Returns those of the given attributes that already hold strings. */
+  textsAmong(names: readonly string[], kind: string | undefined): Promise<readonly string[]>;
+  /** Returns the function that sends the batches of one import. */
+  sender(request: SendOptions["request"]): Promise<SendOptions["post"]>;
+  /** Records that an import is complete. `print` is the fingerprint of its rows. */
+  end(id: Uuid, print: string): Promise<void>;
+  undo(id: Uuid): Promise<UndoAnswer>;
+}
+
+/** Returns the import target for a replica in this process. */
+export const replicaTarget = (replica: Replica): ImportTarget => ({
+  schema: async () => schemaOf(replica),
+  imports: () => listImports(replica),
+  textsAmong: (names, kind) => textsAmong(replica, names, kind),
+  sender: async (request) => {
+    const search = await RowSearch.open(replica, request);
+    return ((_route: string, body: unknown) =>
+      importRows(replica, readImportRequest(parseJson(String(body))), search)) as SendOptions["post"];
+  },
+  end: async (id, print) => {
+    await withNotes(replica, (notes) => notes.noteRun({ id, isComplete: true, print }));
+  },
+  undo: (id) => undoImport(replica, id),
+});
+
+const schemaOf = (replica: Replica): Schema =>
+  Object.fromEntries(
+    new EntryRules(replica)
+      .all()
+      .toReversed()
+      .flatMap(([schema]) => Object.keys(schema).map((name) => [name, { merge: String(mergeKindOf(schema, name)) }])),
+  );

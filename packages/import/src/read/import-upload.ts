@@ -1,0 +1,115 @@
+import type { Json } from "@concordat/json";
+import { CommandError } from "@concordat/system";
+import type { ImportTarget } from "./import-target.js";
+import { type OpenedImport, openUpload } from "./open-import.js";
+import { type ImportRun, type RunOptions, runImport } from "./run-import.js";
+import type { RowExample } from "./sent-rows.js";
+
+/** The options of `importUpload`. Apart from `name`, each has the meaning of the `concordat import` flag. */
+export type UploadOptions = Omit<RunOptions, "file" | "putsBack" | "textsAmong">;
+
+/** The result of importing an upload, or of a dry run. It has either an `outcome` or a `rejection`. */
+export interface UploadReport {
+  /** How the file is read. It is absent if the format is unclear. */
+  readonly format?: UploadFormat;
+  readonly outcome?: UploadOutcome;
+  /** Why the import stopped or would stop. The remedy names the options that decide. */
+  readonly rejection?: { readonly message: string; readonly remedy: string | undefined };
+}
+
+export interface UploadFormat {
+  readonly type: "CSV" | "JSON" | "LDIF";
+  readonly encoding: string;
+  /** The columns of a CSV file. Other formats have none. */
+  readonly columns: readonly { readonly name: string; readonly type: string; readonly sample: string }[];
+  readonly notes: readonly string[];
+}
+
+export interface UploadOutcome {
+  /** The ID for undoing the import. It is absent if nothing was written. */
+  readonly id: string | undefined;
+  readonly created: number;
+  readonly updated: number;
+  readonly unchanged: number;
+  /** The numbers of rows that are skipped because their entries were changed or deleted in the database. */
+  readonly skipped: { readonly changed: number; readonly deleted: number };
+  /** The number of entries that earlier imports of the same list created, and that the file no longer has. */
+  readonly missing: number;
+  /** The column by which rows are matched to entries. */
+  readonly key: string | undefined;
+  /** Whether the file is an unedited export. The dry run then shows the effect of `replace`, which reverts the entries. */
+  readonly needsReplace: boolean;
+  /** The first few values that the file changes. */
+  readonly edits: readonly UploadedValue[];
+  /** The first few values that are kept although the file has other ones. */
+  readonly kept: readonly UploadedValue[];
+}
+
+export interface UploadedValue {
+  readonly line: number;
+  readonly uuid: string;
+  readonly name: string;
+  /** The value in the database, or null if there is none. */
+  readonly here: Json;
+  readonly file: Json;
+}
+
+/**
+ * Imports a file that is held in memory, and reports the result in a form that can be sent as JSON. A file that cannot
+ * be imported is reported as a `rejection`. Other failures, such as a stopped daemon, are thrown.
+ */
+export const importUpload = async (
+  target: ImportTarget,
+  bytes: Uint8Array,
+  options: UploadOptions,
+): Promise<UploadReport> => {
+  const { name, kind, dryRun = false } = options;
+  const textsAmong = (names: readonly string[]) => target.textsAmong(names, kind || undefined);
+  let read: Pick<UploadReport, "format"> = {};
+  try {
+    const opened = await openUpload(name, bytes, { ...options, textsAmong }, await target.schema());
+    read = { format: formatOf(opened) };
+    // Only `replace` overwrites other people's changes, so that a real run never does more than its dry run showed.
+    const run = await runImport(target, opened, { ...options, file: name, putsBack: dryRun });
+    return { ...read, outcome: outcomeOf(run) };
+  } catch (error) {
+    if (!(error instanceof CommandError && REJECTIONS.includes(error.code))) throw error;
+    return { ...read, rejection: { message: [error.message, ...error.details].join(" "), remedy: error.remedy } };
+  }
+};
+
+/** The codes of the errors that are about the file. */
+const REJECTIONS = ["unreadable", "import_stopped", "other_import"];
+
+const formatOf = ({ plan, encoding }: OpenedImport): UploadFormat => {
+  if (plan.kind !== "table") return { type: plan.kind === "ldif" ? "LDIF" : "JSON", encoding, columns: [], notes: [] };
+  const columns = plan.columns.map(({ name, use, type = "as written", isSet, sample }) => ({
+    name,
+    type: use === "attribute" ? (isSet ? "set" : type) : USES[use],
+    sample,
+  }));
+  return { type: "CSV", encoding, columns, notes: plan.notes };
+};
+
+const USES = { uuid: "entry UUID", mark: "edit tracking", nothing: "ignored" } as const;
+
+const outcomeOf = ({ id, decision, sent: { counts, examples, key }, missing }: ImportRun): UploadOutcome => ({
+  id,
+  created: counts.created,
+  updated: counts.changed,
+  unchanged: counts.same,
+  skipped: { changed: counts.kept, deleted: counts.deleted },
+  missing,
+  key,
+  needsReplace: decision.kind === "put-back",
+  edits: examples.edits.map(uploadedValue),
+  kept: examples.contested.map(uploadedValue),
+});
+
+const uploadedValue = ({ operation, uuid, name, here, file }: RowExample): UploadedValue => ({
+  line: operation,
+  uuid,
+  name,
+  here,
+  file,
+});

@@ -1,0 +1,69 @@
+import { randomUUID } from "node:crypto";
+import type { Uuid } from "@concordat/replica";
+import { type Decision, decisionOf } from "./decision.js";
+import type { ImportTarget } from "./import-target.js";
+import type { OpenedImport } from "./open-import.js";
+import { rowsOf } from "./plan.js";
+import { doubtRefusal, dryRunFailure, expectDecided, importFailure, type MatchOptions } from "./refusals.js";
+import { sendRows } from "./send.js";
+import type { SentRows } from "./sent-rows.js";
+
+export interface RunOptions extends MatchOptions {
+  /** The name of the file in error messages. */
+  readonly name: string;
+  /** The name under which the import is recorded. */
+  readonly file: string;
+  readonly dryRun?: boolean | undefined;
+  /** Whether to insert rows even if another file has already imported them. */
+  readonly restart?: boolean | undefined;
+  /** Whether an unedited export reverts its entries without `replace`. */
+  readonly putsBack: boolean;
+}
+
+export interface ImportRun {
+  /** The ID for undoing the import. It is `undefined` if nothing was written. */
+  readonly id: Uuid | undefined;
+  readonly decision: Decision;
+  readonly sent: SentRows;
+  /** The number of entries that earlier imports of the same list created, and that the file no longer has. */
+  readonly missing: number;
+}
+
+/**
+ * Compares an opened file with the database, and then imports it without asking questions.
+ *
+ * @throws CommandError if the file and the options leave something open, or if a row is rejected
+ */
+export const runImport = async (
+  target: ImportTarget,
+  opened: OpenedImport,
+  options: RunOptions,
+): Promise<ImportRun> => {
+  const { name, file, dryRun, restart, putsBack } = options;
+  const imports = await target.imports();
+  const last = imports.find((one) => one.file === file);
+  // An interrupted import continues under its old ID, so that an undo covers both parts.
+  const isResumed = last && !last.isComplete && last.undoneAt === undefined && file !== "-" && !restart;
+  const attempt = randomUUID() as Uuid;
+  const id = isResumed ? last.id : attempt;
+  const restarts = restart ? ("all" as const) : options.key === false ? ("new" as const) : undefined;
+  const scope = { kind: options.kind || undefined, area: options.area || undefined };
+  const request = { ...opened.request, ...scope, id, attempt, file, restarts, replaces: options.replace };
+  const post = await target.sender(request);
+
+  const plan = await sendRows(opened.rowsBefore(), { request: { ...request, isPlan: true }, post });
+  expectDecided(name, opened.plan, plan, options);
+  const decision = decisionOf(plan, imports, file);
+  if (decision.kind === "doubt") throw doubtRefusal(name, decision.doubt);
+  const isNeedless = decision.kind === "nothing" || decision.kind === "imported-before";
+  const replaces = request.replaces || (putsBack && decision.kind === "put-back");
+  const chosen = { ...request, replaces, isPlan: dryRun, isTrial: dryRun };
+  const rows = dryRun ? opened.rowsBefore() : rowsOf(opened.text, opened.plan);
+  const sent = isNeedless ? plan : await sendRows(rows, { request: chosen, post });
+  const failure = dryRun ? dryRunFailure(name, sent) : importFailure(name, sent, false);
+  if (failure) throw failure;
+
+  const isRecorded = !dryRun && (sent.written > 0 || isResumed);
+  if (isRecorded) await target.end(id, sent.print);
+  return { id: isRecorded ? id : undefined, decision, sent, missing: plan.missing };
+};

@@ -1,0 +1,89 @@
+import { gzipSync } from "node:zlib";
+import type { UploadReport } from "@concordat/import";
+import { openReplica } from "@concordat/replica";
+import { memoryStorage } from "@concordat/storage";
+import { expect, it, onTestFinished } from "vitest";
+import { replicaSource } from "./replica-source.js";
+import { createUiApp } from "./ui-app.js";
+import { UiSessions } from "./ui-session.js";
+
+const ORIGIN = "http://127.0.0.1:8446";
+const PRODUCTS = "name=prices.csv&kind=product&key=sku";
+
+/** Opens the web UI's application for an empty replica, and signs in. */
+const open = async (isReadOnly = false) => {
+  const replica = await openReplica({ storage: memoryStorage(), attributes: { name: { required: true } } });
+  onTestFinished(() => replica.close());
+  let secrets = 0;
+  const session = new UiSessions(() => `secret-${secrets++}`);
+  const source = replicaSource(replica, { name: "test", isReadOnly });
+  const clocks = { nowMs: () => 0, awakeMs: () => 0 };
+  const app = createUiApp({ folder: "f", key: "k", session, files: new Map(), source, ...clocks, onEntry: () => {} });
+  const cookie = `concordat_ui=${session.exchange(session.newLink(0), 0)}`;
+  const post = async (path: string, body: string | Uint8Array = "", headers: object = {}): Promise<Response> =>
+    app.request(`${ORIGIN}/f/api/imports${path}`, {
+      method: "POST",
+      body,
+      headers: { host: "127.0.0.1:8446", origin: ORIGIN, cookie, ...headers },
+    });
+  const upload = async (query: string, body: string | Uint8Array) =>
+    (await (await post(`?${query}`, body)).json()) as UploadReport;
+  const prices = async () => (await replica.list()).entries.map(({ attributes }) => attributes.price).sort();
+  return { replica, source, post, upload, prices };
+};
+
+it("plans, imports and undoes an uploaded file", async () => {
+  const { post, upload, prices } = await open();
+  await upload(PRODUCTS, gzipSync("sku,name,price\nA,tea,1\nB,cup,2\n"));
+  const file = "sku,name,price\nA,tea,3\nB,cup,2\nC,pot,4\n";
+
+  const plan = await upload(`${PRODUCTS}&dry-run=true`, file);
+  expect(plan.format?.columns.map(({ name, type }) => `${name} ${type}`)).toContain("price number");
+  expect(plan.outcome).toMatchObject({ created: 1, updated: 1, unchanged: 1, key: "sku" });
+  expect(plan.outcome?.edits).toMatchObject([{ line: 2, name: "price", here: 1, file: 3 }]);
+  expect(await prices()).toEqual([1, 2]);
+
+  const { outcome } = await upload(PRODUCTS, file);
+  expect(await prices()).toEqual([2, 3, 4]);
+  expect(await (await post(`/${outcome?.id}/undo`)).json()).toMatchObject({ removed: 1, restored: 1, left: 0 });
+  expect(await prices()).toEqual([1, 2]);
+});
+
+it("reports a row that the schema rejects, together with the columns", async () => {
+  const { upload } = await open();
+  const { format, rejection } = await upload(`${PRODUCTS}&dry-run=true`, "sku,name,price\nA,tea,1\nB,,2\n");
+  expect(rejection?.message).toContain("line 3 was rejected");
+  expect(format?.columns).toHaveLength(3);
+});
+
+it("reverts entries to an unedited export only with replace", async () => {
+  const { replica, source, upload, prices } = await open();
+  const uuid = await replica.create({ name: "tea", price: 1 });
+  const exported = await (await source.data(new Request("http://localhost/v1/export"))).text();
+  await replica.modify(uuid, { price: 2 });
+  const plan = await upload("name=all.ndjson&dry-run=true", exported);
+  expect(plan.outcome).toMatchObject({ needsReplace: true, updated: 1 });
+  await upload("name=all.ndjson", exported);
+  expect(await prices()).toEqual([2]);
+  await upload("name=all.ndjson&replace=true", exported);
+  expect(await prices()).toEqual([1]);
+});
+
+it.each(["key=sku", `${PRODUCTS}&dry-run=false`, `${PRODUCTS}&dryrun=true`, `${PRODUCTS}&no-key=true`])(
+  "rejects the options %s without writing",
+  async (query) => {
+    const { post, prices } = await open();
+    expect((await post(`?${query}`, "sku,name,price\nA,tea,1\n")).status).toBe(400);
+    expect(await prices()).toEqual([]);
+  },
+);
+
+it("accepts an upload only from the web UI's own session, within the size limit, and not in read-only mode", async () => {
+  const file = "sku,name,price\nA,tea,1\n";
+  const { post, prices } = await open();
+  expect((await post(`?${PRODUCTS}`, file, { cookie: "" })).status).toBe(401);
+  expect((await post(`?${PRODUCTS}`, file, { origin: "http://127.0.0.1:8447" })).status).toBe(403);
+  expect((await post(`?${PRODUCTS}`, file, { "content-length": `${2 ** 26 + 1}` })).status).toBe(413);
+  expect(await prices()).toEqual([]);
+  expect((await (await open(true)).post(`?${PRODUCTS}`, file)).status).toBe(403);
+});
