@@ -1,10 +1,11 @@
 import type { UniquePolicy } from "@concordat/crdt";
 import { DEFAULT_LIMITS, type ProtocolLimits } from "@concordat/protocol";
 import type { Storage } from "@concordat/storage";
-import { expectKnownOptions } from "./api/arguments.js";
+import { expectKnownOptions, unknownOptions } from "./api/arguments.js";
 import type { CertificateExchange } from "./api/certificate-exchange.js";
 import type { Kinds } from "./api/entry-kinds.js";
 import { LIVE_DEFAULTS, type LiveChanges } from "./api/live-settings.js";
+import { expectOptionValues } from "./api/option-values.js";
 import type { PartnerOptions } from "./api/partner.js";
 import { type Clock, type CreateHash, type Log, type Random, SILENT_LOG } from "./api/ports.js";
 import type { Schema } from "./api/schema.js";
@@ -76,7 +77,7 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
 }
 
 /** The default of every option. It also serves as the list of known options, so that misspelled ones are rejected. */
-const DEFAULTS = {
+export const DEFAULTS = {
   storage: undefined,
   attributes: {},
   kinds: undefined,
@@ -109,10 +110,17 @@ export type ReplicaSettings = {
 /**
  * Fills in the defaults of omitted options.
  *
- * @throws ReplicaError `invalid_argument` for a misspelled option.
+ * @throws ReplicaError `invalid_argument` for a misspelled option or an invalid value.
  */
 export const settingsOf = (options: ReplicaOptions): ReplicaSettings => {
   expectKnownOptions(options, DEFAULTS);
+  expectOptionValues(options, DEFAULTS);
   const names = Object.keys(DEFAULTS) as (keyof ReplicaOptions)[];
   return Object.fromEntries(names.map((name) => [name, options[name] ?? DEFAULTS[name]])) as unknown as ReplicaSettings;
+};
+
+/** Logs the options that `openReplica` does not know. It accepts them, because applications pass their whole configuration. */
+export const warnOfUnknownOptions = (options: ReplicaOptions, log: Log): void => {
+  for (const option of unknownOptions(options, DEFAULTS))
+    log.warn("option_ignored", `openReplica() has no option ${JSON.stringify(option)}, and ignores it.`, { option });
 };

@@ -1,13 +1,13 @@
 import type { EntryLimits } from "@concordat/protocol";
 import type { Storage } from "@concordat/storage";
-import { expectStorage } from "./api/arguments.js";
+import { expectStorage, expectTaskOptions } from "./api/arguments.js";
 import type { RestoreOptions, RestoreOutcome } from "./api/replacement.js";
 import { contentOf, openedOrReason, withCurrent } from "./database/current-database.js";
 import type { Database } from "./database/database.js";
 import { storedEntryLimits } from "./database/rows.js";
 import { restore } from "./replacement/restore.js";
 import { StagingDatabases } from "./replacement/staging-databases.js";
-import { type ReplicaOptions, settingsOf } from "./replica-options.js";
+import { DEFAULTS, type ReplicaOptions, settingsOf } from "./replica-options.js";
 import { Mutex } from "./runtime/mutex.js";
 
 /** The options of `restoreStorage`: those of `Replica.restore`, and the relevant ones of `openReplica`. */
@@ -35,6 +35,7 @@ export interface RestoreStorageOptions
  * ```
  */
 export const restoreStorage = async (options: RestoreStorageOptions): Promise<RestoreOutcome> => {
+  expectTaskOptions(options, { backup: true, discardLocalChanges: true, onProgress: true, signal: true, ...DEFAULTS });
   const settings = settingsOf(options);
   const { random, storage } = settings;
   expectStorage(storage);

@@ -2,6 +2,7 @@ import { parseUuid, type Uuid } from "@concordat/crdt";
 import type { Storage } from "@concordat/storage";
 import { isRecord } from "./is-record.js";
 import { misspelt } from "./misspelt.js";
+import { expectOptionValues } from "./option-values.js";
 import { messageOf, ReplicaError } from "./replica-error.js";
 
 /** Lists every option of a call. The compiler rejects a list that omits an option. */
@@ -27,9 +28,22 @@ export const expectKnownOptions = <T extends object>(options: T | undefined, kno
   }
 };
 
+/** Returns the names of the options that are set but not in `known`. */
+export const unknownOptions = <T extends object>(options: T, known: KnownOptions<T>): string[] =>
+  Object.keys(options).filter((name) => !Object.hasOwn(known, name) && options[name as keyof T] !== undefined);
+
 /**
- * Rejects every option that is not in `known`. Calls that read or write entries use it, because ignoring one of their
- * options would give a wrong result.
+ * Checks the options of a maintenance or replication call: their names, and the values that it would misread.
+ *
+ * @throws ReplicaError `invalid_argument`.
+ */
+export const expectTaskOptions = <T extends object>(options: T | undefined, known: KnownOptions<T>): void => {
+  expectOnlyOptions(options, known);
+  expectOptionValues(options, known);
+};
+
+/**
+ * Rejects every option that is not in `known`, because ignoring it would give a wrong result.
  *
  * @throws ReplicaError `invalid_argument`.
  */

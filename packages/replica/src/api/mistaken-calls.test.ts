@@ -5,12 +5,16 @@ import {
   type AttributeChanges,
   checkBackup,
   defineKinds,
+  type Log,
   openReplica,
   ReplicaError,
+  type ReplicaOptions,
+  restoreStorage,
   type Schema,
   type Transaction,
 } from "../index.js";
 import { closeAll, expectSound, type TestNode, testNode } from "../testing/test-topology.js";
+import { SILENT_LOG } from "./ports.js";
 
 let node: TestNode;
 
@@ -209,6 +213,54 @@ test("rejects a misspelled partner option both at startup and later", async () =
   const refused = expect.objectContaining({ message: expect.stringContaining('Did you mean "automaticRefresh"') });
   expect(() => node.replica.setPartners(partners)).toThrow(refused);
   await expect(openReplica({ storage: memoryStorage(), partners })).rejects.toEqual(refused);
+});
+
+test("maintenance calls reject an option that they would ignore", async () => {
+  const { replica } = node;
+  const unknown = { dryRun: true } as object;
+  const backup = replica.backup();
+  const calls = [
+    () => replica.refresh(unknown),
+    () => replica.restore({ backup, ...unknown }),
+    () => restoreStorage({ storage: memoryStorage(), backup, ...unknown }),
+    () => checkBackup(backup, unknown),
+    () => replica.compact(unknown),
+    () => replica.verify(unknown),
+    () => replica.compareWith("repl://x", unknown),
+    () => replica.conflicts(unknown),
+    () => replica.waitFor(replica.token(), unknown),
+    () => replica.waitUntilSent(unknown),
+    async () => replica.backup(unknown),
+    async () => replica.changes(unknown),
+    async () => replica.adjust(unknown),
+    async () => replica.reconnectPartner("repl://x", unknown),
+  ];
+  for (const call of calls) await expect(call(), `${call}`).rejects.toThrow('Unknown option "dryRun"');
+});
+
+test("rejects an option value that would be misread", async () => {
+  const { replica } = node;
+  const open = (options: object) => () => openReplica({ storage: memoryStorage(), ...options });
+  const partner = (options: object) => open({ partners: [{ origin: "repl://x", type: "allow-pull", ...options }] });
+  const calls = [
+    [open({ uniqueConflict: "latest" }), 'uniqueConflict must be one of "earliest", "all", but got "latest"'],
+    [open({ pollIntervalMs: "15s" }), "pollIntervalMs must be a number of milliseconds"],
+    [partner({ type: "push" }), "type must be one of"],
+    [partner({ reads: ["north"] }), "site: { reads, writes }"],
+    [() => replica.refresh({ discardLocalChanges: "false" as never }), "discardLocalChanges must be true or false"],
+    [async () => replica.adjust({ changelogMaxAgeMs: Number.NaN }), "but got NaN"],
+  ] as const;
+  for (const [call, message] of calls) await expect(call()).rejects.toThrow(message);
+});
+
+test("openReplica accepts the application's other settings, and logs them", async () => {
+  const ignored: unknown[] = [];
+  const log: Log = { ...SILENT_LOG, warn: (event, _, fields) => ignored.push([event, fields]) };
+  const partners = [{ origin: "repl://x", type: "allow-pull", label: "Leeds" }];
+  const options = { storage: memoryStorage(), log, partners, httpPort: 8080, readOnly: 1 };
+  const replica = await openReplica(options as object as ReplicaOptions);
+  expect(ignored).toEqual([["option_ignored", { option: "httpPort" }]]);
+  await replica.close();
 });
 
 test("accepts attributes in an object with a custom toStringTag", async () => {

@@ -1,4 +1,5 @@
 import type { Row } from "@concordat/storage";
+import { expectTaskOptions } from "../../api/arguments.js";
 import type { BackupProgress, CompactOptions } from "../../api/maintenance.js";
 import type { CreateHash } from "../../api/ports.js";
 import { SPACES } from "../../database/key-space.js";
@@ -37,11 +38,13 @@ export interface BackupSummary extends Omit<BackupHeader, "seen" | "identity"> {
  * console.log(`The backup is intact, and has ${totals.liveEntries} entries.`);
  * ```
  */
-export const checkBackup = (
+export const checkBackup = async (
   backup: AsyncIterable<Uint8Array>,
-  { onProgress, createHash = systemHash }: CheckBackupOptions = {},
-): Promise<BackupSummary> =>
-  readBackup(backup, createHash, async ({ header: { seen: _, identity, ...description }, pages, checksums }) => {
+  options: CheckBackupOptions = {},
+): Promise<BackupSummary> => {
+  expectTaskOptions(options, { onProgress: true, createHash: true });
+  const { onProgress, createHash = systemHash } = options;
+  return readBackup(backup, createHash, async ({ header: { seen: _, identity, ...description }, pages, checksums }) => {
     const bytes = await takePages(pages, description.totals, { onProgress });
     return {
       ...description,
@@ -50,6 +53,7 @@ export const checkBackup = (
       sha256: hexadecimal(checksums.last),
     };
   });
+};
 
 /**
  * Reads only the header of a backup. Use `checkBackup` to find out whether the rest is intact.

@@ -1,0 +1,54 @@
+import { ReplicaError } from "./replica-error.js";
+
+/** Describes what an option takes, or returns `undefined` if `value` is acceptable. */
+type ValueCheck = (value: unknown) => string | undefined;
+
+const oneOf =
+  (...choices: readonly string[]): ValueCheck =>
+  (value) =>
+    choices.includes(value as string) ? undefined : `one of ${choices.map((one) => JSON.stringify(one)).join(", ")}`;
+
+/** Applications pass truthy values such as `1` on purpose, but a string such as `"false"` would mean its opposite. */
+const flag: ValueCheck = (value) =>
+  typeof value === "string" && /^(false|0|no|off)$/i.test(value) ? "true or false" : undefined;
+
+const duration: ValueCheck = (value) =>
+  typeof value !== "object" && Number(value) >= 0 ? undefined : "a number of milliseconds";
+
+/** An option has the same meaning in every call that takes it. */
+const CHECKS: Readonly<Record<string, ValueCheck>> = {
+  rules: oneOf("own", "domain"),
+  uniqueConflict: oneOf("earliest", "all"),
+  remedies: oneOf("calls", "commands"),
+  type: oneOf("mutual-pull", "pull", "allow-pull"),
+  localDeletions: oneOf("keep", "undo"),
+  readOnly: flag,
+  keepReplacedDatabase: flag,
+  mayDiscard: flag,
+  automaticRefresh: flag,
+  calls: flag,
+  discardLocalChanges: flag,
+  keepLocalChanges: flag,
+  pollIntervalMs: duration,
+  clockSkewMaxMs: duration,
+  changelogMaxAgeMs: duration,
+  switchAfterMs: duration,
+  timeoutMs: duration,
+};
+
+/**
+ * Rejects the values that a call would misread, such as `discardLocalChanges: "false"`.
+ *
+ * @param known the options of the call. Other members of `options` are not checked.
+ * @throws ReplicaError `invalid_argument`.
+ */
+export const expectOptionValues = (options: object | undefined, known: object): void => {
+  for (const name in options) {
+    const value: unknown = options[name as never];
+    if (value === undefined || value === null || !Object.hasOwn(known, name)) continue;
+    const takes = CHECKS[name]?.(value);
+    if (takes === undefined) continue;
+    const shown = typeof value === "string" ? JSON.stringify(value.slice(0, 60)) : String(value);
+    throw new ReplicaError("invalid_argument", `The option ${name} must be ${takes}, but got ${shown}.`);
+  }
+};
