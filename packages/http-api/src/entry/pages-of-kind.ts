@@ -16,7 +16,7 @@ export const pagesOfKind =
     const entries: Entry[] = [];
     let next: string | undefined = after;
     let refused: number = 0;
-    let where: Where = test ? filterWhere(test.filter, kind.schema) : {};
+    let where: Where = test ? filterWhere(test.filter, kind.schema, true) : {};
     do {
       try {
         const page = await kind.page({ where, ...order, limit: limit - entries.length + spare, after: next });

@@ -38,10 +38,18 @@ const shownValue = v.exactOptional(v.unknown());
 export const totalsShape = shape({
   totals: listOf(
     shape({
+      group: v.exactOptional(
+        v.pipe(
+          v.record(v.string(), v.unknown()),
+          v.description(
+            "The value of each `by` attribute. An attribute is absent if the entries of the group lack it.",
+          ),
+        ),
+      ),
       value: v.exactOptional(
         v.pipe(
           v.unknown(),
-          v.description("The value of the `by` attribute. Absent for the group of entries that lack it."),
+          v.description("The value of the `by` attribute, if there is only one. Absent for the entries that lack it."),
         ),
       ),
       count: v.pipe(v.number(), v.description("The number of entries.")),

@@ -9,7 +9,7 @@ export interface Sorting {
 }
 
 /**
- * Pages through entries sorted by an ordered attribute. Reading throws the problem `invalid_parameter` or
+ * Pages through entries sorted by an attribute. Reading throws the problem `invalid_parameter` or
  * `invalid_cursor`.
  */
 export const sortedPages = (
@@ -18,7 +18,7 @@ export const sortedPages = (
   { attribute, reverse }: Sorting,
 ): ReadPage => {
   return async (options) => {
-    const where: Where = test ? filterWhere(test.filter, replica.schema) : {};
+    const where: Where = test ? filterWhere(test.filter, replica.schema, false) : {};
     const accepted = test && { filter: test.accepted };
     try {
       return await replica.query({ ...options, ...accepted, where, orderBy: attribute, reverse });

@@ -1,44 +1,84 @@
 import { Problem, valueToJson } from "@concordat/json";
-import { attributesByKind, GroupTotals, type Replica } from "@concordat/replica";
+import {
+  declaredKinds,
+  type EntryTotalsOptions,
+  type Replica,
+  ReplicaError,
+  totalsOfEntries,
+} from "@concordat/replica";
 import type * as v from "valibot";
 import type { Filter } from "../filter/filter.js";
+import { attributesOfFilter } from "../filter/filter-plan.js";
 import { filterPredicate } from "../filter/filter-predicate.js";
+import { filterWhere } from "../filter/filter-where.js";
+import { HTTP_LIMITS } from "../request/http-limits.js";
+import { invalidParameter } from "../request/query-parameters.js";
+import { ofKind } from "./kind-page.js";
 import type { totalsShape } from "./schema-shape.js";
 
 type TotalsJson = v.InferOutput<typeof totalsShape>;
 
-/** The maximum number of groups, which is more than anyone would read. */
-const GROUPS_MAX = 10_000;
+export const PERIODS = ["day", "week", "month"] as const;
 
-export interface TotalsOptions {
+/** The parameters of `GET /v1/totals`. */
+export interface TotalsParameters {
   readonly filter: Filter | undefined;
-  readonly of: string | undefined;
-  readonly by: string | undefined;
+  readonly by: readonly string[];
+  readonly kind?: string;
+  readonly of?: string;
+  readonly per?: string;
+  readonly timeZone?: string;
 }
 
 /**
- * Computes totals by scanning a snapshot of all entries. Throws the problem `invalid_parameter` if there are too many
- * groups.
+ * Computes totals in one pass over a snapshot.
+ *
+ * @throws Problem `invalid_parameter` for invalid groupings, or if there are too many groups.
  */
-export const totalsToJson = async (replica: Replica, { filter, of, by }: TotalsOptions): Promise<TotalsJson> => {
-  const shown = attributesByKind(replica);
-  const accepts = filter && filterPredicate(filter);
-  const totals = new GroupTotals(of, by);
-  for await (const entry of replica.entries()) {
-    const attributes = shown(entry);
-    if (accepts?.(attributes) ?? true) totals.add(attributes);
-    if (totals.size > GROUPS_MAX)
-      throw new Problem(
-        "invalid_parameter",
-        `Cannot group by ${by}, because it has more than ${GROUPS_MAX} distinct values.`,
-      );
-  }
+export const totalsToJson = async (replica: Replica, parameters: TotalsParameters): Promise<TotalsJson> => {
+  const { by, kind, of } = parameters;
+  const isDeclared = declaredKinds(replica).some(({ name }) => name === kind);
+  const filter = kind === undefined || isDeclared ? parameters.filter : ofKind(kind, parameters.filter);
+  const groups = await totalsOfEntries(replica, {
+    kind: isDeclared ? kind : undefined,
+    of,
+    by: groupingsOf(parameters),
+    filter: filter && {
+      accepts: filterPredicate(filter),
+      names: attributesOfFilter(filter),
+      impliedWhere: (schema, isOfKind) => filterWhere(filter, schema, isOfKind),
+    },
+    groupsMax: HTTP_LIMITS.groupsMax,
+  }).catch((error: unknown) => {
+    const isInvalid = error instanceof ReplicaError && error.code === "invalid_argument";
+    throw isInvalid ? new Problem("invalid_parameter", error.message, { cause: error }) : error;
+  });
   return {
-    totals: [...totals.groups].map(([value, { count, sum, min, max }]) => ({
-      ...(value !== undefined && { value: valueToJson(value) }),
-      count,
-      ...(min !== undefined && max !== undefined && { min: valueToJson(min), max: valueToJson(max) }),
-      ...(min !== undefined && !Number.isNaN(sum) && { sum }),
-    })),
+    totals: groups.map(({ values, total: { count, sum, min, max } }) => {
+      const group = values.flatMap((value, at) => (value === undefined ? [] : [[by[at], valueToJson(value)] as const]));
+      return {
+        ...(by.length > 0 && { group: Object.fromEntries(group) }),
+        ...(by.length === 1 && group[0] && { value: group[0][1] }),
+        count,
+        ...(min !== undefined && max !== undefined && { min: valueToJson(min), max: valueToJson(max) }),
+        ...(min !== undefined && !Number.isNaN(sum) && { sum }),
+      };
+    }),
   };
+};
+
+const groupingsOf = ({ by, per, timeZone }: TotalsParameters): EntryTotalsOptions["by"] => {
+  if (by.length > HTTP_LIMITS.groupingsMax)
+    throw invalidParameter(`by can be given at most ${HTTP_LIMITS.groupingsMax} times.`);
+  if (new Set(by).size < by.length) throw invalidParameter("by names an attribute twice. Remove one of them.");
+  const groupings = by.map((attribute) => ({ attribute }));
+  if (per === undefined && timeZone !== undefined)
+    throw invalidParameter("timeZone has no effect without per. Add per=day, or remove timeZone.");
+  if (per === undefined) return groupings;
+  const period = PERIODS.find((one) => one === per);
+  if (period === undefined)
+    throw invalidParameter(`per must be day, week or month, but got ${JSON.stringify(per.slice(0, 60))}.`);
+  const last = groupings.pop();
+  if (last === undefined) throw invalidParameter("per needs an attribute that holds dates, as in by=placedAt&per=day.");
+  return [...groupings, { ...last, per: period, timeZone: timeZone ?? "UTC" }];
 };

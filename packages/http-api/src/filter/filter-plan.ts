@@ -23,6 +23,16 @@ const isIndexed = (schema: Schema, path: string): boolean => {
   return index === true || ordered === true || reference === true;
 };
 
+/** Returns the attributes that a filter may read, or `undefined` if it searches all of them. */
+export const attributesOfFilter = (filter: Filter): readonly string[] | undefined => {
+  if (filter.kind === "search") return undefined;
+  if (filter.kind === "not") return attributesOfFilter(filter.filter);
+  // Each dot of a path is either part of the attribute's name or leads into its value.
+  if ("path" in filter) return filter.path.split(".").map((_, at, parts) => parts.slice(0, at + 1).join("."));
+  const parts = filter.filters.map(attributesOfFilter);
+  return parts.includes(undefined) ? undefined : (parts.flat() as string[]);
+};
+
 /** Returns whether an attribute could hold the operand. Null means a missing value, so it cannot be stored. */
 export const isStorable = (operand: FilterOperand): operand is Exclude<FilterOperand, null> => {
   if (typeof operand === "string") return !HALF_OF_A_PAIR.test(operand);

@@ -1,3 +1,4 @@
+import { PERIODS } from "../entry/totals-json.js";
 import { HTTP_LIMITS } from "../request/http-limits.js";
 import { answer, inHeader, inPath, inQuery, operation } from "./operation.js";
 
@@ -51,10 +52,28 @@ export const schemaPaths = {
   "/v1/totals": {
     get: operation({
       operationId: "readTotals",
-      summary: "Count entries and sum an attribute, optionally grouped by another attribute",
+      summary: "Count entries and sum an attribute, optionally grouped by attributes and calendar periods",
       parameters: [
         inQuery("of", "The attribute to sum."),
-        inQuery("by", "The attribute to group by."),
+        inQuery(
+          "by",
+          "An attribute to group by. Repeat the parameter to group by several. The rows are sorted by group.",
+          {
+            anyOf: [
+              { type: "string" },
+              { type: "array", items: { type: "string" }, maxItems: HTTP_LIMITS.groupingsMax },
+            ],
+          },
+        ),
+        inQuery(
+          "per",
+          "Groups the dates of the last `by` attribute by calendar period. A week is named by its Monday.",
+          {
+            type: "string",
+            enum: PERIODS,
+          },
+        ),
+        inQuery("timeZone", "The IANA time zone of the periods, such as `Europe/Zurich`. The default is UTC."),
         inQuery("kind", "Include only entries of this kind."),
         inQuery("filter", "A filter, as in `GET /v1/entries`."),
         inQuery("search", "Search words, as in `GET /v1/entries`."),

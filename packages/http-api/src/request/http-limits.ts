@@ -15,6 +15,10 @@ export const HTTP_LIMITS = {
   pageEntriesMax: 10_000,
   pageEntriesDefault: 100,
   pageConflictsMax: 1_000,
+  /** The maximum number of groups in totals, which is more than anyone would read. */
+  groupsMax: 10_000,
+  /** The maximum number of attributes by which totals are grouped. */
+  groupingsMax: 8,
   /** A page ends early after this many UTF-16 code units of JSON, so that pages of large entries fit into memory. */
   pageCharactersMax: 8 * 1024 * 1024,
   /** Proxies close an idle connection after 30 s at the earliest. */

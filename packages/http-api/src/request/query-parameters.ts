@@ -9,8 +9,22 @@ import { HTTP_LIMITS } from "./http-limits.js";
 export const queryOf = <const Name extends string>(
   { req }: Context,
   ...known: readonly Name[]
+): { readonly [N in Name]?: string } => singleValues(Object.entries(req.queries()), known);
+
+/** Like `queryOf`, but the parameter `repeatable` may be given any number of times. Its values are in `list`. */
+export const queryWithList = <const Name extends string>(
+  { req }: Context,
+  repeatable: string,
+  ...known: readonly Name[]
+): { readonly list: readonly string[] } & { readonly [N in Name]?: string } => {
+  const others = Object.entries(req.queries()).filter(([name]) => name !== repeatable);
+  return { ...singleValues(others, [...known, repeatable as Name]), list: req.queries(repeatable) ?? [] };
+};
+
+const singleValues = <Name extends string>(
+  queries: readonly (readonly [string, readonly string[]])[],
+  known: readonly Name[],
 ): { readonly [N in Name]?: string } => {
-  const queries = Object.entries(req.queries());
   for (const [name, values] of queries) {
     if (!(known as readonly string[]).includes(name))
       throw invalidParameter(

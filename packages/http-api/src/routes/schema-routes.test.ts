@@ -65,8 +65,8 @@ it("upserts orders by their number, and sums them by customer", async () => {
   expect(await totals("kind=order&of=total")).toEqual({ totals: [{ count: 4, sum: 14, min: 1, max: 7 }] });
   const { totals: byCustomer } = await totals("of=total&by=customer&filter=number%20lt%209");
   expect(byCustomer).toHaveLength(3);
-  expect(byCustomer).toContainEqual({ value: "Ann", count: 2, sum: 7, min: 1, max: 6 });
-  expect(byCustomer).toContainEqual({ count: 1 });
+  expect(byCustomer).toContainEqual({ group: { customer: "Ann" }, value: "Ann", count: 2, sum: 7, min: 1, max: 6 });
+  expect(byCustomer).toContainEqual({ group: {}, count: 1 });
   expect((await save({ total: 1 })).status).toBe(422);
   expect((await save({ number: 1 }, { kind: "invoice" })).status).toBe(422);
 });

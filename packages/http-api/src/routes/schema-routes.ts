@@ -1,10 +1,10 @@
 import type { Hono } from "hono";
 import { entryLines } from "../entry/entry-lines.js";
-import { kindPage, ofKind } from "../entry/kind-page.js";
+import { kindPage } from "../entry/kind-page.js";
 import { schemaToJson } from "../entry/schema-json.js";
 import { totalsToJson } from "../entry/totals-json.js";
 import { filterOf } from "../filter/filter-parameter.js";
-import { queryOf } from "../request/query-parameters.js";
+import { queryOf, queryWithList } from "../request/query-parameters.js";
 import type { ApiContext } from "./api-context.js";
 
 /** Registers the routes that describe the whole database: the schema, kinds, totals and the export. */
@@ -12,11 +12,8 @@ export const registerSchemaRoutes = (app: Hono, { replica }: ApiContext): void =
   app.get("/v1/schema", () => Response.json(schemaToJson(replica)));
   app.get("/v1/kinds", async (context) => Response.json(await kindPage(replica, queryOf(context, "cursor").cursor)));
   app.get("/v1/totals", async (context) => {
-    const { of, by, kind, ...query } = queryOf(context, "of", "by", "kind", "filter", "search");
-    const filter = filterOf(query);
-    return Response.json(
-      await totalsToJson(replica, { of, by, filter: kind === undefined ? filter : ofKind(kind, filter) }),
-    );
+    const { list: by, ...query } = queryWithList(context, "by", "of", "per", "timeZone", "kind", "filter", "search");
+    return Response.json(await totalsToJson(replica, { ...query, by, filter: filterOf(query) }));
   });
   app.get("/v1/export", (context) => {
     const lines = entryLines(replica, filterOf(queryOf(context, "filter", "search")));

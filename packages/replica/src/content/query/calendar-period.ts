@@ -1,4 +1,5 @@
-import { dateAt, dateOf, type GivenDate } from "../../api/date-value.js";
+import type { Value } from "@concordat/crdt";
+import { dateAt, dateOf, type GivenDate, isDateText, storedDateText } from "../../api/date-value.js";
 import { ReplicaError } from "../../api/replica-error.js";
 
 export const PERIODS = ["day", "week", "month"] as const;
@@ -15,9 +16,10 @@ const HOUR_LENGTH = 13;
  * Returns a function that names the calendar period of a stored date in a time zone: "2026-01-31" for a day, the date
  * of its Monday for a week, and "2026-01" for a month.
  *
- * @throws ReplicaError `invalid_argument` for an unknown time zone.
+ * @throws ReplicaError `invalid_argument` for an unknown time zone. The returned function throws it for a value that is
+ * not an ISO 8601 date.
  */
-export const periodNamer = (period: Period, timeZone: string): ((stored: string) => string) => {
+export const periodNamer = (period: Period, timeZone: string): ((value: Value) => string) => {
   const offsetAt = offsetReader(timeZone);
   const nameAt = (ms: number, offsetMs = offsetAt(ms)): string => {
     const local = dateAt(ms + offsetMs);
@@ -36,12 +38,25 @@ export const periodNamer = (period: Period, timeZone: string): ((stored: string)
     const name = nameAt(start, offsetMs);
     return name === nameAt(end, offsetMs) ? { name } : { offsetMs };
   };
-  return (stored) => {
+  return (value) => {
+    const stored = isDateText(value) ? (value as string) : normalized(value, period);
     const hour = stored.slice(0, HOUR_LENGTH);
     const known = hours.get(hour) ?? describe(hour);
     hours.set(hour, known);
     return known.name ?? nameAt(msOf(stored), known.offsetMs);
   };
+};
+
+/** An attribute without a declared type may hold dates in other ISO 8601 forms, or values that are not dates. */
+const normalized = (value: Value, period: Period): string => {
+  // A day without a time belongs to no time zone, so converting it could move it to another day.
+  const text = typeof value === "string" && value.includes("T") ? storedDateText(value) : "";
+  if (isDateText(text)) return text;
+  const shown = typeof value === "string" ? JSON.stringify(value.slice(0, 60)) : `a value of type ${typeof value}`;
+  throw new ReplicaError(
+    "invalid_argument",
+    `Cannot group by ${period}, because ${shown} is not a date with a time and an offset, such as "2026-01-31T09:00Z". Exclude such entries with a filter.`,
+  );
 };
 
 const msOf = (stored: string): number => (dateOf(stored) as GivenDate).getTime();

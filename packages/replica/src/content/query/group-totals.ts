@@ -23,7 +23,7 @@ export interface Total {
 export interface Grouping {
   readonly attribute: string;
   /** Maps a stored date to the name of its calendar period. */
-  readonly periodOf?: ((stored: string) => string) | undefined;
+  readonly periodOf?: ((stored: Value) => string) | undefined;
 }
 
 export interface Group {
@@ -60,6 +60,7 @@ export class GroupTotals {
   constructor(
     private readonly attribute: string | undefined,
     by: string | readonly Grouping[] | undefined,
+    private readonly groupsMax = Number.POSITIVE_INFINITY,
   ) {
     this.#by = typeof by === "string" ? [{ attribute: by }] : (by ?? []);
   }
@@ -136,6 +137,13 @@ export class GroupTotals {
 
   #groupAt(node: GroupNode): Group {
     if (node.group) return node.group;
+    if (this.#groups.size === this.groupsMax) {
+      const names = this.#by.map(({ attribute }) => JSON.stringify(attribute)).join(" and ");
+      throw new ReplicaError(
+        "invalid_argument",
+        `Grouping by ${names} gives more than ${this.groupsMax} groups. Select fewer entries, or group by something else.`,
+      );
+    }
     node.group = { values: node.values, total: { count: 0, sum: 0 } };
     this.#groups.add(node.group);
     return node.group;
@@ -143,7 +151,7 @@ export class GroupTotals {
 }
 
 const childOf = (node: GroupNode, given: Value | undefined, periodOf: Grouping["periodOf"]): GroupNode => {
-  const value = periodOf && given !== undefined ? periodOf(storedValue(given) as string) : given;
+  const value = periodOf && given !== undefined ? periodOf(storedValue(given)) : given;
   const name = nameOf(value);
   node.children ??= new Map();
   let child = node.children.get(name);
@@ -174,8 +182,19 @@ const isBefore = (one: Value, other: Value): boolean => {
   return compareAny(one, other) < 0;
 };
 
+/** Sorts groups by their values. Entries without a value come last. */
+export const compareGroups = (one: Group, other: Group): number => {
+  for (const [at, left] of one.values.entries()) {
+    const right = other.values[at];
+    if (left === right) continue;
+    const order = left === undefined ? 1 : right === undefined ? -1 : compareAny(left, right);
+    if (order !== 0) return order;
+  }
+  return 0;
+};
+
 /** Compares values of any type as an ordered index does, so that a result never depends on the order of reading. */
-export const compareAny = (one: Value, other: Value): number => {
+const compareAny = (one: Value, other: Value): number => {
   const [left, right] = [storedValue(one), storedValue(other)];
   const order = compareValues(left, right);
   return Number.isNaN(order) ? compareKeys(orderedValue(left), orderedValue(right)) : order;

@@ -103,7 +103,7 @@ export const countsInIndex = async (
   const [column, members] = [rowsNamed(constraints, "index", of, attribute), membersKey(database.index, of)];
   if (column === undefined || members === undefined || !hasOneValue(of, attribute)) return undefined;
   const { absent, default: instead } = of.attributes.get(attribute) ?? {};
-  if (absent !== instead && (await mayHavePlaceholders(constraints, snapshot))) return undefined;
+  if (absent !== instead && (await mayHaveInvalid(constraints, snapshot))) return undefined;
   const range = plainIndexRows(column);
   const groups: Group[] = [];
   let uncounted = await countIn(snapshot, [members]);
@@ -121,8 +121,11 @@ export const countsInIndex = async (
   return [...groups, { values: [undefined], total: { count: uncounted, sum: 0 } }];
 };
 
-/** Only invalid entries have placeholders, and all of them are listed once the indexes are complete. */
-const mayHavePlaceholders = async ({ former }: Constraints, snapshot: Snapshot): Promise<boolean> =>
+/**
+ * Returns whether any entry may violate the schema. Only such entries have placeholders or values of the wrong type, and
+ * all of them are listed once the indexes are complete.
+ */
+export const mayHaveInvalid = async ({ former }: Constraints, snapshot: Snapshot): Promise<boolean> =>
   former !== undefined || (await firstRowOf(snapshot, SPACES.invalid)) !== undefined;
 
 /**
@@ -142,7 +145,7 @@ const countIndexed = async ({ database, snapshot }: QueryContext, query: ParsedQ
   const { unique, reference, schema } = constraints;
   // The index of such an attribute also lists hidden values, which must not be counted.
   if (of === undefined && (unique.includes(attribute) || reference.includes(attribute))) return undefined;
-  if (isMetByPlaceholder(of, condition) && (await mayHavePlaceholders(constraints, snapshot))) return undefined;
+  if (isMetByPlaceholder(of, condition) && (await mayHaveInvalid(constraints, snapshot))) return undefined;
   const isOne = eq !== undefined && Object.keys(condition).length === 2;
   const indexed = rowsNamed(constraints, "index", of, attribute);
   if (isOne && indexed !== undefined) return countIn(snapshot, [indexKeyOf(indexed, encodeIndexed(eq), createHash)]);

@@ -5,7 +5,7 @@ import { withDates } from "../../api/given-value.js";
 import { isRecord } from "../../api/is-record.js";
 import { ReplicaError } from "../../api/replica-error.js";
 import { PERIODS, type Period, periodNamer } from "./calendar-period.js";
-import { compareAny, type Group, type Grouping, GroupTotals } from "./group-totals.js";
+import { compareGroups, type Group, type Grouping, GroupTotals } from "./group-totals.js";
 import { expectAttributes, type KindQueryOptions, type ParsedQuery, parseQuery } from "./parsed-query.js";
 
 type GivenGrouping = string | { readonly attribute: string; readonly per: Period; readonly timeZone?: string };
@@ -76,16 +76,6 @@ export class TotalsQuery {
     return isDate && value !== undefined ? withDates(value) : value;
   }
 }
-
-const compareGroups = (one: Group, other: Group): number => {
-  for (const [at, left] of one.values.entries()) {
-    const right = other.values[at];
-    if (left === right) continue;
-    const order = left === undefined ? 1 : right === undefined ? -1 : compareAny(left, right);
-    if (order !== 0) return order;
-  }
-  return 0;
-};
 
 const parseGrouping = (given: GivenGrouping, kind: EntryKind): Grouping => {
   if (typeof given === "string") return { attribute: given };

@@ -1,0 +1,143 @@
+import { connect, defineKinds, openReplica, type ReplicaOptions } from "@concordat/replica";
+import { memoryStorage, type Storage } from "@concordat/storage";
+import { describe, expect, it } from "vitest";
+import { openApi, problemOf } from "../testing/api-under-test.js";
+
+type Api = Awaited<ReturnType<typeof openApi>>;
+
+const ORDERS = [
+  { kind: "order", shop: "north", placedAt: "2026-01-31T00:00:00.000Z", cents: 1 },
+  { kind: "order", shop: "north", placedAt: "2026-01-31T23:30:00.000Z", cents: 20 },
+  { kind: "order", shop: "south", placedAt: "2026-02-02T08:00:00.000Z", cents: 300 },
+  { kind: "order", placedAt: "2026-02-02T09:00:00.000Z", cents: 4_000 },
+  { kind: "refund", shop: "north", placedAt: "2026-01-31T10:00:00.000Z", cents: 50_000 },
+];
+
+const kindsWith = (shop: object, placedAt: object) =>
+  defineKinds({
+    order: { shop: { type: "string", ...shop }, placedAt: { type: "date", ...placedAt }, cents: { type: "integer" } },
+  });
+
+const COMPOUND = kindsWith({ indexWith: ["placedAt", "cents"] }, { indexWith: ["shop", "cents"] });
+
+const SCHEMAS: readonly (readonly [string, Partial<ReplicaOptions>])[] = [
+  ["no schema", {}],
+  ["indexed attributes", { attributes: { kind: { index: true }, placedAt: { ordered: true } } }],
+  ["a kind without indexes", { kinds: kindsWith({}, {}) }],
+  ["a kind with single indexes", { kinds: kindsWith({ index: true }, { ordered: true }) }],
+  ["a kind with compound indexes", { kinds: COMPOUND }],
+];
+
+const withOrders = async (options: Partial<ReplicaOptions>): Promise<Api> => {
+  const api = await openApi(options);
+  for (const order of ORDERS) await api.replica.create(order);
+  return api;
+};
+
+const sums = async (api: Api, query: string): Promise<unknown[]> => {
+  const response = await api.send("GET", `/v1/totals?kind=order&of=cents&${query}`);
+  const { totals } = (await response.json()) as { totals: { group?: object; sum?: number }[] };
+  return totals.map(({ group, sum }) => (group ? [group, sum] : sum));
+};
+
+describe.each(SCHEMAS)("GET /v1/totals with %s", (_, options) => {
+  it("groups by several attributes and by calendar period", async () => {
+    const api = await withOrders(options);
+    expect(await sums(api, "by=shop&by=placedAt&per=day&timeZone=Europe/Zurich")).toEqual([
+      [{ shop: "north", placedAt: "2026-01-31" }, 1],
+      [{ shop: "north", placedAt: "2026-02-01" }, 20],
+      [{ shop: "south", placedAt: "2026-02-02" }, 300],
+      [{ placedAt: "2026-02-02" }, 4_000],
+    ]);
+    expect(await sums(api, "by=placedAt&per=week")).toEqual([
+      [{ placedAt: "2026-01-26" }, 21],
+      [{ placedAt: "2026-02-02" }, 4_300],
+    ]);
+  });
+
+  it.each([
+    ['shop eq "north"', 21],
+    ['shop ne "north"', 4_300],
+    ["not (shop pr) or cents eq 1", 4_001],
+    ['placedAt gt "2026-01-31" and placedAt le "2026-02-02"', 21],
+    ['placedAt ge "2026-01-31T23:00-02:00" and placedAt lt "2026-02-02T09:00:00.000Z"', 320],
+    ['kind eq "order" and placedAt sw "2026-02"', 4_300],
+    ["shop eq 5", undefined],
+  ])("adds up the entries that the filter %s lists", async (text, sum) => {
+    const api = await withOrders(options);
+    const filter = `filter=${encodeURIComponent(text)}`;
+    expect(await sums(api, filter)).toEqual(sum === undefined ? [] : [sum]);
+    const listed = await api.send("GET", `/v1/entries?kind=order&sort=cents&${filter}`);
+    const { entries } = (await listed.json()) as { entries: { attributes: { cents: number } }[] };
+    expect(entries.reduce((total, { attributes }) => total + attributes.cents, 0)).toBe(sum ?? 0);
+  });
+});
+
+it("reads only the index rows of the filter's range if a compound index covers the total", async () => {
+  const read: Uint8Array[] = [];
+  const storage: Storage = memoryStorage();
+  const openStore = storage.openStore.bind(storage);
+  storage.openStore = async (name) => {
+    const store = await openStore(name);
+    const takeSnapshot = store.snapshot.bind(store);
+    store.snapshot = async () => {
+      const snapshot = await takeSnapshot();
+      return {
+        getMany: (keys) => {
+          read.push(...keys);
+          return snapshot.getMany(keys);
+        },
+        scan: async (range, limits) => {
+          const page = await snapshot.scan(range, limits);
+          read.push(...page.rows.map(({ key }) => key));
+          return page;
+        },
+        close: () => snapshot.close(),
+      };
+    };
+    return store;
+  };
+  const api = await withOrders({ storage, kinds: COMPOUND });
+  read.length = 0;
+  const filter = encodeURIComponent(
+    'shop eq "north" and placedAt ge "2026-01-31" and placedAt lt "2026-01-31T12:00:00.000Z"',
+  );
+  expect(await sums(api, `filter=${filter}`)).toEqual([1]);
+  expect(read).toHaveLength(1);
+});
+
+it("includes the entries of the unnamed kind, and values of the wrong type that another node wrote", async () => {
+  const api = await openApi({ kinds: COMPOUND, unnamed: "order" });
+  const other = await openReplica({ storage: memoryStorage() });
+  await other.create({ shop: 7, cents: 5 });
+  const link = connect(other, api.replica);
+  await api.replica.waitFor(other.token());
+  link.disconnect();
+  await other.close();
+  expect(await sums(api, "by=shop")).toEqual([[{ shop: 7 }, 5]]);
+});
+
+it.each([
+  ["by=shop&by=shop", "twice"],
+  [Array.from("abcdefghi", (name) => `by=${name}`).join("&"), "at most 8"],
+  ["per=day", "by=placedAt"],
+  ["by=placedAt&per=year", '"year"'],
+  ["by=placedAt&timeZone=UTC", "without per"],
+  ["by=placedAt&per=day&timeZone=Mars", '"Mars"'],
+  ["by=shop&per=day", "is not a date"],
+  ["of=cents&of=shop", "only once"],
+])("rejects the totals %s", async (query, detail) => {
+  const api = await withOrders({});
+  expect(await problemOf(await api.send("GET", `/v1/totals?${query}`))).toMatchObject({
+    code: "invalid_parameter",
+    detail: expect.stringContaining(detail),
+  });
+});
+
+it("rejects totals with too many groups", async () => {
+  const api = await openApi({ attributes: { members: { merge: "set" } } });
+  await api.replica.create({ members: Array.from({ length: 10_001 }, (_, at) => at) });
+  expect(await problemOf(await api.send("GET", "/v1/totals?by=members"))).toMatchObject({
+    detail: expect.stringContaining("more than 10000 groups"),
+  });
+});
