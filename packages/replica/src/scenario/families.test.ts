@@ -44,6 +44,24 @@ const openAlone = async (declared: Kinds): Promise<TestNode> => {
 };
 
 describe("a child", () => {
+  test("a child that was written while the clock was ahead follows the next move of its parent", async () => {
+    const { hq, hq2 } = await openShops({ kinds });
+    const aheadMicros = 86_400_000_000;
+    const patient = await at(hq2).patient.create({ area: "north" });
+    await heal([hq, hq2]);
+    hq.clock.micros += aheadMicros;
+    await at(hq).patient.modify(patient, { area: "west" });
+    const visit = await at(hq).visit.create({ patient });
+    hq.clock.micros -= aheadMicros;
+    await heal([hq, hq2]);
+
+    for (const { clock } of [hq, hq2]) clock.advance(1_000);
+    await at(hq2).patient.modify(patient, { area: "south" });
+    await heal([hq, hq2]);
+
+    for (const node of [hq, hq2]) expect(await areasAt(node, [patient, visit])).toEqual(["south", "south"]);
+  });
+
   test("a child is created in its parent's area, and follows the parent with its own children in one commit", async () => {
     const { hq, north, south, sync } = await openShops({ kinds });
     const patient = await at(hq).patient.create({ area: "north" });

@@ -10,14 +10,9 @@ import {
   versionsOf,
 } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
+import { FOLLOWS } from "../../schema/constraint/retimed-value.js";
 import { withArea } from "./area-writes.js";
 import { writeNamed } from "./kind-writes.js";
-
-/**
- * A hidden note next to the area of a child: `[uuid of the parent, time of the parent's area]`. It stops a node that
- * has an older area of the parent from moving the child back. See section 10 of the data model.
- */
-const FOLLOWS: NamedKind = "x.concordat/follows";
 
 /** Returns `child` moved into the area of `parent` by the change `at`. */
 export const inAreaOf = (child: EntryState, parent: EntryState, attribute: string, at: ChangeId): EntryState => {
