@@ -42,14 +42,16 @@ export const totalsShape = shape({
         v.pipe(
           v.record(v.string(), v.unknown()),
           v.description(
-            "The value of each `by` attribute. An attribute is absent if the entries of the group lack it.",
+            "The value of each grouping attribute. An attribute is absent if the entries of the group lack it.",
           ),
         ),
       ),
       value: v.exactOptional(
         v.pipe(
           v.unknown(),
-          v.description("The value of the `by` attribute, if there is only one. Absent for the entries that lack it."),
+          v.description(
+            "The value of the `by` attribute, unless there is a `thenBy`. Absent for the entries that lack it.",
+          ),
         ),
       ),
       count: v.pipe(v.number(), v.description("The number of entries.")),

@@ -23,6 +23,7 @@ export const PERIODS = ["day", "week", "month"] as const;
 /** The parameters of `GET /v1/totals`. */
 export interface TotalsParameters {
   readonly filter: Filter | undefined;
+  /** The attributes of `by` and `thenBy`. */
   readonly by: readonly string[];
   readonly kind?: string;
   readonly of?: string;
@@ -69,8 +70,9 @@ export const totalsToJson = async (replica: Replica, parameters: TotalsParameter
 
 const groupingsOf = ({ by, per, timeZone }: TotalsParameters): EntryTotalsOptions["by"] => {
   if (by.length > HTTP_LIMITS.groupingsMax)
-    throw invalidParameter(`by can be given at most ${HTTP_LIMITS.groupingsMax} times.`);
-  if (new Set(by).size < by.length) throw invalidParameter("by names an attribute twice. Remove one of them.");
+    throw invalidParameter(`Totals can be grouped by at most ${HTTP_LIMITS.groupingsMax} attributes.`);
+  if (new Set(by).size < by.length)
+    throw invalidParameter("by and thenBy name an attribute twice. Remove one of them.");
   const groupings = by.map((attribute) => ({ attribute }));
   if (per === undefined && timeZone !== undefined)
     throw invalidParameter("timeZone has no effect without per. Add per=day, or remove timeZone.");

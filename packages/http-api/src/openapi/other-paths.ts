@@ -55,19 +55,15 @@ export const schemaPaths = {
       summary: "Count entries and sum an attribute, optionally grouped by attributes and calendar periods",
       parameters: [
         inQuery("of", "The attribute to sum."),
-        inQuery(
-          "by",
-          "An attribute to group by. Repeat the parameter to group by several. The rows are sorted by group.",
-          {
-            anyOf: [
-              { type: "string" },
-              { type: "array", items: { type: "string" }, maxItems: HTTP_LIMITS.groupingsMax },
-            ],
-          },
-        ),
+        inQuery("by", "The attribute to group by. The rows are sorted by group."),
+        inQuery("thenBy", "A further attribute to group by. The parameter may be repeated.", {
+          type: "array",
+          items: { type: "string" },
+          maxItems: HTTP_LIMITS.groupingsMax - 1,
+        }),
         inQuery(
           "per",
-          "Groups the dates of the last `by` attribute by calendar period. A week is named by its Monday.",
+          "Groups the dates of the last grouping attribute by calendar period. A week is named by its Monday.",
           {
             type: "string",
             enum: PERIODS,

@@ -4,7 +4,7 @@ import { kindPage } from "../entry/kind-page.js";
 import { schemaToJson } from "../entry/schema-json.js";
 import { totalsToJson } from "../entry/totals-json.js";
 import { filterOf } from "../filter/filter-parameter.js";
-import { queryOf, queryWithList } from "../request/query-parameters.js";
+import { invalidParameter, queryOf, queryWithList } from "../request/query-parameters.js";
 import type { ApiContext } from "./api-context.js";
 
 /** Registers the routes that describe the whole database: the schema, kinds, totals and the export. */
@@ -12,7 +12,20 @@ export const registerSchemaRoutes = (app: Hono, { replica }: ApiContext): void =
   app.get("/v1/schema", () => Response.json(schemaToJson(replica)));
   app.get("/v1/kinds", async (context) => Response.json(await kindPage(replica, queryOf(context, "cursor").cursor)));
   app.get("/v1/totals", async (context) => {
-    const { list: by, ...query } = queryWithList(context, "by", "of", "per", "timeZone", "kind", "filter", "search");
+    const { list, ...query } = queryWithList(
+      context,
+      "thenBy",
+      "of",
+      "by",
+      "per",
+      "timeZone",
+      "kind",
+      "filter",
+      "search",
+    );
+    if (query.by === undefined && list.length > 0)
+      throw invalidParameter("thenBy needs by, as in by=shop&thenBy=status.");
+    const by = query.by === undefined ? [] : [query.by, ...list];
     return Response.json(await totalsToJson(replica, { ...query, by, filter: filterOf(query) }));
   });
   app.get("/v1/export", (context) => {

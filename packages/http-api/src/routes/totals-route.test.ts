@@ -43,7 +43,7 @@ const sums = async (api: Api, query: string): Promise<unknown[]> => {
 describe.each(SCHEMAS)("GET /v1/totals with %s", (_, options) => {
   it("groups by several attributes and by calendar period", async () => {
     const api = await withOrders(options);
-    expect(await sums(api, "by=shop&by=placedAt&per=day&timeZone=Europe/Zurich")).toEqual([
+    expect(await sums(api, "by=shop&thenBy=placedAt&per=day&timeZone=Europe/Zurich")).toEqual([
       [{ shop: "north", placedAt: "2026-01-31" }, 1],
       [{ shop: "north", placedAt: "2026-02-01" }, 20],
       [{ shop: "south", placedAt: "2026-02-02" }, 300],
@@ -118,8 +118,9 @@ it("includes the entries of the unnamed kind, and values of the wrong type that 
 });
 
 it.each([
-  ["by=shop&by=shop", "twice"],
-  [Array.from("abcdefghi", (name) => `by=${name}`).join("&"), "at most 8"],
+  ["by=shop&thenBy=shop", "twice"],
+  ["thenBy=shop", "needs by"],
+  [`by=${[..."abcdefghi"].join("&thenBy=")}`, "at most 8"],
   ["per=day", "by=placedAt"],
   ["by=placedAt&per=year", '"year"'],
   ["by=placedAt&timeZone=UTC", "without per"],
