@@ -9,5 +9,6 @@ export {
   type ServedPartner,
   type ServedReplica,
   type ServeOptions,
+  type SiteContact,
   serve,
 } from "./serve/serve-replica.js";

@@ -13,6 +13,7 @@ export type {
   ServedPartner,
   ServedReplica,
   ServeOptions,
+  SiteContact,
 } from "@concordat/cluster";
 export type { Channel } from "@concordat/protocol";
 export { memoryStorage, type Storage, StorageError, type StorageErrorCode } from "@concordat/storage";

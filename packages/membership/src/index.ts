@@ -4,8 +4,19 @@ export { statementsBySites } from "./audience.js";
 export { isCaller } from "./caller.js";
 export { describeMember, type Whereabouts } from "./describe-member.js";
 export { announcedStatements, lackingStatements, takeStatements } from "./exchange.js";
+export type { SiteLink } from "./fleet/observe-sites.js";
+export { type ClusterToken, type Setting, settingCodec } from "./fleet/setting.js";
+export { Settings } from "./fleet/settings.js";
+export type { Heartbeat, Sighting, SightingList } from "./fleet/sightings.js";
+export type { SiteContact } from "./fleet/site-contact.js";
 export { answerIntroduction, type Introduction, type IntroductionAnswer, introduce } from "./introduction.js";
-export { type Invitation, Invitations, type InvitationTerms, type Redeemed } from "./invitations.js";
+export {
+  type Invitation,
+  Invitations,
+  type InvitationTerms,
+  type Redeemed,
+  type StoredInvitation,
+} from "./invitations.js";
 export { isJoinProof, JOIN_EXPORTER_LABEL, type JoinContext, joinProof } from "./join-proof.js";
 export { encodeJoinToken, type JoinToken, joinTokenId, readJoinToken } from "./join-token.js";
 export { MEMBERS_MAX, STATEMENT_BYTES_MAX, STATEMENTS_MAX } from "./limits.js";
@@ -17,12 +28,16 @@ export { type Partner, type PartnerTable, partnersOf } from "./partners.js";
 export { pullPartners } from "./pull-partners.js";
 export { removeMember } from "./remove-member.js";
 export { isRetiring, RETIRED_RIGHTS } from "./retirement.js";
+export type { ClusterTokens } from "./service/cluster-tokens.js";
 export type { Meeting } from "./service/conversation.js";
+export type { Uninformed } from "./service/fleet-exchange.js";
+export type { StoredSightings } from "./service/fleet-view.js";
 export type { JoinStep } from "./service/join-topology.js";
 export type { Invited, InviteOptions } from "./service/member-admission.js";
 export type { MemberPartner, MembersAndTables } from "./service/member-partners.js";
-export type { OwnRemoval, SeenMember } from "./service/member-views.js";
+export type { FleetSite, OwnRemoval, SeenMember } from "./service/member-views.js";
 export type { MembershipHost, MembershipState, Renaming } from "./service/membership-host.js";
+export type { StoredExtras } from "./service/membership-service.js";
 export { MembershipService } from "./service/membership-service.js";
 export {
   BACKUPS_MAX,

@@ -2,6 +2,7 @@ import { Buffer } from "node:buffer";
 import type { Areas } from "./areas.js";
 import { isJoinProof, type JoinContext } from "./join-proof.js";
 import { type JoinToken, joinTokenId } from "./join-token.js";
+import { MEMBERS_MAX } from "./limits.js";
 import { MembershipError } from "./membership-error.js";
 import type { Role } from "./statement.js";
 
@@ -12,26 +13,35 @@ export interface InvitationTerms {
   readonly requiresApproval?: boolean;
   /** Makes the node a site. */
   readonly site?: Areas | undefined;
+  /** How often the site is expected to connect. A site that stays offline for longer is reported as overdue. */
+  readonly expectEveryMs?: number | undefined;
 }
 
 export interface Invitation extends InvitationTerms {
   /** The ID that identifies the invitation in lists. It is not secret. */
   readonly id: string;
   readonly expiresAtMs: number;
+  /** The name that the new node gets if it is outbound-only. */
+  readonly name?: string | undefined;
   /** The origin of the node that has used the invitation. */
   readonly usedBy: string | undefined;
 }
 
-interface Held {
+/** An invitation as its inviter stores it. It includes the token's secret. */
+export interface StoredInvitation {
   readonly token: JoinToken;
   readonly terms: InvitationTerms;
   /** The node that was admitted, identified by its certificate fingerprint. No other node can use the token. */
-  owner: { readonly fingerprint: string; readonly origin: string } | undefined;
+  readonly owner?: { readonly fingerprint: string; readonly origin: string } | undefined;
+}
+
+interface Held extends StoredInvitation {
+  owner: StoredInvitation["owner"];
   isRevoked: boolean;
 }
 
-/** The maximum number of open invitations, which is more than an operator would issue in an hour. */
-const INVITATIONS_MAX = 256;
+/** The maximum number of unused invitations, which is enough to invite a whole cluster at once. */
+const INVITATIONS_MAX = MEMBERS_MAX;
 
 /**
  * The maximum number of invalid proofs per minute. The limit only saves CPU time, because a 256-bit secret cannot be
@@ -40,12 +50,34 @@ const INVITATIONS_MAX = 256;
 const WRONG_PROOFS_MAX = 60;
 
 /**
- * The invitations that one node has issued. They are kept only in memory, because a replicated or restored invitation
- * could be accepted a second time.
+ * The invitations that one node has issued. They are never sent to other nodes or included in a backup, because a copy
+ * of an invitation could be accepted a second time.
  */
 export class Invitations {
   readonly #held = new Map<string, Held>();
+  /** The IDs of the invitations that have been added, changed or deleted since they were last stored. */
+  readonly #changed = new Set<string>();
   #wrongProofs = { count: 0, sinceMs: 0 };
+
+  constructor(stored: readonly StoredInvitation[] = []) {
+    for (const { token, terms, owner } of stored)
+      this.#held.set(idOf(joinTokenId(token.secret)), { token, terms, owner, isRevoked: false });
+  }
+
+  /**
+   * Passes each changed invitation to `keep`, or `undefined` for one that is gone. If `keep` rejects, the remaining
+   * changes stay pending. Calls must not overlap.
+   */
+  async storeChanges(keep: (id: string, invitation: StoredInvitation | undefined) => Promise<void>): Promise<void> {
+    for (const id of [...this.#changed]) {
+      const held = this.#held.get(id);
+      this.#changed.delete(id);
+      await keep(id, held && { token: held.token, terms: held.terms, owner: held.owner }).catch((error: unknown) => {
+        this.#changed.add(id);
+        throw error;
+      });
+    }
+  }
 
   /**
    * Registers an invitation.
@@ -54,7 +86,7 @@ export class Invitations {
    */
   add(token: JoinToken, terms: InvitationTerms, nowMs: number): Invitation {
     this.#forgetExpired(nowMs);
-    if (this.#held.size >= INVITATIONS_MAX) {
+    if ([...this.#held.values()].filter(({ owner }) => owner === undefined).length >= INVITATIONS_MAX) {
       throw new MembershipError(
         "too_many_invitations",
         `This node has reached its limit of ${INVITATIONS_MAX} open invitations. Revoke some with \`concordat invite revoke\`.`,
@@ -63,6 +95,7 @@ export class Invitations {
     const id = idOf(joinTokenId(token.secret));
     const held: Held = { token, terms, owner: undefined, isRevoked: false };
     this.#held.set(id, held);
+    this.#changed.add(id);
     return asInvitation([id, held]);
   }
 
@@ -74,8 +107,10 @@ export class Invitations {
   /** Revokes an invitation, and returns whether it existed. */
   revoke(id: string): boolean {
     const held = this.#held.get(id);
+    if (held === undefined) return false;
     // Mark the invitation as well, because a node may be joining with it right now.
-    if (held !== undefined) held.isRevoked = true;
+    held.isRevoked = true;
+    this.#changed.add(id);
     return this.#held.delete(id);
   }
 
@@ -90,7 +125,8 @@ export class Invitations {
     this.#forgetExpired(nowMs);
     if (nowMs - this.#wrongProofs.sinceMs > 60_000) this.#wrongProofs = { count: 0, sinceMs: nowMs };
     if (this.#wrongProofs.count >= WRONG_PROOFS_MAX) return undefined;
-    const held = this.#held.get(idOf(tokenId));
+    const id = idOf(tokenId);
+    const held = this.#held.get(id);
     if (held === undefined || !isJoinProof(proof, held.token.secret, context)) {
       this.#wrongProofs.count += 1;
       return undefined;
@@ -103,6 +139,7 @@ export class Invitations {
     const take = (): boolean => {
       if (!isFree()) return false;
       held.owner = { fingerprint, origin: context.origin };
+      this.#changed.add(id);
       return true;
     };
     return {
@@ -112,12 +149,17 @@ export class Invitations {
       spend: take,
       giveBack: () => {
         held.owner = before;
+        this.#changed.add(id);
       },
     };
   }
 
   #forgetExpired(nowMs: number): void {
-    for (const [id, { token }] of this.#held) if (token.expiresAtMs <= nowMs) this.#held.delete(id);
+    for (const [id, { token }] of this.#held) {
+      if (token.expiresAtMs > nowMs) continue;
+      this.#held.delete(id);
+      this.#changed.add(id);
+    }
   }
 }
 
@@ -140,6 +182,7 @@ const idOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString("hex");
 const asInvitation = ([id, { token, terms, owner }]: readonly [string, Held]): Invitation => ({
   id,
   ...terms,
+  ...(token.name !== undefined && { name: token.name }),
   expiresAtMs: token.expiresAtMs,
   usedBy: owner?.origin,
 });

@@ -19,6 +19,8 @@
  * - `areas_invalid`: The areas of a site are invalid, or an invitation has a role that does not match its areas.
  * - `too_many_members`: The cluster has reached its member limit.
  * - `too_many_invitations`: The node has reached its limit of open invitations.
+ * - `too_many_tokens`: The cluster has reached its limit of API tokens.
+ * - `expectation_invalid`: The interval at which a site is expected is out of range, or the member is not a site.
  */
 export type MembershipErrorCode =
   | "not_a_token"
@@ -38,7 +40,9 @@ export type MembershipErrorCode =
   | "not_a_member"
   | "areas_invalid"
   | "too_many_members"
-  | "too_many_invitations";
+  | "too_many_invitations"
+  | "too_many_tokens"
+  | "expectation_invalid";
 
 /** The error class of this package. Its message never contains a secret. */
 export class MembershipError extends Error {

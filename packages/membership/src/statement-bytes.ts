@@ -1,11 +1,6 @@
-import { createHash } from "node:crypto";
-import { sameBytes } from "@concordat/crdt";
-import { ed25519Sign, ed25519Verify } from "@concordat/identity";
-import { encodeValue, joinedBytes } from "@concordat/protocol";
 import {
   bytes,
   callerName,
-  decodeField,
   type Field,
   integer,
   list,
@@ -22,17 +17,14 @@ import {
   CERTIFICATE_BYTES_MAX,
   CERTIFICATES_MAX,
   ORIGIN_LENGTH_MAX,
-  STATEMENT_BYTES_MAX,
   STAYING_MAX,
 } from "./limits.js";
-import { type MemberKey, type MemberSecret, memberKeyToBytes } from "./member-key.js";
-import { MembershipError } from "./membership-error.js";
+import type { MemberKey, MemberSecret } from "./member-key.js";
+import { signedCodec } from "./signed-codec.js";
 import { type Removal, ROLES, type Role, type Statement, type StatementContent } from "./statement.js";
 
-/** A domain separation prefix, so that a signature is not valid in any other context. */
-const CONTEXT = new TextEncoder().encode("concordat membership v1\0");
+export { statementId } from "./signed-codec.js";
 
-const SIGNATURE_BYTES = 64;
 const FINGERPRINT_BYTES = 32;
 
 const role = oneOf(ROLES);
@@ -77,16 +69,11 @@ const content = oneKindOf<StatementContent>("statement", {
   }),
 });
 
-const signed = record<{ readonly content: StatementContent; readonly signature: Uint8Array }>({
-  content,
-  signature: bytes(SIGNATURE_BYTES),
-});
+const codec = signedCodec(content);
 
 /** Signs a statement. `secret` must belong to the statement's author. The result is deterministic. */
-export const signStatement = <C extends StatementContent>(secret: MemberSecret, said: C): Statement<C> => {
-  const signature = ed25519Sign(signedBytes(said), secret.seed);
-  return statementOf(said, encodeValue(signed.write({ content: said, signature })));
-};
+export const signStatement = <C extends StatementContent>(secret: MemberSecret, said: C): Statement<C> =>
+  codec.sign(secret, said);
 
 /**
  * Decodes a statement, and verifies that it is canonically encoded and signed by its author. The result does not share
@@ -94,31 +81,4 @@ export const signStatement = <C extends StatementContent>(secret: MemberSecret, 
  *
  * @throws MembershipError `statement_malformed`, `statement_signature`.
  */
-export const readStatement = (given: Uint8Array): Statement => {
-  if (given.length > STATEMENT_BYTES_MAX)
-    throw refused(`it has ${given.length} bytes, but the limit is ${STATEMENT_BYTES_MAX}`);
-  const read = decodeField(given, signed, refused);
-  if (!sameBytes(encodeValue(signed.write(read)), given))
-    throw refused("it has unknown fields or is not canonically encoded");
-  const { content: said, signature } = read;
-  if (ed25519Verify(signature, signedBytes(said), memberKeyToBytes(said.author)))
-    return statementOf(said, Uint8Array.from(given));
-  throw new MembershipError(
-    "statement_signature",
-    `Ignoring a membership statement (${said.kind}) that its author ${said.author.slice(0, 8)} has not signed.`,
-  );
-};
-
-/** Returns the ID that identifies a statement without sending all of it. */
-export const statementId = (bytes: Uint8Array): string => createHash("sha256").update(bytes).digest("hex").slice(0, 32);
-
-const statementOf = <C extends StatementContent>(content: C, bytes: Uint8Array): Statement<C> => ({
-  content,
-  bytes,
-  id: statementId(bytes),
-});
-
-const signedBytes = (said: StatementContent): Uint8Array => joinedBytes([CONTEXT, encodeValue(content.write(said))]);
-
-const refused = (problem: string): MembershipError =>
-  new MembershipError("statement_malformed", `Malformed membership statement: ${problem}`);
+export const readStatement = (given: Uint8Array): Statement => codec.read(given);

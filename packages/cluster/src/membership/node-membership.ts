@@ -9,7 +9,7 @@ import {
   type ReplicationConfig,
 } from "@concordat/config";
 import { fingerprint } from "@concordat/identity";
-import { type MembershipHost, MembershipService, type Renaming } from "@concordat/membership";
+import { type MembershipHost, MembershipService, type Renaming, type StoredExtras } from "@concordat/membership";
 import { DEFAULT_LIMITS } from "@concordat/protocol";
 import { type Meeting, meetTls } from "@concordat/protocol/tls";
 import type { Replica } from "@concordat/replica";
@@ -20,11 +20,16 @@ import type { Logger } from "../log/logger.js";
 import type { NodeCertificates } from "../renewal/node-certificates.js";
 import type { MemberOrigins } from "../renewal/partner-certificates.js";
 import { ExchangeSchedule } from "./exchange-schedule.js";
+import { writeInvitation } from "./invitation-files.js";
 import { leaveIfRetired } from "./leave-if-retired.js";
 import { memberConfigs } from "./member-configs.js";
 import { readMembership, writeMembership } from "./membership-file.js";
 import { MembershipLog } from "./membership-log.js";
 import { type ClusterBackups, type NodeFindings, ownReport } from "./own-report.js";
+import { writeSettings } from "./settings-file.js";
+import { SightingsFile } from "./sightings-file.js";
+import { siteLinksOf } from "./site-links.js";
+import { readStoredExtras } from "./stored-extras.js";
 
 /** The parts of the configuration that determine the node's partners. */
 export type MembershipConfig = Pick<ReplicationConfig, "origin" | "partners" | "certificateRenewBeforeMs">;
@@ -55,6 +60,7 @@ export class NodeMembership {
   readonly service: MembershipService;
   readonly #logger: Logger;
   readonly #log: MembershipLog;
+  readonly #sightings: SightingsFile;
   readonly #keeper: OriginKeeper | undefined;
   #origin: Origin;
   #fileConfig: MembershipConfig;
@@ -72,13 +78,15 @@ export class NodeMembership {
     logger: Logger,
     directory: string,
     state: Awaited<ReturnType<typeof readMembership>>,
+    extras: StoredExtras,
     keeper: OriginKeeper | undefined,
   ) {
     this.#keeper = keeper;
     this.#origin = replication.origin;
     this.#fileConfig = replication;
     this.#logger = logger;
-    this.service = new MembershipService(this.#host(directory), state);
+    this.service = new MembershipService(this.#host(directory), state, extras);
+    this.#sightings = new SightingsFile(directory, this.service);
     this.#log = new MembershipLog(this.service, logger);
   }
 
@@ -93,7 +101,8 @@ export class NodeMembership {
     logger: Logger,
     keeper?: OriginKeeper,
   ): Promise<NodeMembership> {
-    const membership = new NodeMembership(replication, logger, directory, await readMembership(directory), keeper);
+    const [state, extras] = [await readMembership(directory), await readStoredExtras(directory, logger)];
+    const membership = new NodeMembership(replication, logger, directory, state, extras, keeper);
     if (membership.service.site === undefined || isCaller(replication.origin)) return membership;
     throw new CommandError(
       `This node is a site, so it is outbound-only and cannot have the origin ${replication.origin.text}.`,
@@ -204,6 +213,15 @@ export class NodeMembership {
   async close(): Promise<void> {
     this.#stopping.abort();
     await this.#schedule.stop();
+    await this.#keepSightings({ isLast: true });
+  }
+
+  async #keepSightings(options?: { readonly isLast: boolean }): Promise<void> {
+    try {
+      await this.#sightings.update(options);
+    } catch (err) {
+      this.#logger.warn({ event: "sightings_not_kept", err }, "Could not store when the sites were last seen.");
+    }
   }
 
   async #exchangeOnce(): Promise<void> {
@@ -214,6 +232,7 @@ export class NodeMembership {
       const message = "failed to store membership updates from other members";
       this.#logger.error({ event: "membership_not_kept", err }, message);
     }
+    await this.#keepSightings();
     await this.#leaveIfRetired();
   }
 
@@ -239,6 +258,9 @@ export class NodeMembership {
       whereabouts: () => ({ origin: this.origin, certificates: this.#ownCertificates() }),
       connect: (text, signal, isPatient) => this.#connect(text, signal, isPatient),
       keep: (state) => writeMembership(directory, state),
+      keepSettings: (settings) => writeSettings(directory, settings),
+      keepInvitation: (id, invitation) => writeInvitation(directory, id, invitation),
+      siteLinks: () => this.#effects && siteLinksOf(this.#effects.replica.status()),
       onChange: () => this.#apply(),
       report: () => ownReport({ ...this.#node, origin: this.origin, service: this.service, findings: this.#findings }),
       announce: () => this.#node.replica.announce(),

@@ -48,6 +48,11 @@ export interface ReplicaMembers {
   /** Changes the areas of a running site. The site sends all its writes, and then fetches a new copy of its data. */
   setAreas(name: string, areas: Pick<InviteOptions, "reads" | "writes" | "gives">): Promise<void>;
   /**
+   * Sets how often a site is expected to connect, in milliseconds. `list` reports a site that stays offline for longer
+   * with `contact.isOverdue`. Pass 0 to expect nothing.
+   */
+  expectEvery(name: string, everyMs: number): Promise<void>;
+  /**
    * Tells a site to retire. When it next connects, the site stops accepting writes, hands in the writes that it has,
    * erases its data and leaves the cluster. The promise resolves at once, and `list` has the site until it has left.
    */
@@ -84,6 +89,7 @@ export const membersOf = ({ service }: NodeMembership, replica: Replica): Replic
     }),
   remove: (origin) => inCalls(() => service.remove(origin)),
   setAreas: (name, areas) => inCalls(() => service.setAreas(name, areas)),
+  expectEvery: (name, everyMs) => inCalls(() => service.expectEvery([name], everyMs)),
   retire: (name) => inCalls(() => service.setAreas(name, RETIRED_RIGHTS)),
   areas: () => listAreas(service, replica),
   promote: (origin) => inCalls(() => service.promote(origin)),

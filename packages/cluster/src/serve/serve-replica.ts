@@ -19,7 +19,7 @@ import { NodeCertificates } from "../renewal/node-certificates.js";
 import { membersOf, type ReplicaMembers } from "./replica-members.js";
 import { callerOrigin, originOf, partnerConfigs, type ServedPartner } from "./served-partner.js";
 
-export type { InviteOptions, SeenMember } from "@concordat/membership";
+export type { InviteOptions, SeenMember, SiteContact } from "@concordat/membership";
 export type { JoinOutcome, JoinProgress } from "../membership/join-topology.js";
 export type { JoinMembersOptions, ReplicaMembers } from "./replica-members.js";
 export type { ServedPartner } from "./served-partner.js";

@@ -205,7 +205,11 @@ export const membershipRoutes = (
       ...(count !== undefined && { entriesWithoutArea: count }),
     } satisfies InviteAnswer);
   });
-  app.delete("/invitations/:id", (c) => c.json({ revoked: service.revokeInvitation(c.req.param("id")) }));
+  app.delete("/invitations/:id", async (c) => {
+    const revoked = service.revokeInvitation(c.req.param("id"));
+    await service.storeInvitations();
+    return c.json({ revoked });
+  });
   app.post("/join", async (c) => {
     const request = await readBody(c.req.raw, JOIN, '{"token": "cj1_…"}');
     return job((control) => joinTopology(service, replica, request, control));

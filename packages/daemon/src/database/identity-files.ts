@@ -1,6 +1,12 @@
 import { readdir, readFile, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { learnedCertificatesPath, membershipPath, replicationOf, sitesPath } from "@concordat/cluster/files";
+import {
+  clusterSettingsPath,
+  learnedCertificatesPath,
+  membershipPath,
+  replicationOf,
+  sitesPath,
+} from "@concordat/cluster/files";
 import type { Config } from "@concordat/config";
 import { identityFilePath, successorFilePath } from "@concordat/identity";
 import type { BackupHeader, BackupOptions } from "@concordat/replica";
@@ -16,9 +22,14 @@ import { writeWholeFile } from "@concordat/system/files";
 type IdentityFiles = NonNullable<BackupHeader["identity"]>;
 
 /** Relative to `db_path`. The membership comes last, so that an interrupted restore can be run again. */
-const FILES = [identityFilePath, successorFilePath, learnedCertificatesPath, sitesPath, membershipPath].map((pathIn) =>
-  pathIn(""),
-);
+const FILES = [
+  identityFilePath,
+  successorFilePath,
+  learnedCertificatesPath,
+  clusterSettingsPath,
+  sitesPath,
+  membershipPath,
+].map((pathIn) => pathIn(""));
 
 /** Names come from a backup file, so the pattern must not allow a path that leaves the directory. */
 const TOKEN_FILE = /^tokens\/\w[\w.-]*\.json$/;

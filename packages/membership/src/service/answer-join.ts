@@ -31,6 +31,10 @@ export interface Newcomer {
 export interface Inviter {
   readonly host: MembershipHost;
   readonly invitations: Invitations;
+  /** Resolves once the changes to `invitations` are durable. */
+  readonly storeInvitations: () => Promise<void>;
+  /** Sets how often the site that was just admitted is expected to connect. */
+  readonly expectEvery: (everyMs: number) => Promise<void>;
   readonly newcomers: Newcomers;
   readonly state: () => MembershipState | undefined;
   /** Stores the statements that `decide` signs, starts accepting the new node, and notifies the other members. */
@@ -86,6 +90,8 @@ export const answerJoin = async (meeting: Meeting, request: JoinRequest, inviter
   }
   if (!redeemed.take()) return refuse(meeting, ...USED);
   try {
+    // Record the use first, so that no crash can leave an admitted node and a token that another node could still use.
+    await inviter.storeInvitations();
     await inviter.admit(({ membership, secret }) => {
       // The new node replaces any member that has the same origin.
       const staying = membersOf(membership).members.filter((member) => member.origin !== origin);
@@ -101,10 +107,13 @@ export const answerJoin = async (meeting: Meeting, request: JoinRequest, inviter
     });
   } catch (error) {
     redeemed.giveBack();
+    // If this fails too, the token stays reserved for this node after a restart, which is safe.
+    await inviter.storeInvitations().catch(() => undefined);
     if (error instanceof MembershipError) return refuse(meeting, error.code, error.message);
     throw error;
   }
   newcomers.delete(origin);
+  if (redeemed.terms.expectEveryMs !== undefined) await inviter.expectEvery(redeemed.terms.expectEveryMs);
   const { membership } = state() as MembershipState;
   const { founder, recognized } = membership;
   const after = membersOf(membership);

@@ -15,6 +15,7 @@ import {
   sendStatements,
   unexpected,
 } from "./conversation.js";
+import type { MeetingSide } from "./fleet-exchange.js";
 import type { MembershipState } from "./membership-host.js";
 import type { Request } from "./message.js";
 import type { NodeReport } from "./node-report.js";
@@ -25,6 +26,8 @@ export interface Notes {
   readonly take: (statements: readonly Uint8Array[]) => Promise<void>;
   readonly reports: () => readonly NodeReport[];
   readonly takeReports: (reports: readonly NodeReport[]) => Promise<void>;
+  /** Continues the meeting after the reports, if both nodes are full nodes. */
+  readonly continueWith: (meeting: Meeting, peer: MemberKey, side: MeetingSide) => Promise<void>;
 }
 
 /** The additional state that the responding node needs. That node also stores the statements from the introduction. */
@@ -75,6 +78,7 @@ export const meetMember = async (
       );
       await sendReports(meeting, notes, audience);
       await receiveReports(meeting, notes, audience);
+      if (member && !member.site) await notes.continueWith(meeting, member.key, reply.continues ? "initiator" : "none");
       return { kind: "equal", change: reply.change, takesCalls: reply.takesCalls === true };
     }
     case "copied":
@@ -129,12 +133,15 @@ export const answerMeeting = async (
       if (process && notes.isCopied(key, process)) return sendMessage(meeting, { kind: "copied" });
       const change = asksForChange ? await notes.announce?.() : undefined;
       const known = announcedStatements(answer.membership);
-      await sendMessage(meeting, { kind: "member", announced: known, change, takesCalls: process && true, knowsSites });
+      const continues = membersOf(answer.membership).sites?.has(key) !== true;
+      const takesCalls = process && true;
+      await sendMessage(meeting, { kind: "member", announced: known, change, takesCalls, knowsSites, continues });
       await sendStatements(meeting, answer.statements);
       await notes.take(await receiveStatements(meeting));
       const audience = new Audience(membersOf(notes.membership() ?? answer.membership), { key, knowsSites });
       await receiveReports(meeting, notes, audience);
-      return sendReports(meeting, notes, audience);
+      await sendReports(meeting, notes, audience);
+      return continues ? notes.continueWith(meeting, key, "responder") : undefined;
     }
     case "waiting":
       await notes.takeMembership(answer.membership);

@@ -1,11 +1,12 @@
 import { admitMember } from "../admit-member.js";
 import { type AskedAreas, areasOf } from "../areas.js";
-import { type Invitation, Invitations, type InvitationTerms } from "../invitations.js";
+import { type Invitation, Invitations, type InvitationTerms, type StoredInvitation } from "../invitations.js";
 import { encodeJoinToken } from "../join-token.js";
 import { areaAttributeOf, certificateFingerprint } from "../members.js";
 import { MembershipError } from "../membership-error.js";
 import { answerJoin, type Newcomer, type Newcomers } from "./answer-join.js";
 import type { Meeting } from "./conversation.js";
+import { assertExpectedInterval, type FleetService } from "./fleet-service.js";
 import type { KeptMembership } from "./kept-membership.js";
 import type { MemberMeetings } from "./member-meetings.js";
 import { type MemberNames, notAMember } from "./member-names.js";
@@ -38,16 +39,19 @@ export interface AdmissionServices {
   readonly names: MemberNames;
   readonly own: OwnStatements;
   readonly suppliers: SupplierChoice;
+  readonly fleet: FleetService;
 }
 
 /** Creates join tokens, and admits the nodes that present them. */
 export class MemberAdmission {
   readonly #services: AdmissionServices;
-  readonly #invitations = new Invitations();
+  readonly #invitations: Invitations;
   readonly #newcomers: Newcomers = new Map();
+  #storing: Promise<unknown> = Promise.resolve();
 
-  constructor(services: AdmissionServices) {
+  constructor(services: AdmissionServices, stored: readonly StoredInvitation[] = []) {
     this.#services = services;
+    this.#invitations = new Invitations(stored);
   }
 
   get invitations(): readonly Invitation[] {
@@ -67,23 +71,34 @@ export class MemberAdmission {
 
   /** The area attribute, which is defined as soon as a site has been invited. */
   get areaAttribute(): string | undefined {
-    const invited = this.invitations.find(({ site, usedBy }) => site && usedBy === undefined);
-    return areaAttributeOf(this.#services.kept.members.members) ?? invited?.site?.attribute;
+    return (
+      areaAttributeOf(this.#services.kept.members.members) ??
+      this.invitations.find(({ site, usedBy }) => site && usedBy === undefined)?.site?.attribute
+    );
   }
 
   /**
    * Validates the options of an invitation and returns its terms.
    *
-   * @throws MembershipError `areas_invalid`.
+   * @throws MembershipError `areas_invalid`, `expectation_invalid`.
    */
-  termsOf({ role, requiresApproval, ...asked }: InviteOptions): InvitationTerms {
+  termsOf({ role, requiresApproval, expectEveryMs, ...asked }: InviteOptions): InvitationTerms {
     const site = areasOf(asked, this.areaAttribute);
     if (site && role !== undefined && role !== (site.writes.length > 0 ? "writer" : "reader"))
       throw new MembershipError(
         "areas_invalid",
         `This site cannot have the role "${role}". A site's role follows from the areas that it writes.`,
       );
+    if (expectEveryMs !== undefined) {
+      assertExpectedInterval(expectEveryMs);
+      if (site === undefined)
+        throw new MembershipError(
+          "expectation_invalid",
+          "Only a site can be expected at an interval. List the areas that the site reads, or omit the interval.",
+        );
+    }
     return {
+      ...(expectEveryMs !== undefined && { expectEveryMs }),
       ...(role && { role }),
       ...(requiresApproval !== undefined && { requiresApproval }),
       ...(site && { site }),
@@ -91,11 +106,11 @@ export class MemberAdmission {
   }
 
   /**
-   * Creates an invitation and its token.
+   * Creates an invitation, and returns its token once the invitation is durable.
    *
    * @throws MembershipError `not_administrator`, `too_many_invitations`.
    */
-  invite({ ttlMs = HOUR_MS, origin, name }: InviteOptions, terms: InvitationTerms): Invited {
+  async invite({ ttlMs = HOUR_MS, origin, name }: InviteOptions, terms: InvitationTerms): Promise<Invited> {
     this.#services.own.assertAdministrator();
     const { nowMs, randomBytes, whereabouts } = this.#services.host;
     const [certificate] = whereabouts().certificates;
@@ -107,11 +122,30 @@ export class MemberAdmission {
       name,
       isForSite: terms.site && true,
     };
-    return { token: encodeJoinToken(token), invitation: this.#invitations.add(token, terms, nowMs()) };
+    const encoded = encodeJoinToken(token);
+    const invitation = this.#invitations.add(token, terms, nowMs());
+    try {
+      await this.store();
+    } catch (error) {
+      this.#invitations.revoke(invitation.id);
+      throw error;
+    }
+    return { token: encoded, invitation };
   }
 
   revoke(id: string): boolean {
-    return this.#invitations.revoke(id);
+    const existed = this.#invitations.revoke(id);
+    // A change that cannot be stored stays pending, and the next call of `store` reports the error.
+    this.store().catch(() => undefined);
+    return existed;
+  }
+
+  /** Stores the invitations that have changed, and resolves once they are durable. */
+  store(): Promise<void> {
+    const { keepInvitation = async () => undefined } = this.#services.host;
+    const next = this.#storing.then(() => this.#invitations.storeChanges(keepInvitation));
+    this.#storing = next.catch(() => undefined);
+    return next;
   }
 
   isWaiting(origin: string): boolean {
@@ -143,10 +177,12 @@ export class MemberAdmission {
   }
 
   answerJoin(meeting: Meeting, request: Parameters<typeof answerJoin>[1]): Promise<void> {
-    const { host, kept, meetings, suppliers } = this.#services;
+    const { fleet, host, kept, meetings, suppliers } = this.#services;
     return answerJoin(meeting, request, {
       host,
       invitations: this.#invitations,
+      storeInvitations: () => this.store(),
+      expectEvery: (everyMs) => fleet.expectAdmitted(request.key, everyMs),
       newcomers: this.#newcomers,
       state: () => kept.state,
       admit: async (decide) => {

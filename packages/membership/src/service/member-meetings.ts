@@ -27,11 +27,18 @@ export class MemberMeetings {
   #process: Uint8Array | undefined;
   /** Called when a member has a newer profile of this node than the node itself. */
   readonly #onOutdated: () => Promise<void>;
+  readonly #continueWith: Notes["continueWith"];
 
-  constructor(host: MembershipHost, kept: KeptMembership, onOutdated: () => Promise<void>) {
+  constructor(
+    host: MembershipHost,
+    kept: KeptMembership,
+    onOutdated: () => Promise<void>,
+    continueWith: Notes["continueWith"],
+  ) {
     this.#host = host;
     this.#kept = kept;
     this.#onOutdated = onOutdated;
+    this.#continueWith = continueWith;
   }
 
   /** Returns whether the last exchange with a member succeeded, or `undefined` before the first attempt. */
@@ -157,6 +164,7 @@ export class MemberMeetings {
       take: (statements) => this.#kept.take(statements),
       reports: () => this.#allReports(),
       takeReports: (reports) => this.#takeReports(reports),
+      continueWith: this.#continueWith,
     };
   }
 

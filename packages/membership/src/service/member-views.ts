@@ -1,5 +1,8 @@
+import type { Areas } from "../areas.js";
+import type { SiteContact } from "../fleet/site-contact.js";
 import type { Member } from "../members.js";
 import { profileOf } from "../membership.js";
+import type { FleetView } from "./fleet-view.js";
 import type { KeptMembership } from "./kept-membership.js";
 import type { MemberMeetings } from "./member-meetings.js";
 import type { MemberNames } from "./member-names.js";
@@ -13,6 +16,15 @@ export interface SeenMember extends Member {
   readonly report: NodeReport | undefined;
   /** Whether the member responded to this node's last attempt, or `undefined` before the first attempt. */
   readonly answers: boolean | undefined;
+  /** What the full nodes know about their contact with a site. It is set only for a site, and only on a full node. */
+  readonly contact?: SiteContact | undefined;
+}
+
+/** A site as a full node sees it. */
+export interface FleetSite {
+  readonly name: string;
+  readonly areas: Areas;
+  readonly contact: SiteContact;
 }
 
 export interface OwnRemoval {
@@ -27,19 +39,32 @@ export class MemberViews {
   readonly #kept: KeptMembership;
   readonly #names: MemberNames;
   readonly #meetings: MemberMeetings;
+  readonly #fleet: FleetView;
 
-  constructor(kept: KeptMembership, names: MemberNames, meetings: MemberMeetings) {
+  constructor(kept: KeptMembership, names: MemberNames, meetings: MemberMeetings, fleet: FleetView) {
     this.#kept = kept;
     this.#names = names;
     this.#meetings = meetings;
+    this.#fleet = fleet;
   }
 
   get all(): readonly SeenMember[] {
-    return this.#kept.members.members.map((member) => this.#seen(member));
+    const contactOf = this.#fleet.contacts();
+    return this.#kept.members.members.map((member) => this.#seen(member, contactOf(member)));
   }
 
   named(name: string): SeenMember {
-    return this.#seen(this.#names.find(name));
+    const member = this.#names.find(name);
+    return this.#seen(member, this.#fleet.contacts()(member));
+  }
+
+  get fleet(): readonly FleetSite[] {
+    const contactOf = this.#fleet.contacts();
+    return this.#kept.members.members.flatMap((member) => {
+      const { origin: name, site: areas } = member;
+      const contact = contactOf(member);
+      return name !== undefined && areas && contact ? [{ name, areas, contact }] : [];
+    });
   }
 
   get copiedCallers(): readonly string[] {
@@ -67,13 +92,14 @@ export class MemberViews {
     };
   }
 
-  #seen(member: Member): SeenMember {
+  #seen(member: Member, contact: SiteContact | undefined): SeenMember {
     return {
       ...member,
       isSelf: member.key === this.#kept.key,
       formerOrigins: this.#names.formerOriginsOf(member.key),
       report: this.#meetings.reportOf(member.key),
       answers: this.#meetings.hasAnswered(member.key),
+      ...(contact && { contact }),
     };
   }
 }

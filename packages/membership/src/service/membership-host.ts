@@ -1,5 +1,8 @@
 import type { ChangeId } from "@concordat/crdt";
 import type { Whereabouts } from "../describe-member.js";
+import type { SiteLink } from "../fleet/observe-sites.js";
+import type { Setting } from "../fleet/setting.js";
+import type { StoredInvitation } from "../invitations.js";
 import type { MemberKey, MemberSecret } from "../member-key.js";
 import type { Membership } from "../membership.js";
 import type { Meeting } from "./conversation.js";
@@ -39,6 +42,12 @@ export interface MembershipHost {
   readonly connect: (origin: string, signal?: AbortSignal, isPatient?: boolean) => Promise<Meeting>;
   /** Stores the state, and resolves once it is durable. */
   readonly keep: (state: MembershipState) => Promise<void>;
+  /** Stores the cluster's tokens and expectations, and resolves once they are durable. */
+  readonly keepSettings?: (settings: readonly Setting[]) => Promise<void>;
+  /** Stores an invitation, or deletes it if `invitation` is undefined, and resolves once the change is durable. */
+  readonly keepInvitation?: (id: string, invitation: StoredInvitation | undefined) => Promise<void>;
+  /** Returns the state of this node's links to sites, by name, or `undefined` until the replica is open. */
+  readonly siteLinks?: () => ReadonlyMap<string, SiteLink> | undefined;
   /** Is called when the result of `partners` may have changed. */
   readonly onChange: () => Promise<void>;
   /** Returns this node's status report, including the state of its links. */

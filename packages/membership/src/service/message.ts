@@ -24,6 +24,7 @@ import {
 import { MEMBERS_MAX, ORIGIN_LENGTH_MAX, STATEMENT_BYTES_MAX, STATEMENTS_MAX } from "../limits.js";
 import { type MemberKey, memberKeyToBytes } from "../member-key.js";
 import { MembershipError } from "../membership-error.js";
+import { FLEET_MESSAGE_FIELDS, type FleetMessage } from "./fleet-message.js";
 import { BACKUPS_MAX, type BackupReport, type LinkReport, type NodeBackup, type NodeReport } from "./node-report.js";
 
 /** The first message from the connecting node. A node that sends none is only checking that the peer responds. */
@@ -88,6 +89,8 @@ export type Reply =
       readonly change?: ChangeId | undefined;
       readonly takesCalls?: boolean | undefined;
       readonly knowsSites?: boolean | undefined;
+      /** Whether the responder will continue with settings and sightings after the reports. Never set for a site. */
+      readonly continues?: boolean | undefined;
     }
   /** Two machines are connecting under the outbound-only sender's name. */
   | { readonly kind: "copied" }
@@ -103,6 +106,7 @@ export type Reply =
 export type Message =
   | Request
   | Reply
+  | FleetMessage
   /** The node that requested the rename has reached the renamed node at its new origin. */
   | { readonly kind: "confirmed" }
   | { readonly kind: "statements"; readonly statements: readonly Uint8Array[]; readonly isLast: boolean }
@@ -179,7 +183,7 @@ const orFalse: Field<boolean | undefined> = { write: (value = false) => value, r
 
 /** The `member` reply, in which the change ID is encoded as two fields. */
 const answer = record<Omit<Extract<Reply, { readonly kind: "member" }>, "kind" | "change"> & Partial<ChangeId>>(
-  { announced, server: uuid<ServerUuid>(), ts, takesCalls: orFalse, knowsSites: orFalse },
+  { announced, server: uuid<ServerUuid>(), ts, takesCalls: orFalse, knowsSites: orFalse, continues: orFalse },
   1,
 );
 
@@ -232,6 +236,7 @@ const message = oneKindOf<Message>("message", {
   listening: NONE,
   renamed: record({ profile: statement }),
   confirmed: NONE,
+  ...FLEET_MESSAGE_FIELDS,
   statements: record({ statements: list(STATEMENTS_MAX, statement), isLast: boolean }),
   reports: record({ reports: list(MEMBERS_MAX, report) }),
 });

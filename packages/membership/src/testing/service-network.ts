@@ -1,10 +1,15 @@
 import type { DomainUuid, ServerUuid } from "@concordat/crdt";
 import { channelPair } from "@concordat/protocol";
 import { expect } from "vitest";
+import type { SiteLink } from "../fleet/observe-sites.js";
+import type { Setting } from "../fleet/setting.js";
+import type { StoredInvitation } from "../invitations.js";
 import type { MembershipError } from "../membership-error.js";
 import type { Meeting } from "../service/conversation.js";
+import type { StoredSightings } from "../service/fleet-view.js";
 import type { MembershipState, Renaming } from "../service/membership-host.js";
 import { MembershipService } from "../service/membership-service.js";
+import { decodeMessage, type Message } from "../service/message.js";
 import type { LinkReport } from "../service/node-report.js";
 import { SeededChance } from "./seeded-chance.js";
 
@@ -21,6 +26,9 @@ export class ServiceNetwork {
   nowMs = 1_800_000_000_000;
   /** Is awaited before each message and each connection. */
   delay: () => Promise<void> = async () => undefined;
+
+  /** Is called with each message that a node sends. */
+  onMessage: (message: Message, to: ServiceNode, bytes: number) => void = () => undefined;
 
   constructor(seed = 1) {
     this.chance = new SeededChance(seed);
@@ -49,6 +57,7 @@ export class ServiceNetwork {
       exportKey: () => key,
       send: async (parts) => {
         await this.delay();
+        for (const part of parts) this.onMessage(decodeMessage(part), peer, part.length);
         return channel.send(parts);
       },
       receive: () => channel.receive(),
@@ -63,6 +72,11 @@ export class ServiceNode {
   service: MembershipService;
   certificate: Uint8Array;
   kept: MembershipState | undefined;
+  settings: readonly Setting[] = [];
+  sightings: StoredSightings | undefined;
+  readonly invitations = new Map<string, StoredInvitation>();
+  /** For a full node, the state that its replica would report for each site. */
+  readonly siteLinks = new Map<string, SiteLink>();
   clockOffMs = 0;
   domainUuid: DomainUuid | undefined;
   links: readonly LinkReport[] = [];
@@ -91,6 +105,10 @@ export class ServiceNode {
     const assertAlive = (): void => {
       if (start !== this.#starts) throw new Error("killed");
     };
+    const assertWritable = (): void => {
+      assertAlive();
+      if (this.isDiskFull) throw new Error("no space left on device");
+    };
     this.service = new MembershipService(
       {
         nowMs: () => this.network.nowMs + this.clockOffMs,
@@ -106,6 +124,16 @@ export class ServiceNode {
           assertAlive();
           this.kept = state;
         },
+        keepSettings: async (settings) => {
+          assertWritable();
+          this.settings = settings;
+        },
+        keepInvitation: async (id, invitation) => {
+          assertWritable();
+          if (invitation) this.invitations.set(id, invitation);
+          else this.invitations.delete(id);
+        },
+        siteLinks: () => this.siteLinks,
         onChange: async () => {
           this.applied = this.service.partners([]).members;
         },
@@ -119,6 +147,7 @@ export class ServiceNode {
         onFailure: () => undefined,
       },
       this.kept,
+      { settings: this.settings, sightings: this.sightings, invitations: [...this.invitations.values()] },
     );
     return this.service;
   }
@@ -153,6 +182,9 @@ export class ServiceNode {
   /** Restarts with an empty disk, which means a new membership key and a new certificate. */
   loseDisk(): void {
     this.kept = undefined;
+    this.settings = [];
+    this.sightings = undefined;
+    this.invitations.clear();
     this.certificate = this.network.chance.bytes(12);
     this.start();
   }

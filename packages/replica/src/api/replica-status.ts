@@ -139,6 +139,10 @@ export interface PartnerStatus {
   /** What to do about the state, or `undefined` if no action is needed. */
   readonly remedy: string | undefined;
   readonly connected: boolean;
+  /** Whether the partner has an open connection on which it pulls from this node. */
+  readonly isPulling?: boolean;
+  /** When this node last had everything that the partner had, in microseconds since the Unix epoch. */
+  readonly inSyncAtMicros?: number | undefined;
   /** The time of the last connection attempt, in microseconds since the Unix epoch. */
   readonly lastAttemptAtMicros: number | undefined;
   readonly lastPullAtMicros: number | undefined;

@@ -211,12 +211,13 @@ export class PartnerLinks {
   }
 
   /**
-   * Returns the status of every link. `refreshingFrom` is the partner that this node is being refreshed from, if any.
+   * Returns the status of every link. `refreshingFrom` is the partner that this node is being refreshed from, if any,
+   * and `pulling` has the partners that are pulling from this node.
    */
-  status(refreshingFrom: string | undefined): PartnerStatus[] {
+  status(refreshingFrom: string | undefined, pulling: ReadonlySet<string>): PartnerStatus[] {
     return this.#all.map((link) => {
       const { origin } = link.options;
-      const status = link.record.status(origin === refreshingFrom);
+      const status = link.record.status(origin === refreshingFrom, pulling.has(origin));
       const pausedSinceMicros = this.#pausedSinceMicros(origin);
       return pausedSinceMicros === undefined ? status : { ...status, ...pausedReport(origin, pausedSinceMicros) };
     });

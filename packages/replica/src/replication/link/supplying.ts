@@ -29,6 +29,8 @@ export class Supplying {
   readonly #open = new Map<Channel, Connection>();
   /** The connections on which this node has not sent its hello yet. */
   readonly #silent = new Set<Channel>();
+  /** The connections on which the partner has been accepted and can send requests. */
+  readonly #serving = new Set<Channel>();
   readonly #ended = new Set<Promise<void>>();
   readonly #digestLock = new Mutex();
   /** The monotonic time of the last warning about each partner. It keeps repeated connections from flooding the log. */
@@ -41,6 +43,11 @@ export class Supplying {
     const ended = this.#serve(channel).finally(() => this.#ended.delete(ended));
     this.#ended.add(ended);
     return ended;
+  }
+
+  /** The origins of the partners that are currently pulling from this node. */
+  get pullingPartners(): ReadonlySet<string> {
+    return new Set([...this.#serving].map(({ partner }) => partner));
   }
 
   async endAll(): Promise<void> {
@@ -111,6 +118,7 @@ export class Supplying {
       const consumer = await exchangeHello(conversation, hello, receiving);
       onHello(channel, consumer, false);
       if (links.isPaused(partner)) throw paused();
+      this.#serving.add(channel);
       await new SupplierSession({
         ...this.context,
         digestLock: this.#digestLock,
@@ -143,6 +151,7 @@ export class Supplying {
       }
     } finally {
       this.#open.delete(channel);
+      this.#serving.delete(channel);
       await channel.close();
     }
   }

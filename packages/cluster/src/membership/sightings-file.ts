@@ -1,0 +1,63 @@
+import type { MemberKey, MembershipService, StoredSightings } from "@concordat/membership";
+import { readKeptFile, writeKeptFile } from "@concordat/system/files";
+import * as v from "valibot";
+import { sightingsPath } from "../files/membership-path.js";
+
+const ABOUT =
+  "When the full nodes last saw each site. It is safe to delete this file while the node is stopped. The node maintains it.";
+
+const key = v.custom<MemberKey>((text) => typeof text === "string" && /^[0-9a-f]{64}$/.test(text));
+const time = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+
+const LIST = v.object({
+  sightings: v.array(
+    v.object({
+      hub: key,
+      site: key,
+      atMs: time,
+      isOnline: v.boolean(),
+      seenAtMs: time,
+      isInSync: v.boolean(),
+      inSyncAtMs: time,
+      version: v.string(),
+      hasWaitingWrites: v.boolean(),
+    }),
+  ),
+  heartbeats: v.array(v.object({ hub: key, atMs: time, localAtMs: time })),
+});
+
+const FILE = v.object({ shared: LIST, inferred: LIST });
+
+/** Reads the stored sightings, if there are any. Throws a `CommandError` if the file cannot be read. */
+export const readSightings = (directory: string): Promise<StoredSightings | undefined> =>
+  readKeptFile(sightingsPath(directory), "sightings", (content) => v.parse(FILE, content), {
+    code: "membership_unreadable",
+    remedy: "No action is needed. The node replaces the file, and learns the sightings again.",
+  });
+
+/** The shortest time between two writes, which limits the cost of many sites coming and going. */
+const CHANGED_WRITE_MS = 30_000;
+/** The time between two writes while only the heartbeats change. A crash makes "last seen" at most this much too early. */
+const UNCHANGED_WRITE_MS = 300_000;
+
+/** Stores a node's sightings from time to time. They are only for display, so a crash may lose the latest ones. */
+export class SightingsFile {
+  readonly #directory: string;
+  readonly #service: Pick<MembershipService, "observeSites" | "sightings">;
+  #written = { revision: 0, atMs: Number.NEGATIVE_INFINITY };
+
+  constructor(directory: string, service: Pick<MembershipService, "observeSites" | "sightings">) {
+    this.#directory = directory;
+    this.#service = service;
+  }
+
+  /** Looks at the links to sites, and writes the file if that is due. Calls must not overlap. */
+  async update({ isLast = false } = {}): Promise<void> {
+    const revision = this.#service.observeSites();
+    const atMs = Date.now();
+    const pauseMs = revision === this.#written.revision ? UNCHANGED_WRITE_MS : CHANGED_WRITE_MS;
+    if (revision === 0 || (!isLast && Math.abs(atMs - this.#written.atMs) < pauseMs)) return;
+    this.#written = { revision, atMs };
+    await writeKeptFile(sightingsPath(this.#directory), ABOUT, this.#service.sightings);
+  }
+}

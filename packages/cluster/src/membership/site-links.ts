@@ -1,0 +1,24 @@
+import type { SiteLink } from "@concordat/membership";
+import type { PartnerStatus, ReplicaStatus } from "@concordat/replica";
+
+/** Returns the state of a full node's links to sites, by the sites' names. */
+export const siteLinksOf = ({ partners, waitingWrites }: ReplicaStatus): ReadonlyMap<string, SiteLink> => {
+  const waiting = new Set(waitingWrites?.sites);
+  const sites = partners.filter(({ site }) => site !== undefined);
+  return new Map(sites.map((partner) => [partner.origin, siteLink(partner, waiting.has(partner.origin))]));
+};
+
+const siteLink = (partner: PartnerStatus, hasWaitingWrites: boolean): SiteLink => {
+  const { connected, inSyncAtMicros, isPulling = false, lag, lastSuppliedAtMicros, peer, state } = partner;
+  const isInSync = connected && state === "in-sync" && lag?.secondsMax === 0;
+  return {
+    // A site pulls only from the node that it follows. It keeps idle connections to other nodes, which do not count.
+    isOnline: isPulling || isInSync,
+    heardAtMs: lastSuppliedAtMicros && lastSuppliedAtMicros / 1_000,
+    isInSync,
+    inSyncAtMs: inSyncAtMicros && inSyncAtMicros / 1_000,
+    // An application chooses this string itself. Its version is then taken from its membership report.
+    version: /^concordat\/(\S+)$/.exec(peer?.software ?? "")?.[1],
+    hasWaitingWrites,
+  };
+};

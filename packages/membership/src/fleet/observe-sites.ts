@@ -1,0 +1,73 @@
+import type { MemberKey } from "../member-key.js";
+import type { Member } from "../members.js";
+import { type Heartbeat, type Sighting, type Sightings, VERSION_LENGTH_MAX } from "./sightings.js";
+
+/** The state of a full node's link to a site. Times are in milliseconds since the Unix epoch. */
+export interface SiteLink {
+  readonly isOnline: boolean;
+  /** When the node last heard from the site, if it knows. */
+  readonly heardAtMs?: number | undefined;
+  /** Whether the node has all writes of the site, and would be told of a new one immediately. */
+  readonly isInSync: boolean;
+  /** When the node last had all writes of the site, if it knows. */
+  readonly inSyncAtMs?: number | undefined;
+  readonly version?: string | undefined;
+  readonly hasWaitingWrites: boolean;
+}
+
+/** Records the state of a hub's links at `heartbeat`. Only the sites whose state has changed get a new sighting. */
+export const observeSites = (
+  sightings: Sightings,
+  heartbeat: Heartbeat,
+  sites: readonly Member[],
+  linkOf: (site: Member) => SiteLink | undefined,
+): void => {
+  const { hub, atMs } = heartbeat;
+  const previousAtMs = sightings.heartbeatOf(hub)?.atMs ?? 0;
+  for (const site of sites) {
+    const before = sightings.get(site.key, hub) ?? unseen(hub, site.key);
+    const link = linkOf(site) ?? endedLink(before, previousAtMs);
+    const { isOnline, heardAtMs = 0, isInSync, inSyncAtMs = 0, version, hasWaitingWrites } = link;
+    const seenAtMs = Math.max(heardAtMs, inSyncAtMs, before.isOnline ? previousAtMs : before.seenAtMs);
+    const next: Sighting = {
+      ...before,
+      isOnline,
+      seenAtMs: isOnline ? 0 : Math.floor(seenAtMs),
+      isInSync,
+      inSyncAtMs: isInSync ? 0 : Math.floor(inSyncAtMs),
+      version: isOnline || seenAtMs > 0 ? (version ?? before.version).slice(0, VERSION_LENGTH_MAX) : "",
+      hasWaitingWrites,
+    };
+    // The time must increase even if the hub's clock has been set back.
+    if (!isSame(next, before)) sightings.take({ ...next, atMs: Math.max(atMs, before.atMs + 1) });
+  }
+  sightings.setHeartbeat(heartbeat);
+};
+
+/** Returns the state of a link that no longer exists, as happens while the node shuts down. */
+const endedLink = ({ isInSync, inSyncAtMs, hasWaitingWrites }: Sighting, lastAtMs: number): SiteLink => ({
+  isOnline: false,
+  isInSync: false,
+  inSyncAtMs: isInSync ? lastAtMs : inSyncAtMs,
+  hasWaitingWrites,
+});
+
+const unseen = (hub: MemberKey, site: MemberKey): Sighting => ({
+  hub,
+  site,
+  atMs: 0,
+  isOnline: false,
+  seenAtMs: 0,
+  isInSync: false,
+  inSyncAtMs: 0,
+  version: "",
+  hasWaitingWrites: false,
+});
+
+const isSame = (a: Sighting, b: Sighting): boolean =>
+  a.isOnline === b.isOnline &&
+  a.seenAtMs === b.seenAtMs &&
+  a.isInSync === b.isInSync &&
+  a.inSyncAtMs === b.inSyncAtMs &&
+  a.version === b.version &&
+  a.hasWaitingWrites === b.hasWaitingWrites;

@@ -1,0 +1,70 @@
+import { Buffer } from "node:buffer";
+import { bytes, type Field, integer, memberKey, oneKindOf, oneOf, optional, record, text } from "../fields.js";
+import type { MemberKey } from "../member-key.js";
+import { type Signed, signedCodec } from "../signed-codec.js";
+
+/** The scopes of an API token, weakest first. */
+export const API_SCOPES = ["monitor", "read", "write"] as const;
+
+/** An API token that every full node accepts. */
+export interface ClusterToken {
+  /** The SHA-256 of the secret token, in hex. */
+  readonly sha256: string;
+  readonly name: string;
+  readonly scope: (typeof API_SCOPES)[number];
+  /** The expiry time in milliseconds since the Unix epoch, or `undefined` if the token never expires. */
+  readonly expiresAtMs: number | undefined;
+  readonly createdAtMs: number;
+}
+
+/** A statement in which an administrator issues an API token. It counts while its author is an administrator. */
+export interface TokenGrant extends ClusterToken {
+  readonly kind: "token";
+  readonly author: MemberKey;
+}
+
+/** A statement in which an administrator permanently revokes an API token. */
+export interface TokenEnd {
+  readonly kind: "token-end";
+  readonly author: MemberKey;
+  readonly sha256: string;
+}
+
+/** A statement in which an administrator says how often a site is expected to connect. */
+export interface Expectation {
+  readonly kind: "expectation";
+  readonly author: MemberKey;
+  readonly subject: MemberKey;
+  /** When the expectation was set, in milliseconds since the Unix epoch. The highest serial wins. */
+  readonly serial: number;
+  /** The longest expected time offline, or 0 if nothing is expected. */
+  readonly everyMs: number;
+}
+
+export type SettingContent = TokenGrant | TokenEnd | Expectation;
+
+/** A signed statement that only full nodes hold, and that has no effect on who is a member. */
+export type Setting = Signed<SettingContent>;
+
+const TOKEN_NAME_LENGTH_MAX = 63;
+
+const sha256: Field<string> = {
+  write: (hex) => Uint8Array.from(Buffer.from(hex, "hex")),
+  read: (value) => Buffer.from(bytes(32).read(value)).toString("hex"),
+};
+
+/** Signs and verifies settings. The fields are listed in the order in which they are signed. */
+export const settingCodec = signedCodec(
+  oneKindOf<SettingContent>("setting", {
+    token: record({
+      author: memberKey,
+      sha256,
+      name: text(TOKEN_NAME_LENGTH_MAX),
+      scope: oneOf(API_SCOPES),
+      expiresAtMs: optional(integer),
+      createdAtMs: integer,
+    }),
+    "token-end": record({ author: memberKey, sha256 }),
+    expectation: record({ author: memberKey, subject: memberKey, serial: integer, everyMs: integer }),
+  }),
+);

@@ -1,0 +1,113 @@
+import { MEMBERS_MAX } from "../limits.js";
+import type { MemberKey } from "../member-key.js";
+
+/**
+ * What one full node (the hub) knows about its contact with one site. A sighting does not change while the site stays
+ * online and in sync, or stays offline. Times are in milliseconds since the Unix epoch on the hub's clock.
+ */
+export interface Sighting {
+  readonly hub: MemberKey;
+  readonly site: MemberKey;
+  /** When the sighting last changed. The later of two sightings by one hub wins. */
+  readonly atMs: number;
+  /** Whether the site was connected at the hub's latest heartbeat. */
+  readonly isOnline: boolean;
+  /** When the hub last heard from a site that is offline. It is 0 if the site is online, or was never heard from. */
+  readonly seenAtMs: number;
+  /** Whether the hub had all writes of the site at its latest heartbeat. */
+  readonly isInSync: boolean;
+  /** When the hub last had all writes of the site. It is 0 if `isInSync` is set, or if the time is unknown. */
+  readonly inSyncAtMs: number;
+  /** The site's version, or an empty string if it is unknown. */
+  readonly version: string;
+  readonly hasWaitingWrites: boolean;
+}
+
+/** The time at which all sightings of a hub were last known to be correct. */
+export interface Heartbeat {
+  readonly hub: MemberKey;
+  /** The time on the hub's clock. */
+  readonly atMs: number;
+  /** The same moment on this node's clock, which decides whether the heartbeat is recent. */
+  readonly localAtMs: number;
+}
+
+/** The content of a `Sightings` object, as it is stored. */
+export interface SightingList {
+  readonly sightings: readonly Sighting[];
+  readonly heartbeats: readonly Heartbeat[];
+}
+
+/** The maximum number of sightings, which allows every site to have visited sixteen hubs. */
+export const SIGHTINGS_MAX = 16 * MEMBERS_MAX;
+
+/** The maximum length of a version. A site chooses this string itself. */
+export const VERSION_LENGTH_MAX = 64;
+
+interface Row {
+  readonly sighting: Sighting;
+  readonly sequence: number;
+}
+
+/** Holds the latest sighting of each site by each hub, and numbers the changes so that a peer can ask for the new ones. */
+export class Sightings {
+  readonly #bySite = new Map<MemberKey, Map<MemberKey, Row>>();
+  readonly #heartbeats = new Map<MemberKey, Heartbeat>();
+  #sequence = 0;
+  #size = 0;
+
+  constructor(stored?: SightingList) {
+    for (const sighting of stored?.sightings ?? []) this.take(sighting);
+    for (const heartbeat of stored?.heartbeats ?? []) this.setHeartbeat(heartbeat);
+  }
+
+  /** The number of the latest change. */
+  get sequence(): number {
+    return this.#sequence;
+  }
+
+  get heartbeats(): readonly Heartbeat[] {
+    return [...this.#heartbeats.values()];
+  }
+
+  heartbeatOf(hub: MemberKey): Heartbeat | undefined {
+    return this.#heartbeats.get(hub);
+  }
+
+  setHeartbeat(heartbeat: Heartbeat): void {
+    this.#heartbeats.set(heartbeat.hub, heartbeat);
+  }
+
+  get(site: MemberKey, hub: MemberKey): Sighting | undefined {
+    return this.#bySite.get(site)?.get(hub)?.sighting;
+  }
+
+  of(site: MemberKey): readonly Sighting[] {
+    return [...(this.#bySite.get(site)?.values() ?? [])].map(({ sighting }) => sighting);
+  }
+
+  /** Returns the sightings that changed after the change with the number `sequence`. */
+  since(sequence: number): readonly Sighting[] {
+    const changed: Sighting[] = [];
+    if (sequence === this.#sequence) return changed;
+    for (const rows of this.#bySite.values())
+      for (const row of rows.values()) if (row.sequence > sequence) changed.push(row.sighting);
+    return changed;
+  }
+
+  /** Keeps a sighting if it is later than the known one. */
+  take(sighting: Sighting): void {
+    const { hub, site, atMs } = sighting;
+    const known = this.get(site, hub);
+    if (known === undefined ? this.#size >= SIGHTINGS_MAX : atMs <= known.atMs) return;
+    if (known === undefined) this.#size += 1;
+    this.#sequence += 1;
+    const rows = this.#bySite.get(site) ?? new Map<MemberKey, Row>();
+    this.#bySite.set(site, rows.set(hub, { sighting, sequence: this.#sequence }));
+  }
+
+  forgetSite(site: MemberKey): void {
+    this.#size -= this.#bySite.get(site)?.size ?? 0;
+    this.#bySite.delete(site);
+  }
+}

@@ -1,0 +1,85 @@
+import type { MemberKey } from "../member-key.js";
+import type { Member } from "../members.js";
+import type { Expectation } from "./setting.js";
+import type { Heartbeat, Sighting, Sightings } from "./sightings.js";
+
+/** What the full nodes know about their contact with a site. Times are in milliseconds since the Unix epoch. */
+export interface SiteContact {
+  /** Whether the site is connected to a full node. */
+  readonly isOnline: boolean;
+  /** When a full node last heard from the site, or `undefined` if none is known to have. */
+  readonly lastSeenAtMs: number | undefined;
+  /**
+   * Every write that the site made before this time has arrived at a full node. It is `undefined` for a site that only
+   * reads, and if the time is unknown.
+   */
+  readonly writesArrivedUntilMs: number | undefined;
+  /** The origin of the full node to which the site is or was last connected. */
+  readonly follows: string | undefined;
+  readonly version: string | undefined;
+  /** The origins of the full nodes at which writes from the site are waiting for a decision. */
+  readonly writesWaitingAt: readonly string[];
+  /** How often the site is expected to connect, if an administrator has set that. */
+  readonly expectEveryMs: number | undefined;
+  /** Whether the site has been offline for longer than `expectEveryMs`. */
+  readonly isOverdue: boolean;
+}
+
+/** Full nodes meet every ten seconds. A hub without a heartbeat for this long no longer vouches for its sites. */
+export const HEARTBEAT_FRESH_MS = 60_000;
+
+export const isFresh = (heartbeat: Heartbeat | undefined, nowMs: number): boolean =>
+  heartbeat !== undefined && Math.abs(nowMs - heartbeat.localAtMs) < HEARTBEAT_FRESH_MS;
+
+export interface ContactSources {
+  readonly sightings: readonly Sightings[];
+  /** Returns the origin of a full node, and whether it is still a member. */
+  readonly hubOf: (key: MemberKey) => { readonly origin: string | undefined; readonly isMember: boolean };
+  readonly nowMs: number;
+}
+
+/** Combines all sightings of a site. The hub that is connected to the site, or else saw it last, decides. */
+export const siteContact = (
+  site: Member,
+  expectation: Expectation | undefined,
+  { sightings, hubOf, nowMs }: ContactSources,
+): SiteContact => {
+  const views = sightings
+    .flatMap((source) => source.of(site.key).map((one) => viewOf(one, source.heartbeatOf(one.hub), nowMs)))
+    .sort(latestFirst);
+  const seen = views.filter(({ seenAtMs }) => seenAtMs > 0);
+  const [latest] = seen;
+  const waitingAt = views
+    .filter(({ hasWaitingWrites }) => hasWaitingWrites)
+    .map(({ hub }) => hubOf(hub))
+    .flatMap(({ origin, isMember }) => (isMember && origin !== undefined ? [origin] : []));
+  const isOnline = latest?.isOnline ?? false;
+  const expectEveryMs = expectation?.everyMs || undefined;
+  const silentSinceMs = latest?.seenAtMs ?? Math.max(site.joinedAtMs, expectation?.serial ?? 0);
+  return {
+    isOnline,
+    lastSeenAtMs: latest?.seenAtMs,
+    // A site that has just switched to another hub has not been in sync with that hub yet.
+    writesArrivedUntilMs: seen.find(({ inSyncAtMs }) => inSyncAtMs > 0)?.inSyncAtMs,
+    follows: latest && hubOf(latest.hub).origin,
+    version: seen.find(({ version }) => version !== "")?.version,
+    writesWaitingAt: waitingAt.sort(),
+    expectEveryMs,
+    isOverdue: expectEveryMs !== undefined && !isOnline && nowMs - silentSinceMs > expectEveryMs,
+  };
+};
+
+/** Returns a sighting as it applies now, with the times that its hub's heartbeat implies. */
+const viewOf = (sighting: Sighting, heartbeat: Heartbeat | undefined, nowMs: number): Sighting => {
+  const confirmedAtMs = heartbeat?.atMs ?? sighting.atMs;
+  return {
+    ...sighting,
+    isOnline: sighting.isOnline && isFresh(heartbeat, nowMs),
+    seenAtMs: sighting.isOnline ? confirmedAtMs : sighting.seenAtMs,
+    inSyncAtMs: sighting.isInSync ? confirmedAtMs : sighting.inSyncAtMs,
+  };
+};
+
+/** Two hubs can both report a site as online if the first has not noticed yet that the site is gone. */
+const latestFirst = (a: Sighting, b: Sighting): number =>
+  Number(b.isOnline) - Number(a.isOnline) || (a.isOnline ? b.atMs - a.atMs : b.seenAtMs - a.seenAtMs);

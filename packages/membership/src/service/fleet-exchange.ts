@@ -1,0 +1,159 @@
+import { Buffer } from "node:buffer";
+import { sameBytes } from "@concordat/crdt";
+import type { Setting } from "../fleet/setting.js";
+import type { Settings } from "../fleet/settings.js";
+import type { MemberKey } from "../member-key.js";
+import { type Meeting, receiveMessage, sendMessage, unexpected } from "./conversation.js";
+import { BATCH_MAX, CURSOR_PROCESS_BYTES, type SightingCursor } from "./fleet-message.js";
+import type { FleetView } from "./fleet-view.js";
+import type { KeptMembership } from "./kept-membership.js";
+import type { KeptSettings } from "./kept-settings.js";
+import type { MembershipHost } from "./membership-host.js";
+
+/** This node's part in the continuation of a meeting. It is `none` if the responder does not support the continuation. */
+export type MeetingSide = "initiator" | "responder" | "none";
+
+/** The full nodes that are not known to have a setting, by origin or ID. */
+export interface Uninformed {
+  /** The nodes that have not been reached since the change. They learn of it when they next meet a member. */
+  readonly unreached: readonly string[];
+  /** The nodes whose version does not support settings. */
+  readonly outdated: readonly string[];
+}
+
+interface FleetExchangeParts {
+  readonly host: MembershipHost;
+  readonly kept: KeptMembership;
+  readonly settings: KeptSettings;
+  readonly view: FleetView;
+}
+
+const NO_CURSOR: SightingCursor = { process: new Uint8Array(), sequence: 0 };
+
+/**
+ * Continues a meeting of two full nodes by exchanging settings and sightings. If nothing has changed, it costs two short
+ * messages in each direction, however many sites there are. Sites never take part.
+ */
+export class FleetExchange {
+  readonly #parts: FleetExchangeParts;
+  readonly #cursors = new Map<MemberKey, SightingCursor>();
+  /** The settings that each full node had after its last complete exchange with this node. */
+  readonly #shared = new Map<MemberKey, Settings>();
+  readonly #outdated = new Set<MemberKey>();
+  #process: Uint8Array | undefined;
+
+  constructor(parts: FleetExchangeParts) {
+    this.#parts = parts;
+  }
+
+  /** Returns the other full nodes that are not known to have settings for which `has` is true. */
+  uninformed(has: (settings: Settings) => boolean): Uninformed {
+    const { kept } = this.#parts;
+    const lacking = kept.members.members.filter(({ key, site }) => {
+      const shared = this.#shared.get(key);
+      return site === undefined && key !== kept.key && !(shared && has(shared));
+    });
+    const names = (isOutdated: boolean): readonly string[] =>
+      lacking
+        .filter(({ key }) => this.#outdated.has(key) === isOutdated)
+        .map(({ key, origin }) => origin ?? key.slice(0, 8));
+    return { unreached: names(false), outdated: names(true) };
+  }
+
+  /** Runs the continuation with `peer`. Never rejects, because a failure here says nothing about the membership. */
+  async run(meeting: Meeting, peer: MemberKey, side: MeetingSide): Promise<void> {
+    const { host, kept } = this.#parts;
+    const fullNode = (key: MemberKey | undefined) => kept.members.members.find((one) => one.key === key && !one.site);
+    const member = fullNode(peer);
+    if (member === undefined || fullNode(kept.key) === undefined) return;
+    try {
+      const isSupported = side !== "none" && (await this.#exchange(meeting, peer, side === "initiator"));
+      this.#outdated[isSupported ? "delete" : "add"](peer);
+      if (!isSupported) this.#shared.delete(peer);
+    } catch (error) {
+      host.onFailure(member.origin ?? peer, error);
+    }
+  }
+
+  /** Returns false if the initiator has ended the meeting instead of continuing it, as older versions do. */
+  async #exchange(meeting: Meeting, peer: MemberKey, isInitiator: boolean): Promise<boolean> {
+    // The sides take turns, so that neither blocks on a full buffer while the other is still sending.
+    const inTurn = async <T>(send: () => Promise<void>, receive: () => Promise<T>): Promise<T> => {
+      if (isInitiator) await send();
+      const received = await receive();
+      if (!isInitiator) await send();
+      return received;
+    };
+    const first = isInitiator ? undefined : await receiveMessage(meeting);
+    if (!isInitiator && first === undefined) return false;
+    const own = this.#parts.settings.current;
+    await sendMessage(meeting, { kind: "summary", digest: own.digest, ...(this.#cursors.get(peer) ?? NO_CURSOR) });
+    const summary = first ?? (await receiveMessage(meeting));
+    if (summary?.kind !== "summary") throw unexpected(summary);
+    const lacking = sameBytes(summary.digest, own.digest)
+      ? []
+      : await inTurn(
+          () => sendIds(meeting, own),
+          () => receiveLacking(meeting, own),
+        );
+    await inTurn(
+      () => this.#sendChanges(meeting, lacking, summary),
+      () => this.#receiveChanges(meeting, peer),
+    );
+    // The responder stores what it has received before it answers, so only the initiator has a confirmation.
+    if (isInitiator || lacking.length === 0) this.#shared.set(peer, own);
+    return true;
+  }
+
+  async #sendChanges(meeting: Meeting, settings: readonly Setting[], cursor: SightingCursor): Promise<void> {
+    const { host, view } = this.#parts;
+    view.observe();
+    this.#process ??= host.randomBytes(CURSOR_PROCESS_BYTES);
+    const process = this.#process;
+    // Read these together, because a heartbeat vouches for the sightings as they are at this moment.
+    const { heartbeats: known, sequence } = view.shared;
+    const changed = view.shared.since(sameBytes(cursor.process, process) ? cursor.sequence : 0);
+    for (const batch of batchesOf(settings))
+      await sendMessage(meeting, { kind: "settings", settings: batch.map(({ bytes }) => bytes) });
+    for (const sightings of batchesOf(changed)) await sendMessage(meeting, { kind: "sightings", sightings });
+    const nowMs = host.nowMs();
+    const heartbeats = known.map(({ hub, atMs, localAtMs }) => ({ hub, atMs, ageMs: Math.abs(nowMs - localAtMs) }));
+    await sendMessage(meeting, { kind: "heartbeats", heartbeats, process, sequence });
+  }
+
+  async #receiveChanges(meeting: Meeting, peer: MemberKey): Promise<void> {
+    const { host, settings, view } = this.#parts;
+    for (;;) {
+      const message = await receiveMessage(meeting);
+      if (message?.kind === "settings") await settings.take(message.settings);
+      else if (message?.kind === "sightings") view.take(message.sightings, []);
+      else if (message?.kind === "heartbeats") {
+        const { heartbeats, process, sequence } = message;
+        const nowMs = host.nowMs();
+        view.take(
+          [],
+          heartbeats.map(({ hub, atMs, ageMs }) => ({ hub, atMs, localAtMs: Math.max(0, nowMs - ageMs) })),
+        );
+        this.#cursors.set(peer, { process: Uint8Array.from(process), sequence });
+        return;
+      } else throw unexpected(message);
+    }
+  }
+}
+
+const sendIds = (meeting: Meeting, { all }: Settings): Promise<void> =>
+  sendMessage(meeting, {
+    kind: "setting-ids",
+    ids: Uint8Array.from(Buffer.from(all.map(({ id }) => id).join(""), "hex")),
+  });
+
+/** Receives the IDs of the peer's settings, and returns the settings that the peer lacks. */
+const receiveLacking = async (meeting: Meeting, { all }: Settings): Promise<readonly Setting[]> => {
+  const message = await receiveMessage(meeting);
+  if (message?.kind !== "setting-ids") throw unexpected(message);
+  const known = new Set(Buffer.from(message.ids).toString("hex").match(/.{32}/g));
+  return all.filter(({ id }) => !known.has(id));
+};
+
+const batchesOf = <T>(all: readonly T[]): readonly (readonly T[])[] =>
+  Array.from({ length: Math.ceil(all.length / BATCH_MAX) }, (_, at) => all.slice(at * BATCH_MAX, (at + 1) * BATCH_MAX));

@@ -1,0 +1,107 @@
+import { type Setting, settingCodec } from "../fleet/setting.js";
+import type { Settings } from "../fleet/settings.js";
+import type { MemberKey, MemberSecret } from "../member-key.js";
+import { MembershipError } from "../membership-error.js";
+import { ClusterTokens } from "./cluster-tokens.js";
+import { FleetExchange } from "./fleet-exchange.js";
+import { FleetView, type StoredSightings } from "./fleet-view.js";
+import type { KeptMembership } from "./kept-membership.js";
+import { KeptSettings } from "./kept-settings.js";
+import type { MemberMeetings } from "./member-meetings.js";
+import type { MemberNames } from "./member-names.js";
+import type { MembershipHost, MembershipState } from "./membership-host.js";
+import type { OwnStatements } from "./own-statements.js";
+
+interface FleetParts {
+  readonly host: MembershipHost;
+  readonly kept: KeptMembership;
+  readonly meetings: MemberMeetings;
+  readonly names: MemberNames;
+  readonly own: OwnStatements;
+}
+
+export interface StoredFleet {
+  /** The settings that were last passed to `host.keepSettings`. */
+  readonly settings?: readonly Setting[] | undefined;
+  /** An earlier value of `MembershipService.sightings`. */
+  readonly sightings?: StoredSightings | undefined;
+}
+
+/** The shortest and the longest time for which a site can be expected to stay offline. */
+const EXPECTED_MS_MIN = 1_000;
+const EXPECTED_MS_MAX = 366 * 86_400_000;
+
+/** Assembles what only full nodes share: the cluster's API tokens, the expectations of sites, and their sightings. */
+export class FleetService {
+  readonly view: FleetView;
+  readonly exchange: FleetExchange;
+  readonly tokens: ClusterTokens;
+  readonly #parts: FleetParts;
+  readonly #settings: KeptSettings;
+
+  constructor(parts: FleetParts, stored: StoredFleet) {
+    const { host, kept, meetings } = parts;
+    const settings = new KeptSettings(host, kept, stored.settings);
+    this.#parts = parts;
+    this.#settings = settings;
+    this.view = new FleetView({ host, kept, settings, reportOf: (key) => meetings.reportOf(key) }, stored.sightings);
+    this.exchange = new FleetExchange({ host, kept, settings, view: this.view });
+    this.tokens = new ClusterTokens({
+      settings,
+      exchange: this.exchange,
+      isInformed: () => kept.self !== undefined && !kept.self.site && meetings.removalElsewhere === undefined,
+      publish: (decide) => this.#publish(decide),
+    });
+  }
+
+  async expectEvery(names: readonly string[] | "all", everyMs: number): Promise<void> {
+    if (everyMs !== 0) assertExpectedInterval(everyMs);
+    const { kept, names: known } = this.#parts;
+    const sites =
+      names === "all" ? kept.members.members.filter(({ site }) => site) : names.map((one) => known.find(one));
+    const fullNode = sites.find(({ site }) => site === undefined);
+    if (fullNode !== undefined) {
+      const message = `${known.nameOf(fullNode.key)} is a full node, and only a site can be expected at an interval. Nothing was changed.`;
+      throw new MembershipError("expectation_invalid", message);
+    }
+    await this.#publish(({ secret }, settings) =>
+      sites.flatMap(({ key }) => this.#expectation(secret, settings, key, everyMs)),
+    );
+  }
+
+  /** Sets the expectation of a site that has just been admitted. The next meetings pass it on. */
+  expectAdmitted(site: MemberKey, everyMs: number): Promise<void> {
+    return this.#settings.sign(({ secret }, settings) => this.#expectation(secret, settings, site, everyMs));
+  }
+
+  #expectation(secret: MemberSecret, settings: Settings, subject: MemberKey, everyMs: number): readonly Setting[] {
+    const before = settings.expectationOf(subject);
+    if ((before?.everyMs ?? 0) === everyMs) return [];
+    // The highest serial wins, so the serial must increase even if this node's clock is behind.
+    const serial = Math.max(this.#parts.host.nowMs(), (before?.serial ?? 0) + 1);
+    return [settingCodec.sign(secret, { kind: "expectation", author: secret.key, subject, serial, everyMs })];
+  }
+
+  async #publish(decide: (state: MembershipState, settings: Settings) => readonly Setting[]): Promise<void> {
+    const { kept, meetings, own } = this.#parts;
+    if (kept.role === undefined) {
+      const message =
+        "This node is not a member of a cluster. Run `concordat invite` to start one, or `concordat join` to join one.";
+      throw new MembershipError("not_a_member", message);
+    }
+    await this.#settings.sign((state, settings) => {
+      own.assertAdministrator();
+      return decide(state, settings);
+    });
+    await meetings.meetAll(kept.others);
+  }
+}
+
+/** Throws a `MembershipError` with the code `expectation_invalid` unless a site can be expected at this interval. */
+export const assertExpectedInterval = (everyMs: number): void => {
+  if (Number.isInteger(everyMs) && everyMs >= EXPECTED_MS_MIN && everyMs <= EXPECTED_MS_MAX) return;
+  throw new MembershipError(
+    "expectation_invalid",
+    `The expected interval must be a whole number of milliseconds between one second and 366 days, but got ${everyMs} ms.`,
+  );
+};

@@ -1,0 +1,169 @@
+import { observeSites, type SiteLink } from "../fleet/observe-sites.js";
+import { type Heartbeat, type Sighting, type SightingList, Sightings } from "../fleet/sightings.js";
+import { HEARTBEAT_FRESH_MS, isFresh, type SiteContact, siteContact } from "../fleet/site-contact.js";
+import type { MemberKey } from "../member-key.js";
+import type { Member, Members } from "../members.js";
+import type { KeptMembership } from "./kept-membership.js";
+import type { KeptSettings } from "./kept-settings.js";
+import type { MembershipHost } from "./membership-host.js";
+import type { LinkReport, NodeReport } from "./node-report.js";
+
+/** The sightings that a full node stores, so that it still knows after a restart when each site was last seen. */
+export interface StoredSightings {
+  /** The sightings that full nodes have made themselves. */
+  readonly shared: SightingList;
+  /** The sightings that this node has inferred from the reports of full nodes whose version makes none. */
+  readonly inferred: SightingList;
+}
+
+interface FleetViewParts {
+  readonly host: MembershipHost;
+  readonly kept: KeptMembership;
+  readonly settings: KeptSettings;
+  readonly reportOf: (key: MemberKey) => NodeReport | undefined;
+}
+
+/** Looking at the links takes time in proportion to the number of sites, so one result is used for this long. */
+const OBSERVATION_MS = 1_000;
+
+/** Keeps track of which site is connected to which full node, from this node's links and from what the others report. */
+export class FleetView {
+  readonly shared: Sightings;
+  readonly #inferred: Sightings;
+  readonly #parts: FleetViewParts;
+  #observedAtMs = Number.NEGATIVE_INFINITY;
+  #roster: Roster | undefined;
+
+  constructor(parts: FleetViewParts, stored?: StoredSightings) {
+    this.#parts = parts;
+    this.shared = new Sightings(stored?.shared);
+    this.#inferred = new Sightings(stored?.inferred);
+  }
+
+  /** A number that grows whenever a sighting changes. */
+  get revision(): number {
+    return this.shared.sequence + this.#inferred.sequence;
+  }
+
+  get stored(): StoredSightings {
+    const listOf = (source: Sightings): SightingList => ({ sightings: source.since(0), heartbeats: source.heartbeats });
+    return { shared: listOf(this.shared), inferred: listOf(this.#inferred) };
+  }
+
+  /** Returns a function that describes the contact with a site. It returns `undefined` unless this node is a full node. */
+  contacts(): (member: Member) => SiteContact | undefined {
+    const { host, kept, settings } = this.#parts;
+    const { hubs } = this.#currentRoster();
+    if (kept.key === undefined || !hubs.has(kept.key)) return () => undefined;
+    this.observe();
+    const hubOf = (key: MemberKey) => ({
+      origin: hubs.get(key)?.origin ?? kept.members.removed.get(key)?.[0]?.origin,
+      isMember: hubs.has(key),
+    });
+    const sources = { sightings: [this.shared, this.#inferred], hubOf, nowMs: host.nowMs() };
+    const { current } = settings;
+    return (member) => member.site && siteContact(member, current.expectationOf(member.key), sources);
+  }
+
+  /** Brings the sightings up to date with this node's links, and with the reports of older versions. */
+  observe(): void {
+    const { host, kept, reportOf } = this.#parts;
+    const nowMs = host.nowMs();
+    const { hubs, sites } = this.#currentRoster();
+    const self = kept.key;
+    if (self === undefined || !hubs.has(self) || Math.abs(nowMs - this.#observedAtMs) < OBSERVATION_MS) return;
+    const links = sites.length === 0 ? new Map<string, SiteLink>() : host.siteLinks?.();
+    if (links === undefined) return;
+    this.#observedAtMs = nowMs;
+    observeSites(this.shared, { hub: self, atMs: nowMs, localAtMs: nowMs }, sites, ({ key, origin = "" }) => {
+      const link = links.get(origin);
+      return link && { ...link, version: link.version ?? reportOf(key)?.version };
+    });
+    for (const hub of hubs.values()) if (hub.key !== self && sites.length > 0) this.#infer(hub, sites, nowMs);
+  }
+
+  /** Adds what another full node knows. `heartbeats` must not be newer than the sightings that have been added. */
+  take(sightings: readonly Sighting[], heartbeats: readonly Heartbeat[]): void {
+    const { key: self, members } = this.#parts.kept;
+    for (const one of sightings) {
+      if (members.removed.has(one.site)) continue;
+      // A sighting of its own that this node lacks is from before a crash, so that connection has ended since.
+      const hasEnded = one.hub === self && one.isOnline && one.atMs > (this.shared.get(one.site, self)?.atMs ?? 0);
+      this.shared.take(hasEnded ? ended(one) : one);
+    }
+    const { hubs } = this.#currentRoster();
+    for (const heartbeat of heartbeats) {
+      const { hub, atMs, localAtMs } = heartbeat;
+      const known = this.shared.heartbeatOf(hub);
+      // The hub's clock may have been set back, so the local time decides. An echo of the known heartbeat is not news.
+      const isNews = known === undefined || (atMs !== known.atMs && localAtMs > known.localAtMs);
+      const isOfUse = hub !== self && (hubs.has(hub) || members.removed.has(hub));
+      if (isOfUse && (isNews || known.localAtMs > this.#parts.host.nowMs())) this.shared.setHeartbeat(heartbeat);
+    }
+  }
+
+  /** Derives the sightings of a hub that makes none from its report, which lists its links, and from those of its sites. */
+  #infer(hub: Member, sites: readonly Member[], nowMs: number): void {
+    const { reportOf } = this.#parts;
+    const report = reportOf(hub.key);
+    const known = this.#inferred.heartbeatOf(hub.key);
+    if (isFresh(this.shared.heartbeatOf(hub.key), nowMs)) {
+      // The hub has been upgraded, and its own sightings take over.
+      if (known && isFresh(known, nowMs))
+        observeSites(this.#inferred, { ...known, localAtMs: 0 }, sites, () => undefined);
+      return;
+    }
+    const ownAtMs = this.shared.heartbeatOf(hub.key)?.atMs ?? 0;
+    if (report === undefined || report.atMs === known?.atMs || report.atMs < ownAtMs + HEARTBEAT_FRESH_MS) return;
+    const links = new Map(report.links.map((link) => [link.origin, link]));
+    const heartbeat = { hub: hub.key, atMs: report.atMs, localAtMs: Math.min(nowMs, report.atMs) };
+    observeSites(this.#inferred, heartbeat, sites, ({ key, origin = "" }): SiteLink => {
+      const link = links.get(origin);
+      const own = reportOf(key);
+      const heardAtMs = own?.links.some((one) => one.origin === hub.origin && isWorking(one)) ? own.atMs : undefined;
+      const before = this.#inferred.get(key, hub.key);
+      return {
+        // The hub does not pull from a site that only reads, so only that site's own report mentions the link.
+        isOnline: link ? isWorking(link) : report.atMs - (heardAtMs ?? 0) < HEARTBEAT_FRESH_MS,
+        heardAtMs,
+        isInSync: link?.state === "in-sync",
+        inSyncAtMs: before?.isInSync ? known?.atMs : before?.inSyncAtMs,
+        version: own?.version,
+        hasWaitingWrites: false,
+      };
+    });
+  }
+
+  #currentRoster(): Roster {
+    const { members } = this.#parts.kept;
+    if (this.#roster?.members === members) return this.#roster;
+    for (const key of members.removed.keys()) {
+      this.shared.forgetSite(key);
+      this.#inferred.forgetSite(key);
+    }
+    this.#roster = {
+      members,
+      hubs: new Map(members.members.flatMap((one) => (one.site ? [] : [[one.key, one] as const]))),
+      sites: members.members.filter(({ site }) => site !== undefined),
+    };
+    return this.#roster;
+  }
+}
+
+/** The members, divided into full nodes and sites. */
+interface Roster {
+  readonly members: Members;
+  readonly hubs: ReadonlyMap<MemberKey, Member>;
+  readonly sites: readonly Member[];
+}
+
+const isWorking = ({ state }: LinkReport): boolean => state === "in-sync" || state === "catching-up";
+
+const ended = (sighting: Sighting): Sighting => ({
+  ...sighting,
+  atMs: sighting.atMs + 1,
+  isOnline: false,
+  seenAtMs: sighting.atMs,
+  isInSync: false,
+  inSyncAtMs: sighting.isInSync ? sighting.atMs : sighting.inSyncAtMs,
+});
