@@ -1,4 +1,4 @@
-import type { Uuid } from "@concordat/crdt";
+import type { Uuid, Value } from "@concordat/crdt";
 import type { Attributes, Entry } from "./api/entry.js";
 import { type EntryKind, nameInKind } from "./api/entry-kinds.js";
 import type { QueryOptions } from "./api/query.js";
@@ -9,7 +9,7 @@ import { cursorAfter } from "./content/query/query-source.js";
 import type { EntryVisitor } from "./content/read/entry-reader.js";
 import type { KindCalls } from "./kind-calls.js";
 import type { DomainRules, ReplicaHandle } from "./replica-handle.js";
-import { isOfKind, kindView, withoutPlaceholders } from "./schema/view/kind-view.js";
+import { isOfKind, kindView, ownOf, withoutPlaceholders } from "./schema/view/kind-view.js";
 
 /** Gives tools access to one kind of any application. Attributes use their stored names. */
 export interface DeclaredKind extends Pick<EntryKind, "name" | "isUnnamed"> {
@@ -17,6 +17,8 @@ export interface DeclaredKind extends Pick<EntryKind, "name" | "isUnnamed"> {
   count(): Promise<number>;
   /** Returns a page of the kind's entries. It pages and throws like `Replica.query`. */
   page(options: Omit<QueryOptions, "filter">): Promise<DeclaredKindPage>;
+  /** Returns the value by which `page` sorts an entry. It may be a default or a placeholder. */
+  sortValue(entry: Entry, orderBy: string): Value | undefined;
 }
 
 /** One page of the UUIDs of a declared kind's entries. */
@@ -55,6 +57,7 @@ const declaredKind = (calls: KindCalls): DeclaredKind => ({
   isUnnamed: calls.kind.isUnnamed,
   schema: calls.kind.stored,
   count: () => calls.count(),
+  sortValue: (entry, orderBy) => ownOf(kindView(entry, calls.kind)?.attributes ?? {}, nameInKind(calls.kind, orderBy)),
   page: async ({ where = {}, orderBy, ...options }) => {
     const own = Object.entries(where).map(([stored, one]) => [nameInKind(calls.kind, stored), one] as const);
     const order = orderBy === undefined ? {} : { orderBy: nameInKind(calls.kind, orderBy) };

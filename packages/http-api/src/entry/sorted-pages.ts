@@ -6,7 +6,27 @@ import type { FilterTest, ReadPage } from "./entry-pages.js";
 export interface Sorting {
   readonly attribute: string;
   readonly reverse: boolean;
+  /** What happens to the entries without a value. */
+  readonly missing: "omit" | "last";
 }
+
+/** Starts the cursors among the entries without a value. No other cursor contains this character. */
+const AMONG_MISSING = ".";
+
+/** Pages through `sorted`, and then through `missing`. */
+export const withMissingLast =
+  (sorted: ReadPage, missing: ReadPage): ReadPage =>
+  async ({ limit, after }) => {
+    const first = after?.startsWith(AMONG_MISSING)
+      ? undefined
+      : await sorted({ limit, ...(after !== undefined && { after }) });
+    if (first?.next !== undefined) return first;
+    const entries = first?.entries ?? [];
+    if (entries.length === limit) return { entries, next: AMONG_MISSING };
+    const rest = first ? undefined : after?.slice(AMONG_MISSING.length);
+    const page = await missing({ limit: limit - entries.length, ...(rest && { after: rest }) });
+    return { entries: [...entries, ...page.entries], next: page.next && `${AMONG_MISSING}${page.next}` };
+  };
 
 /**
  * Pages through entries sorted by an attribute. Reading throws the problem `invalid_parameter` or

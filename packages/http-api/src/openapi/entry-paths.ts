@@ -60,7 +60,15 @@ export const entryPaths = {
         ),
         inQuery(
           "sort",
-          "The attribute to sort by. Unless it is `ordered`, each page scans all matching entries. Prefix it with `-` for descending order. Entries without the attribute are omitted. Comparisons on ordered attributes in `filter` then use their indexes.",
+          "The attribute to sort by. Unless it is `ordered`, each page scans all matching entries. Prefix it with `-` for descending order. Entries without the attribute are omitted by default. Comparisons on ordered attributes in `filter` then use their indexes.",
+        ),
+        inQuery(
+          "missing",
+          "With `last`, the entries without a value for `sort` follow all others, in either direction.",
+          {
+            type: "string",
+            enum: ["omit", "last"],
+          },
         ),
         inQuery("cursor", "The `next` value of the previous page, for pagination."),
         inQuery(

@@ -168,3 +168,27 @@ describe("listing", () => {
     expect(problem).toMatchObject({ code: "invalid_filter", position: 10 });
   });
 });
+
+it.each([
+  ["no kinds", {}, ""],
+  ["an index", { attributes: { rank: { ordered: true } } }, "kind=task&"],
+  ["a declared kind", { kinds: { task: { title: {}, position: { stored: "rank" } } } }, "kind=task&"],
+])("missing=last lists the entries without a value after the sorted ones, with %s", async (_, options, kind) => {
+  const api = await openApi(options);
+  const ranks = [undefined, "b", "", [], "a", undefined];
+  for (const [at, rank] of ranks.entries()) await api.create({ kind: "task", title: `t${at}`, rank });
+  for (const limit of [1, 2, 3, 100]) {
+    const titles: unknown[] = [];
+    for (let next: string | undefined = ""; next !== undefined; ) {
+      const path = `/v1/entries?${kind}sort=-rank&missing=last&filter=title%20ne%20%22t5%22&limit=${limit}`;
+      const response = await api.send("GET", `${path}${next && `&cursor=${next}`}`);
+      const page = (await response.json()) as { entries: { attributes: { title: string } }[]; next?: string };
+      expect(page.entries.length).toBeLessThanOrEqual(limit);
+      titles.push(...page.entries.map(({ attributes }) => attributes.title));
+      next = page.next;
+    }
+    expect([...titles.slice(0, 3), ...titles.slice(3).sort()]).toEqual(["t1", "t4", "t2", "t0", "t3"]);
+  }
+  for (const query of ["missing=last", "sort=rank&missing=first"])
+    expect((await api.send("GET", `/v1/entries?${query}`)).status).toBe(400);
+});

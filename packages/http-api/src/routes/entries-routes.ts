@@ -20,7 +20,7 @@ export const registerEntriesRoutes = (app: Hono, { replica, bodyBytesMax }: ApiC
   });
 
   app.get(PATH, async (context) => {
-    const query = queryOf(context, "kind", "filter", "search", "sort", "limit", "cursor", "uuids");
+    const query = queryOf(context, "kind", "filter", "search", "sort", "missing", "limit", "cursor", "uuids");
     if (query.uuids !== undefined) return entriesResponse(replica, query.uuids, Object.keys(query).length > 1);
     const page = await listPage(replica, listParameters(query, replica), HTTP_LIMITS.pageCharactersMax);
     return new Response(page, { headers: { "Content-Type": "application/json" } });
@@ -42,25 +42,31 @@ interface ListQuery {
   readonly filter?: string;
   readonly search?: string;
   readonly sort?: string;
+  readonly missing?: string;
   readonly limit?: string;
   readonly cursor?: string;
 }
 
-const listParameters = ({ cursor, limit, sort, ...query }: ListQuery, replica: Replica): ListPageOptions => {
+const listParameters = ({ cursor, limit, missing, sort, ...query }: ListQuery, replica: Replica): ListPageOptions => {
   const filter = filterOf(query);
   const kind = query.kind === undefined ? undefined : declaredKinds(replica).find(({ name }) => name === query.kind);
   return {
     cursor,
-    sorting: sort === undefined ? undefined : sortingOf(sort),
+    sorting: sortingOf(sort, missing),
     limit: limitOf(limit, HTTP_LIMITS.pageEntriesMax),
     kind,
     filter: query.kind === undefined || kind ? filter : ofKind(query.kind, filter),
   };
 };
 
-const sortingOf = (text: string): Sorting => {
+const sortingOf = (text: string | undefined, missing: string | undefined): Sorting | undefined => {
+  if (missing !== undefined && missing !== "omit" && missing !== "last")
+    throw invalidParameter(`missing must be omit or last, but got ${JSON.stringify(missing.slice(0, 60))}.`);
+  if (text === undefined && missing !== undefined)
+    throw invalidParameter("missing has no effect without sort. Add sort, or remove missing.");
+  if (text === undefined) return undefined;
   const reverse = text.startsWith("-");
   const attribute = reverse ? text.slice(1) : text;
-  if (attribute !== "") return { attribute, reverse };
+  if (attribute !== "") return { attribute, reverse, missing: missing ?? "omit" };
   throw invalidParameter("sort must be an attribute name, optionally prefixed with - for descending order.");
 };
