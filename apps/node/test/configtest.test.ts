@@ -181,6 +181,11 @@ describe("configtest warns about likely problems", () => {
     if (server !== undefined) {
       await storage(server.url);
       expect(await node.run("configtest")).toMatchObject({ exitCode: 0, stderr: "" });
+      await storage(`${server.url}?pool_size=5`);
+      const warning = expect.stringMatching(/^warning: The parameter pool_size [^\n]*\n$/);
+      expect(await node.run("configtest")).toMatchObject({ exitCode: 0, stderr: warning });
+      await storage(`${server.url}?sslMode=require`);
+      expect(await node.run("configtest")).toMatchObject({ exitCode: 78, stderr: expect.stringContaining("sslmode") });
       await storage(`${server.url}x`);
       const refusal = expect.stringMatching(/url in \[storage\].*Create the database/);
       expect(await node.run("configtest")).toMatchObject({ exitCode: 78, stderr: refusal });

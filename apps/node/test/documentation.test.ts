@@ -97,7 +97,7 @@ it("the configuration page has every key in its table", () => {
 });
 
 /** Names from TLS and PostgreSQL, which occur in the docs but not in the code. */
-const EXTERNAL_NAMES = ["no_application_protocol", "xact_start"];
+const EXTERNAL_NAMES = ["no_application_protocol", "postgres_fdw", "xact_start"];
 
 const namesInCode = new Set(
   REPOSITORY_FILES.filter((file) => /\.(tsx?|m?js|json)$/.test(file)).flatMap(

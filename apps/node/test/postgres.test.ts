@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { rm } from "node:fs/promises";
+import { readFile, rm } from "node:fs/promises";
 import { type PostgresServer, startPostgres } from "@concordat/storage-postgres/testing";
 import { afterAll, afterEach, describe, expect, it } from "vitest";
 import { RELEASES } from "./released/releases.js";
@@ -7,7 +7,9 @@ import { CLI } from "./testing/command.js";
 import { eventually } from "./testing/eventually.js";
 import { fetchOnce } from "./testing/http.js";
 import { converge, TestNode } from "./testing/node.js";
+import { POSTGRES_PROGRAMS, psql } from "./testing/psql.js";
 import { commandLineOf, unpackProgram } from "./testing/released-program.js";
+import { startShop } from "./testing/sites.js";
 
 const server = await startPostgres();
 if (server === undefined) {
@@ -147,6 +149,43 @@ describe.runIf(server !== undefined)("a node on PostgreSQL", () => {
     await node.start();
     await expect(titles()).rejects.toThrow(/does not exist/);
     await node.stop();
+  });
+
+  it.runIf(POSTGRES_PROGRAMS)("runs the guide's chain-wide reports on a second full node", async () => {
+    const hq = await createNode("");
+    await hq.start();
+    expect(await hq.run("schema", "set", "order.state", "default=paid")).toMatchObject({ exitCode: 0 });
+    const tea = await hq.put({ kind: "product", area: "all", name: "Tea" });
+    const coffee = await hq.put({ kind: "product", area: "all", name: "Coffee" });
+    const [seven, nine] = [await startShop(hq, "shop-7"), await startShop(hq, "shop-9")];
+    const reports = await createNode(`${onPostgres(running, "reports")}sql_entries = true\n`);
+    const { token } = await hq.json<{ token: string }>("invite");
+    expect(await reports.run("join", token)).toMatchObject({ exitCode: 0 });
+    await reports.start();
+
+    const sell = async (shop: TestNode, lines: readonly object[], state?: string): Promise<void> => {
+      const order = await shop.put({ kind: "order", state });
+      for (const line of lines) {
+        const uuid = await shop.put({ kind: "line", order, ...line });
+        await eventually(() => reports.has(uuid), Boolean);
+      }
+    };
+    const teas = (quantity: number) => ({ product: tea, price: 480, quantity });
+    await sell(seven, [teas(2), { product: coffee, price: 650, quantity: 1 }]);
+    await sell(seven, [teas(1)]);
+    await sell(nine, [teas(2)]);
+    await sell(nine, [teas(10)], "cancelled");
+
+    const guide = await readFile(new URL("../../../docs/guides/postgresql.md", import.meta.url), "utf8");
+    const section = guide.split("\n## ").find((text) => text.startsWith("Chain-wide reports")) ?? "";
+    const blocks = (language: string): string =>
+      [...section.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, "gms"))].map(([, code]) => code).join("");
+    const linesOf = (text: string): string[] => text.split("\n").flatMap((line) => line.trimEnd() || []);
+    expect(blocks("text")).toContain("shop-7");
+    expect(linesOf(await psql(running.url, blocks("sql"), "--pset=footer=off"))).toEqual(linesOf(blocks("text")));
+    const plan =
+      "SET ROLE analyst; SET enable_seqscan = off; EXPLAIN SELECT * FROM reports.entries WHERE attributes->>'kind' = 'order'";
+    expect(await psql(running.url, plan)).toContain("_expr_idx");
   });
 
   it("exits if it can no longer write, and recovers after a restart", async () => {

@@ -3,6 +3,7 @@ import { type AddressInfo, connect, createServer } from "node:net";
 import type { Store } from "@concordat/storage";
 import { afterEach, beforeAll, describe, expect, inject, onTestFinished, test } from "vitest";
 import { Connection } from "./connection.js";
+import { Connector } from "./connector.js";
 import { type PostgresStorageOptions, postgresStorage } from "./index.js";
 import { parseAddress } from "./server-address.js";
 
@@ -24,7 +25,7 @@ describe.runIf(postgresUrl !== "")("a server with other workloads", () => {
 
   beforeAll(async () => {
     administrator = await Connection.open(
-      { address: parseAddress(postgresUrl), answerWaitMs: 60_000 },
+      { connector: new Connector(parseAddress(postgresUrl)), answerWaitMs: 60_000 },
       "administrator",
     );
     return () => administrator.close();
@@ -47,7 +48,10 @@ describe.runIf(postgresUrl !== "")("a server with other workloads", () => {
 
   /** Runs statements in another client's transaction, which holds its locks until the returned function is called. */
   const holding = async (...statements: string[]): Promise<() => Promise<void>> => {
-    const client = await Connection.open({ address: parseAddress(postgresUrl), answerWaitMs: 60_000 }, "report");
+    const client = await Connection.open(
+      { connector: new Connector(parseAddress(postgresUrl)), answerWaitMs: 60_000 },
+      "report",
+    );
     for (const statement of ["BEGIN", ...statements]) await client.run(statement);
     closing.push(() => client.close());
     return () => client.run("COMMIT");

@@ -1,10 +1,20 @@
 import { Connection, type ConnectionOptions } from "./connection.js";
 import { NO_CONNECTION_FREE, sqlState } from "./medium-error.js";
+import { retryRolledBack } from "./retry-rolled-back.js";
 import { retryWhileUnavailable } from "./retry-while-unavailable.js";
+
+/** Decides which sessions may be used for reading. */
+export interface SessionGuard {
+  /** Changes when the writer reconnects, possibly to another server. Sessions from an earlier epoch are not reused. */
+  readonly epoch: string | undefined;
+  /** Runs on every new session before its first use. If it throws, the session is closed. */
+  verifySession(connection: Connection): Promise<void>;
+}
 
 /** Opens sessions on demand, up to a limit, and reuses them. Beyond the limit, callers wait for a free one. */
 export class ConnectionPool {
   readonly #idle: Connection[] = [];
+  readonly #epochs = new WeakMap<Connection, string | undefined>();
   readonly #waiting: (() => void)[] = [];
   #taken = 0;
   #isClosed = false;
@@ -14,8 +24,7 @@ export class ConnectionPool {
     private readonly purpose: string,
     private readonly connectionsMax: number,
     private readonly reconnectMs: number,
-    /** Runs on every new session before its first use. If it throws, the session is closed. */
-    private readonly verify: (connection: Connection) => Promise<void>,
+    private readonly guard: SessionGuard,
   ) {}
 
   /** Runs a read on a pooled session, and retries on another session if the server becomes unavailable. */
@@ -23,7 +32,7 @@ export class ConnectionPool {
     return retryWhileUnavailable(this.reconnectMs, async () => {
       const connection = await this.#take();
       try {
-        return await read(connection);
+        return await retryRolledBack(() => read(connection));
       } finally {
         this.give(connection);
       }
@@ -48,7 +57,11 @@ export class ConnectionPool {
     while (this.#taken >= this.connectionsMax) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     this.#taken += 1;
     try {
-      for (let idle = this.#idle.pop(); idle !== undefined; idle = this.#idle.pop()) if (!idle.isLost) return idle;
+      for (let idle = this.#idle.pop(); idle !== undefined; idle = this.#idle.pop()) {
+        if (!idle.isLost && this.#epochs.get(idle) === this.guard.epoch) return idle;
+        // A former primary that is still running would answer without the writer's later commits.
+        void idle.close();
+      }
       return await this.#open();
     } catch (error) {
       this.#release();
@@ -60,9 +73,11 @@ export class ConnectionPool {
   }
 
   async #open(): Promise<Connection> {
+    const { epoch } = this.guard;
     const connection = await Connection.open(this.options, this.purpose);
+    this.#epochs.set(connection, epoch);
     try {
-      await this.verify(connection);
+      await retryRolledBack(() => this.guard.verifySession(connection));
       return connection;
     } catch (error) {
       await connection.close();

@@ -1,15 +1,13 @@
 import type pg from "pg";
 import { watched } from "./answer-watch.js";
-import { connectedClient } from "./connected-client.js";
+import type { Connected, Connector, Host } from "./connector.js";
 import { sqlState } from "./medium-error.js";
 import { refuseSharedSessions } from "./refuse-shared-sessions.js";
-import type { ServerAddress } from "./server-address.js";
 import { later } from "./system-time.js";
 
 const SESSION = `
   SET synchronous_commit = on;
   SET default_transaction_isolation = 'read committed';
-  SET default_transaction_read_only = off;
   SET idle_in_transaction_session_timeout = 0;
   SET statement_timeout = 0;
   SET client_min_messages = warning;
@@ -35,8 +33,14 @@ export interface Statement {
 const NO_IDLE_LIMIT =
   "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('idle_session_timeout', 'transaction_timeout')";
 
+/**
+ * Identifies a session in `pg_stat_activity`. The process ID alone is not enough: after a failover behind one address,
+ * it can belong to an unrelated session of the new primary.
+ */
+const SESSION_ID = "pid || '/' || extract(epoch FROM backend_start)";
+
 export interface ConnectionOptions {
-  readonly address: ServerAddress;
+  readonly connector: Connector;
   /** After this long without a response, the client checks whether the server is still working on the query. */
   readonly answerWaitMs: number;
 }
@@ -44,19 +48,19 @@ export interface ConnectionOptions {
 /** One session with the server, which runs queries sequentially. */
 export class Connection {
   readonly #client: pg.Client;
-  /**
-   * The server's process ID. It is queried, because a connection pooler reports a different ID when a client connects.
-   */
-  #processId: string | undefined;
+  readonly #host: Host;
+  /** The session's `SESSION_ID`. It is queried, because a connection pooler announces a process ID of its own. */
+  #id: string | undefined;
   #lost: Error | undefined;
   /** Resolves when the connection has closed for any reason. */
   readonly ended: Promise<void>;
 
   private constructor(
-    client: pg.Client,
+    { client, host }: Connected,
     private readonly options: ConnectionOptions,
   ) {
     this.#client = client;
+    this.#host = host;
     this.ended = new Promise((resolve) => {
       client.once("end", () => {
         this.#lost ??= new Error("the connection was closed");
@@ -73,14 +77,18 @@ export class Connection {
    * others.
    */
   static async open(options: ConnectionOptions, purpose: string): Promise<Connection> {
-    const client = await connectedClient(options.address, purpose);
-    const connection = new Connection(client, options);
+    const connected = await options.connector.connect(purpose);
+    const { client } = connected;
+    const connection = new Connection(connected, options);
     try {
-      if (purpose === "writer") await refuseSharedSessions(client, options.address);
+      if (purpose === "writer") await refuseSharedSessions(options.connector, connected);
       await connection.#answer(client.query(SESSION));
       await connection.#answer(client.query(NO_IDLE_LIMIT));
-      const [row] = await connection.rows<{ pid: string }>("SELECT pg_backend_pid() AS pid", []);
-      connection.#processId = row?.pid;
+      const [row] = await connection.rows<{ id: string }>(
+        `SELECT ${SESSION_ID} AS id FROM pg_stat_activity WHERE pid = pg_backend_pid()`,
+        [],
+      );
+      connection.#id = row?.id;
       return connection;
     } catch (error) {
       await connection.close();
@@ -124,9 +132,9 @@ export class Connection {
 
   #cut(): void {
     this.#lost ??= new Error("the server stopped responding, so the connection was closed");
-    (this.#client as unknown as DriverInternals).connection.stream.destroy();
+    this.#client.connection.stream.destroy();
     // Terminate the backend, because the server might otherwise keep the session and its lock for hours.
-    void this.#askAboutSession("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid = $1");
+    void this.#askAboutSession(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE ${SESSION_ID} = $1`);
   }
 
   /**
@@ -135,7 +143,7 @@ export class Connection {
    * connection counts as working.
    */
   async #isBusy(): Promise<boolean> {
-    const working = "SELECT 1 FROM pg_stat_activity WHERE pid = $1 AND wait_event IS DISTINCT FROM 'ClientRead'";
+    const working = `SELECT 1 FROM pg_stat_activity WHERE ${SESSION_ID} = $1 AND wait_event IS DISTINCT FROM 'ClientRead'`;
     const rows = await this.#askAboutSession(working);
     return rows === "refused" || rows.length > 0;
   }
@@ -144,17 +152,13 @@ export class Connection {
   async #askAboutSession(text: string): Promise<readonly unknown[] | "refused"> {
     let client: pg.Client | undefined;
     try {
-      client = await connectedClient(this.options.address, "watch");
-      return (await client.query({ text, values: [this.#processId ?? null] })).rows;
+      client = await this.options.connector.connectTo(this.#host, "watch");
+      return await this.options.connector.ask(client, text, [this.#id ?? null]);
     } catch (error) {
-      return sqlState(error) === undefined ? [] : "refused";
+      // A pooler without a free session accepts the connection, and then lets the query wait.
+      return client === undefined && sqlState(error) === undefined ? [] : "refused";
     } finally {
       await client?.end().catch(() => undefined);
     }
   }
-}
-
-/** Properties that the driver's types omit. */
-interface DriverInternals {
-  readonly connection: { readonly stream: { destroy(): void } };
 }

@@ -1,8 +1,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { env, stderr } from "node:process";
-import { afterAll, beforeAll, describe, expect, inject, it } from "vitest";
+import pg from "pg";
+import { afterAll, beforeAll, describe, expect, inject, it, onTestFinished } from "vitest";
 import { postgresStorage } from "./postgres-storage.js";
 import { probePostgres } from "./probe-postgres.js";
+import { pause } from "./system-time.js";
 import { type HostedPostgres, PGBOUNCER, startHostedPostgres } from "./testing/hosted-postgres.js";
 
 const hasPool = existsSync(PGBOUNCER);
@@ -25,13 +27,13 @@ const writeOnce = async (url: string, value: string): Promise<string | undefined
   return before && Buffer.from(before).toString();
 };
 
-describe.runIf(inject("postgresUrl") !== undefined)("a hosted server that is set up as the README describes", () => {
+describe.runIf(inject("postgresUrl") !== undefined)("a hosted server that is set up as the guide describes", () => {
   let server: HostedPostgres;
   const urlOf = (address: string): string => `postgres://${server.user}:${server.password}@${address}`;
 
   beforeAll(async () => {
-    const readme = readFileSync(new URL("../README.md", import.meta.url), "utf8");
-    const [, setUp = ""] = /\n## Set-up.*?```sql\n(.*?)```/s.exec(readme) ?? [];
+    const guide = readFileSync(new URL("../../../docs/guides/postgresql.md", import.meta.url), "utf8");
+    const [, setUp = ""] = /\n## Create the database.*?```sql\n(.*?)```/s.exec(guide) ?? [];
     server = (await startHostedPostgres(setUp)) as HostedPostgres;
   });
   afterAll(() => server.stop());
@@ -40,6 +42,14 @@ describe.runIf(inject("postgresUrl") !== undefined)("a hosted server that is set
     expect(await writeOnce(urlOf(server.address), "1")).toBeUndefined();
     expect(await writeOnce(urlOf(server.address), "2")).toBe("1");
     expect(await probePostgres(urlOf(server.address))).toEqual({ kind: "ready" });
+  });
+
+  it("authenticates with channel binding and SCRAM if the URL demands it", async () => {
+    const url = urlOf(server.address);
+    for (const query of ["channel_binding=require", "channel_binding=prefer", "require_auth=scram-sha-256"])
+      expect(await probePostgres(`${url}?${query}`), query).toEqual({ kind: "ready" });
+    const refusal = { kind: "refused", message: expect.stringContaining("require_auth") };
+    expect(await probePostgres(`${url}?require_auth=md5`)).toEqual(refusal);
   });
 
   it("explains how to fix an incomplete or wrong connection URL", async () => {
@@ -69,4 +79,22 @@ describe.runIf(inject("postgresUrl") !== undefined)("a hosted server that is set
       for (const value of ["1", "2"]) await expect(writeOnce(url, value)).rejects.toThrow(/pool in transaction mode/);
     },
   );
+
+  it.runIf(hasPool)("rejects a pooler in transaction mode even while other clients use it", async () => {
+    const address = await server.startPool("transaction");
+    const { hostname: host, port, pathname } = new URL(`postgres://${address}`);
+    const { user, password } = server;
+    const settings = { host, port: Number(port), database: pathname.slice(1), user, password };
+    for (const pauseMs of [0, 2, 3]) {
+      const other = new pg.Client({ ...settings, ssl: { rejectUnauthorized: false } }).on("error", () => undefined);
+      await other.connect();
+      onTestFinished(() => other.end());
+      const keepBusy = async (): Promise<void> => {
+        for (;;) await other.query("SELECT pg_sleep(0.002)").then(() => pause(pauseMs));
+      };
+      keepBusy().catch(() => undefined);
+    }
+    for (let start = 0; start < 40; start += 1)
+      await expect(writeOnce(`${urlOf(address)}?schema=busy_${start}`, "1")).rejects.toThrow(/transaction mode/);
+  });
 });

@@ -30,6 +30,9 @@ export const endsSession = (error: unknown): boolean => {
 /** The SQLSTATE for reaching `max_connections`, or the connection limit of the role or database. */
 export const NO_CONNECTION_FREE = "53300";
 
+/** The SQLSTATE for a write to a server, database or role that is set to read-only. */
+export const READ_ONLY = "25006";
+
 const DISK_FULL = "53100";
 const DATA_CORRUPTED = /^XX00[12]$/;
 
@@ -42,6 +45,7 @@ const storageCode = (state: string | undefined): StorageErrorCode => {
 const CONNECTION_REMEDIES: readonly (readonly [pattern: RegExp, remedy: string])[] = [
   [/no encryption/, ". The server requires TLS, so add sslmode=require to [storage] url."],
   [/password must be a string/, ". The server requires a password. Add it to [storage] url or to ~/.pgpass."],
+  [/no host in the URL accepts writes/, ". Wait for the failover to finish, or add the primary to [storage] url."],
   [
     /certificate|altnames/,
     ". Specify the server's certificate authority in [storage] url with sslmode=verify-full&sslrootcert=FILE.",
@@ -54,7 +58,8 @@ const REMEDIES: Readonly<Record<string, string>> = {
   "3D000": ". Create the database, or correct [storage] url.",
   "42501": ". Grant the user CREATE and USAGE on the schema.",
   [NO_CONNECTION_FREE]: ". Raise max_connections on the server, or close other sessions.",
-  "25006": ". The server is a read-only standby. Point [storage] url at the primary.",
+  [READ_ONLY]:
+    ". The database is read-only. Turn off default_transaction_read_only, or point [storage] url at a server that accepts writes.",
 };
 
 const CODE_REMEDIES: Partial<Record<StorageErrorCode, string>> = {

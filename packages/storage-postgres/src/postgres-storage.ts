@@ -1,6 +1,7 @@
 import { assertDatabaseName, type Storage, StorageError, type Store, type StoreSupport } from "@concordat/storage";
 import type { Connection } from "./connection.js";
 import { ConnectionPool } from "./connection-pool.js";
+import { Connector } from "./connector.js";
 import { DroppedTables } from "./dropped-tables.js";
 import type { EntryProjection } from "./entry-projection.js";
 import { createEntryTable, dropEntryTable, hasEntryTable, showEntries } from "./entry-table.js";
@@ -10,6 +11,7 @@ import { type PlaceSessions, PostgresStore } from "./postgres-store.js";
 import { KEY_BYTES_MAX } from "./row-reader.js";
 import { parseAddress, type ServerAddress, schemaOf, serverName } from "./server-address.js";
 import { SnapshotSessions } from "./snapshot-sessions.js";
+import { warn } from "./this-machine.js";
 import { Writer } from "./writer.js";
 
 /** The options of `postgresStorage`. */
@@ -24,7 +26,10 @@ export interface PostgresStorageOptions {
   readonly snapshotsMax?: number;
   /** How long `open` waits for the server to release the lock of a killed process. Defaults to 5,000 ms. */
   readonly lockWaitMs?: number;
-  /** How long a commit waits for an unavailable server before it rejects with `store_io`. Defaults to 30,000 ms. */
+  /**
+   * How long a read or a commit waits for an unavailable server before it rejects with `store_io`. Defaults to
+   * 60,000 ms, which is longer than a failover takes with Patroni's default settings.
+   */
   readonly reconnectMs?: number;
   /**
    * After this long without a response, the storage checks on another connection whether the server is still working on
@@ -36,12 +41,14 @@ export interface PostgresStorageOptions {
    * database adds its existing entries. Opening it without this option drops the entry table.
    */
   readonly entries?: EntryProjection;
+  /** Receives one message for each URL parameter that has no effect. Defaults to `process.emitWarning`. */
+  readonly onWarning?: (message: string) => void;
 }
 
 /**
  * Returns a storage in a PostgreSQL database. `url` is `postgres://user@host/database?schema=name`, or another
- * connection string that `psql` accepts. Throws a `StorageError` if the URL is invalid or has an unsupported parameter,
- * such as `service`.
+ * connection string that `psql` accepts. Throws a `StorageError` if the URL is invalid, or if it has an unsupported
+ * parameter that affects security or the choice of server, such as `service`.
  *
  * The storage uses only the given schema, which defaults to `concordat`, so several nodes can share a server. An
  * advisory lock ensures that it is open only once at a time, and every commit also checks that no other node has opened
@@ -60,11 +67,12 @@ export interface PostgresStorageOptions {
  * ```
  */
 export const postgresStorage = (url: string, options: PostgresStorageOptions = {}): Storage => {
-  const { snapshotsMax = SNAPSHOTS_MAX_DEFAULT, lockWaitMs = 5_000, reconnectMs = 30_000 } = options;
-  const { answerWaitMs = 10_000 } = options;
+  const { snapshotsMax = SNAPSHOTS_MAX_DEFAULT, lockWaitMs = 5_000, reconnectMs = 60_000 } = options;
+  const { answerWaitMs = 10_000, onWarning = warn } = options;
   if (!Number.isInteger(snapshotsMax) || snapshotsMax < 1)
     throw new RangeError(`snapshotsMax must be a positive integer, but got ${snapshotsMax}.`);
   const address = parseAddress(url);
+  for (const message of address.warnings) onWarning(message);
   return new PostgresStorage(address, { snapshotsMax, lockWaitMs, reconnectMs, answerWaitMs }, options.entries);
 };
 
@@ -73,6 +81,7 @@ const READERS_MAX = 4;
 
 class PostgresStorage implements Storage {
   readonly #names: PlaceNames;
+  readonly #connector: Connector;
   readonly #stores = new Map<string, Store | undefined>();
   #sessions: PlaceSessions | "opening" | undefined;
   #current: string | undefined;
@@ -80,10 +89,11 @@ class PostgresStorage implements Storage {
 
   constructor(
     private readonly address: ServerAddress,
-    private readonly options: Required<Omit<PostgresStorageOptions, "entries">>,
+    private readonly options: Required<Omit<PostgresStorageOptions, "entries" | "onWarning">>,
     private readonly projection: EntryProjection | undefined,
   ) {
     this.#names = placeNames(schemaOf(address));
+    this.#connector = new Connector(address);
   }
 
   async open(): Promise<string | undefined> {
@@ -97,11 +107,11 @@ class PostgresStorage implements Storage {
     let opened: Writer | undefined;
     try {
       const { answerWaitMs, lockWaitMs, reconnectMs, snapshotsMax } = this.options;
-      const server = { address: this.address, answerWaitMs };
+      const server = { connector: this.#connector, answerWaitMs };
       const { writer, current } = await Writer.open({ ...server, names: this.#names, lockWaitMs, reconnectMs });
       opened = writer;
       const pool = (purpose: string, connectionsMax: number): ConnectionPool =>
-        new ConnectionPool(server, purpose, connectionsMax, reconnectMs, (session) => writer.verifySession(session));
+        new ConnectionPool(server, purpose, connectionsMax, reconnectMs, writer);
       const reads = pool("reads", READERS_MAX);
       const snapshots = new SnapshotSessions(pool("snapshot", snapshotsMax));
       const support = await this.#support(reads);

@@ -1,5 +1,5 @@
 import { StorageError } from "@concordat/storage";
-import { connectedClient } from "./connected-client.js";
+import { Connector } from "./connector.js";
 import { endsSession, toStorageError } from "./medium-error.js";
 import { refuseSharedSessions } from "./refuse-shared-sessions.js";
 import { parseAddress, schemaOf, serverName } from "./server-address.js";
@@ -7,7 +7,10 @@ import { parseAddress, schemaOf, serverName } from "./server-address.js";
 /** The result of `probePostgres`. */
 export type PostgresProbe =
   | { readonly kind: "ready" }
-  /** The server is unreachable from here, or needs a password that the node's user may have in a file or variable. */
+  /**
+   * The server is unreachable from here, does not accept writes at the moment, or needs a password that the node's user
+   * may have in a file or variable.
+   */
   | { readonly kind: "unclear"; readonly message: string }
   /** A node cannot start until this problem is fixed. */
   | { readonly kind: "refused"; readonly message: string };
@@ -22,16 +25,23 @@ export const probePostgres = async (url: string): Promise<PostgresProbe> => {
   try {
     const address = parseAddress(url);
     doing = `Cannot use ${serverName(address)}`;
-    const client = await connectedClient(address, "probe", CONNECT_TIMEOUT_MS);
+    const connector = new Connector(address, CONNECT_TIMEOUT_MS);
+    const connected = await connector.connect("probe");
+    const { client } = connected;
     try {
-      await refuseSharedSessions(client, address);
+      await refuseSharedSessions(connector, connected);
       const schema = schemaOf(address);
-      const { rows } = await client.query({
-        text: `SELECT to_regnamespace(quote_ident($1)) IS NULL AND NOT has_database_privilege(current_database(), 'CREATE')`,
-        values: [schema],
-        rowMode: "array",
-      });
-      if (rows[0]?.[0] !== "t") return { kind: "ready" };
+      const [[lacksSchema, readOnly] = []] = await connector.ask(
+        client,
+        `SELECT to_regnamespace(quote_ident($1)) IS NULL AND NOT has_database_privilege(current_database(), 'CREATE'),
+           current_setting('transaction_read_only')`,
+        [schema],
+      );
+      if (readOnly === "on") {
+        const message = `${doing}: the database is read-only. Turn off default_transaction_read_only before you start the node.`;
+        return { kind: "unclear", message };
+      }
+      if (lacksSchema !== "t") return { kind: "ready" };
       const remedy = `CREATE SCHEMA "${schema}" AUTHORIZATION "${client.user}"`;
       return {
         kind: "refused",

@@ -1,38 +1,46 @@
 import { StorageError } from "@concordat/storage";
 import type pg from "pg";
-import { connectedClient } from "./connected-client.js";
+import type { Connected, Connector } from "./connector.js";
 import { sqlState } from "./medium-error.js";
-import type { ServerAddress } from "./server-address.js";
+
+/**
+ * A busy pool in transaction mode passes a round by chance if a third client borrows the session for just that moment.
+ * That happens in about one round of three, so such a pool passes all rounds less than once in a billion attempts.
+ */
+const ROUNDS_BEHIND_POOLER = 24;
 
 /**
  * Throws if the connection goes through a pooler in transaction mode. Such a pooler runs each transaction on an
  * arbitrary session, but a node's lock belongs to a single session. The check changes no session state, because other
  * clients may share it.
  *
- * It starts a transaction on a second connection. With such a pooler, either that transaction gets the session that
- * `client` just used, or `client` moves to a different session.
+ * Each round starts a transaction on a second connection. With such a pooler, either that transaction gets the session
+ * that `client` just used, or `client` moves to a different session.
  */
-export const refuseSharedSessions = async (client: pg.Client, address: ServerAddress): Promise<void> => {
+export const refuseSharedSessions = async (connector: Connector, { client, host }: Connected): Promise<void> => {
+  const processOf = async (one: pg.Client, before = ""): Promise<unknown> =>
+    (await connector.ask(one, `${before}SELECT pg_backend_pid()`))[0]?.[0];
   const first = await processOf(client);
-  const other = await connectedClient(address, "watch").catch(() => undefined);
+  // A pooler announces a process ID of its own when a client connects.
+  const isDirect = first === String((client as unknown as { readonly processID: number }).processID);
+  const other = await connector.connectTo(host, "watch").catch(() => undefined);
   // Skip the check if no second connection is available. The node reports that problem when it needs one.
   if (other === undefined) return;
   try {
-    await other.query("BEGIN");
-    if ((await processOf(other)) !== first && (await processOf(client)) === first) return;
+    for (let round = 0; round < (isDirect ? 1 : ROUNDS_BEHIND_POOLER); round += 1) {
+      if ((await processOf(other, "BEGIN; ")) === first || (await processOf(client)) !== first) throw sharedSessions();
+      await connector.ask(other, "COMMIT");
+    }
   } catch (error) {
     // A pooler in statement mode rejects transactions.
-    if (sqlState(error) === undefined || !/pool/i.test((error as Error).message)) throw error;
+    throw sqlState(error) !== undefined && /pool/i.test((error as Error).message) ? sharedSessions() : error;
   } finally {
     await other.end().catch(() => undefined);
   }
-  throw new StorageError(
+};
+
+const sharedSessions = (): StorageError =>
+  new StorageError(
     "store_io",
     "The URL points to a connection pool in transaction mode, but a node needs its own sessions. Use the server's direct connection URL, or a pool in session mode.",
   );
-};
-
-const processOf = async (client: pg.Client): Promise<unknown> => {
-  const { rows } = await client.query({ text: "SELECT pg_backend_pid()", rowMode: "array" });
-  return rows[0]?.[0];
-};

@@ -1,33 +1,43 @@
 import { StorageError } from "@concordat/storage";
+import { checkParameters } from "./connection-parameters.js";
 
 /** A parsed libpq connection string, which specifies where a database is and how to connect to it. */
 export interface ServerAddress {
   /**
    * The hosts to try, in order. A host that starts with `/` is a socket directory. An empty list means `PGHOST`, or
-   * else this machine.
+   * else this machine. `hostaddr` is the IP address to connect to instead of resolving `host`.
    */
-  readonly hosts: readonly { readonly host: string; readonly port: number | undefined }[];
+  readonly hosts: readonly { readonly host: string; readonly port: number | undefined; readonly hostaddr?: string }[];
   /** The connection parameters that were given, such as `user`, `password`, `dbname` and `sslmode`. */
   readonly parameters: ReadonlyMap<string, string>;
+  /** One message for each parameter that has no effect. */
+  readonly warnings: readonly string[];
 }
 
 /**
  * Parses a connection string as `psql` does: `postgres://user:password@host/database?sslmode=require`, or `host=…
  * user=…`. In a URL, the password may contain any character, encoded or not. Throws a `StorageError` that never
- * includes the input.
+ * includes the password.
  */
 export const parseAddress = (text: string): ServerAddress => {
   const url = /^postgres(?:ql)?:\/\/(.*)$/s.exec(text)?.[1];
   const parameters = url === undefined ? parseSettings(text) : parseUrl(url);
-  for (const [name, remedy] of Object.entries(UNSUPPORTED)) {
-    if (parameters.get(name)) throw unusableAddress(`the parameter ${name} is not supported. ${remedy}`);
-  }
-  const hosts = (parameters.get("host") ?? parameters.get("hostaddr"))?.split(",") ?? [];
-  const ports = parameters.get("port")?.split(",") ?? [];
-  return {
-    hosts: hosts.map((host, index) => ({ host, port: portOf(ports[index] ?? ports[0]) })),
-    parameters,
-  };
+  const check = checkParameters(parameters);
+  if (check.kind === "rejected") throw unusableAddress(check.reason);
+  return { hosts: hostsIn(parameters), parameters, warnings: check.warnings };
+};
+
+const hostsIn = (parameters: ReadonlyMap<string, string>): ServerAddress["hosts"] => {
+  const listOf = (name: string): readonly string[] => (parameters.get(name) || undefined)?.split(",") ?? [];
+  const [names, addresses, ports] = [listOf("host"), listOf("hostaddr"), listOf("port")];
+  if (names.length > 0 && addresses.length > 0 && names.length !== addresses.length)
+    throw unusableAddress("host and hostaddr have different lengths. Give one address for each host");
+  return (names.length > 0 ? names : addresses).map((host, index) => {
+    const port = portOf(ports[index] ?? ports[0]);
+    const hostaddr = addresses[index];
+    if (!hostaddr) return { host, port };
+    return host === "" || host.startsWith("/") ? { host: hostaddr, port } : { host, port, hostaddr };
+  });
 };
 
 const SCHEMA_DEFAULT = "concordat";
@@ -43,15 +53,6 @@ export const serverName = ({ hosts, parameters }: ServerAddress): string => {
 
 export const unusableAddress = (reason: string): StorageError =>
   new StorageError("store_io", `Invalid PostgreSQL URL: ${reason}.`);
-
-/** The unsupported libpq parameters that affect where or how it connects. Any other unknown parameter is ignored. */
-const UNSUPPORTED: Readonly<Record<string, string>> = {
-  service: "Specify host, user and dbname instead",
-  passfile: "Set the PGPASSFILE environment variable instead",
-  requirepeer: "Remove it, or connect with sslmode=verify-full",
-  sslcrl: "Remove it",
-  sslcrldir: "Remove it",
-};
 
 const portOf = (text: string | undefined): number | undefined => {
   if (text === undefined || text === "") return undefined;

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, inject, it } from "vitest";
 import { Connection } from "./connection.js";
+import { Connector } from "./connector.js";
 import { parseAddress } from "./server-address.js";
 import { encryptionsToTry } from "./ssl-mode.js";
 import { type PostgresServer, startPostgres } from "./testing/postgres-server.js";
@@ -11,7 +12,10 @@ import { type PostgresServer, startPostgres } from "./testing/postgres-server.js
 /** Opens a session, and returns whether it is encrypted. */
 const isEncrypted = async (server: PostgresServer, query: string, host = "localhost"): Promise<boolean> => {
   const url = `${server.url.replace("127.0.0.1", host)}?${query}`;
-  const connection = await Connection.open({ address: parseAddress(url), answerWaitMs: 10_000 }, "test");
+  const connection = await Connection.open(
+    { connector: new Connector(parseAddress(url)), answerWaitMs: 10_000 },
+    "test",
+  );
   const [row] = await connection.rows<{ ssl: string }>("SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()", []);
   await connection.close();
   return row?.ssl === "t";
@@ -62,6 +66,17 @@ describe.runIf(inject("postgresUrl") !== undefined)("sslmode compatibility with 
     await expect(isEncrypted(server, `sslmode=verify-full&${right}`, "127.0.0.1")).rejects.toThrow(/altnames/);
     for (const query of [`sslmode=require&${wrong}`, `sslmode=verify-ca&${wrong}`, "sslmode=verify-full"])
       await expect(isEncrypted(server, query), query).rejects.toThrow(/certificate/);
+
+    // The connection goes to hostaddr, and the certificate must match host.
+    const verified = `sslmode=verify-full&${right}`;
+    expect(await isEncrypted(server, `${verified}&hostaddr=127.0.0.1`)).toBe(true);
+    await expect(isEncrypted(server, `${verified}&hostaddr=127.0.0.2`)).rejects.toThrow(/ECONNREFUSED|timeout/);
+
+    expect(await isEncrypted(server, "requiressl=1")).toBe(true);
+    expect(await isEncrypted(server, "sslmode=require&ssl_min_protocol_version=TLSv1.3")).toBe(true);
+    await expect(isEncrypted(server, "sslmode=require&ssl_max_protocol_version=TLSv1.1")).rejects.toThrow();
+    // This server trusts every client, so it proves nothing about itself.
+    await expect(isEncrypted(server, "channel_binding=require")).rejects.toThrow(/did not ask for authentication/);
 
     // Make the server require encryption.
     writeFileSync(join(data as string, "pg_hba.conf"), "hostssl all all 127.0.0.1/32 trust\n");

@@ -5,6 +5,8 @@ import { readText, variable } from "./this-machine.js";
 /** The driver's TLS options, or `false` for no encryption. */
 export type Encryption = Exclude<ClientConfig["ssl"], true | undefined>;
 
+type TlsVersion = Exclude<Encryption, false>["minVersion"];
+
 /**
  * Returns the TLS options to try, in order, so that `sslmode` behaves as it does in libpq. The default is `verify-full`
  * if `sslrootcert` is set. Otherwise, unless `ssl` is set, it is `prefer`, or `allow` for a server on this machine.
@@ -31,10 +33,19 @@ export const encryptionsToTry = (
   if (mode === "disable") return [false];
 
   const ca = isSystem ? undefined : file("sslrootcert");
-  const cert = file("sslcert");
-  const key = file("sslkey");
+  const sendsCertificate = parameters.get("sslcertmode") !== "disable";
+  const cert = sendsCertificate && file("sslcert");
+  const key = sendsCertificate && file("sslkey");
   const passphrase = given("sslpassword");
-  const own = { ...(cert && { cert }), ...(key && { key }), ...(passphrase && { passphrase }) };
+  const minVersion = parameters.get("ssl_min_protocol_version") as TlsVersion | undefined;
+  const maxVersion = parameters.get("ssl_max_protocol_version") as TlsVersion | undefined;
+  const own = {
+    ...(cert && { cert }),
+    ...(key && { key }),
+    ...(passphrase && { passphrase }),
+    ...(minVersion && { minVersion }),
+    ...(maxVersion && { maxVersion }),
+  };
   const unverified = { ...own, rejectUnauthorized: false };
   const verified = { ...own, ...(ca && { ca }) };
   const ofAuthority = { ...verified, checkServerIdentity: () => undefined };
@@ -57,11 +68,12 @@ export const encryptionsToTry = (
   }
 };
 
-/** Maps the `ssl` parameter to an `sslmode`. Earlier versions accepted `ssl=true`, as drivers other than libpq do. */
+/** Maps `ssl`, which drivers other than libpq accept, and libpq's deprecated `requiressl` to an `sslmode`. */
 const modeOfDriver = (parameters: ReadonlyMap<string, string>): string | undefined => {
   const ssl = parameters.get("ssl");
-  if (ssl === undefined) return undefined;
-  return ssl === "0" || ssl === "false" ? "disable" : "verify-full";
+  if (ssl !== undefined && ssl !== "0" && ssl !== "false") return "verify-full";
+  if (parameters.get("requiressl") === "1") return "require";
+  return ssl === undefined ? undefined : "disable";
 };
 
 const readNamed = (path: string, name: string): string => {

@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { Storage, Store } from "@concordat/storage";
 import { afterAll, beforeAll, beforeEach, describe, expect, inject, it } from "vitest";
 import { Connection } from "./connection.js";
+import { Connector } from "./connector.js";
 import { postgresStorage } from "./postgres-storage.js";
 import { parseAddress } from "./server-address.js";
 import { type PostgresServer, startPostgres } from "./testing/postgres-server.js";
@@ -37,7 +38,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
   /** Terminates the storage's sessions on the server, as a failover or an administrator would. */
   const endSessions = async (): Promise<void> => {
     const administrator = await Connection.open(
-      { address: parseAddress(server.url), answerWaitMs: 10_000 },
+      { connector: new Connector(parseAddress(server.url)), answerWaitMs: 10_000 },
       "administrator",
     );
     await administrator.rows(
@@ -92,7 +93,10 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
 
   it("rejects commits after the epoch has changed, even if the lock did not prevent it", async () => {
     await put("mine");
-    const otherWriter = await Connection.open({ address: parseAddress(server.url), answerWaitMs: 10_000 }, "test");
+    const otherWriter = await Connection.open(
+      { connector: new Connector(parseAddress(server.url)), answerWaitMs: 10_000 },
+      "test",
+    );
     const { searchParams } = new URL(url);
     await otherWriter.run(`UPDATE ${searchParams.get("schema")}.place SET epoch = epoch + 1`);
     await otherWriter.close();
@@ -107,7 +111,10 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     await put("kept");
     await put("lost in the failover");
     await endSessions();
-    const standby = await Connection.open({ address: parseAddress(server.url), answerWaitMs: 10_000 }, "standby");
+    const standby = await Connection.open(
+      { connector: new Connector(parseAddress(server.url)), answerWaitMs: 10_000 },
+      "standby",
+    );
     await standby.run(`UPDATE ${new URL(url).searchParams.get("schema")}.place SET commits = commits - 1`);
     await standby.close();
     await expect(put("later")).rejects.toMatchObject({
@@ -164,7 +171,10 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     storage = postgresStorage(url, { lockWaitMs: 200, reconnectMs: 300 });
     await storage.open();
     store = await storage.openStore("main");
-    const witness = await Connection.open({ address: parseAddress(server.url), answerWaitMs: 10_000 }, "witness");
+    const witness = await Connection.open(
+      { connector: new Connector(parseAddress(server.url)), answerWaitMs: 10_000 },
+      "witness",
+    );
     await server.crash();
     // Wait until the lost connection is noticed, because a commit sent before that might still take effect.
     await witness.ended;
@@ -183,7 +193,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     });
     await storage.close();
     const administrator = await Connection.open(
-      { address: parseAddress(server.url), answerWaitMs: 10_000 },
+      { connector: new Connector(parseAddress(server.url)), answerWaitMs: 10_000 },
       "administrator",
     );
     await administrator.run("CREATE ROLE nobody LOGIN");

@@ -1,8 +1,9 @@
 import { StorageError } from "@concordat/storage";
 import { Connection, type ConnectionOptions, type Parameter, type Statement } from "./connection.js";
 import { lockPlace } from "./lock.js";
-import { endsSession, toStorageError } from "./medium-error.js";
+import { endsSession, READ_ONLY, sqlState, toStorageError } from "./medium-error.js";
 import { claimPlace, createPlace, type PlaceNames, type PlaceProgress, type PlaceState, readPlace } from "./place.js";
+import { retryRolledBack } from "./retry-rolled-back.js";
 import { retryWhileUnavailable } from "./retry-while-unavailable.js";
 
 export interface WriterOptions extends ConnectionOptions {
@@ -52,8 +53,10 @@ export class Writer {
     const connection = await Connection.open(options, "writer");
     try {
       await lockPlace(connection, names.schema, lockWaitMs);
-      await createPlace(connection, names);
-      const { current, ...claimed } = (await claimPlace(connection, names)) as PlaceState;
+      const { current, ...claimed } = await retryRolledBack(async () => {
+        await createPlace(connection, names);
+        return (await claimPlace(connection, names)) as PlaceState;
+      });
       writer.#session = { connection, ...claimed };
       return { writer, current };
     } catch (error) {
@@ -65,6 +68,11 @@ export class Writer {
   /** The error with which all calls fail until the storage is reopened, or `undefined` if the writer is healthy. */
   get broken(): StorageError | undefined {
     return this.#broken;
+  }
+
+  /** The epoch of the current session. It increases each time the writer reconnects. */
+  get epoch(): string | undefined {
+    return this.#session?.epoch;
   }
 
   /**
@@ -125,9 +133,10 @@ export class Writer {
   async #tryChange(attempt: (session: Session) => Promise<boolean>): Promise<void> {
     for (let tries = 1; ; tries += 1) {
       if (this.#broken !== undefined) throw this.#broken;
-      const session = await this.#liveSession();
+      // A server can stay read-only for hours, so report that immediately instead of waiting.
+      const session = await this.#liveSession((error) => sqlState(error) === READ_ONLY);
       try {
-        if (!(await attempt(session))) throw this.#fenced();
+        if (!(await retryRolledBack(() => attempt(session)))) throw this.#fenced();
         session.commits += 1;
         return;
       } catch (error) {
@@ -156,14 +165,14 @@ export class Writer {
 
   /**
    * Returns the current session, or reconnects if it was lost. Throws without changing anything if reconnecting times
-   * out.
+   * out, or fails with an error that `isHopeless` accepts.
    */
-  async #liveSession(): Promise<Session> {
+  async #liveSession(isHopeless: (error: unknown) => boolean = () => false): Promise<Session> {
     const session = this.#session;
     if (session === undefined) throw new StorageError("store_closed", "The storage is closed.");
     if (!session.connection.isLost) return session;
     // Retry every error that is not final, because the server may still hold the lost session's lock.
-    const isFinal = (): boolean => this.#broken !== undefined;
+    const isFinal = (error: unknown): boolean => this.#broken !== undefined || isHopeless(error);
     const reconnect = (): Promise<Session> => {
       const attempt = this.#reconnect(session);
       this.#reconnecting = attempt.catch(() => {});

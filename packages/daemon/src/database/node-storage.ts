@@ -9,7 +9,9 @@ export const nodeStorage = async ({ storage, dbPath }: Config): Promise<Storage>
     case "postgres": {
       const { postgresStorage } = await import("@concordat/storage-postgres");
       const { projectEntries } = await import("./entry-projection.js");
-      return postgresStorage(storage.url, storage.sqlEntries ? { entries: projectEntries } : {});
+      // `configCautions` reports the warnings, so that a command that opens the storage twice does not repeat them.
+      const onWarning = (): void => undefined;
+      return postgresStorage(storage.url, { onWarning, ...(storage.sqlEntries && { entries: projectEntries }) });
     }
     case "lmdb": {
       const { lmdbStorage } = await import("@concordat/storage-lmdb");

@@ -11,7 +11,7 @@ export interface ConfigCaution {
 
 /** Checks the environment of a node with a valid configuration, without changing anything. */
 export const configCautions = async (config: Config): Promise<readonly ConfigCaution[]> => {
-  const looks = [remoteDatabase(config), shortChain(config), openKey(config)];
+  const looks = [remoteDatabase(config), ignoredParameters(config), shortChain(config), openKey(config)];
   return (await Promise.all(looks)).flatMap((caution) => caution ?? []);
 };
 
@@ -24,6 +24,15 @@ export const unaskedServer = async ({ storage }: Config): Promise<readonly Confi
   const { probePostgres } = await import("@concordat/storage-postgres");
   const found = await probePostgres(storage.url);
   return found.kind === "unclear" ? [{ about: "storage.url", message: found.message }] : [];
+};
+
+const ignoredParameters = async ({ storage }: Config): Promise<readonly ConfigCaution[]> => {
+  if (storage.type !== "postgres") return [];
+  const { postgresStorage } = await import("@concordat/storage-postgres");
+  const cautions: ConfigCaution[] = [];
+  // Creating the storage only parses the URL. It does not connect.
+  postgresStorage(storage.url, { onWarning: (message) => cautions.push({ about: "storage.url", message }) });
+  return cautions;
 };
 
 const remoteDatabase = async ({ dbPath, storage }: Config): Promise<ConfigCaution | undefined> => {

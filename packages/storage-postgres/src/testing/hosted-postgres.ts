@@ -8,7 +8,7 @@ import { freePort, type PostgresServer, startPostgres } from "./postgres-server.
 
 /** A server as hosting providers configure it, with mandatory TLS and an administrator who is not a superuser. */
 export interface HostedPostgres {
-  /** The address, without a user, of a database that was created with the SQL in the README. */
+  /** The address, without a user, of a database that was created with the SQL in the guide. */
   readonly address: string;
   readonly user: string;
   /** A password with characters that have a special meaning in URLs. */
@@ -24,7 +24,7 @@ const USER = "shop";
 const PASSWORD = "p#s?s%w&r:d=1";
 
 /**
- * Starts a server and runs `setUp`, the README's SQL, as the administrator. Returns `undefined` if PostgreSQL is not
+ * Starts a server and runs `setUp`, the guide's SQL, as the administrator. Returns `undefined` if PostgreSQL is not
  * installed.
  */
 export const startHostedPostgres = async (setUp: string): Promise<HostedPostgres | undefined> => {
@@ -88,7 +88,7 @@ const certificate = (folder: string, { uid, gid }: Owner): void => {
 
 const startPool = async (folder: string, serverPort: string, mode: string) => {
   const port = await freePort();
-  const file = join(folder, `pgbouncer-${mode}.ini`);
+  const file = join(folder, `pgbouncer-${port}.ini`);
   const settings = {
     listen_addr: "127.0.0.1",
     listen_port: port,
