@@ -21,6 +21,7 @@ const PARTS = {
   },
   topologies: { times: 50, run: (rounds) => stressMembership(String(rounds)) },
   kills: { times: 200, run: (cycles) => pnpm("run", "chaos", "--cycles", String(cycles), "--cuts", String(cycles)) },
+  failover: { run: () => testFailover() },
   fuzz: { times: 1_000_000, run: (cases) => pnpm("run", "fuzz", "--cases", String(cases)) },
   nodes: { run: () => testOnOtherNodes() },
   speed: { run: () => pnpm("--filter", "@concordat/bench", "run", "check-speed") },
@@ -36,6 +37,13 @@ const stressMembership = (rounds) => {
   process.env.CONCORDAT_STRESS_ROUNDS = rounds;
   pnpm("--filter", "@concordat/membership", "exec", "vitest", "run", "--no-isolate", "src/service/stress.test.ts");
   delete process.env.CONCORDAT_STRESS_ROUNDS;
+};
+
+/** Runs the PostgreSQL failover tests with Patroni's default timeouts, so that each failover takes real time. */
+const testFailover = () => {
+  process.env.CONCORDAT_PATRONI_TIMEOUTS = "default";
+  pnpm("--filter", "@concordat/node", "exec", "vitest", "run", "test/postgres-failover.test.ts");
+  delete process.env.CONCORDAT_PATRONI_TIMEOUTS;
 };
 
 /** Runs the property tests with more cases than `npm test` does (see `property-seed.mjs`). */

@@ -41,6 +41,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: git config --system --add safe.directory '*'
+      # The script installs the Debian packages that the tests use, such as PostgreSQL, Patroni and etcd.
       - run: .ci/run
 
   release:
