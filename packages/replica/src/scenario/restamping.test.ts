@@ -8,7 +8,7 @@ import type { Uuid } from "@concordat/crdt";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { localTimeText } from "../runtime/local-time.js";
 import { backupOf, inPieces } from "../testing/backups.js";
-import { goBack, photographDisk } from "../testing/disks.js";
+import { cloneOf, goBack, photographDisk, photographDiskAlone } from "../testing/disks.js";
 import { becomes, eventually, refused, statusOf } from "../testing/links.js";
 import { manualClock } from "../testing/manual-clock.js";
 import {
@@ -213,6 +213,24 @@ test("a power failure during restamping undoes it completely, and the next pull 
   await pullOnce(b, a);
   expect(await shown(b, uuid)).toEqual({ hits: 1 });
 });
+
+test.each(["the copy", "the original"])(
+  "a disk that is copied with future increments counts each of them once, if %s corrects them first",
+  async (first) => {
+    const uuid = await a.replica.create({ hits: 100 });
+    await heal([a, b, c]);
+    await whileAhead(a, () => a.replica.modify(uuid, { hits: { increment: 10 } }));
+    const copy = await cloneOf(await photographDiskAlone(a), a, "copy");
+    await whileAhead(a, () => a.replica.modify(uuid, { hits: { increment: 1 } }));
+
+    for (const node of first === "the copy" ? [copy, a] : [a, copy]) await pullOnce(b, node);
+    await heal([a, b, c, copy]);
+
+    for (const node of [a, b, c, copy]) expect(await shown(node, uuid), node.name).toEqual({ hits: 111 });
+    await expectConverged([a, copy]);
+    await closeAll([copy]);
+  },
+);
 
 test("a single node that founded its domain while its clock was ahead accepts its first partner immediately", async () => {
   const clock = manualClock(1_700_000_000_000_000 + YEAR_MICROS);
