@@ -1,8 +1,16 @@
-import { type KeyRange, type Page, type PageLimits, type Snapshot, StorageError } from "@concordat/storage";
+import {
+  type KeyRange,
+  type Page,
+  type PageLimits,
+  type Snapshot,
+  StorageError,
+  type UseRow,
+  type VisitOptions,
+} from "@concordat/storage";
 import type { Transaction } from "lmdb";
 import type { Environment } from "./environment.js";
 import type { Memtable } from "./memtable.js";
-import { readMany, readPage } from "./row-reader.js";
+import { readMany, readPage, visitRows } from "./row-reader.js";
 import { yieldIfBusy } from "./thread-share.js";
 
 /** A snapshot backed by a read transaction. While it is open, LMDB cannot reuse its pages, so writes grow the file. */
@@ -30,6 +38,14 @@ export class LmdbSnapshot implements Snapshot {
     const turn = yieldIfBusy();
     if (turn) await turn;
     return page;
+  }
+
+  async visit(range: KeyRange, options: VisitOptions, use: UseRow): Promise<Uint8Array | undefined> {
+    this.#assertOpen();
+    const last = visitRows(this.environment, this.memtable, range, options, this.transaction, use);
+    const turn = yieldIfBusy();
+    if (turn) await turn;
+    return last;
   }
 
   async close(): Promise<void> {

@@ -22,9 +22,50 @@ const arena = new ByteArena();
  */
 export const ROW_VALUES = {
   encode: (span: ByteSpan): ByteSpan => span,
-  decode: (bytes: ReadBuffer): Uint8Array =>
-    bytes.isGlobal ? copyOf(bytes, 0, bytes.length) : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length),
+  decode: (bytes: ReadBuffer): Uint8Array => {
+    const { length } = bytes;
+    if (length === 0) return EMPTY;
+    if (!bytes.isGlobal) return new Uint8Array(bytes.buffer, bytes.byteOffset, length);
+    return isBorrowing ? valueViews.of(bytes, 0, length) : copyOf(bytes, 0, length);
+  },
 };
+
+let isBorrowing = false;
+
+/**
+ * Runs `read`, during which keys and values are views of the buffers of lmdb-js instead of copies. Each view is valid
+ * only until the next read.
+ */
+export const borrowing = <T>(read: () => T): T => {
+  isBorrowing = true;
+  try {
+    return read();
+  } finally {
+    isBorrowing = false;
+  }
+};
+
+/** Caches a view for each length, because creating one takes longer than moving a cursor to the next row. */
+class BufferViews {
+  #source: Uint8Array | undefined;
+  #start = 0;
+  #views: (Uint8Array | undefined)[] = [];
+
+  of(source: Uint8Array, start: number, length: number): Uint8Array {
+    if (source !== this.#source || start !== this.#start) {
+      this.#source = source;
+      this.#start = start;
+      this.#views = new Array(VIEW_BYTES_MAX);
+    }
+    const view = this.#views[length] ?? new Uint8Array(source.buffer, source.byteOffset + start, length);
+    if (length < VIEW_BYTES_MAX) this.#views[length] = view;
+    return view;
+  }
+}
+
+const VIEW_BYTES_MAX = 2_048;
+const keyViews = new BufferViews();
+const valueViews = new BufferViews();
 
 let lastView: Uint8Array = new Uint8Array(0);
 
@@ -46,12 +87,12 @@ export const ROW_KEYS = {
     for (let index = start; index < end; index += 1) target[at + index - start] = key[index] as number;
     return at + end - start;
   },
-  readKey: (source: Uint8Array, start: number, end: number): Uint8Array => copyOf(source, start, end),
+  readKey: (source: Uint8Array, start: number, end: number): Uint8Array =>
+    isBorrowing ? keyViews.of(source, start, end - start) : copyOf(source, start, end),
 };
 
 const copyOf = (source: Uint8Array, start: number, end: number): Uint8Array => {
   const length = end - start;
-  if (length === 0) return EMPTY;
   const target = arena.take(length);
   if (length > LOOP_BYTES_MAX) target.set(new Uint8Array(source.buffer, source.byteOffset + start, length));
   else for (let at = 0; at < length; at += 1) target[at] = source[start + at] as number;
@@ -59,7 +100,7 @@ const copyOf = (source: Uint8Array, start: number, end: number): Uint8Array => {
 };
 
 /** The value of most index rows. */
-const EMPTY = new Uint8Array(0);
+export const EMPTY = new Uint8Array(0);
 
 /** Up to this length, a loop is faster than creating the view that `set` needs. */
 const LOOP_BYTES_MAX = 128;

@@ -4,13 +4,16 @@ import {
   type Page,
   PageBuilder,
   type PageLimits,
+  type Row,
+  type UseRow,
   type UseValue,
+  type VisitOptions,
 } from "@concordat/storage";
 import type { RangeOptions, Transaction } from "lmdb";
 import { type Environment, KEY_BYTES_MAX } from "./environment.js";
 import { toStorageError } from "./medium-error.js";
 import { DELETED, type Memtable } from "./memtable.js";
-import { plainBuffer } from "./row-bytes.js";
+import { borrowing, EMPTY, plainBuffer } from "./row-bytes.js";
 
 interface ReadOptions {
   readonly transaction?: Transaction;
@@ -61,11 +64,8 @@ export const readPage = (
   transaction: Transaction,
 ): Page => {
   const page = new PageBuilder(limits);
-  // Handle an empty upper bound here, because LMDB would treat it as unbounded.
-  if (range.to?.length === 0) return page.page();
-  const bounds = range.reverse ? reverseBounds(range) : forwardBounds(range);
   try {
-    for (const { key, value } of memtable.over(environment.getRange({ ...bounds, transaction }), range)) {
+    for (const { key, value } of rowsIn(environment, memtable, range, transaction)) {
       if (!page.takes(key.length + value.length)) break;
       page.add(key, value);
     }
@@ -75,27 +75,76 @@ export const readPage = (
   return page.page();
 };
 
+/** Passes rows to `use` as `Snapshot.visit` does. */
+export const visitRows = (
+  environment: Environment,
+  memtable: Memtable,
+  range: KeyRange,
+  { rowsMax, bytesMax, keysOnly }: VisitOptions,
+  transaction: Transaction,
+  use: UseRow,
+): Uint8Array | undefined => {
+  let [rows, bytes, isInCallback] = [0, 0, false];
+  const isLast = (key: Uint8Array, value: Uint8Array): boolean => {
+    isInCallback = true;
+    const continues = use(key, value);
+    isInCallback = false;
+    rows += 1;
+    bytes += key.length + value.length;
+    return !continues || rows >= rowsMax || bytes >= bytesMax;
+  };
+  try {
+    return borrowing(() => {
+      if (keysOnly && !isEmptyRange(range) && !memtable.touches(range)) {
+        for (const key of environment.getKeys(rangeOptions(range, transaction)))
+          if (isLast(key, EMPTY)) return key.slice();
+        return undefined;
+      }
+      for (const { key, value } of rowsIn(environment, memtable, range, transaction))
+        if (isLast(key, value)) return key.slice();
+      return undefined;
+    });
+  } catch (error) {
+    throw isInCallback ? error : toStorageError(error, "Cannot scan the database");
+  }
+};
+
+const rowsIn = (
+  environment: Environment,
+  memtable: Memtable,
+  range: KeyRange,
+  transaction: Transaction,
+): Iterable<Row> => {
+  if (isEmptyRange(range)) return [];
+  const stored = environment.getRange(rangeOptions(range, transaction));
+  return memtable.isEmpty ? stored : memtable.over(stored, range);
+};
+
+/** LMDB would treat an empty upper bound as no bound. */
+const isEmptyRange = ({ to }: KeyRange): boolean => to?.length === 0;
+
+const rangeOptions = (range: KeyRange, transaction: Transaction): RangeOptions =>
+  Object.assign(range.reverse ? reverseBounds(range) : forwardBounds(range), { transaction });
+
 /**
  * Truncates a bound to `KEY_BYTES_MAX`, because LMDB rejects longer bounds. A key equal to the truncated bound sorts
  * before the original bound, so it must be included at an upper bound and excluded at a lower bound.
  */
 const cutBound = (bound: Uint8Array): { readonly bound: Uint8Array; readonly isCut: boolean } => ({
-  bound: bound.subarray(0, KEY_BYTES_MAX),
+  bound: bound.length > KEY_BYTES_MAX ? bound.subarray(0, KEY_BYTES_MAX) : bound,
   isCut: bound.length > KEY_BYTES_MAX,
 });
 
 const forwardBounds = ({ from, to }: KeyRange): RangeOptions => {
   const start = cutBound(from);
-  const bounds = { start: start.bound, exclusiveStart: start.isCut };
-  if (to === undefined) return bounds;
+  if (to === undefined) return { start: start.bound, exclusiveStart: start.isCut };
   const end = cutBound(to);
-  return { ...bounds, end: end.bound, inclusiveEnd: end.isCut };
+  return { start: start.bound, exclusiveStart: start.isCut, end: end.bound, inclusiveEnd: end.isCut };
 };
 
 const reverseBounds = ({ from, to }: KeyRange): RangeOptions => {
   const end = cutBound(from);
-  const bounds = { reverse: true, end: end.bound, inclusiveEnd: !end.isCut };
-  if (to === undefined) return bounds;
+  if (to === undefined) return { reverse: true, end: end.bound, inclusiveEnd: !end.isCut };
   const start = cutBound(to);
-  return { ...bounds, start: start.bound, exclusiveStart: !start.isCut };
+  return { reverse: true, end: end.bound, inclusiveEnd: !end.isCut, start: start.bound, exclusiveStart: !start.isCut };
 };

@@ -20,7 +20,8 @@ export const keySuccessor = (key: Uint8Array): Uint8Array => {
 /** Returns the range of all keys that begin with `prefix`. The prefix is copied. */
 export const prefixRange = (prefix: Uint8Array): KeyRange => {
   const from = new Uint8Array(prefix);
-  const last = from.findLastIndex((byte) => byte !== 0xff);
+  let last = from.length - 1;
+  while (from[last] === 0xff) last -= 1;
   if (last === -1) return { from };
   const to = from.slice(0, last + 1);
   to[last] = (to[last] ?? 0) + 1;

@@ -57,6 +57,12 @@ export interface StoreRoom {
  */
 export type UseValue<T> = (buffer: Uint8Array | undefined, length: number) => T;
 
+/**
+ * Receives a row without a copy, and returns whether to continue. The store reuses both arrays after the callback
+ * returns. The callback must not modify them, and must not read from any store.
+ */
+export type UseRow = (key: Uint8Array, value: Uint8Array) => boolean;
+
 /** The capabilities and limits of a store. */
 export interface StoreSupport {
   /** Whether a resolved commit survives a power failure. */
@@ -79,6 +85,15 @@ export interface Snapshot {
   /** Returns the rows of `range` in order, up to the limits. A non-empty range always returns at least one row. */
   scan(range: KeyRange, limits: PageLimits): Promise<Page>;
 
+  /**
+   * Passes the rows of `range` to `use` in order without copying them, for stores that keep their data in memory. It
+   * stops after the row for which `use` returns false, or with which the rows reach one of the limits. An error from
+   * `use` rejects the call unchanged.
+   *
+   * @returns a copy of the key at which it stopped, or `undefined` if it reached the end of the range.
+   */
+  visit?(range: KeyRange, options: VisitOptions, use: UseRow): Promise<Uint8Array | undefined>;
+
   /** Releases the snapshot. Does nothing if it is already closed. */
   close(): Promise<void>;
 }
@@ -100,6 +115,12 @@ export interface KeyRange {
 export interface PageLimits {
   readonly rowsMax: number;
   readonly bytesMax: number;
+}
+
+/** The options of `Snapshot.visit`. */
+export interface VisitOptions extends PageLimits {
+  /** Tells the store that the caller ignores the values, so that it may pass empty ones. */
+  readonly keysOnly?: boolean;
 }
 
 /** One page of the results of a scan. */
