@@ -1,10 +1,14 @@
+import { rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { connect, type KindReplica, type Kinds, openReplica, type Replica, type Uuid } from "@concordat/replica";
 import { memoryStorage, type Storage } from "@concordat/storage";
+import { lmdbStorage } from "@concordat/storage-lmdb";
 import { postgresStorage } from "@concordat/storage-postgres";
 import { startPostgres } from "@concordat/storage-postgres/testing";
 import fc from "fast-check";
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import {
   expectedOrder,
   expectedTotals,
@@ -140,13 +144,18 @@ const follow = <T>(results: AsyncIterable<T>, shown: (result: T) => unknown) => 
 const CASES = [
   ...Object.keys(INDEXES).map((indexes) => ["memory", indexes, 700, 50] as const),
   ["memory", "all indexes", 40, 120] as const,
+  // LMDB lends its rows without copying them.
+  ["LMDB", "compound indexes", 700, 40] as const,
   ...(server ? [["PostgreSQL", "all indexes", 700, 20] as const] : []),
 ];
 
 describe.each(CASES)("in %s, with %s and %i entries,", (store, indexes, count, numRuns) => {
   const using = async (body: (opened: Opened) => Promise<void>): Promise<void> => {
     const schema = `queries_${crypto.randomUUID().slice(0, 8)}`;
-    const storage = store === "memory" ? memoryStorage() : postgresStorage(`${server?.url}?schema=${schema}`);
+    const folder = join(tmpdir(), schema);
+    onTestFinished(() => rm(folder, { recursive: true, force: true }));
+    const embedded = store === "LMDB" ? lmdbStorage(folder) : memoryStorage();
+    const storage = store === "PostgreSQL" ? postgresStorage(`${server?.url}?schema=${schema}`) : embedded;
     const opened = await openWith(storage, INDEXES[indexes] ?? [], count);
     try {
       await body(opened);

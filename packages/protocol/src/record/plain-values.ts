@@ -1,6 +1,7 @@
 import { compareUtf8 } from "../messagepack/utf8.js";
 import { WireReader } from "../messagepack/wire-reader.js";
 import { PlainRecord } from "./plain-record.js";
+import type { AttributeName } from "./recurring-attributes.js";
 
 /**
  * Locates a fixed set of attributes in validated records without decoding them. Each `find` overwrites the previous
@@ -14,6 +15,8 @@ export class PlainValues {
   readonly values: Uint32Array;
   readonly ends: Uint32Array;
   readonly #places: ReadonlyMap<string, number>;
+  readonly #lastNames: AttributeName[] = [];
+  readonly #lastPlaces: number[] = [];
 
   constructor(names: Iterable<string>) {
     this.names = [...names].sort(compareUtf8);
@@ -40,7 +43,8 @@ export class PlainValues {
    * a UUID conflict, or if one of the attributes is not a register with a single value.
    */
   find(bytes: Uint8Array, start: number, end: number): boolean {
-    this.values.fill(0);
+    const { values } = this;
+    for (let place = 0; place < values.length; place += 1) values[place] = 0;
     const entry = new PlainRecord(bytes, start, end);
     const count = entry.attributes();
     if (count === undefined) return false;
@@ -51,16 +55,27 @@ export class PlainValues {
         if (this.#places.has(entry.other())) return false;
         continue;
       }
-      const place = this.#places.get(name.text);
+      const place = this.#placeOf(name, count - left);
       const { at } = entry.reader;
       const valueEnd = entry.value();
-      if (place === undefined) continue;
+      if (place < 0) continue;
       if (!entry.hasValue) return false;
       this.changeIds[place] = entry.changeIdAt;
-      this.values[place] = at;
+      values[place] = at;
       this.ends[place] = valueEnd;
       missing -= 1;
     }
     return true;
+  }
+
+  /** Returns the index of `name` in `names`, or -1. Most records have the same attribute at `position` as the last one. */
+  #placeOf(name: AttributeName, position: number): number {
+    if (this.#lastNames[position] === name) return this.#lastPlaces[position] as number;
+    const place = this.#places.get(name.text) ?? -1;
+    if (position <= this.#lastNames.length) {
+      this.#lastNames[position] = name;
+      this.#lastPlaces[position] = place;
+    }
+    return place;
   }
 }

@@ -1,5 +1,5 @@
 import { PartedRuv, type ServerUuid, type Uuid } from "@concordat/crdt";
-import type { KeyRange, Operation, Page, Row, Snapshot, Store } from "@concordat/storage";
+import type { KeyRange, Operation, Page, Row, Snapshot, Store, UseRow } from "@concordat/storage";
 import { ReplicaError } from "../api/replica-error.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import {
@@ -32,6 +32,35 @@ export async function* pagesOf(snapshot: Pick<Snapshot, "scan">, range: KeyRange
     rest = behind(range, rows.at(-1)?.key);
   }
 }
+
+/**
+ * Passes the first rows of `range` to `use`, without copying them if the store allows it. `use` must not keep the
+ * arrays or read from the store.
+ *
+ * @returns the key of the last row that `use` received, or `undefined` if the range has no more rows.
+ */
+export const visitPage = async (
+  snapshot: Snapshot,
+  range: KeyRange,
+  rowsMax: number,
+  use: UseRow,
+  keysOnly = false,
+): Promise<Uint8Array | undefined> => {
+  if (snapshot.visit) return snapshot.visit(range, { rowsMax, bytesMax: REPLICA_LIMITS.pageBytesMax, keysOnly }, use);
+  const { rows, more } = await pageOf(snapshot, range, rowsMax);
+  for (const { key, value } of rows) if (!use(key, value)) return key;
+  return more ? rows.at(-1)?.key : undefined;
+};
+
+/** Passes all keys of an index range to `use`, under the same conditions as `visitPage`. */
+export const visitKeys = async (snapshot: Snapshot, range: KeyRange, use: (key: Uint8Array) => true): Promise<void> => {
+  let last: Uint8Array | undefined;
+  do last = await visitPage(snapshot, behind(range, last), INDEX_ROWS_TOGETHER, use, true);
+  while (last !== undefined);
+};
+
+/** This is more than a page of entries has, because index rows are short and each read has a fixed cost. */
+const INDEX_ROWS_TOGETHER = 2_048;
 
 /** Reads all rows of a range, which must fit into memory. */
 const allRowsIn = async (snapshot: Snapshot, range: KeyRange): Promise<Row[]> => {

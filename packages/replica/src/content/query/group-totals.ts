@@ -83,15 +83,27 @@ export class GroupTotals {
     for (const { total } of this.groupsOf(attributes)) mergeTotal(total, own);
   }
 
+  /** @internal Implements `MatchSink.valuesAdder`. */
+  valuesAdder(names: readonly string[]): (values: readonly (Value | undefined)[]) => void {
+    const places = this.#by.map(({ attribute }) => names.indexOf(attribute));
+    const place = this.attribute === undefined ? -1 : names.indexOf(this.attribute);
+    return (values) => {
+      let node = this.#root;
+      for (let level = 0; level < places.length; level += 1)
+        node = childOf(node, values[places[level] as number], (this.#by[level] as Grouping).periodOf);
+      const { total } = node.group ?? this.#groupAt(node);
+      total.count += 1;
+      const value = place < 0 ? undefined : values[place];
+      if (value !== undefined) addValue(total, value);
+    };
+  }
+
   /** Returns what one entry contributes to each of its groups. */
   totalOf(attributes: Attributes): Total {
     const shown = this.attribute === undefined ? undefined : actualValue(attributes, this.attribute);
     if (typeof shown === "number") return { count: 1, sum: shown, min: shown, max: shown };
     const total: Total = { count: 1, sum: 0 };
-    for (const value of shown === undefined ? [] : elementsOf(shown)) {
-      const sum = typeof value === "number" || typeof value === "bigint" ? Number(value) : Number.NaN;
-      mergeTotal(total, { count: 0, sum, min: value, max: value });
-    }
+    for (const value of shown === undefined ? [] : elementsOf(shown)) addValue(total, value);
     return total;
   }
 
@@ -167,6 +179,12 @@ const nameOf = (value: Value | undefined): unknown => {
   const stored = typeof value === "object" ? storedValue(value) : value;
   if (typeof stored === "bigint" && BigInt(Number(stored)) === stored) return Number(stored);
   return typeof stored === "object" ? `\udc00${elementKey(encodeIndexed(stored))}` : stored;
+};
+
+const addValue = (total: Total, value: Value): void => {
+  total.sum += typeof value === "number" || typeof value === "bigint" ? Number(value) : Number.NaN;
+  if (total.min === undefined || isBefore(value, total.min)) total.min = value;
+  if (total.max === undefined || isBefore(total.max, value)) total.max = value;
 };
 
 /** Adds `part` to `total`. */

@@ -5,7 +5,7 @@ import type { EntryKind } from "../../api/entry-kinds.js";
 import type { Constraints } from "../../database/constraint-index.js";
 import type { Database } from "../../database/database.js";
 import { entryKeyOfBytes, SPACES, uniqueKey } from "../../database/key-space.js";
-import { firstRowOf, pagesOf } from "../../database/snapshot-reads.js";
+import { firstRowOf, pagesOf, visitKeys } from "../../database/snapshot-reads.js";
 import { masksAnything } from "../../schema/constraint/constraints.js";
 import {
   encodeIndexed,
@@ -86,7 +86,10 @@ export const countEntries = async (context: QueryContext, query: ParsedQuery): P
     query.conditions.length < 2 && query.tests.length === 0 ? await countIndexed(context, query) : undefined;
   if (counted !== undefined) return counted;
   let count = 0;
-  await scanMatches(context, query, [], { add: () => count++ });
+  const add = (): void => {
+    count += 1;
+  };
+  await scanMatches(context, query, [], { add, valuesAdder: () => add });
   return count;
 };
 
@@ -159,7 +162,10 @@ const countIndexed = async ({ database, snapshot }: QueryContext, query: ParsedQ
     if (of === undefined && (await firstRowOf(snapshot, SPACES.invalid))) return undefined;
   }
   let count = 0;
-  for await (const { length } of pagesOf(snapshot, orderedRows(ordered, rangeOf(condition)), ROWS_MAX)) count += length;
+  await visitKeys(snapshot, orderedRows(ordered, rangeOf(condition)), () => {
+    count += 1;
+    return true;
+  });
   return count;
 };
 

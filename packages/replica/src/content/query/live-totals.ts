@@ -6,9 +6,9 @@ import { uuidAtEnd } from "../../database/key-space.js";
 import { listedView } from "../../schema/view/kind-view.js";
 import { changePagesFrom } from "../read/change-feed.js";
 import { type Group, type GroupTotals, mergeTotal, type Total } from "./group-totals.js";
+import type { MatchSink } from "./match-sink.js";
 import type { QuerySource } from "./query-source.js";
 import { matchesIn } from "./run-query.js";
-import type { MatchSink } from "./scan-matches.js";
 import type { TotalsQuery, TotalsRow } from "./totals-query.js";
 
 /** Yields the rows of `totals`, and then new rows whenever a write changes them. Any of `signals` ends it. */

@@ -1,7 +1,7 @@
 import type { Snapshot } from "@concordat/storage";
 import type { Database } from "../../database/database.js";
 import { countIn, expectIndexed, keyWay, membersKey, type Way, waysOf } from "./candidates.js";
-import { compoundWays } from "./compound-way.js";
+import { answersAll, compoundWays } from "./compound-way.js";
 import type { ParsedQuery } from "./parsed-query.js";
 import { attributesOfWhere } from "./parsed-where.js";
 import { candidatePages } from "./sorted-source.js";
@@ -33,19 +33,18 @@ export const planScan = async (
   const byKey = keyWay(index, query);
   if (byKey) return { way: byKey, isCovered: false };
   const needed = [...names, ...attributesOfWhere(query)];
-  const plans = [
-    ...compoundWays(index.constraints, { ...query, orderBy: undefined }).map((way) => ({
-      way,
-      isCovered: !query.filter && needed.every((name) => way.compound.attributes.includes(name)),
-    })),
-    ...waysOf(index, query).map((way) => ({ way, isCovered: false })),
-  ].filter(({ way, isCovered }) => isCovered || way.answered.length > 0);
+  const compounds = compoundWays(index.constraints, query, undefined).map((way) => ({
+    way,
+    isCovered: !query.filter && needed.every((name) => way.attributes.includes(name)),
+  }));
+  const ideal = compounds.find(({ way, isCovered }) => isCovered && answersAll(way, query));
+  if (ideal) return ideal;
+  const plans = [...compounds, ...waysOf(index, query).map((way) => ({ way, isCovered: false }))].filter(
+    ({ way, isCovered }) => isCovered || way.answered.length > 0,
+  );
   const [first] = plans;
   if (first === undefined) expectIndexed(database, query);
   if (first === undefined) return { way: undefined, isCovered: false };
-  const complete = plans.filter(({ way }) => way.answered.length === query.conditions.length + query.tests.length);
-  const ideal = complete.find(({ isCovered }) => isCovered);
-  if (ideal) return ideal;
   const members = query.of && membersKey(index, query.of);
   const inKind = members ? await countIn(snapshot, [members]) : Number.POSITIVE_INFINITY;
   const fullCost = Math.min(COST.scanned * database.storedEntries, COST.fetched * inKind);

@@ -6,11 +6,11 @@ import type { Constraints } from "../../database/constraint-index.js";
 import type { Database } from "../../database/database.js";
 import { kindView } from "../../schema/view/kind-view.js";
 import type { Group } from "./group-totals.js";
+import type { MatchSink } from "./match-sink.js";
 import { placeInResult } from "./matching.js";
 import { nextOf, type OrderPlace } from "./order-place.js";
 import { type KindQueryOptions, type ParsedQuery, parseQuery, secondReading } from "./parsed-query.js";
 import { type IncludingEntry, includedOf, type MatchPage } from "./run-query.js";
-import type { MatchSink } from "./scan-matches.js";
 
 /** The query logic that replicas and transactions share. A transaction also finds its own uncommitted writes. */
 export abstract class QuerySource {

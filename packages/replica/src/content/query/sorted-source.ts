@@ -17,6 +17,8 @@ export interface Candidate {
 export interface CandidatePage {
   readonly candidates: readonly Candidate[];
   readonly more: boolean;
+  /** The number of entries that the source itself has ruled out for the query's search. */
+  readonly skipped?: number;
 }
 
 /** Reads sorted candidates in pages, starting after a position. A source is used with one snapshot only. */
@@ -28,6 +30,10 @@ export type CandidateSource = (
 ) => Promise<CandidatePage>;
 
 export const placeOf = ({ value, key }: Candidate): OrderPlace => ({ value, uuid: uuidAtEnd(key) });
+
+/** Returns whether `source` has no candidates. This costs less than preparing to read them. */
+export const isEmpty = async (source: CandidateSource, snapshot: Snapshot): Promise<boolean> =>
+  (await source(snapshot, undefined, false, 1)).candidates.length === 0;
 
 /** Reads all candidates of `source` in pages. */
 export async function* candidatePages(

@@ -33,23 +33,32 @@ export const searchTest = (search: string): ((attributes: Attributes) => boolean
  * Returns a test for whether the stored row of an entry certainly lacks a word of `search`. It compares bytes without
  * decoding them, which is several times faster than building the entry, and returns false whenever it is in doubt.
  */
-export const searchRefusal = (search: string, { attributes, byStored }: EntryKind): ((row: Uint8Array) => boolean) => {
+export const searchRefusal = (search: string, { attributes }: EntryKind): ((row: Uint8Array) => boolean) => {
   const defaults = searchedText([...attributes.values()].map((attribute) => attribute.default));
-  const words = wordsOf(search)
-    .filter((spellings) => !spellings.some((one) => defaults.includes(one)))
-    .map((spellings) => spellings.map((one) => ({ bytes: encodeText(one), isNumeric: /^[-+.\de]+$/.test(one) })));
-  const found = new PlainValues(byStored.keys());
-  const mayOccur = (row: Uint8Array, { bytes, isNumeric }: (typeof words)[number][number]): boolean => {
-    for (let at = 0; at < found.values.length; at += 1) {
-      const start = found.values[at] as number;
-      if (start > 0 && mayContain(row, start, found.ends[at] as number, bytes, isNumeric)) return true;
-    }
+  const sought = wordsOf(search).filter((spellings) => !spellings.some((one) => defaults.includes(one)));
+  const words = sought.map((spellings) =>
+    spellings.map((one) => ({ bytes: encodeText(one), isNumeric: /^[-+.\de]+$/.test(one) })),
+  );
+  const mayBeDate = sought.flat().some((one) => /^[-:.\dtz]*$/.test(one));
+  // A kind shows only values of the declared type, and these make up much of a typical entry. Maps also have keys.
+  const searched = [...attributes.values()].filter(
+    ({ rules: { merge, type } }) => merge !== undefined || !(type === "uuid" || (type === "date" && !mayBeDate)),
+  );
+  const found = new PlainValues(searched.map(({ stored }) => stored));
+  const { values, ends } = found;
+  const mayOccur = (row: Uint8Array, spellings: (typeof words)[number]): boolean => {
+    for (const { bytes, isNumeric } of spellings)
+      for (let at = 0; at < values.length; at += 1) {
+        const start = values[at] as number;
+        if (start > 0 && mayContain(row, start, ends[at] as number, bytes, isNumeric)) return true;
+      }
     return false;
   };
   return (stored) => {
     const row = inOneBuffer(stored);
     if (!found.find(row, RECORD_OFFSET, stored.length)) return false;
-    return words.some((spellings) => !spellings.some((spelling) => mayOccur(row, spelling)));
+    for (const spellings of words) if (!mayOccur(row, spellings)) return true;
+    return false;
   };
 };
 

@@ -17,7 +17,7 @@ const KIND = { boolean: 0x10, number: 0x20, text: 0x30, bytes: 0x40, other: 0x50
  * strings by code point. No key is a prefix of another, so a UUID can be appended.
  */
 export const orderedValue = (value: Value): Uint8Array => {
-  if (typeof value === "string") return ofAnyLength(KIND.text, UTF8.encode(value));
+  if (typeof value === "string") return orderedAscii(value) ?? ofAnyLength(KIND.text, UTF8.encode(value));
   if (typeof value === "number" || typeof value === "bigint") return orderedNumber(value);
   if (typeof value === "boolean") return Uint8Array.of(KIND.boolean, value ? 1 : 0);
   return value instanceof Uint8Array ? ofAnyLength(KIND.bytes, value) : ofAnyLength(KIND.other, encodeValue(value));
@@ -32,10 +32,17 @@ export const orderedEnd = (bytes: Uint8Array, start: number): number => {
   const kind = bytes[start];
   if (kind === KIND.number) return start + NUMBER_LENGTH;
   if (kind === 0 || kind === KIND.boolean) return start + (kind === 0 ? 1 : 2);
-  let at = start + 1;
-  while (at < bytes.length && (bytes[at] !== 0 || bytes[at + 1] !== 0)) at += 1;
-  return at + END.length;
+  // The end is two zeros, and an escaped zero is followed by a one. Any other byte rules out two positions at once.
+  for (let at = start + 2; at < bytes.length; at += bytes[at] === 0 ? 1 : 2)
+    if (bytes[at] === 0 && bytes[at - 1] === 0) return at + 1;
+  return bytes.length + END.length;
 };
+
+/** The size of the encoding of a stored date. */
+export const ORDERED_DATE_BYTES = 1 + "2026-01-01T00:00:00.000Z".length + 2;
+
+/** Returns whether the encoding that starts at `start` is that of a string. */
+export const isOrderedText = (bytes: Uint8Array, start: number): boolean => bytes[start] === KIND.text;
 
 const FLOAT = new DataView(new ArrayBuffer(8));
 
@@ -47,11 +54,19 @@ export const readOrdered = (bytes: Uint8Array, start: number, end: number): Valu
     return text.includes("\0") ? text.replaceAll("\0\u0001", "\0") : text;
   }
   if (kind !== KIND.number) return kind === KIND.boolean ? bytes[start + 1] === 1 : undefined;
-  const isNegative = (bytes[start + 1] as number) < 0x80;
-  for (let at = 0; at < 8; at += 1)
-    FLOAT.setUint8(at, (bytes[start + 1 + at] as number) ^ (isNegative ? 0xff : at === 0 ? 0x80 : 0));
+  const high = int32At(bytes, start + 1);
+  const low = int32At(bytes, start + 5);
+  const isNegative = high >= 0;
+  FLOAT.setInt32(0, isNegative ? ~high : high & 0x7fff_ffff);
+  FLOAT.setInt32(4, isNegative ? ~low : low);
   return FLOAT.getFloat64(0);
 };
+
+const int32At = (bytes: Uint8Array, at: number): number =>
+  ((bytes[at] as number) << 24) |
+  ((bytes[at + 1] as number) << 16) |
+  ((bytes[at + 2] as number) << 8) |
+  (bytes[at + 3] as number);
 
 type Comparison = ValueComparison<Value>;
 
@@ -116,18 +131,31 @@ const ofAnyLength = (kind: number, whole: Uint8Array): Uint8Array => {
   return ordered;
 };
 
+/** Encodes a string that needs no escaping or truncation, and returns `undefined` for any other. */
+const orderedAscii = (text: string): Uint8Array | undefined => {
+  if (text.length > ORDERED_BYTES_MAX) return undefined;
+  const ordered = new Uint8Array(1 + text.length + END.length);
+  ordered[0] = KIND.text;
+  for (let at = 0; at < text.length; at += 1) {
+    const code = text.charCodeAt(at);
+    if (code === 0 || code >= 0x80) return undefined;
+    ordered[1 + at] = code;
+  }
+  return ordered;
+};
+
 const NUMBER_LENGTH = 11;
 
 /** Encodes a number as the nearest double, followed by the remainder for a bigint that a double cannot represent. */
 const orderedNumber = (value: number | bigint): Uint8Array => {
   const bytes = new Uint8Array(NUMBER_LENGTH);
-  const view = new DataView(bytes.buffer);
   const nearest = Number(value);
   bytes[0] = KIND.number;
-  view.setFloat64(1, nearest === 0 ? 0 : nearest);
-  if (nearest < 0) for (let at = 1; at <= 8; at += 1) bytes[at] = ~(bytes[at] as number);
-  else bytes[1] = (bytes[1] as number) | 0x80;
+  FLOAT.setFloat64(0, nearest === 0 ? 0 : nearest);
+  for (let at = 0; at < 8; at += 1) bytes[1 + at] = nearest < 0 ? ~FLOAT.getUint8(at) : FLOAT.getUint8(at);
+  if (!(nearest < 0)) bytes[1] = (bytes[1] as number) | 0x80;
   const rest = typeof value === "bigint" ? Number(value - BigInt(nearest)) : 0;
-  view.setUint16(9, 0x8000 + rest);
+  bytes[9] = (0x8000 + rest) >> 8;
+  bytes[10] = 0x8000 + rest;
   return bytes;
 };
