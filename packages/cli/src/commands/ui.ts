@@ -63,12 +63,16 @@ export const addUi = (program: Command, { uiDirectory }: { readonly uiDirectory:
 
 const serveUntilInterrupted = async (terminal: Terminal, opens: boolean, ui: ServedUi): Promise<void> => {
   const ended = interrupted();
-  await printLink(terminal, ui.url);
-  const opened = opens && terminal.interactive ? await openBrowser(ui.url) : undefined;
-  if (opened) terminal.say("If the web UI does not appear, paste the link into your browser.");
-  await ended;
-  await opened?.remove();
-  await ui.close();
+  try {
+    await printLink(terminal, ui.url);
+    const opened = opens && terminal.interactive ? await openBrowser(ui.url) : undefined;
+    if (opened) terminal.say("If the web UI does not appear, paste the link into your browser.");
+    await ended;
+    await opened?.remove();
+  } finally {
+    // An open server would keep the process running after an error.
+    await ui.close();
+  }
 };
 
 const printLink = async (terminal: Terminal, url: string): Promise<void> => {

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rmdir, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { expect, it, vi } from "vitest";
-import { createRedirectFile } from "./open-browser.js";
+import { createRedirectFile, openBrowser } from "./open-browser.js";
 
 it("the redirect file points to the link, is readable only by its owner, and is removed completely", async () => {
   const { path, remove } = await createRedirectFile("http://127.0.0.1:1/folder/#token");
@@ -21,4 +21,11 @@ it("creates the redirect file in a visible home directory folder when browsers a
   await remove();
   await rmdir(home);
   vi.unstubAllEnvs();
+});
+
+it("opens no browser, and does not fail, if no directory is writable", async () => {
+  const missing = join(tmpdir(), "missing", "directory");
+  for (const name of ["HOME", "TMPDIR", "TEMP", "TMP", "USERPROFILE"]) vi.stubEnv(name, missing);
+  const opened = openBrowser("http://127.0.0.1:1/folder/#token").finally(() => vi.unstubAllEnvs());
+  await expect(opened).resolves.toBeUndefined();
 });

@@ -3,9 +3,13 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** Opens the link in the user's browser, if there is one. */
-export const openBrowser = async (url: string): Promise<RedirectFile> => {
-  const file = await createRedirectFile(url);
+/**
+ * Opens the link in the user's browser, if there is one. Returns `undefined` without trying if the redirect file cannot
+ * be written, as in a container with a read-only file system. The user still has the printed link.
+ */
+export const openBrowser = async (url: string): Promise<RedirectFile | undefined> => {
+  const file = await createRedirectFile(url).catch(() => undefined);
+  if (file === undefined) return undefined;
   const { default: open } = await import("open");
   // If no browser can be started, the user still has the printed link.
   const browser = await open(file.path).catch(() => undefined);
@@ -26,8 +30,12 @@ export const createRedirectFile = async (url: string, hasSnaps = existsSync("/sn
   const directory = await folderForBrowser(hasSnaps);
   const path = join(directory, "open.html");
   const page = `<!doctype html><meta http-equiv="refresh" content="0;url=${url}"><title>Concordat</title>`;
-  await writeFile(path, page, { mode: 0o600 });
-  return { path, remove: () => rm(directory, { recursive: true, force: true }) };
+  const remove = (): Promise<void> => rm(directory, { recursive: true, force: true });
+  await writeFile(path, page, { mode: 0o600 }).catch(async (error: unknown) => {
+    await remove();
+    throw error;
+  });
+  return { path, remove };
 };
 
 /**
