@@ -1,6 +1,7 @@
 export type { JoinOutcome, JoinProgress } from "@concordat/cluster/node";
 export type { ImportRequest, ImportRow, ImportSummary, UndoAnswer } from "@concordat/import/write";
-export type { PauseAnswer, PauseRequest } from "./admin/admin-api.js";
+export type { FeaturesAnswer, PauseAnswer, PauseRequest } from "./admin/admin-api.js";
+export type { BackupFileJson, BackupsAnswer, LastBackupJson } from "./admin/backup-routes.js";
 export type { ImportAnswer } from "./admin/import-routes.js";
 export type {
   CompactLine,

@@ -50,7 +50,10 @@ const addSet = (rules: Command): void => {
       "<attribute>",
       "The attribute name. Prefix it with a kind (a collection) to limit it to that kind, as in product.price.",
     )
-    .argument("<settings...>", "The settings to add. To remove one, set it to false, as in unique=false.")
+    .argument(
+      "<settings...>",
+      "The settings to add. To remove one, set it to false, as in unique=false. To remove a default, use no-default.",
+    )
     .option("--dry-run", "Only count the entries that would violate the new settings.");
   const example = "concordat schema set product.price type=number";
   defineCommand(command, example, async (context, { dryRun = false }, name, words) => {

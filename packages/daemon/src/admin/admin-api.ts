@@ -8,12 +8,12 @@ import type { BackupOptions, RefreshOptions, Replica } from "@concordat/replica"
 import { CommandError, systemReason } from "@concordat/system";
 import { Hono } from "hono";
 import * as v from "valibot";
-import type { BackupRecord } from "../database/backup-record.js";
 import { compactNode } from "../database/compact-node.js";
 import type { DiscardedFiles } from "../database/discarded-files.js";
 import type { PlaceContext } from "../database/former-content.js";
 import type { Logger } from "../log/logger.js";
 import type { Reload } from "../reload/reload.js";
+import { type BackupContext, backupRoutes } from "./backup-routes.js";
 import { importRoutes } from "./import-routes.js";
 import { type JobControl, jobResponse } from "./job-response.js";
 import { membershipRoutes } from "./membership-routes.js";
@@ -22,7 +22,7 @@ import { renewalAnswer } from "./renewal-json.js";
 import { ruleRoutes } from "./rule-routes.js";
 import type { StopRequests } from "./stop-requests.js";
 
-export interface AdminContext {
+export interface AdminContext extends BackupContext {
   readonly replica: Replica;
   readonly reload: Reload;
   /** Present only if `[replication]` is configured. */
@@ -32,7 +32,6 @@ export interface AdminContext {
   readonly discardedFiles: DiscardedFiles;
   /** Resolves once the import records are ready for use. */
   readonly imports: Promise<void>;
-  readonly backupRecord: BackupRecord;
   /** Returns the options for a backup that includes this node's identity. */
   readonly identityBackup: () => Promise<BackupOptions>;
   /** Returns the directories that may still hold deleted data. */
@@ -51,6 +50,14 @@ export interface PauseAnswer {
   readonly partners: readonly { readonly origin: string; readonly paused: boolean }[];
 }
 
+/** The response of `GET /v1/admin/features`. Versions up to 0.4.0 have neither this route nor any of the features. */
+export interface FeaturesAnswer {
+  readonly features: readonly string[];
+}
+
+/** The groups of routes that older daemons lack. The web UI uses them to offer only what the running daemon can do. */
+const FEATURES = ["backups", "site-rights", "tokens"];
+
 const NDJSON = "application/x-ndjson";
 
 /** Creates the admin API. It has no authentication, so it must be served only on the admin socket, never over TCP. */
@@ -66,6 +73,7 @@ export const createAdminApi = (context: AdminContext): Hono => {
     run: (control: JobControl<Progress>) => Promise<Outcome>,
   ): Response => jobResponse(stopping, run);
   const app = new Hono();
+  app.get("/features", (c) => c.json({ features: FEATURES } satisfies FeaturesAnswer));
   app.get("/digest", async (c) => c.json(await replica.digest()));
   app.get("/export", (c) => {
     const filter = c.req.query("filter");
@@ -82,6 +90,7 @@ export const createAdminApi = (context: AdminContext): Hono => {
     await context.backupRecord.noteByHand(made);
     return c.json({});
   });
+  app.route("/", backupRoutes(context));
   app.route("/", importRoutes(replica, imports));
   app.route("/", ruleRoutes(replica, membership));
   app.post("/compare", async (c) => {

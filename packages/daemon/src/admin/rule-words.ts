@@ -41,6 +41,8 @@ export const changeOf = (name: string, words: readonly string[] | undefined): Ru
 const ruleIn = (word: string): readonly [rule: string, value: ReturnType<typeof valueFromJson> | undefined] => {
   const end = word.indexOf("=");
   const [rule, text] = end < 0 ? [word, "true"] : [word.slice(0, end), word.slice(end + 1)];
+  // `default=false` sets the default to false, so removing a default needs a word of its own.
+  if (word === "no-default") return ["default", undefined];
   if (rule === "default") return [rule, valueFromJson(jsonOf(text), "/default")];
   if (LIST_RULES.includes(rule) && end >= 0 && text !== "false") return [rule, text.split(",")];
   return [rule, text === "true" || (text === "false" ? undefined : text)];

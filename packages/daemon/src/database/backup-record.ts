@@ -29,11 +29,11 @@ export class BackupRecord {
   #kept: Kept;
 
   /** The default backup directory, which is next to the configuration file. */
-  readonly #usualDirectory: string;
+  readonly usualDirectory: string;
 
   private constructor(path: string, usualDirectory: string, logger: Logger, kept: Kept) {
     this.#path = path;
-    this.#usualDirectory = usualDirectory;
+    this.usualDirectory = usualDirectory;
     this.#logger = logger;
     this.#kept = kept;
   }
@@ -83,7 +83,7 @@ export class BackupRecord {
    */
   known(origin: string, reported: readonly NodeBackup[]): readonly NodeBackup[] {
     const { own } = this;
-    const shown = own && { ...own, directory: own.directory === this.#usualDirectory ? "" : own.directory, origin };
+    const shown = own && { ...own, directory: own.directory === this.usualDirectory ? "" : own.directory, origin };
     const [newest] = latestBackups([...reported, ...(this.#kept.newest ? [this.#kept.newest] : [])].filter(isPast));
     return latestBackups([...(shown ? [shown] : []), ...(newest ? [newest] : [])]);
   }

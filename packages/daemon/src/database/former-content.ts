@@ -16,7 +16,7 @@ export interface LeftContent {
 export interface PlaceContext {
   readonly dbPath: string;
   readonly replica: Replica;
-  /** The directory configured in `[backup]`. */
+  /** The directory into which the node writes backups. */
   readonly backupDirectory?: string | undefined;
 }
 

@@ -4,11 +4,11 @@ import type { BackupConfig } from "@concordat/config";
 import type { BackupFacts } from "@concordat/http-api/json";
 import { type BackupHeader, type BackupOptions, checkBackup, type Replica, readBackupHeader } from "@concordat/replica";
 import { ensureDirectory } from "@concordat/storage/durable-files";
-import { codeOf, systemFailure } from "@concordat/system";
+import { CommandError, codeOf, systemFailure } from "@concordat/system";
 import { writeWholeFile } from "@concordat/system/files";
 import { expectFreeSpace } from "../files/free-space.js";
 import type { Logger } from "../log/logger.js";
-import { backupPath, backupsIn, removeUnfinishedBackups } from "./backup-folder.js";
+import { type BackupFolder, backupPath, backupsIn, removeUnfinishedBackups } from "./backup-folder.js";
 import type { BackupRecord, OwnBackup } from "./backup-record.js";
 import { inOrder, redundantBackups } from "./redundant-backups.js";
 
@@ -30,7 +30,7 @@ export interface BackedUpNode {
   readonly holdsEverything: () => boolean;
 }
 
-/** Makes the backups configured in `[backup]`, and deletes old ones beyond the retention count. */
+/** Makes the backups configured in `[backup]` and those that an operator asks for, and deletes old ones beyond the retention count. */
 export class ScheduledBackups {
   readonly #node: BackedUpNode;
   readonly #timer: NodeJS.Timeout;
@@ -54,6 +54,44 @@ export class ScheduledBackups {
     const { atMs: lastAtMs } = this.#lastIn(directory) ?? {};
     const { message: failure, code: failureCode } = this.#failure ?? {};
     return { directory, everyMs, lastAtMs, failure, failureCode };
+  }
+
+  /** The settings of `[backup]`, if the node has any. */
+  get config(): BackupConfig | undefined {
+    return this.#config;
+  }
+
+  /** The directory of `[backup]`, or the default directory if the node has no such section. */
+  get directory(): string {
+    return this.#config?.directory ?? this.#node.record.usualDirectory;
+  }
+
+  /** Lists this node's backups in the directory, newest first. */
+  async list(): Promise<BackupFolder["own"]> {
+    return [...(await backupsIn(this.directory, this.#isOwn)).own].sort(inOrder).reverse();
+  }
+
+  /**
+   * Makes a backup as soon as any running one has finished. With `[backup]`, it counts as a scheduled backup. Without
+   * that section, it is written to the default directory, and no older backup is deleted.
+   *
+   * @throws CommandError if the node is still waiting for its data, or the file cannot be written.
+   */
+  backUpNow(): Promise<void> {
+    const made = this.#running.then(async () => {
+      const { holdsEverything, record } = this.#node;
+      if (!holdsEverything())
+        throw new CommandError("This node is still waiting for the cluster's data. Try again when it is ready.", {
+          code: "failed",
+        });
+      if (this.#config !== undefined) return this.#backUp(this.#config);
+      const { directory } = this;
+      const { atMs, path, header } = await this.#write(directory, false);
+      await record.noteByHand({ atMs, entries: header.totals.liveEntries, everyMs: 0, keepCount: 0, directory });
+      this.#logMade(path);
+    });
+    this.#running = made.catch(() => undefined);
+    return made;
   }
 
   /** Applies a new configuration, and starts a backup immediately if one is due. */
@@ -80,9 +118,7 @@ export class ScheduledBackups {
       await this.#findFormer(config);
       const { liveEntries } = replica.status().totals;
       if (!isBackupDue(this.#lastIn(config.directory), config.everyMs, Date.now(), liveEntries)) return;
-      const path = await this.#backUp(config);
-      this.#failure = undefined;
-      logger.info({ event: "backup_made", path }, `backed up to ${path}`);
+      await this.#backUp(config);
     } catch (err) {
       if (this.#isClosed) return;
       const message = systemFailure(err) ?? (err instanceof Error ? err.message : String(err));
@@ -109,8 +145,30 @@ export class ScheduledBackups {
     await record.noteScheduled({ ...found, everyMs, keepCount, directory }, replica.serverUuid);
   }
 
-  async #backUp({ directory, everyMs, keepCount, withIdentity }: BackupConfig): Promise<string> {
-    const { identityBackup, origin, record, replica } = this.#node;
+  async #backUp({ directory, everyMs, keepCount, withIdentity = false }: BackupConfig): Promise<void> {
+    const { record, replica } = this.#node;
+    const { atMs, path, header } = await this.#write(directory, withIdentity);
+    const entries = header.totals.liveEntries;
+    await record.noteScheduled({ atMs, entries, everyMs, keepCount, directory }, replica.serverUuid);
+    const { own, others } = await backupsIn(directory, this.#isOwn);
+    const former = own.filter((one) => one.path !== path);
+    for (const old of redundantBackups(former, { path, header }, { keepCount, everyMs }))
+      await rm(old.path, { force: true });
+    this.#tellOf(others);
+    this.#failure = undefined;
+    this.#logMade(path);
+  }
+
+  #logMade(path: string): void {
+    this.#node.logger.info({ event: "backup_made", path }, `backed up to ${path}`);
+  }
+
+  /** Writes and verifies one backup. */
+  async #write(
+    directory: string,
+    withIdentity: boolean,
+  ): Promise<{ atMs: number; path: string; header: BackupHeader }> {
+    const { identityBackup, origin, replica } = this.#node;
     await ensureDirectory(directory);
     await removeUnfinishedBackups(directory, replica.domainUuid);
     await expectFreeSpace(directory, replica.status().totals.recordBytes, "a backup");
@@ -124,14 +182,7 @@ export class ScheduledBackups {
       }
     });
     const header = await readBackupHeader(createReadStream(path));
-    const entries = header.totals.liveEntries;
-    await record.noteScheduled({ atMs, entries, everyMs, keepCount, directory }, replica.serverUuid);
-    const { own, others } = await backupsIn(directory, this.#isOwn);
-    const former = own.filter((one) => one.path !== path);
-    for (const old of redundantBackups(former, { path, header }, { keepCount, everyMs }))
-      await rm(old.path, { force: true });
-    this.#tellOf(others);
-    return path;
+    return { atMs, path, header };
   }
 
   readonly #isOwn = ({ domainUuid, origin, serverUuid }: BackupHeader): boolean => {

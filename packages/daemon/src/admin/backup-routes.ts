@@ -1,0 +1,105 @@
+import { createReadStream } from "node:fs";
+import { stat } from "node:fs/promises";
+import { basename } from "node:path";
+import { Problem } from "@concordat/http-api";
+import type { NodeBackup } from "@concordat/membership";
+import { CommandError, systemFailure } from "@concordat/system";
+import { Hono } from "hono";
+import type { BackupRecord } from "../database/backup-record.js";
+import type { ScheduledBackups } from "../database/scheduled-backups.js";
+
+/** The response of `GET /v1/admin/backups`. */
+export interface BackupsAnswer {
+  /** The directory into which this node writes backups. */
+  readonly directory: string;
+  /** The settings of `[backup]`. Absent if this node makes no automatic backups. */
+  readonly schedule?: { readonly everySeconds: number; readonly keep: number };
+  /** The newest backup that any node of the cluster is known to have made, including by `concordat backup`. */
+  readonly last?: LastBackupJson;
+  /** This node's backups in `directory`, newest first. */
+  readonly files: readonly BackupFileJson[];
+}
+
+/** The time and the place of the newest backup. */
+export interface LastBackupJson {
+  readonly at: string;
+  readonly entries: number;
+  /** The origin of the node that made the backup. Absent if this node made it. */
+  readonly origin?: string;
+}
+
+/** A backup in the node's backup directory. */
+export interface BackupFileJson {
+  readonly name: string;
+  readonly createdAt: string;
+  readonly entries: number;
+  readonly bytes: number;
+  /** Set if the file contains the node's private keys. Such a file cannot be downloaded. */
+  readonly hasIdentity?: true;
+}
+
+export interface BackupContext {
+  readonly backups: ScheduledBackups;
+  readonly backupRecord: BackupRecord;
+  /** Returns the newest backup in the cluster, if this node is a member of one. */
+  readonly clusterBackup: () => NodeBackup | undefined;
+}
+
+/** Creates the routes that list, make and download the backups in the node's backup directory. */
+export const backupRoutes = (context: BackupContext): Hono => {
+  const { backups } = context;
+  const app = new Hono();
+  app.get("/backups", async (c) => c.json(await backupsAnswer(context)));
+  app.post("/backups", async (c) => {
+    await backups.backUpNow().catch((cause: unknown) => {
+      const reason = cause instanceof CommandError ? cause.message : systemFailure(cause);
+      if (reason === undefined) throw cause;
+      throw new Problem("storage_failed", `No backup was made in ${backups.directory}. ${reason}`, { cause });
+    });
+    return c.json(await backupsAnswer(context));
+  });
+  app.get("/backups/:name", async (c) => {
+    const name = c.req.param("name");
+    const found = (await backups.list()).find(({ path }) => basename(path) === name);
+    if (found === undefined) throw new Problem("route_not_found", `This node has no backup named ${name}.`);
+    if (found.header.identity !== undefined)
+      throw new Problem(
+        "insufficient_scope",
+        `${name} contains the node's private keys, so it cannot be downloaded. Copy it from ${backups.directory} instead.`,
+      );
+    const headers = { "content-type": "application/octet-stream" };
+    return new Response(ReadableStream.from(createReadStream(found.path)), { headers });
+  });
+  return app;
+};
+
+const backupsAnswer = async (context: BackupContext): Promise<BackupsAnswer> => {
+  const { directory, config } = context.backups;
+  const files: BackupFileJson[] = [];
+  for (const { path, header } of await context.backups.list()) {
+    // The schedule may have removed the file since it was listed.
+    const found = await stat(path).catch(() => undefined);
+    if (found === undefined) continue;
+    files.push({
+      name: basename(path),
+      createdAt: new Date(header.createdAtMicros / 1_000).toISOString(),
+      entries: header.totals.liveEntries,
+      bytes: found.size,
+      ...(header.identity && { hasIdentity: true }),
+    });
+  }
+  const last = lastBackup(context);
+  return {
+    directory,
+    ...(config && { schedule: { everySeconds: config.everyMs / 1_000, keep: config.keepCount } }),
+    ...(last && { last }),
+    files,
+  };
+};
+
+const lastBackup = ({ backupRecord: { own }, clusterBackup }: BackupContext): LastBackupJson | undefined => {
+  const newest = clusterBackup();
+  if (newest !== undefined && newest.atMs > (own?.atMs ?? 0))
+    return { at: new Date(newest.atMs).toISOString(), entries: newest.entries, origin: newest.origin };
+  return own && { at: new Date(own.atMs).toISOString(), entries: own.entries };
+};
