@@ -214,9 +214,6 @@ importers:
       '@concordat/ui':
         specifier: workspace:*
         version: link:../ui
-      '@fontsource/inter':
-        specifier: 5.3.1
-        version: 5.3.1
       '@types/pngjs':
         specifier: 6.0.5
         version: 6.0.5
@@ -1137,9 +1134,6 @@ packages:
 
   '@fontsource-variable/inter@5.3.2':
     resolution: {integrity: sha512-uCZvVMkXSHx/ZIfx4ahVFFH1iyI+Lm2utPI5X12NXXfoAjWBm50tC6N9clm5vBrAl0Fm0sa5Vrnr1qYGcEs67A==}
-
-  '@fontsource/inter@5.3.1':
-    resolution: {integrity: sha512-RaUCOltVCcHt10SO6RK5+93r+TfQkvgqZNetztdxEfEwb/+nLNGrDryDKg3giaDv5w5b9jL3WGFh4PIBUHhRHw==}
 
   '@gerrit0/mini-shiki@3.23.0':
     resolution: {integrity: sha512-bEMORlG0cqdjVyCEuU0cDQbORWX+kYCeo0kV1lbxF5bt4r7SID2l9bqsxJEM0zndaxpOUT7riCyIVEuqq/Ynxg==}
@@ -4023,8 +4017,6 @@ snapshots:
     optional: true
 
   '@fontsource-variable/inter@5.3.2': {}
-
-  '@fontsource/inter@5.3.1': {}
 
   '@gerrit0/mini-shiki@3.23.0':
     dependencies:

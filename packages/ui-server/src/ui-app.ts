@@ -6,6 +6,7 @@ import { bodyLimit } from "hono/body-limit";
 import { getCookie, setCookie } from "hono/cookie";
 import { HTTPException } from "hono/http-exception";
 import { sameOriginOnly } from "./same-origin.js";
+import { adminRoutes } from "./ui-admin.js";
 import type { UiFiles } from "./ui-files.js";
 import { uiHeaders } from "./ui-headers.js";
 import { importRoutes } from "./ui-import.js";
@@ -86,14 +87,11 @@ export const createUiApp = (options: UiAppOptions): Hono => {
   for (const path of DATA)
     api.all(path, bodyLimit({ maxSize: DATA_BYTES_MAX }), ({ req }) => source.data(below(req.raw)));
   if (source.importTarget) api.route("/imports", importRoutes(source.importTarget));
-  const { reload } = source;
-  if (reload !== undefined) {
-    api.post("/reload", async (context) =>
-      context.json(await reload({ dryRun: context.req.query("dry-run") === "true" })),
+  if (source.reload)
+    api.route(
+      "/",
+      adminRoutes(source, source.reload, (request) => source.data(below(request))),
     );
-    for (const [method, path] of ADMIN)
-      api.on(method, `/v1/admin${path}`, bodyLimit({ maxSize: 65_536 }), ({ req }) => source.data(below(req.raw)));
-  }
 
   page.route("/api", api);
 
@@ -131,20 +129,6 @@ const DATA = [
 
 /** The request size limit, which is the same as the data API's. */
 const DATA_BYTES_MAX = 16 * 1024 * 1024;
-
-const ADMIN: readonly (readonly ["POST" | "DELETE", string])[] = [
-  ["POST", "/refresh"],
-  ["POST", "/renew-certificate"],
-  ["POST", "/pause"],
-  ["POST", "/resume"],
-  ["POST", "/invitations"],
-  ["DELETE", "/invitations/:id"],
-  ["POST", "/rules"],
-  ["POST", "/members/approve"],
-  ["POST", "/members/promote"],
-  ["POST", "/members/remove"],
-  ["POST", "/members/rename"],
-];
 
 const refuseWrites: MiddlewareHandler = async ({ req }, next) => {
   if (req.method !== "GET") throw new Problem("read_only", "The web UI was opened in read-only mode.");

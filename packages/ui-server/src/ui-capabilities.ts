@@ -16,11 +16,13 @@ export interface UiCapabilities {
   readonly invite: boolean;
   /** Whether other members can be approved, promoted, renamed and removed. */
   readonly manageMembers: boolean;
-  /** Whether the areas of a site can be changed, and a site retired. */
+  /** Whether a site can be retired, and its areas and its expected contact interval changed. */
   readonly manageSites: boolean;
   /** Whether the cluster's shared schema can be changed. */
   readonly editSchema: boolean;
-  /** Whether backups can be made and downloaded. */
+  /** Whether a new backup can be downloaded. */
+  readonly downloadBackup: boolean;
+  /** Whether backups can be made in the node's backup directory, and downloaded from there. */
   readonly backUp: boolean;
   /** Whether API tokens can be created and revoked. */
   readonly manageTokens: boolean;
@@ -59,7 +61,8 @@ export const capabilitiesOf = (
     manageMembers,
     manageSites: manageMembers && has("site-rights"),
     editSchema: has("schema") && site === undefined && daemon?.role !== "reader" && !readOnly,
-    backUp: operate,
+    downloadBackup: operate,
+    backUp: has("backups"),
     manageTokens: has("tokens"),
   };
 };

@@ -111,7 +111,8 @@ const expectPage = async (page: Page, states: Readonly<Record<string, LinkState>
     expect([origin, tone === "trouble"]).toEqual([origin, !isWell(states[origin] as LinkState)]);
 };
 
-const wordsOf = (state: string): string => state.replaceAll("-", " ");
+const wordsOf = (state: string): string =>
+  state === "in-sync" ? "Online" : state.replaceAll("-", " ").replace(/^./, (first) => first.toUpperCase());
 
 const mapValues = <From, To>(record: Readonly<Record<string, From>>, map: (value: From) => To): Record<string, To> =>
   Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value)]));

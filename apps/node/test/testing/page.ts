@@ -1,4 +1,4 @@
-import type { Page } from "playwright-core";
+import type { Locator, Page } from "playwright-core";
 import { onTestFinished } from "vitest";
 import { launchChromium } from "./chromium.js";
 import type { TestNode } from "./node.js";
@@ -7,8 +7,8 @@ import { startUi } from "./ui.js";
 const LOADED_WITHIN_MS = 100_000;
 
 /** Starts `concordat ui` for a node and opens it in a browser. Both are closed when the test finishes. */
-export const openPage = async (node: TestNode): Promise<Page> => {
-  const [ui, browser] = await Promise.all([startUi(node, "--no-open"), launchChromium()]);
+export const openPage = async (node: TestNode, ...options: string[]): Promise<Page> => {
+  const [ui, browser] = await Promise.all([startUi(node, "--no-open", ...options), launchChromium()]);
   onTestFinished(async () => {
     await browser.close();
     await ui.stop();
@@ -25,14 +25,15 @@ export interface ShownPartner {
   readonly tone: string;
 }
 
-/** Returns the state that the web UI displays for each partner, by origin. */
+/** Returns the state that the Nodes section displays for each other node, by origin. */
 export const shownPartners = async (page: Page): Promise<Readonly<Record<string, ShownPartner>>> => {
-  const rows = page.getByRole("region", { name: "Partners" }).locator("tbody tr");
+  await page.evaluate('location.hash = "/nodes"');
+  const rows = page.getByRole("table", { name: "nodes" }).locator("tbody tr", { hasNotText: "This node" });
   const shown = await rows.evaluateAll((found) =>
     found.map((row) => {
       const state = row.querySelector(".state");
       return {
-        origin: row.querySelector("th")?.firstChild?.textContent ?? "",
+        origin: decodeURIComponent(row.querySelector("a")?.hash.replace("#/nodes/", "") ?? ""),
         state: state?.textContent ?? "",
         tone: state?.className.replace("state ", "") ?? "",
       };
@@ -40,3 +41,22 @@ export const shownPartners = async (page: Page): Promise<Readonly<Record<string,
   );
   return Object.fromEntries(shown.map(({ origin, ...partner }) => [origin, partner]));
 };
+
+/** Returns the name under which the web UI shows a node. */
+export const labelOf = ({ origin }: Pick<TestNode, "origin">): string => origin.replace("repl://", "");
+
+/** Opens the page of a node. Without a node, it opens the page of the node that serves the web UI. */
+export const showNode = async (page: Page, node?: Pick<TestNode, "origin">): Promise<void> => {
+  await showSection(page, "Nodes");
+  await page
+    .getByRole("table", { name: "nodes" })
+    .getByRole("rowheader", node ? { name: labelOf(node), exact: true } : { name: /This node$/ })
+    .getByRole("link")
+    .click();
+  await page.getByRole("link", { name: "All nodes", exact: true }).waitFor();
+};
+
+export const sectionLink = (page: Page, name: string): Locator =>
+  page.getByRole("navigation", { name: "Main navigation" }).getByRole("link", { name });
+
+export const showSection = (page: Page, name: string): Promise<void> => sectionLink(page, name).click();

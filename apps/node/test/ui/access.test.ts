@@ -122,6 +122,41 @@ describe("the web UI session", () => {
     expect((await post("api/v1/admin/verify", "", headers)).status).toBe(404);
     expect((await post("api/v1/admin/restore", "{}", headers)).status).toBe(404);
   });
+
+  it("protects the routes for sites, backups and tokens like all others", async () => {
+    const foreign = { ...asPage(), cookie: await session(), "sec-fetch-site": "same-site" };
+    for (const path of ["api/backup", "api/v1/admin/backups", "api/v1/admin/tokens"])
+      expect([path, (await get(path, asPage())).status, (await get(path, foreign)).status]).toEqual([path, 401, 403]);
+    for (const name of ["backups", "tokens", "members/areas", "members/retire", "members/set"]) {
+      const path = `api/v1/admin/${name}`;
+      const statuses = [(await post(path, "{}")).status, (await post(path, "{}", foreign)).status];
+      expect([path, ...statuses]).toEqual([path, 401, 403]);
+    }
+  });
+
+  it("never sends the node's private keys with a backup", async () => {
+    const headers = { ...asPage(), cookie: await session() };
+    const withIdentity = await fetchOnce({ socketPath: node.socketPath, path: "/v1/admin/backup?identity=true" });
+    expect(withIdentity.body).toContain("identity.pem");
+    const downloaded = await get("api/backup?identity=true", headers);
+    expect(downloaded.status).toBe(200);
+    expect(downloaded.body).not.toContain("identity.pem");
+    expect((await get("api/backup?name=../backup%3Fidentity=true", headers)).status).toBe(400);
+  });
+
+  it("neither makes nor sends backups, nor creates tokens, in read-only mode", async () => {
+    const { port, path, token, stop } = await startUi(node, "--no-open", "--read-only");
+    const origin = `http://127.0.0.1:${port}`;
+    const entered = await fetchOnce({ port, method: "POST", path: `${path}session`, body: token, headers: { origin } });
+    const headers = { origin, cookie: entered.headers["set-cookie"]?.[0]?.split(";")[0] ?? "" };
+    const statusOf = async (method: string, route: string) =>
+      (await fetchOnce({ port, method, path: `${path}api/${route}`, headers })).status;
+    expect(await statusOf("GET", "v1/admin/backups")).toBe(200);
+    expect(await statusOf("GET", "backup")).toBe(403);
+    expect(await statusOf("POST", "v1/admin/backups")).toBe(403);
+    expect(await statusOf("POST", "v1/admin/tokens")).toBe(403);
+    await stop();
+  });
 });
 
 describe("web UI responses", () => {

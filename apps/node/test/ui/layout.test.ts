@@ -1,47 +1,44 @@
-import { readFileSync } from "node:fs";
-import { createRequire } from "node:module";
+import type { Overview } from "@concordat/cli";
 import type { Browser, Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hasChromium, launchChromium } from "../testing/chromium.js";
 import { TestNode } from "../testing/node.js";
+import { showNode, showSection } from "../testing/page.js";
 import { differenceFrom } from "../testing/picture.js";
 import { type RunningUi, startUi } from "../testing/ui.js";
-import { SAMPLE_OVERVIEW } from "./sample-overview.js";
+import { SAMPLE_FLEET, SAMPLE_OVERVIEW } from "./sample-overview.js";
 
-/** The screen sizes to test. The partner table must start above `partnersAt`, no matter how many problems are shown. */
 const SCREENS = [
-  { width: 390, height: 1_400, partnersAt: 860 },
-  { width: 768, height: 1_024, partnersAt: 680 },
-  { width: 1_280, height: 900, partnersAt: 600 },
+  { width: 390, height: 1_400 },
+  { width: 768, height: 1_024 },
+  { width: 1_280, height: 900 },
 ] as const;
 const SCHEMES = ["light", "dark"] as const;
 
-/** A bundled font, so that screenshots are identical on every machine. */
-const FONT = [400, 600]
-  .map((weight) => {
-    const file = createRequire(import.meta.url).resolve(`@fontsource/inter/files/inter-latin-${weight}-normal.woff2`);
-    const url = `data:font/woff2;base64,${readFileSync(file).toString("base64")}`;
-    return `@font-face { font-family: Sample; font-weight: ${weight}; src: url(${url}); }`;
-  })
-  .concat("* { font-family: Sample !important; }")
-  .join("\n");
+/** Commands use a system font. The bundled font replaces it, so that screenshots are identical on every machine. */
+const FONT = '* { font-family: "Inter Variable" !important; }';
 
-describe.runIf(hasChromium)("the layout of the Node page", () => {
+const BACKUPS = { directory: "/var/backups", files: [], last: { at: "2026-01-02T03:00:00.000Z", entries: 2_400 } };
+const NODE_B = { origin: "repl://node-b.example:8444" };
+
+describe.runIf(hasChromium)("the layout of the web UI", () => {
   let node: TestNode;
   let ui: RunningUi;
   let browser: Browser;
   let page: Page;
+  let overview: Overview = SAMPLE_OVERVIEW;
 
   beforeAll(async () => {
     node = await TestNode.create();
     await node.start();
     [ui, browser] = await Promise.all([startUi(node, "--no-open"), launchChromium()]);
-    const context = await browser.newContext({ bypassCSP: true });
+    const context = await browser.newContext({ bypassCSP: true, timezoneId: "UTC" });
     context.setDefaultTimeout(100_000);
     page = await context.newPage();
-    await page.route("**/api/overview", (route) => route.fulfill({ json: SAMPLE_OVERVIEW }));
+    await page.route("**/api/overview", (route) => route.fulfill({ json: overview }));
+    await page.route("**/api/v1/admin/backups", (route) => route.fulfill({ json: BACKUPS }));
     await page.goto(ui.url);
-    await page.getByRole("heading", { level: 1, name: /^Attention/ }).waitFor();
+    await page.getByRole("heading", { level: 2, name: /^Attention/ }).waitFor();
     await page.addStyleTag({ content: FONT });
     await page.evaluate("document.fonts.ready");
   });
@@ -56,6 +53,7 @@ describe.runIf(hasChromium)("the layout of the Node page", () => {
     await page.setViewportSize(screen);
     await page.emulateMedia({ colorScheme });
     await page.evaluate("document.activeElement.blur(); scrollTo(0, 0)");
+    await page.mouse.move(0, 0);
   };
 
   /** Returns the text of the elements that extend beyond `frame`. */
@@ -71,20 +69,24 @@ describe.runIf(hasChromium)("the layout of the Node page", () => {
 
   for (const screen of SCREENS) {
     for (const colorScheme of SCHEMES) {
-      it(`fits a screen of ${screen.width} pixels in ${colorScheme} mode, with the partners visible`, async () => {
+      it(`fits a screen of ${screen.width} pixels in ${colorScheme} mode`, async () => {
+        await showSection(page, "Overview");
+        await page.getByText("9 h ago").waitFor();
         await showOn(screen, colorScheme);
         expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(screen.width);
         expect(await outside(page.getByRole("button"), { x: 0, width: screen.width })).toEqual([]);
-        const partners = await page.getByRole("heading", { name: "Partners" }).boundingBox();
-        expect(partners?.y).toBeLessThan(screen.partnersAt);
-        expect(await page.getByRole("row", { name: /node-f/ }).count()).toBeGreaterThan(0);
+        // However many problems there are, the key figures are visible without scrolling.
+        const figures = await page.getByRole("link", { name: /^Entries/ }).boundingBox();
+        expect((figures?.y ?? Number.NaN) + (figures?.height ?? 0)).toBeLessThan(700);
         expect(await differenceFrom(page, `page-${screen.width}-${colorScheme}`)).toBeUndefined();
       });
     }
 
     it(`opens dialogs by keyboard and fits them on a screen of ${screen.width} pixels`, async () => {
-      await showOn(screen, "light");
-      for (const action of ["Refresh", "Pause", "Reload", "Renew"]) {
+      for (const action of ["Replace", "Pause", "Reload", "Renew", "Invite"]) {
+        if (action === "Invite") await showSection(page, "Nodes");
+        else await showNode(page, action === "Replace" || action === "Pause" ? NODE_B : undefined);
+        await showOn(screen, "light");
         const button = page.getByRole("button", { name: new RegExp(`^${action}`) }).first();
         await button.focus();
         await page.keyboard.press("Enter");
@@ -107,6 +109,7 @@ describe.runIf(hasChromium)("the layout of the Node page", () => {
   }
 
   it("expands and collapses a problem's remedy by keyboard", async () => {
+    await showSection(page, "Overview");
     const second = page.locator("summary", { hasText: "node-c" });
     const remedy = page.getByText("see that repl://node-c.example:8444 runs");
     expect(await remedy.isVisible()).toBe(false);
@@ -121,14 +124,14 @@ describe.runIf(hasChromium)("the layout of the Node page", () => {
     "shows each remedy's commands and the node to run them on, at a width of $width pixels",
     async (screen) => {
       await showOn(screen, "light");
-      const problem = page.locator("details.notice", { hasText: "node-e" });
+      const problem = page.locator("details.finding", { hasText: "node-e" });
       await problem.locator("summary").click();
       const on = "repl://node-e.example:8444";
       const refresh = "concordat refresh-replication-consumer --from";
       const lines = await problem.getByRole("listitem").allInnerTexts();
-      expect(lines.map((line) => line.split(/\s*\n\s*/))).toEqual([
-        [`${refresh} ${on} -c /etc/concordat/server.toml`, "Copy"],
-        [`on ${on}`, `${refresh} repl://node-a.example:8444`, "Copy"],
+      expect(lines.map((line) => line.trim().split(/\s*\n\s*/))).toEqual([
+        [`${refresh} ${on} -c /etc/concordat/server.toml`],
+        [`on ${on}`, `${refresh} repl://node-a.example:8444`],
       ]);
       expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(screen.width);
       const box = (await problem.boundingBox()) ?? { x: 0, width: 0 };
@@ -136,4 +139,36 @@ describe.runIf(hasChromium)("the layout of the Node page", () => {
       await problem.locator("summary").click();
     },
   );
+
+  it("lists 1,000 sites one page at a time, and searches, filters and sorts all of them", async () => {
+    overview = SAMPLE_FLEET;
+    await showOn(SCREENS[2], "light");
+    await showSection(page, "Nodes");
+    const names = () => page.getByRole("rowheader").getByRole("link").allInnerTexts();
+    await page.getByText("1–50 of 1,007").waitFor();
+    expect(await names()).toHaveLength(50);
+    await page.getByRole("button", { name: "Next" }).click();
+    expect((await names())[0]).toBe("shop-44");
+
+    await page.getByRole("searchbox", { name: "Search nodes" }).fill("shop-99 region-1");
+    expect(await names()).toEqual(["shop-99", "shop-995"]);
+    await page.getByRole("searchbox").fill("");
+    await page.getByRole("combobox", { name: "Role" }).selectOption("site");
+    await page.getByRole("combobox", { name: "Status" }).selectOption("offline");
+    await page.getByRole("button", { name: "Status" }).click();
+    expect((await names()).slice(0, 3)).toEqual(["shop-700", "shop-100", "shop-200"]);
+
+    await page.getByRole("link", { name: "shop-700" }).click();
+    await page.getByRole("heading", { level: 1, name: "shop-700" }).waitFor();
+    await page.goBack();
+    await page.getByText("10 of 1,007 nodes").waitFor();
+  });
+
+  it("quotes commands for PowerShell if the node runs on Windows", async () => {
+    overview = { ...SAMPLE_FLEET, ...(SAMPLE_FLEET.can && { can: { ...SAMPLE_FLEET.can, shell: "powershell" } }) };
+    await page.getByRole("button", { name: "Invite a node…" }).click();
+    await page.getByRole("textbox", { name: "Name" }).fill("basel");
+    await page.getByRole("textbox", { name: "Areas that it holds" }).fill("basel, l'été");
+    await page.getByText("concordat invite --name basel --reads 'basel,l''été' --writes basel").waitFor();
+  });
 });

@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
+import type { RuleJson } from "@concordat/daemon";
 import type { Browser, BrowserContext, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { barriersOnAnyScreen } from "../testing/barriers.js";
@@ -8,12 +9,13 @@ import { eventually } from "../testing/eventually.js";
 import { fetchOnce, type HttpAnswer } from "../testing/http.js";
 import { converge, TestNode } from "../testing/node.js";
 import { createNodes } from "../testing/nodes.js";
+import { labelOf, sectionLink, showNode, showSection } from "../testing/page.js";
 import { type RunningUi, startUi } from "../testing/ui.js";
 
 /** How long to wait for the web UI to show the node's state. This allows for one poll on a busy machine. */
 const SHOWN_MS = 60_000;
 
-describe.runIf(hasChromium)("the Node page", () => {
+describe.runIf(hasChromium)("the sections Overview, Nodes and Settings", () => {
   let [a, b]: TestNode[] = [];
   let ui: RunningUi;
   let browser: Browser;
@@ -53,10 +55,15 @@ describe.runIf(hasChromium)("the Node page", () => {
   });
 
   const said = (text: string | RegExp) => page.getByText(text).first().waitFor();
+  const verdictIs = async (name: string): Promise<void> => {
+    await showSection(page, "Overview");
+    await page.getByRole("heading", { level: 2, name }).waitFor();
+  };
+  const replaceButton = () => page.getByRole("button", { name: /^Replace the data on / });
 
   it("shows a problem with its explanation, its remedy and the command to run", async () => {
     await page
-      .getByRole("heading", { level: 1, name: `Attention: ${a?.origin} belongs to a different domain` })
+      .getByRole("heading", { level: 2, name: `Attention: ${a?.origin} belongs to a different domain` })
       .waitFor();
     await said("Domain mismatch");
     await said(`concordat refresh-replication-consumer --from ${a?.origin}`);
@@ -75,32 +82,39 @@ describe.runIf(hasChromium)("the Node page", () => {
     await stranger.close();
   });
 
+  it("opens the overview at the address that the status page had in version 0.4", async () => {
+    await showSection(page, "Data");
+    await page.evaluate('location.hash = "/node"');
+    await page.getByRole("heading", { level: 1, name: "Overview" }).waitFor();
+  });
+
   it("opens a dialog with Enter, closes it with Escape, and restores focus", async () => {
-    const button = page.getByRole("button", { name: `Refresh from ${a?.origin}` });
+    await showNode(page, a);
+    const button = replaceButton();
     await button.focus();
     await page.keyboard.press("Enter");
-    await page.getByRole("dialog", { name: "Refresh this node?" }).waitFor();
+    await page.getByRole("dialog", { name: /^Replace the data on / }).waitFor();
     await page.keyboard.press("Escape");
     await page.getByRole("dialog").waitFor({ state: "detached" });
     expect(await button.evaluate((element) => element === element.ownerDocument.activeElement)).toBe(true);
   });
 
-  it("passes the accessibility checks for the Node page in light and dark mode, on narrow and wide screens", async () => {
+  it("passes the accessibility checks for a partner with a problem in light and dark mode, on narrow and wide screens", async () => {
     expect(await barriersOnAnyScreen(page)).toEqual([]);
   });
 
   it("refreshes from a partner, and asks before it discards entries", async () => {
-    await page.getByRole("button", { name: `Refresh from ${a?.origin}` }).click();
-    const question = page.getByRole("dialog", { name: "Refresh this node?" });
-    await question.getByRole("button", { name: "Refresh", exact: true }).click();
+    await replaceButton().click();
+    const question = page.getByRole("dialog", { name: /^Replace the data on / });
+    await question.getByRole("button", { name: "Replace data" }).click();
     const warning = page.getByRole("dialog", { name: "1 entry only on this node" });
     await warning.getByText(onlyOnB).waitFor();
     expect(await barriersOnAnyScreen(page)).toEqual([]);
     await warning.getByText(`--from ${a?.origin} --discard-local-changes`).waitFor();
     if (b) expect(await readEntry(b, onlyOnB)).toMatchObject({ attributes: { title: "only on B" } });
-    await warning.getByRole("button", { name: "Discard them and refresh" }).click();
+    await warning.getByRole("button", { name: "Discard them and replace" }).click();
     await said(/Copied 1 entry .* discarded 1 entry that only this node had \(saved to .*discarded-.*\.ndjson\)/);
-    await page.getByRole("heading", { level: 1, name: `In sync with ${a?.origin}, holding 1 entry.` }).waitFor();
+    await verdictIs(`In sync with ${a?.origin}, holding 1 entry.`);
     if (a && b) await equal(a, b);
   });
 
@@ -113,7 +127,7 @@ describe.runIf(hasChromium)("the Node page", () => {
     await write(b, "PATCH", `/v1/entries/${uuid}`, { attributes: { title: "by b" } });
     await write(b, "POST", "/v1/admin/resume", { origin: a.origin });
     await equal(a, b);
-    await page.getByRole("link", { name: "Conflicts 1" }).click();
+    await showSection(page, "Conflicts 1");
     const card = page.getByRole("article", { name: "overwrite conflict on title" });
     for (const text of ["by a", "by b"]) await card.locator("pre", { hasText: text }).waitFor();
     expect(await card.locator("mark").allInnerTexts()).toEqual(["b", "a"]);
@@ -127,8 +141,7 @@ describe.runIf(hasChromium)("the Node page", () => {
     await card.waitFor({ state: "detached" });
     await said(/Resolved the overwrite conflict on title .*: keep the loser\./);
     await said("There are no conflicts");
-    await page.getByRole("link", { name: "Conflicts 0" }).waitFor();
-    await page.getByRole("link", { name: "Node" }).click();
+    await expect.poll(() => sectionLink(page, "Conflicts").textContent()).toBe("Conflicts ");
     await converge(a, b);
     for (const node of [a, b]) {
       expect(await readEntry(node, uuid)).toMatchObject({ attributes: { title: "by a" } });
@@ -139,7 +152,8 @@ describe.runIf(hasChromium)("the Node page", () => {
     if (!b) return;
     const before = await b.config();
     await b.writeConfig(`${before}\nlog_levl = "info"\n`);
-    await page.getByRole("button", { name: "Reload…" }).click();
+    await showNode(page);
+    await page.getByRole("button", { name: "Reload configuration…" }).click();
     const dialog = page.getByRole("dialog", { name: "Reload the configuration" });
     await dialog.getByText(/log_levl/).waitFor();
     await dialog.getByRole("button", { name: "Reload", exact: true }).click();
@@ -148,35 +162,61 @@ describe.runIf(hasChromium)("the Node page", () => {
     await b.writeConfig(before);
   });
 
-  it("counts the entries that violate a rule before setting it, then lists and removes the rule", async () => {
-    await page.getByRole("button", { name: "Set…" }).click();
-    await page.getByRole("textbox", { name: "Attribute" }).fill("size");
-    await page.getByRole("textbox", { name: "Rules" }).fill("required");
-    await page.getByRole("button", { name: "Check" }).click();
-    await said(/entr(y violates|ies violate) these rules/);
-    await page.getByRole("button", { name: "Set", exact: true }).click();
-    await page.getByRole("row", { name: /size.*required/ }).waitFor();
-    await page.getByRole("button", { name: "Remove the rules for size" }).click();
-    await page.getByRole("button", { name: "Remove", exact: true }).click();
-    await page.getByRole("row", { name: /size.*none/ }).waitFor();
+  it("counts the entries that violate a setting before saving it, then edits and removes the attribute", async () => {
+    const settings = async () =>
+      (await b?.ask<RuleJson[]>("GET", "/v1/admin/rules"))?.map((one) => [one.name, ...one.rules]);
+    if (b) await create(b, { kind: "shirt" });
+    await showSection(page, "Settings");
+    await said("The schema is empty");
+    await page.getByRole("button", { name: "Add attribute…" }).click();
+    const dialog = page.getByRole("dialog");
+    await dialog.getByRole("textbox", { name: "Kind" }).fill("shirt");
+    await dialog.getByRole("textbox", { name: "Attribute" }).fill("size");
+    await dialog.getByLabel("Type", { exact: true }).selectOption("string");
+    await dialog.getByRole("checkbox", { name: "Required" }).check();
+    await dialog.getByText("concordat schema set shirt.size type=string required").waitFor();
+    await dialog.getByRole("button", { name: "Save" }).click();
+    await said("1 entry violates these settings");
+    expect(await settings()).toEqual([]);
+    expect(await barriersOnAnyScreen(page)).toEqual([]);
+    await dialog.getByRole("button", { name: "Save anyway" }).click();
+    await page.getByRole("row", { name: /size.*string.*Required/ }).waitFor();
+
+    await page.getByRole("button", { name: "Edit… shirt.size" }).click();
+    await dialog.getByRole("checkbox", { name: "Required" }).uncheck();
+    await dialog.getByLabel("Default").fill("42");
+    await dialog.getByRole("button", { name: "Save" }).click();
+    await page.getByRole("row", { name: /size.*Default: 42/ }).waitFor();
+    expect(await settings()).toEqual([["shirt.size", "default=42", "type=string"]]);
+
+    await page.getByRole("button", { name: "Edit… shirt.size" }).click();
+    await dialog.getByLabel("Default").fill("");
+    await dialog.getByRole("button", { name: "Save" }).click();
+    await expect.poll(settings).toEqual([["shirt.size", "type=string"]]);
+
+    await page.getByRole("button", { name: "Remove… shirt.size" }).click();
+    await dialog.getByRole("button", { name: "Remove", exact: true }).click();
+    await said("The schema is empty");
   });
 
-  it("pauses a partner, shows the pause in the status heading, and resumes it", async () => {
+  it("pauses a partner, shows the pause in the verdict, and resumes it", async () => {
     if (!a || !b) return;
-    await page.getByRole("button", { name: `Pause ${a.origin}` }).click();
-    const question = page.getByRole("dialog", { name: `Pause ${a.origin}?` });
+    await showNode(page, a);
+    await page.getByRole("button", { name: "Pause…" }).click();
+    const question = page.getByRole("dialog", { name: `Pause replication with ${labelOf(a)}?` });
     await question.getByText(`concordat pause ${a.origin}`).waitFor();
     await question.getByRole("button", { name: "Pause", exact: true }).click();
-    await page.getByRole("heading", { level: 1, name: `Attention: ${a.origin} is paused` }).waitFor();
-    await page.getByRole("button", { name: `Resume ${a.origin}`, exact: true }).click();
-    const resume = page.getByRole("dialog", { name: `Resume ${a.origin}?` });
-    await resume.getByRole("button", { name: "Resume", exact: true }).click();
-    await page.getByRole("heading", { level: 1, name: `In sync with ${a.origin}` }).waitFor();
+    await verdictIs(`Attention: ${a.origin} is paused`);
+    await page.getByRole("link", { name: `Go to ${labelOf(a)}` }).click();
+    await page.getByRole("button", { name: "Resume…" }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Resume", exact: true }).click();
+    await verdictIs(`In sync with ${a.origin}`);
   });
 
   it("renews the certificate, and shows the new one once the partner accepts it", async () => {
     if (!a || !b) return;
     const before = (await b.status()).certificate?.fingerprintSha256;
+    await showNode(page);
     await page.getByRole("button", { name: "Renew…" }).click();
     const question = page.getByRole("dialog", { name: "Renew this node's certificate?" });
     await question.getByText("concordat renew-replication-certificate").waitFor();
@@ -189,7 +229,7 @@ describe.runIf(hasChromium)("the Node page", () => {
       b.status.bind(b),
       (status) => status.certificate?.fingerprintSha256 !== before && status.renewal === undefined,
     );
-    await page.getByRole("row", { name: new RegExp(`this node .* ${certificate?.fingerprintSha256}`) }).waitFor();
+    await page.getByRole("region", { name: "Certificate" }).getByText(`${certificate?.fingerprintSha256}`).waitFor();
     await equal(a, b);
   });
 
@@ -198,37 +238,44 @@ describe.runIf(hasChromium)("the Node page", () => {
     const [c] = await createNodes(1);
     if (!c) return;
     await c.start();
-    await page.getByRole("button", { name: "Invite…" }).click();
-    const invitation = page.getByRole("dialog", { name: "Invite another node?" });
-    await invitation.getByRole("button", { name: "Create token" }).click();
-    const command = await invitation.getByText(/^concordat join cj1_/).textContent();
-    expect(await invitation.getByRole("button", { name: /^Copy/ }).count()).toBe(1);
-    await invitation.getByRole("button", { name: /^Copy: concordat join cj1_/ }).waitFor();
-    await invitation.getByRole("button", { name: "Close" }).click();
-    await c.ask("POST", "/v1/admin/join", { token: command }).catch(() => undefined);
-    const members = page.getByRole("region", { name: "Members" });
-    await members.getByRole("row", { name: new RegExp(`^${c.origin}`) }).waitFor();
-    expect(await barriersOnAnyScreen(page)).toEqual([]);
-    const rename = members.getByRole("button", { name: `Rename ${c.origin}` });
-    await rename.click();
-    const renaming = page.getByRole("dialog", { name: `Rename ${c.origin}?` });
-    await renaming.getByLabel("New origin").fill("repl://name.invalid:1");
-    await renaming.getByText(`concordat members rename ${c.origin} repl://name.invalid:1`).waitFor();
+    const invite = async (): Promise<string> => {
+      await page.getByRole("button", { name: "Invite a node…" }).click();
+      await page.getByRole("radio", { name: /^Full node Receives all data/ }).check();
+      await page.getByRole("button", { name: "Create invitation" }).click();
+      const invitation = page.getByRole("dialog", { name: "Invitation created" });
+      const command = (await invitation.getByText(/^concordat join cj1_.* --origin /).textContent()) ?? "";
+      expect(await invitation.getByRole("button", { name: /^Copy/ }).count()).toBe(1);
+      await invitation.getByRole("button", { name: "Close" }).click();
+      return command;
+    };
+    await showSection(page, "Nodes");
+    await c.ask("POST", "/v1/admin/join", { token: await invite() }).catch(() => undefined);
+    const row = page.getByRole("row", { name: `${labelOf(c)} ` });
+    await row.waitFor();
+
+    await invite();
+    await page.getByRole("link", { name: "Invitations (1)" }).click();
+    await page.getByRole("button", { name: /^Revoke…/ }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Revoke", exact: true }).click();
+    await said("No open invitations");
+
+    await showNode(page, c);
+    await page.getByRole("button", { name: "Rename…" }).click();
+    const renaming = page.getByRole("dialog", { name: `Rename ${labelOf(c)}` });
+    // This address leads to another node.
+    const wrong = `repl://127.0.0.1:${a?.port}`;
+    await renaming.getByLabel("New origin").fill(wrong);
+    await renaming.getByText(`concordat members rename ${c.origin} ${wrong}`).waitFor();
     await renaming.getByRole("button", { name: "Rename", exact: true }).click();
-    await renaming.getByText(/^Failed: .*does not lead to/).waitFor();
-    expect(await renaming.getByLabel("New origin").inputValue()).toBe("repl://name.invalid:1");
+    await renaming.getByText(/^Failed: The membership change was rejected/).waitFor();
+    expect(await renaming.getByLabel("New origin").inputValue()).toBe(wrong);
     await renaming.getByRole("button", { name: "Cancel" }).click();
-    await members.getByRole("button", { name: /^Revoke/ }).click();
-    await page
-      .getByRole("dialog", { name: /^Revoke/ })
-      .getByRole("button", { name: "Revoke", exact: true })
-      .click();
-    await members.getByRole("button", { name: /^Revoke/ }).waitFor({ state: "detached" });
-    await members.getByRole("button", { name: `Remove ${c.origin}` }).click();
-    const question = page.getByRole("dialog", { name: `Remove ${c.origin}?` });
+    await page.getByRole("button", { name: "Remove…" }).click();
+    const question = page.getByRole("dialog", { name: `Remove ${labelOf(c)}?` });
     await question.getByText(`concordat members remove ${c.origin}`).waitFor();
     await question.getByRole("button", { name: "Remove", exact: true }).click();
-    await members.getByRole("row", { name: new RegExp(`^${c.origin}`) }).waitFor({ state: "detached" });
+    await page.getByRole("link", { name: "All nodes (2)" }).waitFor();
+    expect(await row.count()).toBe(0);
   });
 
   it("reports a stopped daemon, keeps the last status, and recovers when the daemon restarts", async () => {
@@ -236,11 +283,11 @@ describe.runIf(hasChromium)("the Node page", () => {
     await said("The daemon is not responding");
     await said("concordat server");
     expect(await page.title()).toBe(`No connection: ${b?.origin}`);
-    expect(await page.getByRole("row", { name: a?.origin ?? "" }).count()).toBeGreaterThan(0);
+    expect(await page.getByRole("row", { name: a ? labelOf(a) : "" }).count()).toBeGreaterThan(0);
     expect(await barriersOnAnyScreen(page)).toEqual([]);
     await b?.start();
     await page.getByText("The daemon is not responding").waitFor({ state: "detached" });
-    await page.getByRole("heading", { level: 1, name: `In sync with ${a?.origin}` }).waitFor();
+    await verdictIs(`In sync with ${a?.origin}`);
   });
 
   it("shows a running refresh, and cancels it", async () => {
@@ -249,8 +296,9 @@ describe.runIf(hasChromium)("the Node page", () => {
     // Simulate a partner that accepts the connection but never responds.
     const silent = createServer().listen(a.port, "127.0.0.1");
     await once(silent, "listening");
-    await page.getByRole("button", { name: `Refresh from ${a.origin}` }).click();
-    await page.getByRole("dialog").getByRole("button", { name: "Refresh", exact: true }).click();
+    await showNode(page, a);
+    await replaceButton().click();
+    await page.getByRole("dialog").getByRole("button", { name: "Replace data" }).click();
     await page.getByRole("progressbar", { name: `Refreshing from ${a.origin}` }).waitFor();
     // The task list comes last, so that it does not shift the layout when it appears.
     expect(await page.locator("main > :last-child").getByRole("progressbar").count()).toBe(1);

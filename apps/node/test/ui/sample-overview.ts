@@ -1,5 +1,5 @@
 import type { Overview, ShownWay } from "@concordat/cli";
-import type { NodePartnerJson } from "@concordat/daemon";
+import type { MemberJson, NodePartnerJson } from "@concordat/daemon";
 
 const AT = "2026-01-02T12:00:00.000000Z";
 const A_WHILE_AGO = "2026-01-02T11:57:00.000000Z";
@@ -57,6 +57,19 @@ const DECISION: readonly ShownWay[] = [
 export const SAMPLE_OVERVIEW: Overview = {
   at: AT,
   commandSuffix: " -c /etc/concordat/server.toml",
+  can: {
+    shell: "posix",
+    isDaemon: true,
+    writeEntries: true,
+    operate: true,
+    invite: true,
+    manageMembers: true,
+    manageSites: true,
+    editSchema: true,
+    downloadBackup: true,
+    backUp: true,
+    manageTokens: true,
+  },
   status: {
     verdict: "Attention: repl://node-b.example:8444 is unreachable, and 4 more need attention; holding 2,408 entries.",
     health: "degraded",
@@ -85,4 +98,32 @@ export const SAMPLE_OVERVIEW: Overview = {
     ways: origin.includes("node-e") ? DECISION : [{ steps: [{ words: remedy }] }],
     page: "docs/errors/README.md#unreachable",
   })),
+};
+
+/** Returns the site with a number. Every hundredth site is offline. */
+const site = (number: number): MemberJson => ({
+  id: number.toString(16).padStart(8, "0"),
+  origin: `shop-${number}`,
+  role: "reader",
+  isSelf: false,
+  certificates: [],
+  site: { attribute: "area", reads: ["all", `region-${number % 7}`, `shop-${number}`], writes: [`shop-${number}`] },
+  contact: {
+    isOnline: number % 100 !== 0,
+    lastSeenAt: A_WHILE_AGO,
+    version: "1.0.0",
+    writesWaitingAt: [],
+    isOverdue: number === 700,
+  },
+});
+
+/** The sample node as the hub of 1,000 sites. */
+export const SAMPLE_FLEET: Overview = {
+  ...SAMPLE_OVERVIEW,
+  members: {
+    members: Array.from({ length: 1_000 }, (_, index) => site(index + 1)),
+    waiting: [],
+    recoveries: [],
+    isInUseElsewhere: false,
+  },
 };

@@ -11,9 +11,9 @@ import { type AppRoute, isClusterRoute, sectionOf } from "../model/app-route.js"
 import { capabilitiesIn } from "../model/capabilities.js";
 import { setShell } from "../model/command-twin.js";
 import type { View } from "../model/view.js";
+import { ClusterPage } from "./cluster-page.js";
 import { ConnectionNotice } from "./connection-notice.js";
 import { DataPage } from "./data/data-page.js";
-import { NodePage } from "./node-page.js";
 import { ShellContext } from "./shell-context.js";
 import { Sidebar } from "./sidebar.js";
 
@@ -56,7 +56,7 @@ export const App = ({ daemon }: { readonly daemon: Daemon }) => {
             <Sidebar api={httpData} current={sectionOf(route)} decisions={decisions} />
             <div class="content">
               {isClusterRoute(route) ? (
-                <NodePage daemon={daemon} view={view} overview={overview} refresh={refresh} onDone={askAgain} />
+                <ClusterPage route={route} view={view} decisions={decisions} refresh={refresh} />
               ) : (
                 <DataPage
                   daemon={daemon}

@@ -4,14 +4,20 @@ import type { ComponentProps } from "preact";
 /** The look of a button. Use one `primary` button per view, and `dangerous` for an action that destroys data. */
 export type ButtonVariant = "primary" | "dangerous" | "quiet";
 
-interface Look {
+export interface ButtonLook {
   readonly variant?: ButtonVariant | undefined;
   readonly icon?: LucideIcon | undefined;
   /** Makes the button compact, for a table row. */
   readonly isSmall?: boolean | undefined;
 }
 
-export const Button = ({ variant, icon: Icon, isSmall, children, ...others }: Look & ComponentProps<"button">) => (
+export const Button = ({
+  variant,
+  icon: Icon,
+  isSmall,
+  children,
+  ...others
+}: ButtonLook & ComponentProps<"button">) => (
   <button type="button" class={classOf(variant, isSmall)} {...others}>
     {Icon && <Icon />}
     {children}
@@ -19,7 +25,7 @@ export const Button = ({ variant, icon: Icon, isSmall, children, ...others }: Lo
 );
 
 /** Renders a link that looks like a button. */
-export const LinkButton = ({ variant, icon: Icon, isSmall, children, ...others }: Look & ComponentProps<"a">) => (
+export const LinkButton = ({ variant, icon: Icon, isSmall, children, ...others }: ButtonLook & ComponentProps<"a">) => (
   <a class={`button ${classOf(variant, isSmall)}`} {...others}>
     {Icon && <Icon />}
     {children}

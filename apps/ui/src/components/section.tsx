@@ -4,16 +4,14 @@ export interface SectionProps {
   readonly title: string;
   readonly note?: string;
   readonly action?: ComponentChildren;
-  /** Pins the section to the bottom of the window. */
-  readonly isAfloat?: boolean;
   readonly children: ComponentChildren;
 }
 
 /** Renders a titled section, which screen readers can navigate to as a landmark. */
-export const Section = ({ title, note, action, isAfloat, children }: SectionProps) => {
+export const Section = ({ title, note, action, children }: SectionProps) => {
   const id = `section-${title.toLowerCase().replaceAll(" ", "-")}`;
   return (
-    <section class={isAfloat ? "section afloat" : "section"} aria-labelledby={id}>
+    <section class="section" aria-labelledby={id}>
       <div class="heading">
         <h2 id={id}>{title}</h2>
         {note !== undefined && <p>{note}</p>}

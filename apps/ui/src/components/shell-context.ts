@@ -3,6 +3,7 @@ import { createContext } from "preact";
 import { useContext } from "preact/hooks";
 import type { Daemon } from "../daemon/daemon.js";
 import type { Capabilities } from "../model/capabilities.js";
+import { labelOf } from "../model/node-rows.js";
 
 /** The services and state that all sections share. */
 export interface ShellContext {
@@ -24,3 +25,6 @@ export interface ShellContext {
 export const ShellContext = createContext<ShellContext | undefined>(undefined);
 
 export const useShell = (): ShellContext => useContext(ShellContext) as ShellContext;
+
+/** Returns the name of the node that serves the web UI. */
+export const useOwnLabel = (): string => labelOf(useShell().overview.status.origin ?? "standalone node");

@@ -6,7 +6,7 @@ import { type AppRoute, hrefOf, type SectionName } from "../model/app-route.js";
 import { formatCount } from "../model/quantity.js";
 import { Badge } from "./badge.js";
 import { JumpDialog } from "./data/jump-dialog.js";
-import { useShell } from "./shell-context.js";
+import { useOwnLabel, useShell } from "./shell-context.js";
 
 export interface SidebarProps {
   readonly api: DataApi;
@@ -41,6 +41,7 @@ const ITEMS: readonly Item[] = [
 export const Sidebar = ({ api, current, decisions }: SidebarProps) => {
   const { overview, can } = useShell();
   const { status, replicaName, isReadOnly, findings } = overview;
+  const label = useOwnLabel();
   const problems = findings.filter(({ degrades }) => degrades).length;
   return (
     <header class="sidebar">
@@ -51,7 +52,7 @@ export const Sidebar = ({ api, current, decisions }: SidebarProps) => {
         <img src={icon} alt="" width={32} height={32} />
         <p>
           <span class="brand">Concordat</span>
-          <span class="origin">{replicaName ?? status.origin?.replace("repl://", "") ?? "standalone node"}</span>
+          <span class="origin">{replicaName ?? label}</span>
         </p>
       </div>
       <JumpDialog api={api} />

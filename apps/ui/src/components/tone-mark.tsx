@@ -1,13 +1,19 @@
-import { CircleAlert, CircleCheck, CircleDashed, type LucideIcon, RefreshCw, TriangleAlert } from "lucide-preact";
+import { CircleAlert, CircleCheck, CircleMinus, Info, type LucideIcon, RefreshCw, TriangleAlert } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import type { Tone } from "../model/tone.js";
+
+export interface ToneMarkProps {
+  readonly tone: Tone;
+  /** Whether the icon precedes a message instead of a state. A neutral message is information, not inactivity. */
+  readonly isMessage?: boolean;
+}
 
 /**
  * Renders an icon whose shape and colour indicate the severity. It is decorative, because the adjacent text says the
  * same.
  */
-export const ToneMark = ({ tone }: { readonly tone: Tone }) => {
-  const Icon = ICONS[tone];
+export const ToneMark = ({ tone, isMessage }: ToneMarkProps) => {
+  const Icon = isMessage && tone === "neutral" ? Info : ICONS[tone];
   return <Icon class={`mark ${tone}`} />;
 };
 
@@ -21,7 +27,7 @@ export const ToneText = ({ tone, children }: { readonly tone: Tone; readonly chi
 
 const ICONS: Readonly<Record<Tone, LucideIcon>> = {
   well: CircleCheck,
-  neutral: CircleDashed,
+  neutral: CircleMinus,
   "under-way": RefreshCw,
   warning: TriangleAlert,
   trouble: CircleAlert,

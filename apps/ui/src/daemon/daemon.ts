@@ -1,10 +1,24 @@
 import type { Overview, ReloadAnswer } from "@concordat/cli";
-import type { InviteAnswer, RefreshLine, RenewalAnswer, RuleAnswer, RuleRequest } from "@concordat/daemon";
+import type {
+  BackupsAnswer,
+  CreatedTokenAnswer,
+  InviteAnswer,
+  RefreshLine,
+  RenewalAnswer,
+  RevokedTokenAnswer,
+  RuleAnswer,
+  RuleRequest,
+  TokenJson,
+  TokenRequest,
+  TokensAnswer,
+} from "@concordat/daemon";
+import type { InviteRequest } from "../model/invitation.js";
 import type { RefreshRequest } from "../model/refresh-decision.js";
+import type { AreaChange } from "../model/site-areas.js";
 import { jsonLines } from "./json-lines.js";
 import { answer, json, post } from "./request.js";
 
-export type MemberAct = "approve" | "promote" | "remove";
+export type MemberAct = "approve" | "promote" | "remove" | "retire";
 
 /**
  * The requests that the web UI sends to the node. Each method rejects with a `DaemonProblem`, or with the abort reason
@@ -17,10 +31,19 @@ export interface Daemon {
   renewCertificate(): Promise<RenewalAnswer>;
   pause(origin: string): Promise<void>;
   resume(origin: string): Promise<void>;
-  invite(): Promise<InviteAnswer>;
+  invite(request: InviteRequest): Promise<InviteAnswer>;
   revokeInvitation(id: string): Promise<void>;
   changeMember(act: MemberAct, name: string): Promise<void>;
   renameMember(name: string, origin: string): Promise<void>;
+  changeAreas(name: string, change: AreaChange): Promise<void>;
+  /** Sets how often a site is expected to connect. With 0, the site may stay offline indefinitely. */
+  expectEvery(name: string, expectEveryMs: number): Promise<void>;
+  backups(signal: AbortSignal): Promise<BackupsAnswer>;
+  /** Makes a backup in the node's backup directory. */
+  backUp(): Promise<BackupsAnswer>;
+  tokens(signal: AbortSignal): Promise<TokensAnswer>;
+  createToken(request: TokenRequest): Promise<CreatedTokenAnswer>;
+  revokeToken(token: TokenJson): Promise<RevokedTokenAnswer>;
   /** Checks the rules against the existing entries, and applies them unless `isDry` is true. */
   changeRules(request: RuleRequest, isDry: boolean): Promise<RuleAnswer>;
   /** Runs a refresh and calls `onLine` for each line of the response. An aborted refresh changes nothing. */
@@ -40,7 +63,7 @@ export const httpDaemon: Daemon = {
   resume: async (origin) => {
     await json("api/v1/admin/resume", post({ origin }));
   },
-  invite: () => json("api/v1/admin/invitations", post({})),
+  invite: (request) => json("api/v1/admin/invitations", post(request)),
   revokeInvitation: async (id) => {
     await json(`api/v1/admin/invitations/${encodeURIComponent(id)}`, { method: "DELETE" });
   },
@@ -50,12 +73,30 @@ export const httpDaemon: Daemon = {
   renameMember: async (name, origin) => {
     await json("api/v1/admin/members/rename", post({ name, origin }));
   },
+  changeAreas: async (name, change) => {
+    await json("api/v1/admin/members/areas", post({ name, ...change }));
+  },
+  expectEvery: async (name, expectEveryMs) => {
+    await json("api/v1/admin/members/set", post({ names: [name], expectEveryMs }));
+  },
+  backups: (signal) => json("api/v1/admin/backups", { signal }),
+  backUp: () => json("api/v1/admin/backups", post()),
+  tokens: (signal) => json("api/v1/admin/tokens", { signal }),
+  createToken: (request) => json("api/v1/admin/tokens", post(request)),
+  revokeToken: ({ name, everywhere }) =>
+    json(`api/v1/admin/tokens/${encodeURIComponent(name)}${everywhere ? "?everywhere=true" : ""}`, {
+      method: "DELETE",
+    }),
   changeRules: (request, isDry) => json(`api/v1/admin/rules?dry-run=${isDry}`, post(request)),
   refresh: async (request, onLine, signal) => {
     const { body } = await answer("api/v1/admin/refresh", { ...post(request), signal });
     if (body) for await (const line of jsonLines<RefreshLine>(body)) onLine(line);
   },
 };
+
+/** Returns the URL of a file in the node's backup directory. Without a name, the URL streams a new backup. */
+export const backupAddress = (name?: string): string =>
+  name === undefined ? "api/backup" : `api/backup?${new URLSearchParams({ name })}`;
 
 /** Exchanges the one-time token from the link for a session. Returns whether the token was valid. */
 export const exchangeToken = async (token: string): Promise<boolean> => {

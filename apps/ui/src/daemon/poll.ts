@@ -1,14 +1,24 @@
 /**
- * Calls `ask` immediately, and again `intervalMs` after each call finishes, until `signal` is aborted. `wake` skips the
+ * Calls `ask` immediately, and again `intervalMs()` after each call finishes, until `signal` is aborted. `wake` skips the
  * current delay.
  */
-export const startPolling = (intervalMs: number, ask: () => Promise<void>, signal: AbortSignal): { wake(): void } => {
+export const startPolling = (
+  intervalMs: () => number,
+  ask: () => Promise<void>,
+  signal: AbortSignal,
+): { wake(): void } => {
   let wake = (): void => {};
   const run = async (): Promise<void> => {
     while (!signal.aborted) {
+      // A request that is already running may have been answered before the change that `wake` announces.
+      let isWoken = false;
+      wake = () => {
+        isWoken = true;
+      };
       await ask();
+      if (isWoken) continue;
       await new Promise<void>((resolve) => {
-        const timer = setTimeout(resolve, intervalMs);
+        const timer = setTimeout(resolve, intervalMs());
         wake = () => {
           clearTimeout(timer);
           resolve();

@@ -1,10 +1,9 @@
 import { useCallback, useEffect, useReducer, useRef } from "preact/hooks";
-import { EMPTY_VIEW, nextView, type View, type ViewEvent } from "../model/view.js";
+import { EMPTY_VIEW, nextView, pollIntervalMs, type View, type ViewEvent } from "../model/view.js";
 import type { Daemon } from "./daemon.js";
 import { DaemonProblem } from "./daemon-problem.js";
 import { startPolling } from "./poll.js";
 
-const OVERVIEW_INTERVAL_MS = 1_000;
 /** The request timeout. After this time, the web UI reports that the connection is lost. */
 const ANSWER_TIMEOUT_MS = 10_000;
 
@@ -18,8 +17,12 @@ export const useView = (daemon: Daemon): readonly [View, () => void] => {
       const event = await ask(AbortSignal.timeout(ANSWER_TIMEOUT_MS)).catch(eventOfError);
       if (!stopped.signal.aborted) tell(event);
     };
-    const overview = asking(async (signal) => ({ kind: "overview", overview: await daemon.overview(signal) }));
-    wake.current = startPolling(OVERVIEW_INTERVAL_MS, overview, stopped.signal).wake;
+    let latest: View["overview"];
+    const overview = asking(async (signal) => {
+      latest = await daemon.overview(signal);
+      return { kind: "overview", overview: latest };
+    });
+    wake.current = startPolling(() => pollIntervalMs(latest), overview, stopped.signal).wake;
     return () => stopped.abort();
   }, [daemon]);
   return [view, useCallback(() => wake.current(), [])];

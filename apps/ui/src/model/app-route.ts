@@ -1,9 +1,11 @@
 import { addressOf, parseRoute, type Route } from "./data/route.js";
+import { type NodeQuery, nodeQueryText, parseNodeQuery } from "./node-query.js";
 
 /** A view of the sections Overview, Nodes and Settings. */
 export type ClusterRoute =
   | { readonly view: "overview" }
-  | { readonly view: "nodes" }
+  | ({ readonly view: "nodes" } & NodeQuery)
+  | { readonly view: "invitations" }
   /** The page of one node. `name` is its origin or name, and is absent for the node that serves the web UI. */
   | { readonly view: "node"; readonly name?: string | undefined }
   | { readonly view: "settings"; readonly tab: SettingsTab };
@@ -22,12 +24,13 @@ const SELF = "~";
 
 /** Returns the route in a URL fragment, or `undefined` if the fragment is not a route. */
 export const parseAppRoute = (hash: string): AppRoute | undefined => {
-  const [, section, rest] = /^#?\/(\w+)(?:\/(.+))?$/.exec(hash) ?? [];
+  const [, section, rest, query = ""] = /^#?\/(\w+)(?:\/([^?]+))?(?:\?(.*))?$/.exec(hash) ?? [];
   // `#/node` is the address that the status page had up to version 0.4, which users may have bookmarked.
   if (section === "overview" || section === "node") return { view: "overview" };
   if (section === "settings") return { view: "settings", tab: SETTINGS_TABS.find((tab) => tab === rest) ?? "schema" };
+  if (section === "invitations") return { view: "invitations" };
   if (section !== "nodes") return parseRoute(hash);
-  if (rest === undefined) return { view: "nodes" };
+  if (rest === undefined) return { view: "nodes", ...parseNodeQuery(query) };
   return rest === SELF ? { view: "node" } : { view: "node", name: decoded(rest) };
 };
 
@@ -35,8 +38,10 @@ export const parseAppRoute = (hash: string): AppRoute | undefined => {
 export const hrefOf = (route: AppRoute): string => {
   switch (route.view) {
     case "overview":
-    case "nodes":
+    case "invitations":
       return `#/${route.view}`;
+    case "nodes":
+      return `#/nodes${nodeQueryText(route)}`;
     case "node":
       return `#/nodes/${route.name === undefined ? SELF : encodeURIComponent(route.name)}`;
     case "settings":
@@ -47,11 +52,11 @@ export const hrefOf = (route: AppRoute): string => {
 };
 
 export const isClusterRoute = (route: AppRoute): route is ClusterRoute =>
-  ["overview", "nodes", "node", "settings"].includes(route.view);
+  ["overview", "nodes", "invitations", "node", "settings"].includes(route.view);
 
 /** Returns the item of the sidebar that a route belongs to. */
 export const sectionOf = ({ view }: AppRoute): SectionName => {
-  if (view === "node") return "nodes";
+  if (view === "node" || view === "invitations") return "nodes";
   return (["overview", "nodes", "conflicts", "history", "settings"] as const).find((name) => name === view) ?? "data";
 };
 

@@ -14,6 +14,7 @@ export const capabilitiesIn = ({ can, replicaName }: Overview): Capabilities =>
     manageMembers: false,
     manageSites: false,
     editSchema: false,
+    downloadBackup: false,
     backUp: false,
     manageTokens: false,
   };

@@ -7,10 +7,11 @@ import { type RefreshDecision, refreshOptions } from "./refresh-decision.js";
  */
 export type CommandTwin = (suffix: string) => string;
 
-const command =
+/** Returns the twin for `concordat` with these arguments, which it quotes for the node's shell. */
+export const command =
   (...words: readonly string[]): CommandTwin =>
   (suffix) =>
-    `concordat ${words.join(" ")}${suffix}`;
+    `concordat ${words.map(shellWord).join(" ")}${suffix}`;
 
 export const TWINS = {
   reload: command("reload"),
@@ -18,18 +19,15 @@ export const TWINS = {
   renew: command("renew-replication-certificate"),
   pause: (origin: string): CommandTwin => command("pause", origin),
   resume: (origin: string): CommandTwin => command("resume", origin),
-  invite: command("invite"),
   revoke: (id: string): CommandTwin => command("invite", "revoke", id),
-  rename: (name: string, origin: string): CommandTwin => command("members", "rename", name, shellWord(origin)),
-  join: (token: string): CommandTwin => command("join", token, "--origin", "repl://ITS-NAME:8444"),
-  member: (act: string, name: string): CommandTwin => command("members", act, name),
+  rename: (name: string, origin: string): CommandTwin => command("members", "rename", name, origin),
+  member: (act: string, name: string, ...options: readonly string[]): CommandTwin =>
+    command("members", act, name, ...options),
   refresh: (origin: string, decision?: RefreshDecision): CommandTwin =>
     command("refresh-replication-consumer", "--from", origin, ...refreshOptions(decision)),
-  setRules: (name: string, rules: readonly string[]): CommandTwin =>
-    command("rules", "set", ...[name, ...rules].map(shellWord)),
-  unsetRules: (name: string): CommandTwin => command("rules", "unset", shellWord(name)),
-  settle: (id: string, ...flags: readonly string[]): CommandTwin =>
-    command("conflicts", "resolve", shellWord(id), ...flags),
+  setRules: (name: string, rules: readonly string[]): CommandTwin => command("schema", "set", name, ...rules),
+  unsetRules: (name: string): CommandTwin => command("schema", "unset", name),
+  settle: (id: string, ...flags: readonly string[]): CommandTwin => command("conflicts", "resolve", id, ...flags),
 } as const;
 
 /** The node's shell. A page belongs to one node, so the value is the same for every command. */

@@ -1,4 +1,4 @@
-import type { NodeStatus } from "@concordat/daemon";
+import type { NodePartnerJson, NodeStatus } from "@concordat/daemon";
 import { formatDuration, formatTime } from "./quantity.js";
 import { SELF, serverNames, shortName } from "./server-names.js";
 
@@ -26,9 +26,12 @@ export interface RuvCell {
   readonly text: string;
 }
 
-/** Builds the version vector table. This node's row comes first, followed by the servers with the newest changes. */
-export const ruvMatrix = (status: NodeStatus): RuvMatrix => {
-  const { ruv, serverUuid, writerUuid = serverUuid, partners } = status;
+/**
+ * Builds the table that compares this node's version vector with those of `partners`. This node's row comes first,
+ * followed by the servers with the newest changes.
+ */
+export const ruvMatrix = (status: NodeStatus, partners: readonly NodePartnerJson[] = status.partners): RuvMatrix => {
+  const { ruv, serverUuid, writerUuid = serverUuid } = status;
   const names = serverNames(status);
   const told = partners.flatMap(({ origin, acknowledged }) => (acknowledged ? [{ name: origin, acknowledged }] : []));
   const own = Object.fromEntries(Object.entries(ruv).map(([server, { seen }]) => [server, seen]));

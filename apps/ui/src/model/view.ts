@@ -1,4 +1,5 @@
 import type { Overview } from "@concordat/cli";
+import { type Activity, withActivity } from "./activity.js";
 import { type LagHistories, withLags } from "./lag-history.js";
 
 /** The state that the web UI displays. The last responses are kept while the connection is down. */
@@ -6,6 +7,7 @@ export interface View {
   readonly connection: Connection;
   readonly overview: Overview | undefined;
   readonly lags: LagHistories;
+  readonly activity: Activity;
 }
 
 export type Connection =
@@ -38,6 +40,16 @@ export const EMPTY_VIEW: View = {
   connection: { kind: "opening" },
   overview: undefined,
   lags: new Map(),
+  activity: [],
+};
+
+/** The number of nodes that add one second to the polling interval. */
+const NODES_PER_SECOND = 200;
+
+/** Returns the pause between polls. It grows with the cluster, so that an open tab costs a large hub little. */
+export const pollIntervalMs = (overview: Overview | undefined): number => {
+  const nodes = Math.max(overview?.status.partners.length ?? 0, overview?.members?.members.length ?? 0);
+  return Math.min(5, Math.max(1, nodes / NODES_PER_SECOND)) * 1_000;
 };
 
 export const nextView = (view: View, event: ViewEvent): View => {
@@ -45,7 +57,8 @@ export const nextView = (view: View, event: ViewEvent): View => {
     case "overview": {
       const { overview } = event;
       const lags = withLags(view.lags, overview.status.partners, Date.parse(overview.at));
-      return { ...view, connection: { kind: "live" }, overview, lags };
+      const activity = withActivity(view.activity, view.overview, overview);
+      return { ...view, connection: { kind: "live" }, overview, lags, activity };
     }
     case "problem":
       if (event.status === 401 || event.status === 403) return { ...view, connection: { kind: "shut-out" } };

@@ -1,4 +1,5 @@
-import type { NodePartnerJson, NodeStatus } from "@concordat/daemon";
+import type { Overview } from "@concordat/cli";
+import type { MemberJson, NodePartnerJson, NodeStatus } from "@concordat/daemon";
 import type { PeerJson } from "@concordat/http-api/json";
 
 /** Returns the status of a node without partners. `more` overrides fields. */
@@ -43,4 +44,27 @@ export const peerAnswer = (serverUuid: string): PeerJson => ({
   software: "concordat/0.1.0",
   clockAheadSeconds: 0,
   saidAt: "2026-11-27T12:00:00.000000Z",
+});
+
+/** Returns a member that accepts writes. `more` overrides fields. */
+export const memberAnswer = (origin: string, more: Partial<MemberJson> = {}): MemberJson => ({
+  id: origin,
+  origin,
+  role: "writer",
+  isSelf: false,
+  certificates: [],
+  ...more,
+});
+
+/** Returns a site that holds the shared area and its own. `more` overrides fields. */
+export const siteAnswer = (name: string, more: Partial<MemberJson> = {}): MemberJson =>
+  memberAnswer(name, { role: "reader", site: { attribute: "area", reads: ["all", name], writes: [name] }, ...more });
+
+/** Returns the overview of a node with these other members and partners. */
+export const overviewAnswer = (members: readonly MemberJson[], partners: readonly NodePartnerJson[]): Overview => ({
+  at: "2026-11-27T12:00:00.000Z",
+  status: statusAnswer({ partners }),
+  findings: [],
+  members: { members, waiting: [], recoveries: [], isInUseElsewhere: false },
+  commandSuffix: "",
 });

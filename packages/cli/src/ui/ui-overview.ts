@@ -1,4 +1,4 @@
-import type { InvitationJson, MembersAnswer, NodeStatus, RuleJson } from "@concordat/daemon";
+import type { FeaturesAnswer, InvitationJson, MembersAnswer, NodeStatus, RuleJson } from "@concordat/daemon";
 import { commandText, type Way } from "@concordat/http-api/json";
 import { capabilitiesOf, type DaemonFacts, type UiCapabilities } from "@concordat/ui-server";
 import type { DaemonClient } from "../client/daemon-client.js";
@@ -77,10 +77,14 @@ export const readOverview = async (
   const rules = await daemon
     .json<readonly RuleJson[]>({ method: "GET", path: "/v1/admin/rules" })
     .catch(() => undefined);
+  // A daemon that is older than this command does not have the route.
+  const { features } = await daemon
+    .json<FeaturesAnswer>({ method: "GET", path: "/v1/admin/features" })
+    .catch(() => ({ features: [] }));
   const facts: DaemonFacts = {
     role: roleOf(membership.members),
     isOutboundOnly: status.origin?.includes("://") === false,
-    features: rules ? ["schema"] : [],
+    features: rules ? ["schema", ...features] : features,
   };
   return {
     at: new Date(nowMs).toISOString(),
@@ -105,7 +109,9 @@ const readMembership = async (daemon: DaemonClient): Promise<Pick<Overview, "mem
     daemon.json<MembersAnswer>({ method: "GET", path: "/v1/admin/members" }),
     daemon.json<{ invitations: readonly InvitationJson[] }>({ method: "GET", path: "/v1/admin/invitations" }),
   ]);
-  return { members, invitations };
+  // The web UI does not show the encoded certificates, which are most of the response in a large cluster.
+  const withoutCertificates = members.members.map((member) => ({ ...member, certificates: [] }));
+  return { members: { ...members, members: withoutCertificates }, invitations };
 };
 
 const shownWay = ({ when, steps }: Way, suffix: string): ShownWay => ({

@@ -1,0 +1,122 @@
+import { useState } from "preact/hooks";
+import { TWINS } from "../../model/command-twin.js";
+import { durationChoice, durationMs, EXPECT_CHOICES, NEVER } from "../../model/durations.js";
+import type { NodeRow } from "../../model/node-rows.js";
+import { areaChange, areaOptions, areaTextsOf, type SiteAreas } from "../../model/site-areas.js";
+import { ActionDialog } from "../action-dialog.js";
+import { Callout } from "../callout.js";
+import { DialogButton } from "../dialog-button.js";
+import { Fact, Facts } from "../facts.js";
+import { SelectField } from "../form-field.js";
+import { Panel } from "../panel.js";
+import { useShell } from "../shell-context.js";
+import { AreaBadges } from "./area-badges.js";
+import { AreaFields, GivesField } from "./area-fields.js";
+
+export interface SitePanelProps {
+  readonly row: NodeRow;
+  readonly areas: SiteAreas;
+  readonly canChange: boolean;
+}
+
+/** Renders the areas of a site, and how often it is expected to connect. */
+export const SitePanel = ({ row, areas, canChange }: SitePanelProps) => {
+  const { reads, writes, gives = ["*"], attribute } = areas;
+  const contact = row.member?.contact;
+  const listed = (list: readonly string[]) => (list.length === 0 ? "None" : <AreaBadges areas={list} />);
+  return (
+    <Panel
+      title="Site settings"
+      description={`The attribute “${attribute}” of an entry decides which sites hold it.`}
+      actions={
+        canChange && (
+          <>
+            <DialogButton label="Change areas…">
+              {(close) => <AreasDialog row={row} areas={areas} onClose={close} />}
+            </DialogButton>
+            <DialogButton label="Set overdue time…">
+              {(close) => <ExpectDialog row={row} onClose={close} />}
+            </DialogButton>
+          </>
+        )
+      }
+    >
+      <Facts>
+        <Fact name="Holds">{listed(reads)}</Fact>
+        <Fact name="May change">{listed(writes)}</Fact>
+        <Fact name="May move entries to">
+          {writes.length > 0 && (gives.includes("*") ? "Any area" : listed(gives))}
+        </Fact>
+        <Fact name="Reported as overdue">
+          {contact &&
+            (contact.expectEverySeconds
+              ? `After ${durationChoice(contact.expectEverySeconds * 1_000).label} offline`
+              : "Never")}
+        </Fact>
+      </Facts>
+    </Panel>
+  );
+};
+
+interface SiteDialogProps {
+  readonly row: NodeRow;
+  readonly onClose: () => void;
+}
+
+const AreasDialog = ({ row, areas, onClose }: SiteDialogProps & { readonly areas: SiteAreas }) => {
+  const { daemon, suffix } = useShell();
+  const [before] = useState(areas);
+  const [texts, setTexts] = useState(areaTextsOf(before));
+  const fields = { texts, onChange: (changed: object) => setTexts((was) => ({ ...was, ...changed })) };
+  const change = areaChange(before, texts);
+  const options = areaOptions(change);
+  const dropped = before.reads.filter((area) => change.reads?.includes(area) === false);
+  return (
+    <ActionDialog
+      isForm
+      title={`Change the areas of ${row.label}`}
+      command={options?.length ? TWINS.member("areas", row.name, ...options)(suffix) : undefined}
+      action="Change areas"
+      run={async () => {
+        if (Object.keys(change).length > 0) await daemon.changeAreas(row.name, change);
+        return "close";
+      }}
+      onClose={onClose}
+    >
+      <AreaFields {...fields} />
+      <GivesField {...fields} />
+      {dropped.length > 0 && (
+        <Callout tone="warning">
+          The site will erase its copy of the entries in {dropped.join(", ")}. Full nodes keep them.
+        </Callout>
+      )}
+      {!row.isOnline && <Callout tone="neutral">The site is offline. It keeps its areas until it reconnects.</Callout>}
+    </ActionDialog>
+  );
+};
+
+const ExpectDialog = ({ row, onClose }: SiteDialogProps) => {
+  const { daemon, suffix } = useShell();
+  const seconds = row.member?.contact?.expectEverySeconds;
+  const present = seconds ? [durationChoice(seconds * 1_000)] : [];
+  const [value, setValue] = useState(present[0]?.value ?? NEVER);
+  const unusual = present.filter((one) => !EXPECT_CHOICES.some((choice) => choice.value === one.value));
+  return (
+    <ActionDialog
+      isForm
+      title={`When is ${row.label} overdue?`}
+      command={TWINS.member("set", row.name, "--expect-every", value)(suffix)}
+      action="Save"
+      run={() => daemon.expectEvery(row.name, durationMs(value)).then(() => "close")}
+      onClose={onClose}
+    >
+      <SelectField
+        label="Report as overdue after"
+        hint="A site that stays offline for longer appears as a problem in the overview, the status and the metrics."
+        choices={[...EXPECT_CHOICES, ...unusual]}
+        value={value}
+        onValue={setValue}
+      />
+    </ActionDialog>
+  );
+};

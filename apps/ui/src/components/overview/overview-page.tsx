@@ -1,0 +1,37 @@
+import type { Decisions } from "../../daemon/use-decisions.js";
+import type { Activity } from "../../model/activity.js";
+import type { NodeRow } from "../../model/node-rows.js";
+import { Approvals } from "../nodes/approvals.js";
+import { PageHeader } from "../page-header.js";
+import { Panel } from "../panel.js";
+import { useShell } from "../shell-context.js";
+import { ActivityPanel } from "./activity-panel.js";
+import { FindingList } from "./finding-list.js";
+import { SummaryTiles } from "./summary-tiles.js";
+import { Verdict } from "./verdict.js";
+
+export interface OverviewPageProps {
+  readonly rows: readonly NodeRow[];
+  readonly activity: Activity;
+  readonly decisions: Decisions;
+}
+
+export const OverviewPage = ({ rows, activity, decisions }: OverviewPageProps) => {
+  const { status, findings } = useShell().overview;
+  return (
+    <>
+      <PageHeader title="Overview" />
+      <div class="stack">
+        <Verdict status={status} hasOfflineNodes={rows.some(({ isOnline }) => isOnline === false)} />
+        <Approvals />
+        <SummaryTiles rows={rows} decisions={decisions} />
+      </div>
+      {findings.length > 0 && (
+        <Panel title="Problems">
+          <FindingList findings={findings} />
+        </Panel>
+      )}
+      <ActivityPanel activity={activity} />
+    </>
+  );
+};

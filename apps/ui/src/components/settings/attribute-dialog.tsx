@@ -1,0 +1,181 @@
+import type { RuleJson } from "@concordat/daemon";
+import { useState } from "preact/hooks";
+import { TWINS } from "../../model/command-twin.js";
+import { formatEntries } from "../../model/quantity.js";
+import { changedWords, FLAGS, joinName, type Settings, settingsOf, splitName } from "../../model/schema-form.js";
+import { ActionDialog, type ActionOutcome } from "../action-dialog.js";
+import { Callout } from "../callout.js";
+import { CheckField, type Choice, SelectField, TextField } from "../form-field.js";
+import { useShell } from "../shell-context.js";
+
+export interface AttributeDialogProps {
+  /** The attribute to edit. Without it, the dialog adds an attribute. */
+  readonly rule?: RuleJson;
+  /** The kinds that the schema already has. An empty string stands for every kind. */
+  readonly kinds: readonly string[];
+  readonly onClose: () => void;
+}
+
+type Choices = readonly Choice<string>[];
+
+const TYPES: Choices = [
+  { value: "", label: "any" },
+  ...["string", "integer", "number", "boolean", "date", "uuid", "bytes", "json"].map((value) => ({
+    value,
+    label: value,
+  })),
+];
+
+export const MERGE_TYPES: Choices = [
+  { value: "", label: "Last writer wins", hint: "The later of two writes wins." },
+  { value: "set", label: "Set", hint: "Elements are added and removed independently." },
+  { value: "map", label: "Map", hint: "Each key is written independently." },
+  { value: "counter", label: "Counter", hint: "Concurrent increments add up." },
+];
+
+const FLAG_TEXTS = {
+  required: { label: "Required", hint: "Every entry must have a value." },
+  unique: { label: "Unique", hint: "Rejects duplicate values." },
+  index: { label: "Indexed", hint: "Speeds up lookups by value." },
+  ordered: { label: "Ordered", hint: "Speeds up sorting and ranges." },
+} as const;
+
+const PARENTS: Choices = [
+  { value: "", label: "No" },
+  { value: "true", label: "Yes, follow it between areas" },
+  { value: "cascade", label: "Yes, and delete with it" },
+];
+
+/** Renders the form for the settings of one attribute. It asks again before saving settings that entries violate. */
+export const AttributeDialog = ({ rule, kinds, onClose }: AttributeDialogProps) => {
+  const { daemon, overview, suffix } = useShell();
+  const [before] = useState(settingsOf(rule?.rules ?? []));
+  const [settings, setSettings] = useState(before);
+  const [{ kind, attribute }, setName] = useState(splitName(rule?.name ?? ""));
+  /** The number of entries that violate the settings, with the command for which they were counted. */
+  const [counted, setCounted] = useState<{ readonly command: string; readonly breaks: number } | undefined>();
+  const name = rule?.name ?? joinName({ kind: kind.trim(), attribute: attribute.trim() });
+  const hasKind = kind.trim() !== "";
+  const words = changedWords(before, hasKind ? settings : withoutKindSettings(settings));
+  const command = TWINS.setRules(name, words)(suffix);
+  const breaks = counted?.command === command ? counted.breaks : 0;
+
+  const save = async (): Promise<ActionOutcome> => {
+    if (rule === undefined && overview.rules?.some((one) => one.name === name && one.rules.length > 0))
+      throw new Error(`The schema already has ${name}. Edit that attribute instead.`);
+    if (words.length === 0 && rule === undefined) throw new Error("Choose a type or at least one other setting.");
+    if (words.length === 0) return "close";
+    if (breaks === 0) {
+      const answer = await daemon.changeRules({ name, rules: words }, true);
+      setCounted({ command, breaks: answer.breaks });
+      if (answer.breaks > 0) return "stay";
+    }
+    await daemon.changeRules({ name, rules: words }, false);
+    return "close";
+  };
+
+  const field = (setting: string) => ({
+    value: settings[setting] ?? "",
+    onValue: (value: string) => setSettings((was) => ({ ...was, [setting]: value })),
+  });
+  const merge = settings.merge === "register" ? "" : (settings.merge ?? "");
+  const targets = [...new Set([...kinds, kind.trim(), settings.reference ?? ""])].filter(
+    (one) => one && one !== "true",
+  );
+  return (
+    <ActionDialog
+      isForm
+      title={rule ? `Edit ${name}` : "Add an attribute"}
+      command={attribute.trim() === "" || words.length === 0 ? undefined : command}
+      action={breaks > 0 ? "Save anyway" : "Save"}
+      run={save}
+      onClose={onClose}
+    >
+      {rule === undefined && (
+        <div class="form-row">
+          <TextField
+            label="Kind"
+            placeholder="Every kind"
+            pattern="[^.]*"
+            value={kind}
+            onValue={(value) => setName({ kind: value, attribute })}
+          />
+          <TextField
+            label="Attribute"
+            placeholder="price"
+            required
+            pattern=".*\S.*"
+            value={attribute}
+            onValue={(value) => setName({ kind, attribute: value })}
+          />
+        </div>
+      )}
+      <div class="form-row">
+        <SelectField label="Type" choices={TYPES} {...field("type")} />
+        <SelectField
+          label="Merge type"
+          hint={MERGE_TYPES.find(({ value }) => value === merge)?.hint}
+          choices={MERGE_TYPES}
+          {...field("merge")}
+          value={merge}
+        />
+      </div>
+      <div class="form-row">
+        {FLAGS.map((flag) => (
+          <CheckField
+            key={flag}
+            {...FLAG_TEXTS[flag]}
+            value={settings[flag] === "true"}
+            onValue={(isSet) => field(flag).onValue(isSet ? "true" : "")}
+          />
+        ))}
+      </div>
+      <div class="form-row">
+        <SelectField
+          label="Refers to"
+          choices={[
+            { value: "", label: "Nothing" },
+            ...(!hasKind || settings.reference === "true" ? [{ value: "true", label: "Another entry" }] : []),
+            ...(hasKind ? targets.map((value) => ({ value, label: value })) : []),
+          ]}
+          {...field("reference")}
+        />
+        {hasKind && <TextField label="Default" placeholder="None" {...field("default")} />}
+      </div>
+      <details class="more-options" open={ADVANCED.some((setting) => before[setting] !== undefined)}>
+        <summary>More options</summary>
+        <div class="form-row">
+          <TextField
+            label="Unique together with"
+            hint="Other attributes, separated by commas."
+            {...field("uniqueWith")}
+          />
+          <TextField label="Initial value" hint="A string that is stored in each new entry." {...field("initial")} />
+          {hasKind && (
+            <TextField label="Indexed together with" hint="Other attributes, in index order." {...field("indexWith")} />
+          )}
+          {hasKind && <SelectField label="The reference is the parent" choices={PARENTS} {...field("belongs")} />}
+        </div>
+      </details>
+      <div class="outcome-lines" role="alert">
+        {breaks > 0 && (
+          <Callout tone="warning">
+            {formatEntries(breaks)} {breaks === 1 ? "violates" : "violate"} these settings. Such entries are kept, and
+            listed as conflicts.
+          </Callout>
+        )}
+      </div>
+    </ActionDialog>
+  );
+};
+
+const ADVANCED = ["uniqueWith", "indexWith", "initial", "belongs"];
+
+/** Drops the settings that only a kind can have, whose fields are hidden for an attribute of every kind. */
+const withoutKindSettings = (settings: Settings): Settings => ({
+  ...settings,
+  default: "",
+  indexWith: "",
+  belongs: "",
+  reference: settings.reference === "true" ? "true" : "",
+});

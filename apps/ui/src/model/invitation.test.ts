@@ -1,0 +1,34 @@
+import { expect, it } from "vitest";
+import { type InvitationForm, inviteRequest, inviteTwin } from "./invitation.js";
+
+const FORM: InvitationForm = {
+  type: "site",
+  isOutboundOnly: false,
+  name: "basel",
+  reads: "all, basel",
+  writes: "basel",
+  gives: "shop-*",
+  attribute: "",
+  expectEvery: "1d",
+  ttl: "15m",
+  requiresApproval: false,
+};
+
+it("invites a site with its areas", () => {
+  const areas = { reads: ["all", "basel"], writes: ["basel"], gives: ["shop-*"] };
+  expect(inviteRequest(FORM)).toEqual({ name: "basel", ...areas, expectEveryMs: 86_400_000, ttlMs: 900_000 });
+  expect(inviteTwin(FORM)?.("")).toBe(
+    "concordat invite --name basel --reads all,basel --writes basel --gives 'shop-*' --expect-every 1d --ttl 15m",
+  );
+});
+
+it("never turns a site without areas into a full node", () => {
+  const empty = { ...FORM, reads: " , " };
+  expect(inviteRequest(empty).reads).toEqual([]);
+  expect(inviteTwin(empty)).toBeUndefined();
+});
+
+it("ignores the hidden fields of another type of node", () => {
+  expect(inviteRequest({ ...FORM, type: "reader" })).toEqual({ readOnly: true, ttlMs: 900_000 });
+  expect(inviteRequest({ ...FORM, type: "full", isOutboundOnly: true })).toEqual({ name: "basel", ttlMs: 900_000 });
+});

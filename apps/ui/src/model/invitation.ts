@@ -1,0 +1,77 @@
+import type { InvitationJson, MembersAnswer } from "@concordat/daemon";
+import { type CommandTwin, command } from "./command-twin.js";
+import { durationMs, NEVER } from "./durations.js";
+import { type AreaChange, type AreaTexts, areaOptions, areasIn } from "./site-areas.js";
+
+export type InvitedType = "site" | "full" | "reader";
+
+/** The fields of the invitation form. */
+export interface InvitationForm extends AreaTexts {
+  readonly type: InvitedType;
+  /** Whether a full or read-only node accepts no connections. A site never accepts any. */
+  readonly isOutboundOnly: boolean;
+  readonly name: string;
+  /** The attribute that holds an entry's area. If it is empty, the node chooses the usual one. */
+  readonly attribute: string;
+  readonly expectEvery: string;
+  readonly ttl: string;
+  readonly requiresApproval: boolean;
+}
+
+/** The body of `POST /v1/admin/invitations`. */
+export interface InviteRequest extends AreaChange {
+  readonly name?: string;
+  readonly ttlMs: number;
+  readonly readOnly?: boolean;
+  readonly requiresApproval?: boolean;
+  readonly attribute?: string;
+  readonly expectEveryMs?: number;
+}
+
+export const USUAL_TTL = "1h";
+
+export const isNamed = ({ type, isOutboundOnly }: InvitationForm): boolean => type === "site" || isOutboundOnly;
+
+/** Returns the request for a form. Fields that the chosen type of node does not have are left out. */
+export const inviteRequest = (form: InvitationForm): InviteRequest => {
+  const { type, name, attribute, expectEvery, ttl, requiresApproval } = form;
+  return {
+    ...(isNamed(form) && { name: name.trim() }),
+    ttlMs: durationMs(ttl),
+    ...(type === "reader" && { readOnly: true }),
+    ...(requiresApproval && { requiresApproval }),
+    ...(type === "site" && areasIn(form)),
+    ...(type === "site" && attribute.trim() !== "" && { attribute: attribute.trim() }),
+    ...(type === "site" && expectEvery !== NEVER && { expectEveryMs: durationMs(expectEvery) }),
+  };
+};
+
+/** Returns the command that is equivalent to a form, or `undefined` while the form is incomplete. */
+export const inviteTwin = (form: InvitationForm): CommandTwin | undefined => {
+  const request = inviteRequest(form);
+  const areas = areaOptions(request);
+  if (areas === undefined || request.name === "" || request.reads?.length === 0) return undefined;
+  return command(
+    "invite",
+    ...(request.name ? ["--name", request.name] : []),
+    ...areas,
+    ...(request.attribute ? ["--attribute", request.attribute] : []),
+    ...(request.expectEveryMs ? ["--expect-every", form.expectEvery] : []),
+    ...(request.readOnly ? ["--read-only"] : []),
+    ...(form.ttl === USUAL_TTL ? [] : ["--ttl", form.ttl]),
+    ...(request.requiresApproval ? ["--require-approval"] : []),
+  );
+};
+
+/** Returns the command for the new machine. None of its words needs quoting, so it works in every shell. */
+export const joinCommand = (token: string, form: InvitationForm): string =>
+  `concordat join ${token}${isNamed(form) ? "" : " --origin repl://ITS-NAME:8444"}`;
+
+/** Returns the invitations whose node has not become a member yet. */
+export const openInvitations = (
+  invitations: readonly InvitationJson[] = [],
+  members?: MembersAnswer,
+): readonly InvitationJson[] => {
+  const pending = new Set([...(members?.waiting ?? []), ...(members?.approved ?? [])]);
+  return invitations.filter(({ usedBy }) => usedBy === undefined || pending.has(usedBy));
+};

@@ -1,0 +1,95 @@
+import type { MemberJson, NodePartnerJson } from "@concordat/daemon";
+import { describe, expect, it } from "vitest";
+import { memberAnswer, overviewAnswer, partnerAnswer, peerAnswer, siteAnswer } from "../testing/status-answer.js";
+import { capabilitiesIn } from "./capabilities.js";
+import { nodeActions } from "./node-actions.js";
+import { type NodeRow, nodeRows } from "./node-rows.js";
+
+const B = "repl://b:8444";
+const EARLIER = "2026-11-27T11:00:00.000Z";
+const AWAY = { state: "away", connected: false } as const;
+
+const rowOf = (member: MemberJson | undefined, partner?: NodePartnerJson): NodeRow =>
+  nodeRows(overviewAnswer(member ? [member] : [], partner ? [partner] : []))[1] as NodeRow;
+
+const contact = (more: object) => ({ contact: { isOnline: true, isOverdue: false, writesWaitingAt: [], ...more } });
+const report = (at: string, more = {}) => ({
+  report: { at, version: "1", certificateEnds: at, pullsFrom: [], ...more },
+});
+
+describe("nodeRows", () => {
+  it("has one row for a node that is both a member and a partner, even under a former origin", () => {
+    const members = [memberAnswer(B), memberAnswer("repl://new:1", { formerOrigins: ["repl://old:1"] })];
+    const partners = [B, "repl://old:1", "repl://pinned:1"].map((origin) => partnerAnswer(origin));
+    expect(nodeRows(overviewAnswer(members, partners)).map(({ label, partner }) => [label, partner?.origin])).toEqual([
+      ["a.example:8444", undefined],
+      ["b:8444", B],
+      ["new:1", "repl://old:1"],
+      ["pinned:1", "repl://pinned:1"],
+    ]);
+  });
+
+  it("shows a site that is switched off as offline, with neither a green tick nor a lag of 0", () => {
+    const link = partnerAnswer("zug", { ...AWAY, behindBy: { seconds: 0, changes: 0 } });
+    const row = rowOf(siteAnswer("zug", contact({ isOnline: false, lastSeenAt: EARLIER })), link);
+    expect(row).toMatchObject({ state: "Offline", tone: "neutral", lastSeenAt: EARLIER, lagMs: undefined });
+  });
+
+  it("shows a site as offline on a daemon that reports no contact, even if its last report is fresh", () => {
+    const row = rowOf(siteAnswer("zug", report("2026-11-27T11:59:59.000Z")), partnerAnswer("zug", AWAY));
+    expect(row).toMatchObject({ state: "Offline", isOnline: false });
+  });
+
+  it("shows a site that is connected to another full node as online, without the lag of the idle link", () => {
+    const link = partnerAnswer("zug", { ...AWAY, behindBy: { seconds: 900, changes: 3 } });
+    expect(rowOf(siteAnswer("zug", contact({ follows: B })), link)).toMatchObject({
+      state: "Online",
+      lagMs: undefined,
+    });
+  });
+
+  it.each([
+    ["Overdue", "trouble", siteAnswer("zug", contact({ isOnline: false, isOverdue: true })), undefined],
+    ["Writes waiting", "warning", siteAnswer("zug", contact({ writesWaitingAt: [B] })), undefined],
+    ["Retiring", "under-way", siteAnswer("zug", { isRetiring: true }), undefined],
+    ["Not responding", "trouble", memberAnswer(B, { answers: false }), undefined],
+    ["Reports a problem", "warning", memberAnswer(B, { answers: true, ...report(EARLIER, { worst: "x" }) }), undefined],
+    ["Not connected", "neutral", memberAnswer(B, report(EARLIER)), partnerAnswer(B, AWAY)],
+    ["Domain mismatch", "trouble", undefined, partnerAnswer(B, { state: "domain-mismatch" })],
+    ["Catching up", "under-way", undefined, partnerAnswer(B, { state: "catching-up" })],
+  ])("reports the state %s", (state, tone, member, partner) => {
+    expect(rowOf(member, partner)).toMatchObject({ state, tone });
+  });
+
+  it("takes the larger lag of both directions, and the version of a partner that is not a member", () => {
+    const lags = { lag: { seconds: 2 }, behindBy: { seconds: 5, changes: 1 } };
+    const row = rowOf(undefined, partnerAnswer(B, { ...lags, peer: peerAnswer("x") }));
+    expect(row).toMatchObject({ lagMs: 5_000, version: "0.1.0" });
+  });
+});
+
+describe("nodeActions", () => {
+  const none = capabilitiesIn(overviewAnswer([], []));
+  const writer = { ...none, operate: true };
+  const administrator = { ...writer, manageMembers: true, manageSites: true };
+  const offered = (row: NodeRow, can = administrator): string[] =>
+    Object.entries(nodeActions(row, can)).flatMap(([name, isOffered]) => (isOffered ? name : []));
+  const full = rowOf(memberAnswer(B), partnerAnswer(B));
+  const site = rowOf(siteAnswer("zug"), partnerAnswer("zug"));
+
+  it("never offers to refresh from a site, or to promote or rename it", () => {
+    expect(offered(full)).toEqual(["pause", "refresh", "rename", "promote", "remove"]);
+    expect(offered(site)).toEqual(["pause", "changeSite", "remove"]);
+  });
+
+  it("offers only what the node's role, its version and read-only mode allow", () => {
+    expect(offered(full, writer)).toEqual(["pause", "refresh"]);
+    expect(offered(site, { ...administrator, manageSites: false })).toEqual(["pause", "remove"]);
+    expect(offered(full, none)).toEqual([]);
+  });
+
+  it("offers no refresh over a link that is paused or only supplies", () => {
+    for (const link of [{ state: "paused" }, { direction: "supply" }] as const)
+      expect(offered(rowOf(undefined, partnerAnswer(B, link)))).toEqual(["pause"]);
+  });
+});

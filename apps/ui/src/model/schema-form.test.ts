@@ -1,0 +1,18 @@
+import { expect, it } from "vitest";
+import { changedWords, joinName, settingsOf, splitName } from "./schema-form.js";
+
+it("sends only the settings that changed, and keeps those that the form does not know", () => {
+  const before = settingsOf(["required", "type=number", "future=a=b"]);
+  const after = { ...before, required: "", unique: "true", indexWith: "shop , day" };
+  expect(changedWords(before, after)).toEqual(["required=false", "unique", "indexWith=shop,day"]);
+});
+
+it("tells a default of false from no default, and quotes the default of a string", () => {
+  expect(changedWords({}, { default: "false" })).toEqual(["default=false"]);
+  expect(changedWords({ default: "false" }, { default: "" })).toEqual(["no-default"]);
+  expect(changedWords({ type: "string" }, { type: "string", default: "5" })).toEqual(['default="5"']);
+});
+
+it.each(["price", "product.price", "product.size.eu", ".size.eu"])("splits and joins the name %s", (name) => {
+  expect(joinName(splitName(name))).toBe(name);
+});

@@ -1,0 +1,77 @@
+/** The settings that the schema form shows as checkboxes. */
+export const FLAGS = ["required", "unique", "index", "ordered"] as const;
+
+/**
+ * The settings of one attribute, by name. A setting without a value, such as `required`, has the value `true`, and a
+ * setting that is not set is absent or empty.
+ */
+export type Settings = Readonly<Record<string, string>>;
+
+/** Parses settings in the notation of the command line, such as `type=number` and `required`. */
+export const settingsOf = (words: readonly string[]): Settings =>
+  Object.fromEntries(
+    words.map((word) => {
+      const end = word.indexOf("=");
+      return end < 0 ? [word, "true"] : [word.slice(0, end), word.slice(end + 1)];
+    }),
+  );
+
+/**
+ * Returns the words that turn `before` into `after`. Unchanged settings are left out, so that settings that the form
+ * does not know, and concurrent changes to other settings, are kept.
+ */
+export const changedWords = (before: Settings, after: Settings): readonly string[] =>
+  Object.keys({ ...before, ...after }).flatMap((name) => {
+    const value = after[name] ?? "";
+    if (value === (before[name] ?? "")) return [];
+    if (name === "default") return [defaultWord(value, after)];
+    if (value === "") return [`${name}=false`];
+    if (name === "uniqueWith" || name === "indexWith")
+      return [
+        `${name}=${value
+          .trim()
+          .split(/\s*,\s*/)
+          .join()}`,
+      ];
+    return [value === "true" ? name : `${name}=${value}`];
+  });
+
+const defaultWord = (value: string, { type, merge = "" }: Settings): string => {
+  if (value === "") return "no-default";
+  // The node parses a default as JSON if it can, so the string "5" has to be quoted.
+  const isString = type === "string" && (merge === "" || merge === "register");
+  return `default=${isString ? JSON.stringify(value) : value}`;
+};
+
+export interface AttributeName {
+  /** The kind, or an empty string for an attribute of every kind. */
+  readonly kind: string;
+  readonly attribute: string;
+}
+
+/** Splits a name such as `product.price` at its first dot. */
+export const splitName = (name: string): AttributeName => {
+  const dot = name.indexOf(".");
+  return { kind: name.slice(0, Math.max(0, dot)), attribute: name.slice(dot + 1) };
+};
+
+/** Returns the name that commands use. Without a kind, an attribute that contains a dot gets a leading dot. */
+export const joinName = ({ kind, attribute }: AttributeName): string =>
+  kind === "" && !attribute.includes(".") ? attribute : `${kind}.${attribute}`;
+
+const LABELS = new Map<string, (value: string) => string>([
+  ["required", () => "Required"],
+  ["unique", () => "Unique"],
+  ["index", () => "Indexed"],
+  ["ordered", () => "Ordered"],
+  ["reference", (kind) => (kind === "true" ? "Reference" : `Refers to ${kind}`)],
+  ["belongs", (how) => (how === "cascade" ? "Deleted with its parent" : "Follows its parent")],
+  ["default", (value) => `Default: ${value}`],
+  ["initial", (value) => `Initial: ${value}`],
+  ["uniqueWith", (names) => `Unique with ${names.replaceAll(",", ", ")}`],
+  ["indexWith", (names) => `Indexed with ${names.replaceAll(",", ", ")}`],
+]);
+
+/** Describes every setting except the type and the merge type. A setting of a newer version keeps its notation. */
+export const constraintLabels = ({ type: _type, merge: _merge, ...others }: Settings): readonly string[] =>
+  Object.entries(others).map(([name, value]) => LABELS.get(name)?.(value) ?? `${name}=${value}`);

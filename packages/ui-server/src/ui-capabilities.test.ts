@@ -1,0 +1,33 @@
+import { expect, it } from "vitest";
+import { capabilitiesOf, type DaemonFacts } from "./ui-capabilities.js";
+
+const FULL = { readOnly: false };
+const ADMINISTRATOR: DaemonFacts = {
+  role: "administrator",
+  isOutboundOnly: false,
+  features: ["schema", "backups", "site-rights", "tokens"],
+};
+const site = (...writes: string[]) => ({ ...FULL, site: { attribute: "area", reads: ["a"], writes, follows: "hq" } });
+
+it("allows an administrator everything, and nothing in read-only mode", () => {
+  expect(Object.values(capabilitiesOf(FULL, false, ADMINISTRATOR))).not.toContain(false);
+  const { isDaemon: _, ...readOnly } = capabilitiesOf(FULL, true, ADMINISTRATOR);
+  expect(Object.values(readOnly)).not.toContain(true);
+});
+
+it("lets a node invite before it has joined a cluster, but not after it has joined as an ordinary member", () => {
+  const invites = (facts: Partial<DaemonFacts>) => capabilitiesOf(FULL, false, { ...ADMINISTRATOR, ...facts }).invite;
+  expect(invites({ role: "unjoined" })).toBe(true);
+  expect(invites({ role: "unjoined", isOutboundOnly: true })).toBe(false);
+  expect(invites({ role: "writer" })).toBe(false);
+});
+
+it("lets a site write only if it has an area to write, and never change the schema", () => {
+  const facts = { ...ADMINISTRATOR, role: "writer", isOutboundOnly: true } as const;
+  expect(capabilitiesOf(site("a"), false, facts)).toMatchObject({ writeEntries: true, editSchema: false });
+  expect(capabilitiesOf(site(), false, facts).writeEntries).toBe(false);
+});
+
+it("offers no administration for a replica inside an application", () => {
+  expect(capabilitiesOf(FULL, false)).toMatchObject({ writeEntries: true, operate: false, downloadBackup: false });
+});
