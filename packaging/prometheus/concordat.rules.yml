@@ -11,16 +11,26 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ with $labels.instance }}{{ . }}{{ else }}All nodes{{ end }}: metrics are unavailable"
-          description: "Run concordat doctor on the node. If the node is healthy, create a new token for Prometheus with concordat token create NAME --scope monitor."
+          description: "Run concordat doctor on the node. If the node is healthy, create a new token for Prometheus with concordat token create NAME --scope monitor --everywhere."
 
       # Covers every condition that needs an operator. These are raised early enough to handle during working hours.
+      # Silent sites have an alert of their own, because every full node reports them.
       - alert: ConcordatNeedsAttention
-        expr: concordat_condition{severity!="note"} == 1
+        expr: concordat_condition{severity!="note", code!="site-silent"} == 1
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }}: {{ $labels.code }} {{ $labels.partner }}"
           description: "Run concordat doctor on the node to see the cause and the fix."
+
+      # Fires once per site, and only if all full nodes agree. A full node that is cut off from the others cannot see their sites.
+      - alert: ConcordatSiteSilent
+        expr: min by (domain, site) (concordat_site_overdue) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The site {{ $labels.site }} has been offline for longer than expected"
+          description: "Check that the site is switched on and can reach a full node. concordat members shows when it was last seen, and up to when its writes have arrived."
 
       - alert: ConcordatNotReady
         expr: concordat_ready == 0

@@ -91,6 +91,21 @@ describe.runIf(promtool !== undefined)("Prometheus alerts", () => {
     await fires([up, ...unready], "ConcordatNotReady");
   });
 
+  it("fires one alert for a silent site, unless another full node still sees the site", async () => {
+    const overdue = (instance: string, value: number): Series => ({
+      series: labelled("concordat_site_overdue", { ...target, instance, domain: "chain", site: "shop-7" }),
+      values: `${value}x60`,
+    });
+    const condition = sample("concordat_condition", 1, {
+      code: "site-silent",
+      severity: "degraded",
+      partner: "shop-7",
+    });
+    const node = [...seriesOf([up, ...healthy, condition]), overdue(target.instance, 1)];
+    await firesOf([...node, overdue("node-b.example:8443", 1)], "ConcordatSiteSilent");
+    await firesOf([...node, overdue("node-b.example:8443", 0)]);
+  });
+
   it("fires ConcordatBackupMissing only if no node in the domain makes backups", async () => {
     const former = { values: "0 0 _x58", every: "600 600 _x58" };
     const backups = (instance: string, at: string, every: string, domain = "shop"): Series[] => [

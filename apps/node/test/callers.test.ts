@@ -69,7 +69,7 @@ it("outbound-only nodes join with a token and replicate in both directions", asy
   await b.linkIs(laptop, "away");
   expect(await a.status()).toMatchObject({
     health: "ok",
-    verdict: expect.stringMatching(/^In sync with all 3 partners/),
+    verdict: expect.stringMatching(/^In sync with 3 of 4 partners \(anna-laptop is not connected\)/),
   });
   expect((await a.run("doctor")).exitCode).toBe(0);
   const { body: metrics } = await fetchOnce({ socketPath: a.socketPath, path: "/metrics" });

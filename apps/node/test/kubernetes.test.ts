@@ -181,19 +181,15 @@ describe("a three-node cluster from the manifest", () => {
   it("a rolling restart under load rejects no request", async () => {
     /** The pods to which the service routes clients. A change takes a second to propagate. */
     const endpoints = new Set(pods);
-    const tokens = new Map<Pod, string>();
-    for (const pod of pods)
-      tokens.set(
-        pod,
-        (await pod.exec("token", "create", "shop", "--scope", "write")).stdout.trim().split("\n")[0] ?? "",
-      );
+    const created = await (pods[0] as Pod).exec("token", "create", "shop", "--scope", "write", "--everywhere");
+    const [token = ""] = created.stdout.trim().split("\n");
     const refused: string[] = [];
     let answered = 0;
     let isOver = false;
     const client = async (agent: Agent) => {
       for (let turn = 0; !isOver; turn += 1) {
         const pod = [...endpoints][turn % endpoints.size] as Pod;
-        const found = await write(pod.portOf("api"), tokens.get(pod) ?? "", agent).catch(String);
+        const found = await write(pod.portOf("api"), token, agent).catch(String);
         if (found === 201) answered += 1;
         else refused.push(`${pods.indexOf(pod)}: ${found}`);
       }

@@ -1,4 +1,4 @@
-export { membershipPath, replicationOf } from "@concordat/cluster/files";
+export { clusterSettingsPath, membershipPath, replicationOf } from "@concordat/cluster/files";
 export { derivedUuid } from "@concordat/import/write";
 export {
   beginUnfinished,
@@ -13,3 +13,4 @@ export { giveToOwner } from "./files/give-to-owner.js";
 export { namedFile } from "./files/named-file.js";
 export { readRunningConfig } from "./files/running-config.js";
 export { TokenDirectory } from "./token/token-directory.js";
+export { listTokens, newToken } from "./token/token-records.js";

@@ -1,4 +1,5 @@
-export { membershipPath, sitesPath } from "@concordat/cluster/files";
+export { clusterSettingsPath, membershipPath, sitesPath } from "@concordat/cluster/files";
+export { readClusterTokens } from "@concordat/cluster/stored";
 export { lastBackupIn, removeUnfinishedBackups } from "./database/backup-folder.js";
 export { lastNotedBackup, noteBackupByHand } from "./database/backup-record.js";
 export { compactStopped, type NodeCompactOutcome } from "./database/compact-node.js";

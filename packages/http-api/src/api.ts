@@ -40,7 +40,7 @@ export const createApi = (options: ApiOptions): Hono => {
     heartbeatIntervalMs: HTTP_LIMITS.heartbeatIntervalMs,
     log: SILENT_LOG,
     isStopping: () => false,
-    status: () => statusJson(options.replica.status(), options.version),
+    status: (detail) => statusJson(options.replica.status(), options.version, undefined, detail),
     ...options,
   };
   const app = new Hono();

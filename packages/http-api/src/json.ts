@@ -46,6 +46,7 @@ export {
   DEFAULT_THRESHOLDS,
   type NodeFacts,
   type PinFacts,
+  type SiteFacts,
   type Thresholds,
   type TokenFacts,
   type TopologyBackupFacts,
@@ -66,6 +67,7 @@ export {
   type Step,
   type Way,
 } from "./health/remedy.js";
+export { intervalText } from "./health/silent-sites.js";
 export { areasText } from "./health/site-conditions.js";
 export type {
   DeletedEntryJson,
@@ -77,7 +79,7 @@ export type {
   RevertOutcomeJson,
   TransactionNameJson,
 } from "./history/history-json.js";
-export type { SiteContactJson } from "./status/site-shape.js";
+export type { SiteContactJson, SiteJson, SitesJson } from "./status/site-shape.js";
 export {
   type CatchingUpJson,
   type CertificateJson,
@@ -91,6 +93,7 @@ export {
   type RefreshJson,
   type RefusedConnectionJson,
   type RenewalJson,
+  type StatusDetail,
   type StatusJson,
   statusJson,
 } from "./status/status-json.js";

@@ -8,7 +8,7 @@ import { freePort } from "../testing/free-port.js";
 import { fetchOnce } from "../testing/http.js";
 import type { TestNode } from "../testing/node.js";
 import { createCaller, createNode, createPair, createSyncedPair } from "../testing/nodes.js";
-import { holdsItsPart, startHeadquarters, startShop } from "../testing/sites.js";
+import { holdsItsPart, joinShop, startHeadquarters, startShop } from "../testing/sites.js";
 import { throttleTo } from "../testing/throttle.js";
 import { CERTIFICATE_SITUATIONS } from "./certificate-situations.js";
 import type { Situation } from "./follow-remedy.js";
@@ -33,6 +33,15 @@ const onFullDisk = async (): Promise<Situation> => {
     precious.push(JSON.parse(answer.body).uuid);
   }
   return { node, precious, acts: { "make-room": () => disk.freeSpace(node.process.pid ?? 0) }, release: disk.remove };
+};
+
+/** Sets up a shop that is expected every second, and is switched off. */
+const silentShop = async (): Promise<Situation> => {
+  const node = await createNode();
+  await node.start();
+  const shop = await joinShop(node, "shop-1");
+  await node.json("members", "set", "shop-1", "--expect-every", "1s");
+  return { node, acts: { "make-reachable": () => shop.start() } };
 };
 
 const removedMember = async (): Promise<Situation> => {
@@ -215,6 +224,7 @@ export const NODE_SITUATIONS: Readonly<Record<Exclude<OtherCode, "writes-left-ou
       return { node: copy, others: [a, till], precious };
     },
   ],
+  "site-silent": [silentShop, silentShop],
   "writes-waiting": [
     async () => {
       const { a, b, parcel, shop } = await withWaitingWrite();

@@ -1,4 +1,4 @@
-import type { EntryJson } from "@concordat/http-api/json";
+import type { EntryJson, SiteJson, SitesJson } from "@concordat/http-api/json";
 import { expect } from "vitest";
 import { eventually } from "./eventually.js";
 import type { TestNode } from "./node.js";
@@ -35,6 +35,16 @@ export const startHeadquarters = async (): Promise<[TestNode, TestNode]> => {
   await Promise.all([a.start(), b.start()]);
   expect(await b.run("join", (await a.json<{ token: string }>("invite")).token)).toMatchObject({ exitCode: 0 });
   return [a, b];
+};
+
+/** Waits until a full node reports a site as `isExpected` wants it, and returns that report. */
+export const siteIs = async (
+  node: TestNode,
+  name: string,
+  isExpected: (site: SiteJson) => boolean,
+): Promise<SiteJson> => {
+  const read = async () => (await node.ask<SitesJson>("GET", "/v1/sites")).sites.find((site) => site.name === name);
+  return (await eventually(read, (site) => site !== undefined && isExpected(site), 60_000)) as SiteJson;
 };
 
 /** Waits until a shop has exactly the entries that a full node has in the shop's areas. */

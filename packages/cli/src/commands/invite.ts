@@ -1,13 +1,14 @@
 import type { Command } from "@commander-js/extra-typings";
 import { parseCallerName, parseDuration } from "@concordat/config";
 import type { InvitationJson, InviteAnswer, MembersAnswer } from "@concordat/daemon";
-import { areasText } from "@concordat/http-api/json";
+import { areasText, intervalText } from "@concordat/http-api/json";
 import { localTimeText } from "@concordat/replica/text";
 import { CommandError, formatEntries } from "@concordat/system";
 import { formatTable } from "../terminal/table.js";
 import { typedOrigin, usageError } from "../terminal/usage-error.js";
 import { areasOrNone, GIVES_HELP, parseAreaList } from "./area-options.js";
 import { defineCommand } from "./command-context.js";
+import { EXPECT_EVERY_HELP, parseExpectEvery } from "./expect-every.js";
 import { withMembers } from "./with-members.js";
 
 const timeText = (at: string): string => localTimeText(Date.parse(at) * 1_000);
@@ -41,15 +42,16 @@ export const addInvite = (program: Command): void => {
     .option(
       "--attribute <name>",
       "The attribute that holds an entry's area (the partition key). Defaults to the attribute that other sites use, or to area.",
-    );
+    )
+    .option("--expect-every <duration>", EXPECT_EVERY_HELP);
   const example = "concordat invite --ttl 15m\nconcordat invite --name shop-7 --reads all,shop-7 --writes shop-7";
   defineCommand(invite, example, async (context, options) => {
-    const { origin, name, ttl, requireApproval, readOnly, reads, attribute } = options;
+    const { origin, name, ttl, requireApproval, readOnly, reads, attribute, expectEvery } = options;
     const writes = areasOrNone(options.writes);
     const gives = areasOrNone(options.gives);
-    if (reads === undefined && (writes ?? gives ?? attribute) !== undefined)
+    if (reads === undefined && (writes ?? gives ?? attribute ?? expectEvery) !== undefined)
       throw usageError(
-        "--writes, --gives and --attribute apply only to a site.",
+        "--writes, --gives, --attribute and --expect-every apply only to a site.",
         "Use --reads to list the areas that the site holds.",
       );
     if (readOnly && writes?.length) throw usageError("--read-only cannot be combined with --writes.");
@@ -64,6 +66,7 @@ export const addInvite = (program: Command): void => {
       writes,
       gives,
       attribute,
+      expectEveryMs: parseExpectEvery(expectEvery ?? "never") || undefined,
     };
     const [{ removal }, answer] = await withMembers(context, async (daemon) => [
       await daemon.json<MembersAnswer>({ method: "GET", path: "/v1/admin/members" }),
@@ -95,11 +98,12 @@ export const addInvite = (program: Command): void => {
 
 const GIVES_HINT = "This site can move its entries to any area. To limit that, pass --gives.";
 
-const siteLines = ({ site, entriesWithoutArea: count = 0 }: InviteAnswer): readonly string[] => {
+const siteLines = ({ site, expectEverySeconds, entriesWithoutArea: count = 0 }: InviteAnswer): readonly string[] => {
   if (site === undefined) return [];
   const unplaced = `${formatEntries(count)} ${count === 1 ? "has" : "have"} no string value in ${site.attribute}, so no site will receive ${count === 1 ? "it" : "them"}.`;
   return [
     `The site ${areasText(site)}.`,
+    ...(expectEverySeconds ? [`It is expected to connect every ${intervalText(expectEverySeconds * 1_000)}.`] : []),
     ...(count > 0 ? [unplaced] : []),
     ...(site.writes.length > 0 && site.gives === undefined ? [GIVES_HINT] : []),
   ];
@@ -128,10 +132,15 @@ const addList = (invite: Command): void => {
     );
     if (invitations.length === 0)
       return { json: [], notes: ["There are no invitations. To create one, run: concordat invite"] };
-    const rows = invitations.map(({ id, expiresAt, usedBy }) => [id, timeText(expiresAt), usedBy ?? "unused"]);
+    const rows = invitations.map(({ id, expiresAt, usedBy, name = "" }) => [
+      id,
+      timeText(expiresAt),
+      usedBy ?? "unused",
+      name,
+    ]);
     return {
       json: invitations,
-      lines: formatTable([["ID", "EXPIRES", "USED BY"], ...rows], context.terminal.style.width),
+      lines: formatTable([["ID", "EXPIRES", "USED BY", "NAME"], ...rows], context.terminal.style.width),
     };
   });
 };

@@ -1,21 +1,23 @@
 import type { MemberJson, MembersAnswer } from "@concordat/daemon";
-import { areasText } from "@concordat/http-api/json";
 import { localTimeText } from "@concordat/replica/text";
 import { formatDuration } from "@concordat/system";
-import { printable } from "../terminal/printable.js";
 import { formatTable } from "../terminal/table.js";
+import { areasCell, type ContactedSite, siteLines } from "./site-lines.js";
 
 /** Members exchange reports more often than this, so an older report means that the node is offline. */
 export const REPORT_FRESH_MS = 60_000;
 
-/** Formats a table of the members, followed by one line for each action that an operator has to take. */
+/** Formats a table of the full nodes and one of the sites, followed by one line for each action that an operator has to take. */
 export const memberLines = (
   { members, waiting, approved = [], recoveries, isInUseElsewhere, original, removal }: MembersAnswer,
   nowMs: number,
   width?: number,
 ): string[] => {
-  const hasSites = members.some(({ site }) => site !== undefined);
-  const rows = members.map((member) => [
+  // Sites and older daemons have no contact details, and list sites in the first table.
+  const sites = members.filter((member): member is ContactedSite => member.contact !== undefined);
+  const others = members.filter(({ contact }) => contact === undefined);
+  const hasSites = others.some(({ site }) => site !== undefined);
+  const rows = others.map((member) => [
     nameOf(member),
     member.id,
     member.site ? "site" : member.role,
@@ -24,13 +26,12 @@ export const memberLines = (
     member.report?.version ?? "",
     member.report?.certificateEnds.slice(0, 10) ?? "",
     pullsFrom(member),
-    ...(hasSites
-      ? [member.isRetiring ? "none (retiring)" : member.site ? printable(areasText(member.site)) : "all areas"]
-      : []),
+    ...(hasSites ? [areasCell(member)] : []),
   ]);
   const header = ["ORIGIN", "ID", "ROLE", "STATE", "ATTENTION", "VERSION", "CERTIFICATE UNTIL", "PULLS FROM"];
   return [
     ...(rows.length === 0 ? [] : formatTable([hasSites ? [...header, "AREAS"] : header, ...rows], width)),
+    ...(sites.length === 0 ? [] : ["", ...siteLines(sites, nowMs, width)]),
     ...(removal ? [removalLine(removal)] : []),
     ...waiting.map((name) => `${name} is waiting for approval. To admit it, run: concordat members approve ${name}`),
     ...approved.map((name) => `${name} is approved, and will join the next time it connects.`),

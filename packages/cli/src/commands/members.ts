@@ -16,7 +16,7 @@ import { withMembers } from "./with-members.js";
 export const addMembers = (program: Command): void => {
   const members = program
     .command("members")
-    .description("List the nodes in the cluster, their state, and the nodes that each one pulls from.")
+    .description("List the nodes in the cluster, their state, and when and where each site was last seen.")
     .option("--watch", "Keep updating until interrupted.");
   defineCommand(members, "concordat members --watch", async (context, { watch }) => {
     const read = async (): Promise<Answer> => membersAnswer(context, await withMembers(context, readMembers));

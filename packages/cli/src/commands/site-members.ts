@@ -1,17 +1,19 @@
 import type { Command } from "@commander-js/extra-typings";
-import type { MemberJson, SiteAnswer } from "@concordat/daemon";
-import { areasText } from "@concordat/http-api/json";
-import { formatDuration } from "@concordat/system";
+import type { MemberJson, MemberSettingsRequest, MembersAnswer, SiteAnswer } from "@concordat/daemon";
+import { areasText, intervalText } from "@concordat/http-api/json";
+import { formatCount, formatDuration } from "@concordat/system";
 import { printable } from "../terminal/printable.js";
 import { usageError } from "../terminal/usage-error.js";
 import { areasOrNone, GIVES_HELP, parseAreaList } from "./area-options.js";
 import { type CommandContext, defineCommand } from "./command-context.js";
+import { EXPECT_EVERY_HELP, parseExpectEvery } from "./expect-every.js";
 import { REPORT_FRESH_MS } from "./member-lines.js";
 import { withMembers } from "./with-members.js";
 
 /** Adds the subcommands of `members` that apply only to sites. */
 export const addSiteMembers = (members: Command): void => {
   addSetAreas(members);
+  addSet(members);
   addRetire(members);
 };
 
@@ -43,6 +45,34 @@ const addSetAreas = (members: Command): void => {
   });
 };
 
+const addSet = (members: Command): void => {
+  const command = members
+    .command("set")
+    .summary("Set how often sites are expected to connect")
+    .description(
+      "Set how often sites are expected to connect. Every full node reports the condition site-silent for a site that stays offline for longer.",
+    )
+    .argument("[sites...]", "The sites' names, or their IDs from `concordat members`.")
+    .requiredOption("--expect-every <duration>", EXPECT_EVERY_HELP)
+    .option("--all-sites", "Change every current site. Sites that join later are not affected.");
+  const example =
+    "concordat members set shop-7 --expect-every 12h\nconcordat members set --all-sites --expect-every 3d";
+  defineCommand(command, example, async (context, { allSites = false, expectEvery }, names) => {
+    if (names.length > 0 === allSites) throw usageError("Either name one or more sites, or pass --all-sites.");
+    const expectEveryMs = parseExpectEvery(expectEvery);
+    const body: MemberSettingsRequest = { ...(allSites ? { allSites } : { names }), expectEveryMs };
+    const answer = await change<MembersAnswer>(context, "set", body);
+    const count = allSites ? answer.members.filter(({ site }) => site).length : names.length;
+    const subject =
+      names.length === 1 ? `The site ${names[0]}` : `${formatCount(count)} ${count === 1 ? "site" : "sites"}`;
+    const effect =
+      expectEveryMs === 0
+        ? "may now stay offline for any time"
+        : `will be reported as silent after ${intervalText(expectEveryMs)} offline`;
+    return { json: [answer], says: [`${subject} ${effect}.`] };
+  });
+};
+
 const addRetire = (members: Command): void => {
   const command = members
     .command("retire")
@@ -64,12 +94,15 @@ const addRetire = (members: Command): void => {
   });
 };
 
-const change = (context: CommandContext, action: string, body: object): Promise<SiteAnswer> =>
+const change = <T = SiteAnswer>(context: CommandContext, action: string, body: object): Promise<T> =>
   withMembers(context, (daemon) => daemon.json({ method: "POST", path: `/v1/admin/members/${action}`, body }));
 
-const silenceWarning = ({ origin, report }: MemberJson, consequence: string): string[] => {
-  if (report === undefined) return [`Warning: this node has not heard from ${origin} since it started. ${consequence}`];
-  const silentMs = Date.now() - Date.parse(report.at);
-  if (silentMs < REPORT_FRESH_MS) return [];
+const silenceWarning = ({ contact, origin, report }: MemberJson, consequence: string): string[] => {
+  if (contact?.isOnline) return [];
+  // Older daemons know only the site's own last report.
+  const seenAt = contact ? contact.lastSeenAt : report?.at;
+  if (seenAt === undefined) return [`Warning: this node has not heard from ${origin}. ${consequence}`];
+  const silentMs = Date.now() - Date.parse(seenAt);
+  if (contact === undefined && silentMs < REPORT_FRESH_MS) return [];
   return [`Warning: ${origin} was last heard from ${formatDuration(silentMs)} ago. ${consequence}`];
 };

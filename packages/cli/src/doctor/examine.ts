@@ -1,7 +1,13 @@
 import { type Config, formatIssue } from "@concordat/config";
 import type { NodeStatus } from "@concordat/daemon";
 import { loadConfig, namedFile, readConfigFile, readRunningConfig } from "@concordat/daemon/files";
-import { membershipPath, type PartnersOfFiles, partnersOfFiles, sitesPath } from "@concordat/daemon/stopped";
+import {
+  clusterSettingsPath,
+  membershipPath,
+  type PartnersOfFiles,
+  partnersOfFiles,
+  sitesPath,
+} from "@concordat/daemon/stopped";
 import { VERSION } from "@concordat/daemon/version";
 import {
   type Condition,
@@ -109,13 +115,15 @@ const knownPartners = async (config: Config): Promise<PartnersOfFiles & { readon
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     if (isDenied(error)) return { config, memberOrigins: new Set(), unusable: [] };
-    // A node does not need to rejoin after losing its sites file, because the other members send that data again.
-    const isOfSites = error.message.includes(sitesPath(config.dbPath));
-    const path = (isOfSites ? sitesPath : membershipPath)(config.dbPath);
+    // A node does not need to rejoin after losing its sites or settings, because the other members send them again.
+    const resent = [sitesPath, clusterSettingsPath]
+      .map((pathIn) => pathIn(config.dbPath))
+      .find((one) => error.message.includes(one));
+    const path = resent ?? membershipPath(config.dbPath);
     const remedy = oneWay(
       runProgram("mv", path, freeName(`${path}.unusable`)),
       run("server"),
-      ...(isOfSites ? [] : [runOn("another member", "invite"), run("join", "TOKEN")]),
+      ...(resent ? [] : [runOn("another member", "invite"), run("join", "TOKEN")]),
     );
     const unusable = [found("membership-unusable", path, error.message, remedy)];
     return { config, memberOrigins: new Set(), unusable };

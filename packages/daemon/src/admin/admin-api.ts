@@ -13,6 +13,7 @@ import type { DiscardedFiles } from "../database/discarded-files.js";
 import type { PlaceContext } from "../database/former-content.js";
 import type { Logger } from "../log/logger.js";
 import type { Reload } from "../reload/reload.js";
+import type { TokenDirectory } from "../token/token-directory.js";
 import { type BackupContext, backupRoutes } from "./backup-routes.js";
 import { importRoutes } from "./import-routes.js";
 import { type JobControl, jobResponse } from "./job-response.js";
@@ -21,6 +22,7 @@ import { readBody } from "./read-body.js";
 import { renewalAnswer } from "./renewal-json.js";
 import { ruleRoutes } from "./rule-routes.js";
 import type { StopRequests } from "./stop-requests.js";
+import { tokenRoutes } from "./token-routes.js";
 
 export interface AdminContext extends BackupContext {
   readonly replica: Replica;
@@ -29,6 +31,7 @@ export interface AdminContext extends BackupContext {
   readonly certificates: NodeCertificates | undefined;
   /** Present only if `[replication]` is configured. */
   readonly membership: MembershipService | undefined;
+  readonly tokens: TokenDirectory;
   readonly discardedFiles: DiscardedFiles;
   /** Resolves once the import records are ready for use. */
   readonly imports: Promise<void>;
@@ -93,6 +96,7 @@ export const createAdminApi = (context: AdminContext): Hono => {
   app.route("/", backupRoutes(context));
   app.route("/", importRoutes(replica, imports));
   app.route("/", ruleRoutes(replica, membership));
+  app.route("/", tokenRoutes(context.tokens, membership?.tokens));
   app.post("/compare", async (c) => {
     const { with: partner } = await readBody(c.req.raw, COMPARE, '{"with": "repl://…"}, with the origin of a partner');
     return job(async (control) => {

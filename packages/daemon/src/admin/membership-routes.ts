@@ -14,18 +14,18 @@ import {
   type Areas,
   type Invitation,
   isRetiring,
-  MembershipError,
   type MembershipService,
   type OwnRemoval,
   RETIRED_RIGHTS,
   type SeenMember,
 } from "@concordat/membership";
 import type { Replica } from "@concordat/replica";
-import { CommandError } from "@concordat/system";
 import { Hono } from "hono";
 import * as v from "valibot";
 import type { JobControl } from "./job-response.js";
+import { asProblem } from "./membership-problem.js";
 import { readBody } from "./read-body.js";
+import { contactJson } from "./site-json.js";
 
 /** The response of `GET /v1/admin/members`, and the output of `concordat members --json`. */
 export interface MembersAnswer {
@@ -170,7 +170,8 @@ export const membershipRoutes = (
     const { name, origin } = await readBody(c.req.raw, RENAME, '{"name": "repl://…", "origin": "repl://…"}');
     const parsed = parseOrigin(origin);
     if (!parsed.ok) throw new Problem("invalid_body", `${origin} is not a valid origin: ${parsed.reason}.`);
-    await asProblem(() => service.rename(name, parsed.origin.text));
+    const byHand = "Change the origin in server.toml manually, then run `concordat reload`.";
+    await asProblem(() => service.rename(name, parsed.origin.text), byHand);
     return c.json(members());
   });
   const siteAnswer = (name: string): SiteAnswer => ({ member: memberJson(service.member(name)) });
@@ -187,13 +188,19 @@ export const membershipRoutes = (
     await asProblem(() => service.setAreas(name, RETIRED_RIGHTS));
     return c.json(siteAnswer(name));
   });
+  app.post("/members/set", async (c) => {
+    const shape = '{"names": ["shop-7"], "expectEveryMs": 43200000}, or with "allSites": true instead of the names';
+    const { names = "all", expectEveryMs } = await readBody(c.req.raw, SETTINGS, shape);
+    await asProblem(() => service.expectEvery(names, expectEveryMs));
+    return c.json(members());
+  });
   app.get("/areas", async (c) => c.json(await listAreas(service, replica)));
   app.get("/invitations", (c) => c.json({ invitations: service.invitations.map(invitationJson) }));
   app.post("/invitations", async (c) => {
     const { readOnly, ...options } = await readBody(
       c.req.raw,
       INVITE,
-      '{"ttlMs": 3600000, "origin": "repl://…", "name": "anna-laptop", "readOnly": false, "reads": ["all"], "writes": [], "attribute": "area"}, in which every field is optional and ttlMs is at most 7 days',
+      '{"ttlMs": 3600000, "origin": "repl://…", "name": "anna-laptop", "readOnly": false, "reads": ["all"], "writes": [], "attribute": "area", "expectEveryMs": 43200000}, in which every field is optional and ttlMs is at most 7 days',
     );
     const { token, invitation } = await asProblem(() =>
       inviteNode(service, replica, { ...definedOf(options), ...(readOnly === true && { role: "reader" as const }) }),
@@ -207,7 +214,7 @@ export const membershipRoutes = (
   });
   app.delete("/invitations/:id", async (c) => {
     const revoked = service.revokeInvitation(c.req.param("id"));
-    await service.storeInvitations();
+    await asProblem(() => service.storeInvitations());
     return c.json({ revoked });
   });
   app.post("/join", async (c) => {
@@ -221,6 +228,14 @@ const NAME = v.object({ name: v.string() });
 const RENAME = v.object({ name: v.string(), origin: v.string() });
 const AREA_LIST = v.optional(v.array(v.string()));
 const AREAS = v.strictObject({ name: v.string(), reads: AREA_LIST, writes: AREA_LIST, gives: AREA_LIST });
+const SETTINGS = v.pipe(
+  v.strictObject({
+    names: v.optional(v.pipe(v.array(v.string()), v.nonEmpty())),
+    allSites: v.optional(v.boolean()),
+    expectEveryMs: v.number(),
+  }),
+  v.check(({ names, allSites = false }) => (names !== undefined) !== allSites),
+);
 const INVITE = v.object({
   name: v.optional(
     v.pipe(
@@ -242,6 +257,7 @@ const INVITE = v.object({
   writes: AREA_LIST,
   gives: AREA_LIST,
   attribute: v.optional(v.string()),
+  expectEveryMs: v.optional(v.number()),
 });
 const JOIN = v.object({
   token: v.string(),
@@ -251,20 +267,6 @@ const JOIN = v.object({
 
 const definedOf = <T extends object>(options: T): { [K in keyof T]?: Exclude<T[K], undefined> } =>
   Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as never;
-
-const asProblem = async <T>(work: () => Promise<T>): Promise<T> => {
-  try {
-    return await work();
-  } catch (error) {
-    if (error instanceof MembershipError) throw new Problem("membership_refused", error.message, { cause: error });
-    // A `CommandError` here means that the new origin could not be written to server.toml.
-    if (error instanceof CommandError) {
-      const { message, remedy = "Change the origin in server.toml manually, then run `concordat reload`." } = error;
-      throw new Problem("membership_refused", `${message} ${remedy}`, { cause: error });
-    }
-    throw error;
-  }
-};
 
 const memberJson = ({
   key,
@@ -277,6 +279,7 @@ const memberJson = ({
   joinedAtMs,
   certificates,
   report,
+  contact,
 }: SeenMember): MemberJson => ({
   id: key.slice(0, 8),
   ...(origin !== undefined && { origin }),
@@ -284,6 +287,7 @@ const memberJson = ({
   role,
   ...(site && { site }),
   ...(site && isRetiring(site) && { isRetiring: true }),
+  ...(contact && { contact: contactJson(contact) }),
   isSelf,
   ...(answers !== undefined && !isSelf && { answers }),
   ...(joinedAtMs > 0 && { joinedAt: new Date(joinedAtMs).toISOString() }),
@@ -308,6 +312,8 @@ const invitationJson = ({
   role,
   requiresApproval = false,
   site,
+  name,
+  expectEveryMs,
   usedBy,
 }: Invitation): InvitationJson => ({
   id,
@@ -315,5 +321,7 @@ const invitationJson = ({
   readOnly: site ? site.writes.length === 0 : role === "reader",
   requiresApproval,
   ...(site && { site }),
+  ...(name !== undefined && { name }),
+  ...(expectEveryMs !== undefined && { expectEverySeconds: expectEveryMs / 1_000 }),
   ...(usedBy !== undefined && { usedBy }),
 });

@@ -8,6 +8,7 @@ import {
   type NodeStatusJson,
   type PinFacts,
   type RefusedConnectionJson,
+  type StatusDetail,
   statusJson,
   type Thresholds,
 } from "@concordat/http-api/json";
@@ -48,9 +49,9 @@ export interface NodeStatusSources {
   readonly node: NodeDescription;
 }
 
-export const nodeStatus = ({ replica, refused, node }: NodeStatusSources): NodeStatus => {
+export const nodeStatus = ({ replica, refused, node }: NodeStatusSources, detail?: StatusDetail): NodeStatus => {
   const refusedConnections = refused.list();
-  const { partners, ...status } = statusJson(replica.status(), node.version, factsOf(node, refusedConnections));
+  const { partners, ...status } = statusJson(replica.status(), node.version, factsOf(node, refusedConnections), detail);
   const { certificates } = node;
   const discardedFiles = node.discardedFiles.paths;
   const renewal = certificates && renewalJson(certificates);
@@ -73,6 +74,7 @@ const factsOf = (node: NodeDescription, refused: readonly RefusedConnection[]): 
   const { certificates, clients, file, membership, origin, room, startedAtMs, thresholds, version, watch } = node;
   const nowMs = Date.now();
   const { copiedCallers = [], isCopied = false, original, removal, succession } = membership?.service ?? {};
+  const { fleet = [], otherAdministrator } = membership?.service ?? {};
   const pinFacts = (one: string): PinFacts => {
     const isMember = membership?.memberOrigins.has(one) === true;
     const isOutdated = !isMember && certificates?.partners.isOutdated(one) === true;
@@ -88,6 +90,8 @@ const factsOf = (node: NodeDescription, refused: readonly RefusedConnection[]): 
     ...(certificates && { certificate: certificates.identity.certificate }),
     pins: new Map(certificates?.partners.origins.map((one) => [one, pinFacts(one)])),
     ...(membership && { occasional: membership.occasionalPartners }),
+    ...(fleet.length > 0 && { sites: fleet.map(({ name, contact }) => ({ name, ...contact })) }),
+    ...(otherAdministrator !== undefined && { administrator: otherAdministrator }),
     refused,
     isDiskFull: room.isFull,
     ...(node.backups && { backups: node.backups }),

@@ -3,9 +3,11 @@ import { type BindAddress, type Config, isLoopbackHost } from "@concordat/config
 import { type createApi, guardApi, type KnownHost, problemOfError, problemResponse } from "@concordat/http-api";
 import type { TokenFacts } from "@concordat/http-api/json";
 import { type HttpServer, listenHttp } from "@concordat/http-api/server";
-import { TokenCheck } from "@concordat/http-api/tokens";
+import { TokenCheck, type TokenStore } from "@concordat/http-api/tokens";
+import type { ClusterTokens } from "@concordat/membership";
 import type { Logger } from "../log/logger.js";
 import { TokenDirectory } from "../token/token-directory.js";
+import { recordOfClusterToken } from "../token/token-records.js";
 import { tokensThatEnd } from "../token/tokens-that-end.js";
 import { type ApiTls, readApiTls } from "./api-tls.js";
 
@@ -26,11 +28,18 @@ export interface ApiListener {
   readonly tokens: readonly TokenFacts[];
 }
 
+interface ApiListenerParts {
+  readonly api: ReturnType<typeof createApi>;
+  readonly logger: Logger;
+  /** Present only if `[replication]` is configured. */
+  readonly clusterTokens: ClusterTokens | undefined;
+}
+
 /** Serves the data API over TCP to clients that present a token. */
 export const listenForClients = async (
   config: Config,
   bindAddress: BindAddress,
-  { api, logger }: { readonly api: ReturnType<typeof createApi>; readonly logger: Logger },
+  { api, logger, clusterTokens }: ApiListenerParts,
 ): Promise<ApiListener> => {
   let { api: settings } = config;
   let tls = await readApiTls(settings);
@@ -38,7 +47,15 @@ export const listenForClients = async (
   const onNoteFailed = (err: unknown): void =>
     logger.warn({ event: "token_use_not_noted", err }, "failed to record the last use of a token");
   const directory = new TokenDirectory(config.dbPath);
-  const tokens = new TokenCheck(directory, () => Date.now(), onNoteFailed);
+  const store: TokenStore = {
+    find: (name) => directory.find(name),
+    findEverywhere: (sha256) => {
+      const token = clusterTokens?.find(sha256);
+      return token && recordOfClusterToken(token);
+    },
+    noteUse: (name, at) => directory.noteUse(name, at),
+  };
+  const tokens = new TokenCheck(store, () => Date.now(), onNoteFailed);
   const isKnownHost: KnownHost = (host) =>
     isLoopbackHost(host) || host === settings.proxyHost || (tls?.isNamed(host) ?? false);
   const server = await listenHttp(
@@ -78,7 +95,7 @@ export const listenForClients = async (
       return tls?.certificate;
     },
     readTokens: async () => {
-      tokenFacts = await tokensThatEnd(directory, tokens);
+      tokenFacts = await tokensThatEnd(directory, tokens, clusterTokens?.all.map(recordOfClusterToken) ?? []);
     },
     get tokens() {
       return tokenFacts;

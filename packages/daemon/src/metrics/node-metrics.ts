@@ -1,7 +1,9 @@
 import type { ObserveRequest } from "@concordat/http-api";
+import type { SiteJson } from "@concordat/http-api/json";
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
 import type { NodeStatus } from "../admin/node-status.js";
 import type { ObserveCommit } from "../database/timed-storage.js";
+import { type ScrapedSites, SITE_METRICS } from "./site-metrics.js";
 import { STATUS_METRICS, type StatusMetric } from "./status-metrics.js";
 
 /** The node's Prometheus metrics. Counters are updated by events, and gauges are read on each scrape. */
@@ -17,6 +19,7 @@ export interface NodeMetrics {
 
 export interface MetricSources {
   readonly status: () => NodeStatus;
+  readonly sites?: () => readonly SiteJson[];
   /** Returns the number of unresolved conflicts. */
   readonly countConflicts: () => Promise<number>;
 }
@@ -55,6 +58,7 @@ export const createNodeMetrics = (): NodeMetrics => {
   });
   /** The status snapshot that all metrics in one scrape share. */
   let scraped: NodeStatus | undefined;
+  let scrapedSites: ScrapedSites | undefined;
   return {
     observeCommit: (seconds, error) => {
       if (error === undefined) commits.observe(seconds);
@@ -62,15 +66,21 @@ export const createNodeMetrics = (): NodeMetrics => {
     },
     observeRequest: ({ seconds, ...labels }) => requests.observe(labels, seconds),
     observeRefusal: (code) => refusals.inc({ code }),
-    serve: ({ status, ...sources }) => {
+    serve: ({ status, sites, ...sources }) => {
       const ofScrape = (): NodeStatus => {
         scraped ??= status();
         return scraped;
       };
       registerSources(registry, { ...sources, status: ofScrape });
+      const sitesOfScrape = (): ScrapedSites => {
+        scrapedSites ??= { domainUuid: ofScrape().domainUuid, sites: sites?.() ?? [] };
+        return scrapedSites;
+      };
+      for (const metric of SITE_METRICS) registerStatusMetric(registry, metric, sitesOfScrape);
     },
     text: async () => {
       scraped = undefined;
+      scrapedSites = undefined;
       return withoutGaugesCalledTotal(await registry.metrics());
     },
   };
@@ -96,10 +106,10 @@ const registerSources = (registry: Registry, { status, countConflicts }: MetricS
   });
 };
 
-const registerStatusMetric = (
+const registerStatusMetric = <Source>(
   registry: Registry,
-  { name, help, kind, labels, read }: StatusMetric,
-  status: () => NodeStatus,
+  { name, help, kind, labels, read }: StatusMetric<Source>,
+  status: () => Source,
 ): void => {
   const options = { name, help, labelNames: labels, registers: [registry] };
   if (kind === "gauge") {

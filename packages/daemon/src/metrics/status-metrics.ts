@@ -1,12 +1,12 @@
 import { isWell } from "@concordat/http-api/json";
 import type { CertificateJson, NodePartnerJson, NodeStatus } from "../admin/node-status.js";
 
-export interface StatusMetric {
+export interface StatusMetric<Source = NodeStatus> {
   readonly name: string;
   readonly help: string;
   readonly kind: "gauge" | "counter";
   readonly labels: readonly string[];
-  readonly read: (status: NodeStatus) => readonly Sample[];
+  readonly read: (source: Source) => readonly Sample[];
 }
 
 export interface Sample {
@@ -46,10 +46,10 @@ const ofPartners = (
   read: ({ partners }) => partners.flatMap((partner) => sample(value(partner), { partner: partner.origin })),
 });
 
-const sample = (value: number | undefined, labels?: Sample["labels"]): Sample[] =>
+export const sample = (value: number | undefined, labels?: Sample["labels"]): Sample[] =>
   value === undefined ? [] : [{ value, ...(labels && { labels }) }];
 
-const seconds = (time: string | undefined): number | undefined =>
+export const seconds = (time: string | undefined): number | undefined =>
   time === undefined ? undefined : Date.parse(time) / 1_000;
 
 const lastExpiry = (certificates: readonly CertificateJson[]): number | undefined =>

@@ -82,6 +82,8 @@ export class TokenDirectory {
   }
 
   async noteUse(name: string, at: Date): Promise<void> {
+    // A node that accepts only cluster tokens has no directory yet.
+    await mkdir(this.#directory, { recursive: true, mode: 0o700 });
     await writeFile(this.#usedFile(name), at.toISOString(), { mode: 0o600 });
   }
 
@@ -124,5 +126,6 @@ const isTime = (text: unknown): boolean =>
 const recordIn = (content: unknown): TokenRecord | undefined => {
   const record: TokenRecord = Object(content);
   const isRecord = isTokenName(record.name) && isTokenScope(record.scope) && /^[0-9a-f]{64}$/.test(record.sha256);
-  return isRecord ? record : undefined;
+  const { everywhere: _, ...local } = record;
+  return isRecord ? local : undefined;
 };

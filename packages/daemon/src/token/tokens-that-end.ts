@@ -1,5 +1,5 @@
 import type { TokenFacts } from "@concordat/http-api/json";
-import type { TokenCheck } from "@concordat/http-api/tokens";
+import { type TokenCheck, type TokenRecord, tokenUseKey } from "@concordat/http-api/tokens";
 import type { TokenDirectory } from "./token-directory.js";
 
 /**
@@ -9,13 +9,15 @@ import type { TokenDirectory } from "./token-directory.js";
 export const tokensThatEnd = async (
   directory: TokenDirectory,
   check: Pick<TokenCheck, "refusedAtMs">,
+  ofCluster: readonly TokenRecord[],
 ): Promise<readonly TokenFacts[]> => {
-  const records = await directory.list().catch(() => []);
+  const records = [...(await directory.list().catch(() => [])), ...ofCluster];
   const names = new Set(records.map(({ name }) => name));
-  const facts = records.map(async ({ name, scope, createdAt, expiresAt }): Promise<TokenFacts[]> => {
+  const facts = records.map(async (record): Promise<TokenFacts[]> => {
+    const { name, scope, createdAt, expiresAt, everywhere } = record;
     if (expiresAt === undefined) return [];
-    const usedAt = await directory.lastUsedAt(name).catch(() => undefined);
-    const refusedAtMs = check.refusedAtMs(name);
+    const usedAt = await directory.lastUsedAt(tokenUseKey(record)).catch(() => undefined);
+    const refusedAtMs = check.refusedAtMs(tokenUseKey(record));
     return [
       {
         name,
@@ -23,6 +25,7 @@ export const tokensThatEnd = async (
         nextName: nextName(name, names),
         notBeforeMs: Date.parse(createdAt),
         notAfterMs: Date.parse(expiresAt),
+        ...(everywhere && { everywhere }),
         ...(usedAt !== undefined && { usedAtMs: Date.parse(usedAt) }),
         ...(refusedAtMs !== undefined && { refusedAtMs }),
       },

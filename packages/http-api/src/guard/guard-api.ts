@@ -79,7 +79,7 @@ const isPageOf = (origin: string, proxyHost: string | undefined): boolean =>
 export const isLoopbackName: KnownHost = isLoopbackHost;
 
 const OPEN_PATHS: ReadonlySet<string> = new Set(["/livez", "/readyz", "/openapi.json"]);
-const MONITOR_PATHS: ReadonlySet<string> = new Set(["/v1/status", "/metrics"]);
+const MONITOR_PATHS: ReadonlySet<string> = new Set(["/v1/status", "/v1/sites", "/metrics"]);
 
 /** Returns the scope that a request needs, or `undefined` if it needs no token. */
 const neededScope = (method: string, path: string): TokenScope | undefined => {

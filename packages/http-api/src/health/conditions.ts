@@ -11,6 +11,7 @@ import { membershipConditions } from "./membership-conditions.js";
 import { refusalConditions } from "./refusal-conditions.js";
 import { doing, oneWay, run } from "./remedy.js";
 import { serviceConditions } from "./service-conditions.js";
+import { silentSiteConditions } from "./silent-sites.js";
 import { siteConditions, withAreas } from "./site-conditions.js";
 
 /** All conditions of a node, most severe first. */
@@ -35,7 +36,11 @@ export const healthOf = (facts: HealthFacts): Health => {
   const ofLinks = new Map(caused.map(({ link, cause }) => [link.about, cause ?? link]));
   const own = caused.filter(({ cause }) => cause === undefined).map(({ link }) => link);
   const others = node
-    ? adapted([...exchangeConditions(status, node, me, ofLinks), ...refusalConditions(node, ofLinks.values())])
+    ? adapted([
+        ...exchangeConditions(status, node, me, ofLinks),
+        ...refusalConditions(node, ofLinks.values()),
+        ...silentSiteConditions(node),
+      ])
     : [];
   // The link's state already reports the expired pin.
   const isSaid = ({ code, partner }: Condition): boolean =>

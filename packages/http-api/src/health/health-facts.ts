@@ -20,6 +20,10 @@ export interface NodeFacts {
   readonly pins: ReadonlyMap<string, PinFacts>;
   /** The partners that pull from this node only occasionally, so their silence is not a problem. */
   readonly occasional?: ReadonlySet<string>;
+  /** The sites of the cluster. Present only on a full node that is a member. */
+  readonly sites?: readonly SiteFacts[];
+  /** The origin of an administrator on which to run commands. Absent if this node is one, or knows of none. */
+  readonly administrator?: string;
   /** The connections that the replication port refused most recently. */
   readonly refused: readonly RefusalFacts[];
   /** Whether the last commit failed for lack of disk space. */
@@ -51,6 +55,18 @@ export interface NodeFacts {
   readonly topologyBackups?: TopologyBackupFacts;
   /** The configuration file, if commands need `-c` to find it. */
   readonly file?: string;
+}
+
+/** What the full nodes know about their contact with a site. */
+export interface SiteFacts {
+  readonly name: string;
+  readonly isOnline: boolean;
+  readonly lastSeenAtMs: number | undefined;
+  /** The origin of the full node to which the site is or was last connected. */
+  readonly follows: string | undefined;
+  readonly expectEveryMs: number | undefined;
+  /** Whether the site has been offline for longer than `expectEveryMs`. */
+  readonly isOverdue: boolean;
 }
 
 export interface RemovalFacts {
@@ -106,6 +122,8 @@ export interface TokenFacts {
   readonly nextName: string;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
+  /** Set for a token that every full node accepts. */
+  readonly everywhere?: true;
   readonly usedAtMs?: number;
   /** When a client last sent the token after it had expired. */
   readonly refusedAtMs?: number;

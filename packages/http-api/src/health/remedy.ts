@@ -56,6 +56,10 @@ export const runProgram = (...argv: readonly string[]): Step => ({ act: "run", a
 /** Creates a step that runs a `concordat` command on the node with the origin `on`. */
 export const runOn = (on: string, ...args: readonly string[]): Step => ({ ...run(...args), on });
 
+/** Creates a step that runs a `concordat` command on an administrator. Without its origin, that is this node. */
+export const runAsAdministrator = (administrator: string | undefined, ...args: readonly string[]): Step =>
+  administrator === undefined ? run(...args) : runOn(administrator, ...args);
+
 /** Creates a manual step, optionally on the node with the origin `on`. */
 export const doing = (act: Exclude<Act, "run">, words: string, on?: string): Step => ({
   act,

@@ -1,7 +1,7 @@
 import { type Condition, conditionOf, type Severity } from "./condition.js";
 import type { BackupFacts, NodeFacts, TokenFacts, TopologyBackupFacts } from "./health-facts.js";
 import { type Lifetime, type Stage, setClockOr, stageOf, timeText } from "./lifetime.js";
-import { doing, oneWay, type Remedy, run } from "./remedy.js";
+import { doing, oneWay, type Remedy, run, runAsAdministrator, type Step } from "./remedy.js";
 
 const DAY_MS = 86_400_000;
 const NOTICE_MS = 14 * DAY_MS;
@@ -15,7 +15,7 @@ export const serviceConditions = (node: NodeFacts): readonly Condition[] => [
   ...configConditions(node),
   ...apiCertificateConditions(node),
   ...backupConditions(node),
-  ...(node.tokens ?? []).flatMap((token) => tokenConditions(token, node.nowMs)),
+  ...(node.tokens ?? []).flatMap((token) => tokenConditions(token, node)),
 ];
 
 /**
@@ -89,7 +89,7 @@ const apiCertificateConditions = ({ apiCertificate, nowMs }: NodeFacts): Conditi
   return [conditionOf(file, `api-certificate-${life.stage}`, message, remedy, severity)];
 };
 
-const tokenConditions = (token: TokenFacts, nowMs: number): Condition[] => {
+const tokenConditions = (token: TokenFacts, { administrator, nowMs }: NodeFacts): Condition[] => {
   const { name, usedAtMs, refusedAtMs } = token;
   const life = stageOf(token, nowMs, NOTICE_MS);
   if (life === undefined || life.stage === "not-yet-valid") return [];
@@ -97,19 +97,26 @@ const tokenConditions = (token: TokenFacts, nowMs: number): Condition[] => {
   const sentAtMs = isExpired ? refusedAtMs : usedAtMs;
   if (sentAtMs === undefined || nowMs - sentAtMs >= IN_USE_MS) return [];
   const message = `The token ${name}, which ${isExpired ? "a client still sends" : "is in use"}, ${life.text}.`;
-  return [conditionOf(name, `token-${life.stage}`, message, renewed(token), severityAt(life, token, nowMs))];
+  return [
+    conditionOf(name, `token-${life.stage}`, message, renewed(token, administrator), severityAt(life, token, nowMs)),
+  ];
 };
 
 /**
  * Returns the steps to rotate a token. The old token is revoked last, so the client can use it until it has the new
  * one.
  */
-const renewed = ({ name, nextName, scope, notBeforeMs, notAfterMs }: TokenFacts): Remedy => {
+const renewed = (
+  { name, nextName, scope, everywhere, notBeforeMs, notAfterMs }: TokenFacts,
+  administrator: string | undefined,
+): Remedy => {
   const hours = Math.max(1, Math.round((notAfterMs - notBeforeMs) / 3_600_000));
   const lifetime = hours % 24 === 0 ? `${hours / 24}d` : `${hours}h`;
+  const token = (...args: readonly string[]): Step =>
+    everywhere ? runAsAdministrator(administrator, "token", ...args, "--everywhere") : run("token", ...args);
   return oneWay(
-    run("token", "create", nextName, "--scope", scope, "--expires", lifetime),
+    token("create", nextName, "--scope", scope, "--expires", lifetime),
     doing("give-token", `give the printed token to the client that uses ${name}`),
-    run("token", "revoke", name),
+    token("revoke", name),
   );
 };

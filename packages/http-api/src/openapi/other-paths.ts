@@ -154,6 +154,14 @@ export const statusPath = {
       problems: [],
     }),
   },
+  "/v1/sites": {
+    get: operation({
+      operationId: "listSites",
+      summary: "List the sites of the cluster, with when and where each was last seen",
+      answers: { "200": answer("The sites, including those that follow other full nodes.", "Sites") },
+      problems: [],
+    }),
+  },
   "/v1/unsent": {
     get: operation({
       operationId: "readUnsent",

@@ -22,6 +22,7 @@ import { kindPageShape, schemaShape, totalsShape } from "../entry/schema-shape.j
 import { HTTP_LIMITS } from "../request/http-limits.js";
 import { AGAIN, SeenShape } from "../routes/entry-body.js";
 import { OperationBody } from "../routes/transaction-body.js";
+import { sitesShape } from "../status/site-shape.js";
 import { nodeStatusShape } from "../status/status-shape.js";
 import { unsentShape } from "../status/unsent-shape.js";
 import { type OpenapiObject, ref } from "./operation.js";
@@ -63,6 +64,7 @@ const FROM_SHAPES = toJsonSchemaDefs(
     Operation: OperationBody,
     TransactionResult: transactionResultShape,
     Status: nodeStatusShape,
+    Sites: sitesShape,
     Unsent: unsentShape,
     Liveness: shape({ live: v.literal(true) }),
     Readiness: shape({ ready: v.boolean(), reasons: v.exactOptional(listOf(v.string())) }),

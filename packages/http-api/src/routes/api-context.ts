@@ -1,12 +1,15 @@
 import type { Log, Replica } from "@concordat/replica";
 import type { ObserveRequest } from "../request/request-timing.js";
-import type { StatusJson } from "../status/status-json.js";
+import type { SiteJson } from "../status/site-shape.js";
+import type { StatusDetail, StatusJson } from "../status/status-json.js";
 
 /** The options for `createApi`. */
 export interface ApiOptions {
   readonly replica: Replica;
   /** Returns the node's current status for `/v1/status`. Defaults to the replica's status. */
-  readonly status?: () => StatusJson;
+  readonly status?: (detail?: StatusDetail) => StatusJson;
+  /** Returns the sites of the cluster. Without it, `/v1/sites` is not served. */
+  readonly sites?: () => readonly SiteJson[];
   /** Returns whether the process is shutting down, which makes `/readyz` fail. By default it never is. */
   readonly isStopping?: () => boolean;
   /** The source of metrics. Without it, `/metrics` is not served. */
@@ -28,4 +31,4 @@ export interface ApiMetrics {
   readonly observeRequest: ObserveRequest;
 }
 
-export type ApiContext = Required<Omit<ApiOptions, "metrics">> & Pick<ApiOptions, "metrics">;
+export type ApiContext = Required<Omit<ApiOptions, "metrics" | "sites">> & Pick<ApiOptions, "metrics" | "sites">;

@@ -6,9 +6,10 @@ const NEVER_STORED = { "Cache-Control": "no-store" };
 
 const METRICS_CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-/** Registers the status, liveness, readiness and metrics routes. */
-export const registerHealthRoutes = (app: Hono, { replica, status, isStopping, metrics }: ApiContext): void => {
+/** Registers the status, sites, liveness, readiness and metrics routes. */
+export const registerHealthRoutes = (app: Hono, { replica, sites, status, isStopping, metrics }: ApiContext): void => {
   app.get("/v1/status", () => Response.json(status(), { headers: NEVER_STORED }));
+  if (sites) app.get("/v1/sites", () => Response.json({ sites: sites() }, { headers: NEVER_STORED }));
   if (metrics) {
     app.get("/metrics", async () => {
       const headers = { "Content-Type": METRICS_CONTENT_TYPE, ...NEVER_STORED };
@@ -17,7 +18,7 @@ export const registerHealthRoutes = (app: Hono, { replica, status, isStopping, m
   }
   app.get("/livez", () => Response.json({ live: true }, { headers: NEVER_STORED }));
   app.get("/readyz", () => {
-    const current = status();
+    const current = status("brief");
     // A status that an application provides may have no conditions.
     const known = current.conditions ? readinessFrom(current) : readinessOf(replica.status());
     const readiness = isStopping() ? { ready: false, reasons: ["The node is shutting down."] } : known;

@@ -34,7 +34,11 @@ describe("statusJson", () => {
       "In sync with 1 of 2 partners and catching up with the rest, holding 1,234 entries.",
       "ok",
     ],
-    [["in-sync", "away"], "In sync with repl://b:8444, holding 1,234 entries.", "ok"],
+    [
+      ["in-sync", "away"],
+      "In sync with 1 of 2 partners (repl://c:8444 is not connected), holding 1,234 entries.",
+      "ok",
+    ],
     [["away"], "No partner is connected at the moment, holding 1,234 entries.", "ok"],
     [["supply-only"], "Supplying 1 partner, holding 1,234 entries.", "ok"],
     [["in-sync", "unreachable"], "Attention: repl://c:8444 is unreachable; holding 1,234 entries.", "degraded"],

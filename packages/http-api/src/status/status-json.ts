@@ -62,15 +62,28 @@ export type RefusedConnectionJson = v.InferOutput<typeof refusedConnectionShape>
 /** The progress of this node's certificate renewal. */
 export type RenewalJson = v.InferOutput<typeof renewalShape>;
 
+/** How much of a status is needed. A `brief` status omits the version vectors that the partners have acknowledged. */
+export type StatusDetail = "full" | "brief";
+
+/** Every site has a row for every other site, so the sites' version vectors are listed only up to this many partners. */
+const ACKNOWLEDGED_PARTNERS_MAX = 255;
+
 /**
  * Converts a replica's status to JSON.
  *
  * @param node the daemon's additional facts. Without them, remedies name library calls instead of commands.
  */
-export const statusJson = (status: ReplicaStatus, version: string, node?: NodeFacts): StatusJson => {
+export const statusJson = (
+  status: ReplicaStatus,
+  version: string,
+  node?: NodeFacts,
+  detail: StatusDetail = "full",
+): StatusJson => {
   const { conditions, ofLinks } = healthOf({ status, ...(node && { node }) });
+  const listsAcknowledged = ({ site }: PartnerStatus): boolean =>
+    detail === "full" && (site === undefined || status.partners.length <= ACKNOWLEDGED_PARTNERS_MAX);
   return {
-    verdict: verdictOf(status, conditions),
+    verdict: verdictOf(status, conditions, node),
     health: conditions.some(isTrouble) ? "degraded" : "ok",
     conditions: conditions.map(
       node ? (one) => conditionJson(one, node.file) : (one) => conditionOfProgram(one, status),
@@ -83,11 +96,12 @@ export const statusJson = (status: ReplicaStatus, version: string, node?: NodeFa
     totals: { ...status.totals },
     partners: status.partners.map((partner) => {
       const condition = ofLinks.get(partner.origin);
-      if (condition === undefined) return partnerJson(partner);
+      const json = partnerJson(partner, listsAcknowledged(partner) ? partner.acknowledgedRuv : undefined);
+      if (condition === undefined) return json;
       const { message, remedy, remedies } = node
         ? conditionJson(condition, node.file)
         : conditionOfProgram(condition, status);
-      return { ...partnerJson(partner), message, ...(remedy && { remedy }), ...(remedies && { remedies }) };
+      return { ...json, message, ...(remedy && { remedy }), ...(remedies && { remedies }) };
     }),
     ...(status.site && { site: siteJson(status.site) }),
     ...(status.history && { history: { ...status.history } }),
@@ -147,7 +161,7 @@ const lastToWrite = (ruv: Ruv): readonly (readonly [ServerUuid, RuvRow])[] => {
   return [...ruv].sort(([, one], [, other]) => other.seen - one.seen).slice(0, SERVERS_SHOWN_MAX);
 };
 
-const partnerJson = (partner: PartnerStatus): PartnerJson => ({
+const partnerJson = (partner: PartnerStatus, acknowledged: Ruv | undefined): PartnerJson => ({
   origin: partner.origin,
   type: partner.type,
   ...(partner.site && { site: areasJson(partner.site) }),
@@ -162,7 +176,7 @@ const partnerJson = (partner: PartnerStatus): PartnerJson => ({
   ...time("pausedSince", partner.pausedSinceMicros),
   ...(partner.lag && { lag: lagJson(partner.lag) }),
   ...(partner.behindBy && { behindBy: { ...partner.behindBy } }),
-  ...(partner.acknowledgedRuv && { acknowledged: acknowledgedJson(partner.acknowledgedRuv) }),
+  ...(acknowledged && { acknowledged: acknowledgedJson(acknowledged) }),
   ...(partner.catchingUp && { catchingUp: catchingUpJson(partner.catchingUp) }),
   ...time("forcedRefreshAt", partner.forcedRefreshAtMicros),
   ...(partner.peer && { peer: peerJson(partner.peer) }),

@@ -55,7 +55,7 @@ export const certificateShape = shape({
   notAfter: timeShape,
 });
 
-const areas = {
+export const areas = {
   attribute: v.pipe(v.string(), v.description("The attribute that holds an entry's area (the partition key).")),
   reads: listOf(v.string()),
   writes: listOf(v.string()),
@@ -109,7 +109,9 @@ const partnerEntries = {
     v.pipe(
       v.record(v.string(), timeShape),
       v.readonly(),
-      v.description("For each server UUID, the time up to which the partner has acknowledged changes."),
+      v.description(
+        "For each server UUID, the time up to which the partner has acknowledged changes. It is omitted for sites if the node has more than 255 partners.",
+      ),
     ),
   ),
   catchingUp: optional(catchingUpShape),

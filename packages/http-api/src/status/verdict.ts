@@ -1,6 +1,7 @@
-import type { ReplicaStatus } from "@concordat/replica";
+import type { PartnerStatus, ReplicaStatus } from "@concordat/replica";
 import type { Condition } from "../health/condition.js";
 import { CONDITION_KINDS, type ConditionKind } from "../health/condition-kinds.js";
+import type { NodeFacts } from "../health/health-facts.js";
 import { remedyText } from "../health/remedy.js";
 
 /** Returns whether a condition requires the operator to act. */
@@ -10,6 +11,7 @@ export const isTrouble = ({ code, severity }: Pick<Condition, "code" | "severity
 export const verdictOf = (
   { partners, refresh, site, totals }: ReplicaStatus,
   conditions: readonly Condition[],
+  node?: NodeFacts,
 ): string => {
   const holding = `holding ${counted(totals.liveEntries, "entry", "entries")}${site ? inAreas(site.reads) : ""}`;
   if (refresh) return `Refreshing from ${refresh.origin}, ${shareOf(refresh.entries, refresh.entriesEstimate)}.`;
@@ -18,16 +20,59 @@ export const verdictOf = (
   if (worst) return `Attention: ${headlineOf(worst)}${andMore(otherTasks(worst, others))}; ${holding}.`;
   if (partners.length === 0) return `Running without partners, ${holding}.`;
 
-  const present = partners.filter(({ state }) => state !== "away");
-  if (present.length === 0) return `No partner is connected at the moment, ${holding}.`;
+  // A site's links to the nodes that it does not follow are on standby, which is as it should be.
+  const relevant = site
+    ? partners.filter(({ origin, state }) => state !== "away" || origin === site.follows)
+    : partners;
+  return `${linksText(relevant, node)}, ${holding}.`;
+};
+
+/** Summarizes links that need no attention. It says "all" only if every partner is connected. */
+const linksText = (partners: readonly PartnerStatus[], node: NodeFacts | undefined): string => {
+  const elsewhere = new Set(
+    node?.sites?.filter(({ isOnline, follows }) => isOnline && follows !== node.origin).map(({ name }) => name),
+  );
+  const present = partners.filter((partner) => !isAbsent(partner));
+  const missing = partners.filter((partner) => isAbsent(partner) && !elsewhere.has(partner.origin));
+  const elsewhereCount = partners.length - present.length - missing.length;
+  const remarks = [
+    ...(missing.length > 0 && present.length + elsewhereCount > 0 ? [missingText(missing, node)] : []),
+    ...(elsewhereCount > 0 ? [counted(elsewhereCount, "site follows another node", "sites follow other nodes")] : []),
+  ];
+  const remark = remarks.length === 0 ? "" : ` (${remarks.join("; ")})`;
+  if (present.length === 0) return `No partner is connected at the moment${remark}`;
 
   const pulled = present.filter(({ state }) => state !== "supply-only");
-  if (pulled.length === 0) return `Supplying ${counted(present.length, "partner", "partners")}, ${holding}.`;
+  if (pulled.length === 0) return `Supplying ${counted(present.length, "partner", "partners")}${remark}`;
   const inSync = pulled.filter(({ state }) => state === "in-sync").length;
-  const all = counted(pulled.length, "partner", "partners");
-  if (inSync === pulled.length)
-    return `In sync with ${pulled.length === 1 ? pulled[0]?.origin : `all ${all}`}, ${holding}.`;
-  return `In sync with ${inSync} of ${all} and catching up with the rest, ${holding}.`;
+  const total = counted(pulled.length + missing.length, "partner", "partners");
+  if (inSync < pulled.length || missing.length > 0) {
+    const others = missing.length === 0 ? "the rest" : (pulled.length - inSync).toLocaleString("en");
+    const catchingUp = inSync < pulled.length ? ` and catching up with ${others}` : "";
+    return `In sync with ${inSync.toLocaleString("en")} of ${total}${catchingUp}${remark}`;
+  }
+  if (pulled.length === 1) return `In sync with ${pulled[0]?.origin}${remark}`;
+  // A partner that this node only supplies, and that is not pulling, may be offline.
+  const isAll =
+    remark === "" && present.every(({ state, isPulling }) => state !== "supply-only" || isPulling !== false);
+  return `In sync with ${isAll ? "all " : ""}${total}${remark}`;
+};
+
+/** Returns whether a partner is outbound-only and not connected. A site that is fetching a new copy is connected. */
+const isAbsent = ({ isPulling, origin, state }: PartnerStatus): boolean =>
+  state === "away" ? !isPulling : state === "supply-only" && isPulling === false && isOutboundOnly(origin);
+
+const isOutboundOnly = (origin: string): boolean => !origin.includes("://");
+
+/** The maximum number of absent partners to list by name in the summary. */
+const PARTNERS_NAMED_MAX = 3;
+
+const missingText = (missing: readonly PartnerStatus[], node: NodeFacts | undefined): string => {
+  // Only for a site does a daemon know that it is not connected to another node either.
+  const state = node?.sites && missing.every(({ site }) => site) ? "offline" : "not connected";
+  const names = missing.map(({ origin }) => origin);
+  const subject = names.length > PARTNERS_NAMED_MAX ? names.length.toLocaleString("en") : names.join(", ");
+  return `${subject} ${names.length === 1 ? "is" : "are"} ${state}`;
 };
 
 /** The maximum number of areas to list by name in the summary. */

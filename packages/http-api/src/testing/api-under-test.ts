@@ -29,7 +29,7 @@ export const openApi = async (
   const log: Log = { ...SILENT_LOG, error: (event) => errors.push(event) };
   const replica = await openReplica({ storage: memoryStorage(), ...replicaOptions });
   onTestFinished(() => replica.close());
-  const app = createApi({ replica, metrics: NO_METRICS, log, version: "1.2.3", ...apiOptions });
+  const app = createApi({ replica, metrics: NO_METRICS, sites: () => [], log, version: "1.2.3", ...apiOptions });
   const send: ApiUnderTest["send"] = async (method, path, body, headers = {}) => {
     const answer = await app.request(path, {
       method,

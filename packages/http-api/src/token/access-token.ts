@@ -14,7 +14,13 @@ export interface TokenRecord {
   readonly createdAt: string;
   /** The expiry time in ISO 8601. Absent for a token that never expires. */
   readonly expiresAt?: string;
+  /** Set for a cluster token, which every full node accepts. */
+  readonly everywhere?: true;
 }
+
+/** Returns the key under which the use of a token is recorded. A cluster token can have the name of another token. */
+export const tokenUseKey = ({ everywhere, name, sha256 }: TokenRecord): string =>
+  everywhere ? `${name}.${sha256.slice(0, 8)}` : name;
 
 const TOKEN = /^concordat_([a-z0-9][a-z0-9-]{0,62})\.[A-Za-z0-9_-]{43}$/;
 const NAME = /^[a-z0-9][a-z0-9-]{0,62}$/;

@@ -1,9 +1,14 @@
-import { isExpired, isTokenOf, type TokenRecord, tokenName } from "./access-token.js";
+import { isExpired, isTokenOf, type TokenRecord, tokenName, tokenSha256, tokenUseKey } from "./access-token.js";
 
 /** The storage in which `TokenCheck` looks up tokens. */
 export interface TokenStore {
   find(name: string): Promise<TokenRecord | undefined>;
-  /** Records that the token was used. This is called at most once a minute per token. */
+  /** Returns the cluster token with this hash. The result is not cached, so a revocation takes effect at once. */
+  findEverywhere?(sha256: string): TokenRecord | undefined;
+  /**
+   * Records that the token was used. This is called at most once a minute per token, with the token's name. For a
+   * cluster token, the name has a suffix.
+   */
   noteUse(name: string, at: Date): Promise<void>;
 }
 
@@ -33,18 +38,18 @@ export class TokenCheck {
   async check(token: string): Promise<TokenVerdict> {
     const name = tokenName(token);
     if (name === undefined) return UNKNOWN;
-    const record = await this.#find(name);
+    const record = this.store.findEverywhere?.(tokenSha256(token)) ?? (await this.#find(name));
     if (record === undefined || !isTokenOf(token, record)) return UNKNOWN;
     const nowMs = this.nowMs();
     if (isExpired(record, nowMs)) {
-      this.#expiredAtMs.set(name, nowMs);
+      this.#expiredAtMs.set(tokenUseKey(record), nowMs);
       return { kind: "expired", name, expiresAt: record.expiresAt ?? "" };
     }
-    this.#noteUse(name, nowMs);
+    this.#noteUse(tokenUseKey(record), nowMs);
     return { kind: "valid", record };
   }
 
-  /** Returns when a client last sent this token after it had expired. */
+  /** Returns when a client last sent this token after it had expired. `name` is as in `TokenStore.noteUse`. */
   refusedAtMs(name: string): number | undefined {
     return this.#expiredAtMs.get(name);
   }

@@ -26,6 +26,8 @@ interface FleetExchangeParts {
   readonly kept: KeptMembership;
   readonly settings: KeptSettings;
   readonly view: FleetView;
+  /** Whether a member responded to this node's last attempt to meet it. */
+  readonly hasAnswered: (key: MemberKey) => boolean | undefined;
 }
 
 const NO_CURSOR: SightingCursor = { process: new Uint8Array(), sequence: 0 };
@@ -48,15 +50,15 @@ export class FleetExchange {
 
   /** Returns the other full nodes that are not known to have settings for which `has` is true. */
   uninformed(has: (settings: Settings) => boolean): Uninformed {
-    const { kept } = this.#parts;
+    const { hasAnswered, kept } = this.#parts;
+    // A node that does not respond may have been upgraded since it last did.
+    const isOld = (key: MemberKey): boolean => this.#outdated.has(key) && hasAnswered(key) !== false;
     const lacking = kept.members.members.filter(({ key, site }) => {
       const shared = this.#shared.get(key);
       return site === undefined && key !== kept.key && !(shared && has(shared));
     });
     const names = (isOutdated: boolean): readonly string[] =>
-      lacking
-        .filter(({ key }) => this.#outdated.has(key) === isOutdated)
-        .map(({ key, origin }) => origin ?? key.slice(0, 8));
+      lacking.filter(({ key }) => isOld(key) === isOutdated).map(({ key, origin }) => origin ?? key.slice(0, 8));
     return { unreached: names(false), outdated: names(true) };
   }
 

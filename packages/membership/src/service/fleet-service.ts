@@ -45,7 +45,13 @@ export class FleetService {
     this.#parts = parts;
     this.#settings = settings;
     this.view = new FleetView({ host, kept, settings, reportOf: (key) => meetings.reportOf(key) }, stored.sightings);
-    this.exchange = new FleetExchange({ host, kept, settings, view: this.view });
+    this.exchange = new FleetExchange({
+      host,
+      kept,
+      settings,
+      view: this.view,
+      hasAnswered: (key) => meetings.hasAnswered(key),
+    });
     this.tokens = new ClusterTokens({
       settings,
       exchange: this.exchange,

@@ -163,6 +163,14 @@ const MEMBERS = {
       "Upgrade that full node, or bring it in sync with the other full nodes. If the problem persists, remove the " +
       "site with `concordat members remove`.",
   },
+  "site-silent": {
+    cause:
+      "The site is switched off or cannot reach any full node, or this node cannot reach the full node that the site " +
+      "follows.",
+    remedy:
+      "Run `concordat members` to see when and where the site was last seen, and check its machine and its network. " +
+      "If it may stay offline, [change what is expected](../guides/partial-replication.md#get-an-alert-for-a-silent-site).",
+  },
   "writes-waiting": {
     cause:
       "The entries were moved to the site on another full node, this node was restored from a backup, or the site " +
@@ -187,7 +195,7 @@ const MEMBERS = {
       "on each of the other nodes.",
   },
   "membership-unusable": {
-    cause: "`membership.json` or `sites.json` in `db_path` cannot be read.",
+    cause: "`membership.json`, `sites.json` or `cluster-settings.json` in `db_path` cannot be read.",
     remedy: "Restore the file. Alternatively, move it away, start the node, and join again. No data is lost.",
   },
 };

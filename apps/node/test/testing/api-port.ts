@@ -1,0 +1,14 @@
+import { freePort } from "./free-port.js";
+import { fetchOnce } from "./http.js";
+import type { TestNode } from "./node.js";
+
+/** Returns the HTTP status with which a node answers a request that has this token. */
+export type StatusWith = (token: string, path?: string) => Promise<number>;
+
+/** Makes a stopped node serve the data API over TCP, and returns a function that scrapes its metrics there. */
+export const withApiPort = async (node: TestNode): Promise<StatusWith> => {
+  const port = await freePort();
+  await node.editConfig((text) => `bindaddress = "127.0.0.1:${port}"\n${text}`);
+  return async (token, path = "/metrics") =>
+    (await fetchOnce({ port, path, headers: { authorization: `Bearer ${token}` } })).status;
+};

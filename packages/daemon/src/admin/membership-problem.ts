@@ -1,0 +1,21 @@
+import { Problem } from "@concordat/http-api";
+import { MembershipError } from "@concordat/membership";
+import { CommandError } from "@concordat/system";
+
+/**
+ * Runs a change of the membership, and converts a rejection or a file that could not be written into a `Problem`.
+ *
+ * @param otherwise the remedy for a `CommandError` that has none
+ */
+export const asProblem = async <T>(
+  work: () => Promise<T>,
+  otherwise = "Fix the cause, then try again.",
+): Promise<T> => {
+  try {
+    return await work();
+  } catch (error) {
+    if (error instanceof MembershipError) throw new Problem("membership_refused", error.message, { cause: error });
+    if (!(error instanceof CommandError)) throw error;
+    throw new Problem("membership_refused", `${error.message} ${error.remedy ?? otherwise}`, { cause: error });
+  }
+};

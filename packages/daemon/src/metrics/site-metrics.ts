@@ -1,0 +1,63 @@
+import type { SiteJson } from "@concordat/http-api/json";
+import { type StatusMetric, sample, seconds } from "./status-metrics.js";
+
+/** The sites of a cluster, as one scrape sees them. */
+export interface ScrapedSites {
+  readonly domainUuid: string;
+  readonly sites: readonly SiteJson[];
+}
+
+/**
+ * Defines a metric with at most one sample per site. Every full node reports every site, so the `domain` label lets a
+ * query combine the nodes of one cluster.
+ */
+const ofSites = (
+  name: string,
+  help: string,
+  value: (site: SiteJson) => number | undefined,
+): StatusMetric<ScrapedSites> => ({
+  name: `concordat_site_${name}`,
+  help,
+  kind: "gauge",
+  labels: ["domain", "site"],
+  read: ({ domainUuid: domain, sites }) => sites.flatMap((site) => sample(value(site), { domain, site: site.name })),
+});
+
+const INFO: StatusMetric<ScrapedSites> = {
+  name: "concordat_site_info",
+  help: "Always 1, labelled with the full node that the site follows, its version, and the areas that it reads and writes.",
+  kind: "gauge",
+  labels: ["domain", "site", "follows", "version", "reads", "writes"],
+  read: ({ domainUuid: domain, sites }) =>
+    sites.map(({ name: site, follows = "", version = "", areas }) => ({
+      labels: { domain, site, follows, version, reads: areas.reads.join(), writes: areas.writes.join() },
+      value: 1,
+    })),
+};
+
+/** The metrics about the sites of the whole cluster, including those that follow other full nodes. */
+export const SITE_METRICS: readonly StatusMetric<ScrapedSites>[] = [
+  INFO,
+  ofSites("online", "1 if the site is connected to a full node, otherwise 0.", ({ isOnline }) => Number(isOnline)),
+  ofSites("last_seen_timestamp_seconds", "Time at which a full node last heard from the site.", ({ lastSeenAt }) =>
+    seconds(lastSeenAt),
+  ),
+  ofSites(
+    "writes_arrived_timestamp_seconds",
+    "Time before which every write of the site has arrived at a full node.",
+    ({ writesArrivedUntil }) => seconds(writesArrivedUntil),
+  ),
+  ofSites(
+    "writes_waiting",
+    "1 if writes from the site are waiting for a decision on a full node, otherwise 0.",
+    ({ writesWaitingAt }) => Number(writesWaitingAt.length > 0),
+  ),
+  ofSites(
+    "expected_interval_seconds",
+    "How often the site is expected to connect, if that is set.",
+    ({ expectEverySeconds }) => expectEverySeconds,
+  ),
+  ofSites("overdue", "1 if the site has been offline for longer than expected, otherwise 0.", ({ isOverdue }) =>
+    Number(isOverdue),
+  ),
+];
