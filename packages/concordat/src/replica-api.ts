@@ -184,6 +184,7 @@ export type {
   WriteOptions,
 } from "@concordat/replica";
 export {
+  actingAs,
   checkBackup,
   checkMergeKind,
   connect,

@@ -1,5 +1,16 @@
+import type { Uuid } from "@concordat/crdt";
+import type { Entry } from "./api/entry.js";
 import type { EntryKind } from "./api/entry-kinds.js";
+import type {
+  DeletedEntriesOptions,
+  DeletedEntriesPage,
+  HistoryOptions,
+  HistoryPage,
+  PastEntry,
+  PastOptions,
+} from "./api/history.js";
 import type { LiveResult, QueryPlan } from "./api/query.js";
+import { asksForPast, HistoryReads } from "./content/past/history-reads.js";
 import { KindReader } from "./content/query/kind-reader.js";
 import type { KindQueryOptions } from "./content/query/parsed-query.js";
 import type { Queries } from "./content/query/queries.js";
@@ -23,6 +34,20 @@ export class KindCalls extends KindReader<Queries> {
   readonly save = this.#alone("save");
   readonly modifyAll = this.#alone("modifyAll");
   readonly deleteAll = this.#alone("deleteAll");
+
+  override get(uuid: Uuid, options: PastOptions): Promise<PastEntry | undefined>;
+  override get(uuid: Uuid): Promise<Entry | undefined>;
+  override get(uuid: Uuid, options?: PastOptions): Promise<PastEntry | Entry | undefined> {
+    return asksForPast(options) ? new HistoryReads(this.source).get(uuid, options, this.kind) : super.get(uuid);
+  }
+
+  history(uuid: Uuid, options?: HistoryOptions): Promise<HistoryPage> {
+    return new HistoryReads(this.source).historyOfKind(uuid, options, this.kind);
+  }
+
+  deletedEntries(options?: DeletedEntriesOptions): Promise<DeletedEntriesPage> {
+    return new HistoryReads(this.source).deletedEntries(options, this.kind);
+  }
 
   explain(options?: KindQueryOptions): Promise<QueryPlan> {
     return this.source.explain(options, this.kind);

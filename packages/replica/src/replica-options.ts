@@ -4,12 +4,14 @@ import type { Storage } from "@concordat/storage";
 import { expectKnownOptions, unknownOptions } from "./api/arguments.js";
 import type { CertificateExchange } from "./api/certificate-exchange.js";
 import type { Kinds } from "./api/entry-kinds.js";
+import type { HistorySettingsChange } from "./api/history.js";
 import { LIVE_DEFAULTS, type LiveChanges } from "./api/live-settings.js";
 import { expectOptionValues } from "./api/option-values.js";
 import type { PartnerOptions } from "./api/partner.js";
 import { type Clock, type CreateHash, type Log, type Random, SILENT_LOG } from "./api/ports.js";
 import type { Schema } from "./api/schema.js";
 import type { KnownRules } from "./api/typed-attributes.js";
+import { parseHistoryOption } from "./database/history-settings.js";
 import type { DiscardedEntry } from "./replacement/lost-changes.js";
 import { type ChunkLimits, DEFAULT_CHUNK } from "./replication/session/chunk-limits.js";
 import { systemClock, systemHash, systemRandom } from "./runtime/system-ports.js";
@@ -39,6 +41,12 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
    * node.
    */
   readonly uniqueConflict?: UniquePolicy | undefined;
+  /**
+   * Turns the history on or off for the whole cluster. An object turns it on with those settings. The option takes
+   * effect when it differs from the last start, so it does not undo a later `setHistory`. Without it, and on a site, the
+   * replica follows the cluster. History is off until some node turns it on.
+   */
+  readonly history?: boolean | HistorySettingsChange | undefined;
   /** The nodes to replicate with. `Replica.setPartners` changes them later. */
   readonly partners?: readonly PartnerOptions[] | undefined;
   /** Exchanges certificates with partners. */
@@ -84,6 +92,7 @@ export const DEFAULTS = {
   rules: "own",
   unnamed: undefined,
   uniqueConflict: "earliest",
+  history: undefined,
   partners: [],
   ...LIVE_DEFAULTS,
   certificates: undefined,
@@ -115,6 +124,7 @@ export type ReplicaSettings = {
 export const settingsOf = (options: ReplicaOptions): ReplicaSettings => {
   expectKnownOptions(options, DEFAULTS);
   expectOptionValues(options, DEFAULTS);
+  parseHistoryOption(options.history ?? false);
   const names = Object.keys(DEFAULTS) as (keyof ReplicaOptions)[];
   return Object.fromEntries(names.map((name) => [name, options[name] ?? DEFAULTS[name]])) as unknown as ReplicaSettings;
 };

@@ -4,6 +4,7 @@ import type { ReplicaNetwork } from "./certificate-exchange.js";
 import type { CompareOptions, ComparisonOutcome } from "./comparison.js";
 import type { Conflict, ConflictPage, ConflictResolution, ConflictsOptions } from "./conflict.js";
 import type { AnyChanges, Attributes, Entry, GivenAttributes, Lookup } from "./entry.js";
+import type { HistoryCalls, PastEntry, PastLookup, PastOptions } from "./history.js";
 import type { LiveChanges } from "./live-settings.js";
 import type {
   BackupOptions,
@@ -29,7 +30,14 @@ import type {
 import type { RefreshOptions, RefreshOutcome, RestoreOptions, RestoreOutcome } from "./replacement.js";
 import type { ReplicaStatus } from "./replica-status.js";
 import type { Schema } from "./schema.js";
-import type { Committed, CreateOptions, ModifyOptions, Transaction, WriteOptions } from "./transaction.js";
+import type {
+  Committed,
+  CreateOptions,
+  ModifyOptions,
+  Transaction,
+  TransactOptions,
+  WriteOptions,
+} from "./transaction.js";
 import type { SentOutcome, UnsentWrites, WaitUntilSentOptions } from "./unsent-writes.js";
 
 /**
@@ -42,7 +50,7 @@ export interface Replica<
   C = AnyChanges,
   F = FindOptions,
   Q extends { readonly where?: unknown } = QueryOptions,
-> {
+> extends HistoryCalls<A> {
   /** Identifies the cluster. Replicas exchange changes only within one domain. */
   readonly domainUuid: DomainUuid;
   /** Identifies this incarnation of the database. A refresh or a restore changes it. */
@@ -125,7 +133,10 @@ export interface Replica<
    * console.log(order);
    * ```
    */
-  transact<T>(work: (transaction: Transaction<A, N, C, Q>) => T | Promise<T>): Promise<Committed<T>>;
+  transact<T>(
+    work: (transaction: Transaction<A, N, C, Q>) => T | Promise<T>,
+    options?: TransactOptions,
+  ): Promise<Committed<T>>;
 
   /**
    * Commits a change that modifies no entry, even if the replica is read-only. A node that has received this change
@@ -133,6 +144,23 @@ export interface Replica<
    */
   announce(): Promise<ChangeId>;
 
+  /**
+   * Reads an entry as of an earlier time, from the history. Returns `undefined` if the entry did not exist then. The
+   * result includes all changes up to that time that this node has now, even if they arrived later.
+   *
+   * @example
+   * ```ts
+   * import { memoryStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: memoryStorage(), history: true });
+   * const { result: tea, changeId } = await replica.transact((tx) => tx.create({ price: 480 }));
+   * await replica.modify(tea, { price: 0 });
+   *
+   * const then = await replica.get(tea, { at: changeId ?? new Date() });
+   * console.log(then?.attributes.price); // 480
+   * ```
+   */
+  get(uuid: Uuid, options: PastOptions): Promise<PastEntry<A> | undefined>;
   /**
    * Reads an entry from this node. Returns `undefined` if the entry does not exist or was deleted.
    *
@@ -148,6 +176,8 @@ export interface Replica<
    * ```
    */
   get(uuid: Uuid): Promise<Entry<A> | undefined>;
+  /** Reads an entry as of an earlier time like `get`, but also says whether the answer `absent` can be trusted. */
+  lookup(uuid: Uuid, options: PastOptions): Promise<PastLookup<A>>;
   /** Reads an entry like `get`, but distinguishes a deleted entry from one that is unknown. */
   lookup(uuid: Uuid): Promise<Lookup<A>>;
   /**
@@ -294,7 +324,11 @@ export interface Replica<
    * }
    * ```
    */
-  resolveConflict(id: string, resolution: ConflictResolution): Promise<Committed<Uuid | undefined>>;
+  resolveConflict(
+    id: string,
+    resolution: ConflictResolution,
+    options?: TransactOptions,
+  ): Promise<Committed<Uuid | undefined>>;
 
   /**
    * Counts and hashes all entries, including tombstones. Two replicas have the same digest exactly if they have the

@@ -1,6 +1,14 @@
 import type { Uuid } from "@concordat/crdt";
 import type { GivenDate } from "./date-value.js";
 import type { Entry } from "./entry.js";
+import type {
+  DeletedEntriesOptions,
+  DeletedEntriesPage,
+  HistoryOptions,
+  HistoryPage,
+  PastEntry,
+  PastOptions,
+} from "./history.js";
 import type { LiveResult, QueryOptions, QueryPage, QueryPlan } from "./query.js";
 import type { Replica } from "./replica.js";
 import type {
@@ -9,6 +17,7 @@ import type {
   ModifyOptions,
   ReturnOptions,
   Transaction,
+  TransactOptions,
   WriteOptions,
 } from "./transaction.js";
 import type { ConditionOf, KindAttributes, KindChanges, NewKindAttributes, ShownOf } from "./typed-attributes.js";
@@ -270,6 +279,29 @@ export interface KindWriter<All, K, Name = never> {
 
 /** The API of one kind, as in `replica.kinds.product`. Each write is its own transaction. */
 export interface KindOf<All, K, Name = never> extends KindWriter<All, K, Name> {
+  /** Reads an entry as of an earlier time. See `Replica.get`. */
+  get(uuid: Uuid, options: PastOptions): Promise<PastEntry<KindAttributes<K>> | undefined>;
+  /** Reads an entry. Returns `undefined` if it does not exist or is of another kind. */
+  get(uuid: Uuid): Promise<Entry<KindAttributes<K>> | undefined>;
+  /**
+   * Returns a page of the transactions that wrote an entry of this kind, newest first. See `Replica.history`.
+   *
+   * @example
+   * ```ts
+   * import { defineKinds, memoryStorage, openReplica } from "concordat";
+   *
+   * const kinds = defineKinds({ product: { price: { type: "integer" } } });
+   * const { product } = (await openReplica({ storage: memoryStorage(), kinds, history: true })).kinds;
+   * const tea = await product.create({ price: 480 });
+   * await product.modify(tea, { price: 490 });
+   *
+   * const { transactions } = await product.history(tea);
+   * console.log(transactions.map(({ entries }) => entries[0]?.after.price)); // [ 490, 480 ]
+   * ```
+   */
+  history(uuid: Uuid, options?: Omit<HistoryOptions, "entry">): Promise<HistoryPage<KindAttributes<K>>>;
+  /** Returns a page of the deleted entries of this kind, with their last values. See `Replica.deletedEntries`. */
+  deletedEntries(options?: Omit<DeletedEntriesOptions, "kind">): Promise<DeletedEntriesPage<KindAttributes<K>>>;
   /** Returns the plan that `query` would use now. Without an index, a query reads all entries of the kind. */
   explain(options?: KindQuery<K>): Promise<QueryPlan>;
   /**
@@ -327,5 +359,8 @@ export interface KindTransaction<All> extends Transaction {
 export interface KindReplica<All> extends Replica {
   readonly kinds: { readonly [K in keyof All]: KindOf<All, All[K], K> };
   /** Runs `work` as one atomic transaction. See `Replica.transact`. */
-  transact<T>(work: (transaction: KindTransaction<All>) => T | Promise<T>): Promise<Committed<T>>;
+  transact<T>(
+    work: (transaction: KindTransaction<All>) => T | Promise<T>,
+    options?: TransactOptions,
+  ): Promise<Committed<T>>;
 }

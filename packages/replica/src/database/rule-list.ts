@@ -18,6 +18,9 @@ export type RuleList = Readonly<Record<string, Statement>>;
 /** Returns an attribute's key in the rule list. The `kind` "" stands for entries of every kind. */
 export const nameOfRule = (kind: string, attribute: string): string => `${kind}\0${attribute}`;
 
+/** The key of the history settings. Released nodes pass them on as the unknown rules of an attribute. */
+export const HISTORY_RULE = nameOfRule("", "x.concordat/history");
+
 const valueRow = <T>(name: string): MetaRow<T> =>
   new MetaRow<T>(
     name,
@@ -32,6 +35,9 @@ export const RULES = valueRow<RuleList>("rules");
  * newer rules.
  */
 export const DECLARED = { attributes: valueRow<Declared>("declared"), kinds: valueRow<Declared>("declared-kinds") };
+
+/** The `history` option that this node was last opened with. */
+export const DECLARED_HISTORY = valueRow<Declared[string]>("declared-history");
 
 export const isSameRules = <T extends Declared | Declared[string]>(one: T | undefined, other: T | undefined): boolean =>
   one === other || (one !== undefined && other !== undefined && sameBytes(encodeValue(one), encodeValue(other)));
@@ -77,15 +83,32 @@ const isLater = ([at, server]: Statement, other: Statement | undefined): boolean
 
 type RuledDatabase = { readonly domainUuid: DomainUuid; readonly rules: RuleList; readonly store: Store };
 
+/** The supplier of a replacement database. */
+export interface RulesSource {
+  readonly domainUuid: DomainUuid;
+  readonly rules: RuleList;
+  /** Whether the replacement is the copy of a site. */
+  readonly isSite: boolean;
+}
+
 /**
  * Returns the operations that copy the rules into a replacement database. If that belongs to another domain, the rules
  * get the time 0, so that the other domain's rules win.
+ *
+ * The supplier's history settings are adopted at once, so that the first writes after a refresh are recorded. A node
+ * brings its own settings into another domain only if its application asks for them in the option `history`.
  */
-export const carryRules = async (from: RuledDatabase, domainUuid: DomainUuid): Promise<Operation[]> => {
-  const { domainUuid: ours, rules, store } = from;
-  const yielding = Object.entries(rules).map(([name, [, ...rest]]) => [name, [0, ...rest] as const]);
+export const carryRules = async (from: RuledDatabase, source: RulesSource): Promise<Operation[]> => {
+  const { domainUuid, rules, store } = from;
+  const option = await DECLARED_HISTORY.read(store);
+  const brought = Object.entries(rules).filter(([name]) => name !== HISTORY_RULE || (option && !source.isSite));
+  const yielding = Object.fromEntries(brought.map(([name, [, ...rest]]) => [name, [0, ...rest] as const]));
+  const history = source.rules[HISTORY_RULE];
   return [
-    RULES.write(domainUuid === ours ? rules : Object.fromEntries(yielding)),
+    RULES.write(
+      withLaterRules(source.domainUuid === domainUuid ? rules : yielding, history ? { [HISTORY_RULE]: history } : {}),
+    ),
+    DECLARED_HISTORY.write(option),
     ...(await Promise.all(Object.values(DECLARED).map(async (row) => row.write(await row.read(store))))),
   ];
 };

@@ -94,6 +94,13 @@ export async function* pagesIn(store: Pick<Store, "snapshot">, range: KeyRange):
   }
 }
 
+/**
+ * Yields all rows of `range` with a new snapshot for each page, for callers that write in between. An embedded store
+ * cannot reuse space while an older snapshot is open.
+ */
+export const freshPagesIn = (store: Pick<Store, "snapshot">, range: KeyRange, rowsMax?: number): Pages =>
+  pagesOf({ scan: (rest, limits) => withSnapshot(store, (snapshot) => snapshot.scan(rest, limits)) }, range, rowsMax);
+
 /** Reads the first rows of `range` from a new snapshot. */
 export const firstPageOf = (store: Store, range: KeyRange, rowsMax: number): Promise<Page> =>
   withSnapshot(store, (snapshot) => pageOf(snapshot, range, rowsMax));

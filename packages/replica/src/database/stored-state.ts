@@ -3,8 +3,9 @@ import { readEntry, readPlainPart } from "@concordat/protocol";
 import type { Snapshot } from "@concordat/storage";
 import { ReplicaError } from "../api/replica-error.js";
 import type { Database } from "./database.js";
-import { entryKey } from "./key-space.js";
+import { entryKey, togetherKey } from "./key-space.js";
 import { storedEntryOf } from "./rows.js";
+import { type RowSource, unitedRowOf } from "./united-rows.js";
 
 /**
  * Decodes the row of an entry, without validating it again. Only `verify` does that.
@@ -56,4 +57,11 @@ export const readStates = async (
 ): Promise<(EntryState | undefined)[]> => {
   const values = uuids.length === 0 ? [] : await source.getMany(uuids.map(entryKey));
   return values.map((value) => value && stateOf(database, value));
+};
+
+/** Reads all creations of a UUID, whether live or deleted. */
+export const creationsOf = async (database: Database, stored: RowSource, uuid: Uuid): Promise<EntryState[]> => {
+  const [row] = database.hasUnited ? await stored.getMany([togetherKey(uuid)]) : [];
+  const states = await readStates(database, [uuid, ...(row ? unitedRowOf(row).later : [])], stored);
+  return states.filter((state) => state !== undefined);
 };

@@ -9,6 +9,7 @@ import {
   type Snapshot,
   type Store,
 } from "@concordat/storage";
+import { type HistoryTotals, withoutRecords } from "./history-rows.js";
 import {
   behind,
   derivedKey,
@@ -54,7 +55,11 @@ export const unitedRowOf = (bytes: Uint8Array): UnitedRow => {
 /** A store or a snapshot. */
 export type RowSource = Pick<Snapshot, "getMany">;
 
-type Uniting = { readonly hasUnited: boolean; readonly store: Store };
+interface Uniting {
+  readonly hasUnited: boolean;
+  readonly store: Store;
+  readonly state: { readonly history: HistoryTotals | undefined };
+}
 
 /** Wraps `source` so that reading a UUID returns the combined entry of all its creations. */
 export const shownRows = (database: Uniting, source: RowSource = database.store): RowSource =>
@@ -64,15 +69,17 @@ export const shownRows = (database: Uniting, source: RowSource = database.store)
 export const withShown = <T>(database: Uniting, read: (shown: Snapshot) => Promise<T>): Promise<T> =>
   withSnapshot(database.store, (snapshot) => read(shownIn(database, snapshot)));
 
-/** Wraps `snapshot` so that reads and scans return the combined entry of each UUID. */
-export const shownIn = (database: Uniting, snapshot: Snapshot): Snapshot =>
-  database.hasUnited
+/** Wraps `stored` so that reads and scans return the combined entry of each UUID, and scans skip the history records. */
+export const shownIn = (database: Uniting, stored: Snapshot): Snapshot => {
+  const snapshot = withoutRecords(database.state.history, stored);
+  return database.hasUnited
     ? {
         getMany: (keys) => shownMany(snapshot, keys),
         scan: (range, limits) => shownPage(snapshot, range, limits),
         close: () => snapshot.close(),
       }
     : snapshot;
+};
 
 const shownPage = async (snapshot: Snapshot, range: KeyRange, limits: PageLimits): Promise<Page> => {
   const stored = await snapshot.scan(range, limits);

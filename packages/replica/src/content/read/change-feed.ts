@@ -7,6 +7,7 @@ import {
   newestPosition,
   parseFeedPosition,
 } from "../../database/feed-position.js";
+import { isHistoryRecord } from "../../database/history-record.js";
 import { feedPagesBetween } from "../../database/snapshot-reads.js";
 import { stateOf } from "../../database/stored-state.js";
 import { withShown } from "../../database/united-rows.js";
@@ -95,7 +96,9 @@ const pageAfter = (database: Database, position: FeedPosition): Promise<FeedPage
         const [value, entry, text] = [values[at], entries[at], feedPositionText({ ...newest, sequence })];
         if (entry) return { kind: "put", position: text, uuid: entry.uuid, attributes: entry.attributes, entry };
         const state = value && stateOf(database, value);
-        return state ? { kind: "delete", position: text, uuid: state.conflictOf ?? state.uuid } : [];
+        return state && !isHistoryRecord(state)
+          ? { kind: "delete", position: text, uuid: state.conflictOf ?? state.uuid }
+          : [];
       });
       return { changes, position: { ...newest, sequence: rows.at(-1)?.sequence ?? newest.sequence } };
     }

@@ -7,7 +7,7 @@ import type { Database } from "../../database/database.js";
 import { ALL_ENTRIES, ROWS_OF_SCHEMA, SPACES, uuidAtEnd } from "../../database/key-space.js";
 import { FORMER_ROWS, ROWS_DESCRIPTION } from "../../database/meta.js";
 import { storedEntryOf } from "../../database/rows.js";
-import { type Pages, pagesIn, pagesOf, removalsOfRows, withSnapshot } from "../../database/snapshot-reads.js";
+import { freshPagesIn, pagesIn, pagesOf, removalsOfRows } from "../../database/snapshot-reads.js";
 import { stateOf } from "../../database/stored-state.js";
 import { withShown } from "../../database/united-rows.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
@@ -52,7 +52,7 @@ export const applySchema = async (database: Database, signal?: AbortSignal): Pro
 
 /** Moves the entries that have one of `attributes` to the end of the feed, one page per commit. */
 const moveEntriesWith = async (database: Database, attributes: ReadonlySet<string>): Promise<void> => {
-  for await (const rows of entryPages(database)) {
+  for await (const rows of freshPagesIn(database.store, ALL_ENTRIES)) {
     const builder = new CommitBuilder(database);
     for (const { value } of rows) {
       const state = stateOf(database, value, attributes);
@@ -138,7 +138,7 @@ const removeRows = async (store: Store, ranges: readonly KeyRange[]): Promise<vo
 const joinCreations = async (database: Database, signal: AbortSignal | undefined): Promise<void> => {
   const later: Uuid[] = [];
   let hasLive = false;
-  for await (const rows of entryPages(database)) {
+  for await (const rows of freshPagesIn(database.store, ALL_ENTRIES)) {
     for (const { key, value } of rows) {
       const { record } = storedEntryOf(value);
       if (readLostUuid(record) === undefined) continue;
@@ -166,10 +166,3 @@ export async function* shownStates(database: Database, named: ReadonlySet<string
   for await (const rows of pagesOf({ scan }, ALL_ENTRIES))
     yield rows.map(({ value }) => stateOf(database, value, named));
 }
-
-/**
- * Yields all entries with a new snapshot for each page, because an embedded store cannot reuse space while an older
- * snapshot is open.
- */
-const entryPages = ({ store }: Database): Pages =>
-  pagesOf({ scan: (range, limits) => withSnapshot(store, (stored) => stored.scan(range, limits)) }, ALL_ENTRIES);

@@ -19,7 +19,7 @@ import {
 import { encodeValue } from "@concordat/protocol";
 import type { ClientCount } from "../../api/entry.js";
 import { ReplicaError } from "../../api/replica-error.js";
-import { COUNTED, newInCount, settledCounts } from "../../schema/kind/client-counts.js";
+import { COUNTED, newInCounts, settledCounts } from "../../schema/kind/client-counts.js";
 import { hasOtherKinds, JOINT, shownState } from "../../schema/kind/shown-state.js";
 
 /**
@@ -127,12 +127,12 @@ export const addToCounter = (state: AttributeState | undefined, amount: number, 
 
 export const sumOf = ({ counter }: AttributeState): number => (counter ? counterValue(counter) : 0);
 
-export const writeCount = (
+export const writeCounts = (
   state: AttributeState | undefined,
-  count: ClientCount,
+  counts: readonly ClientCount[],
   changeId: ChangeId,
 ): AttributeState | undefined => {
-  const added = newInCount(state ?? {}, count, changeId);
+  const added = newInCounts(state ?? {}, counts, changeId);
   // The counter itself changes too, because older versions ignore the note and read only the counter.
   return added ? writeNamed(withCounted(state, added.amount, changeId), COUNTED, added.value, changeId) : state;
 };

@@ -33,7 +33,7 @@ import {
   presentElements,
   shownKeys,
   withWhole,
-  writeCount,
+  writeCounts,
   writeKeys,
   writeNamed,
 } from "./kind-writes.js";
@@ -74,7 +74,8 @@ export const replacedAttribute: WriteAttribute = (state, value, write) => {
     throw invalid("A set must be written as an array. modify also accepts { add: […], remove: […] }.");
   if (merge === "map" && !isRecord(value))
     throw invalid("A map must be written as an object. modify also accepts { set: {…}, remove: […] }.");
-  if (merge === "counter" && isOnly(value, "by", "step", "total")) return writeCount(state, countOf(value), changeId);
+  if (merge === "counter" && isOnly(value, "by", "step", "total"))
+    return writeCounts(state, [countOf(value)], changeId);
   if (merge === "counter" && !Number.isSafeInteger(value))
     throw invalid("A counter must be written as an integer. modify also accepts { increment: n }.");
   const keys = merge === "map" && Object.entries(value).filter(([, one]) => one !== undefined);
@@ -104,7 +105,8 @@ export const changedAttribute: WriteAttribute = (state, change, write) => {
     if (!Number.isSafeInteger(increment)) throw invalid("The increment of a counter must be an integer.");
     return addToCounter(state, increment as number, changeId);
   }
-  if (held === "counter" && isOnly(change, "by", "step", "total")) return writeCount(state, countOf(change), changeId);
+  if (held === "counter" && isOnly(change, "by", "step", "total"))
+    return writeCounts(state, [countOf(change)], changeId);
   if (merge === "register" && (isOnly(change, "add", "remove") || isOnly(change, "increment")))
     throw invalid(
       "The attribute is a register, so it needs a plain value. To use add, remove or increment, declare its merge type in the schema.",

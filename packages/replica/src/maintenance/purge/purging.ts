@@ -1,6 +1,8 @@
 import { ELSEWHERE, HANDING_OVER_MICROS, type IsDue, seenIn } from "@concordat/crdt";
+import { StorageError } from "@concordat/storage";
 import type { PurgeOutcome } from "../../api/maintenance.js";
 import { messageOf } from "../../api/replica-error.js";
+import { buildHistoryRows } from "../../database/build-history-rows.js";
 import type { DatabaseState } from "../../database/database.js";
 import { purge } from "../../history/purge.js";
 import type { LinkedContext } from "../../replication/link/partner-links.js";
@@ -8,10 +10,17 @@ import { AbortScope } from "../../runtime/abort-scope.js";
 import { entriesText } from "../../runtime/entries-text.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { forgetRows } from "./forget-rows.js";
+import { excessOfHistory, trimHistory } from "./trim-history.js";
+
+/** The share of its size by which the history may exceed its limit between two purges. */
+const TRIM_MARGIN = 1 / 16;
 
 export class Purging {
   #running: Promise<unknown> = Promise.resolve();
   #waiting: AbortScope | undefined;
+  #trimming: Promise<void> | undefined;
+  /** The size of the history that the last trim left, which may be over the limit. */
+  #trimmedBytes = 0;
 
   constructor(private readonly context: LinkedContext) {}
 
@@ -19,16 +28,53 @@ export class Purging {
     this.#waiting?.abort();
   }
 
-  start(): void {
+  /** Builds the index of the history if it is outdated, and starts the regular purges. */
+  async start(): Promise<void> {
+    // If the disk is too full, the next purge tries again.
+    await this.#indexHistory().catch((error: unknown) => {
+      if (!(error instanceof StorageError && error.code === "store_full")) throw error;
+    });
     this.#running = this.#repeat(this.#firstWaitMs());
+  }
+
+  /** Trims the history once it is well over its size limit, which many writes can cause long before the next purge. */
+  noteCommit(): void {
+    const { closing, database } = this.context;
+    const bytes = database().state.history?.bytes ?? 0;
+    if (bytes === 0 || this.#trimming || closing.aborted) return;
+    const margin = bytes * TRIM_MARGIN;
+    if (excessOfHistory(database()) <= margin || Math.abs(bytes - this.#trimmedBytes) <= margin / 2) return;
+    // The next purge reports any failure.
+    this.#trimming = this.#trimHistory()
+      .catch(() => undefined)
+      .finally(() => {
+        this.#trimming = undefined;
+      });
+  }
+
+  async #trimHistory(): Promise<void> {
+    await trimHistory(this.context, this.context.closing);
+    this.#trimmedBytes = this.context.database().state.history?.bytes ?? 0;
+  }
+
+  async #indexHistory(): Promise<void> {
+    const { database, writeLock } = this.context;
+    if (database().state.history === undefined) await writeLock.run(() => buildHistoryRows(database()));
   }
 
   /** Resolves when the last purge has ended after the replica closes. It never rejects. */
   async settled(): Promise<void> {
-    await this.#running;
+    await Promise.all([this.#running, this.#trimming]);
   }
 
   async run(): Promise<PurgeOutcome> {
+    const outcome = await this.#purgeOld();
+    await this.#indexHistory();
+    if (excessOfHistory(this.context.database()) > 0) await this.#trimHistory();
+    return outcome;
+  }
+
+  async #purgeOld(): Promise<PurgeOutcome> {
     const { clock, closing, database, live, log } = this.context;
     const throughMicros = this.#horizonMicros();
     if (throughMicros === undefined) {
@@ -36,7 +82,13 @@ export class Purging {
       return { kind: "no-clock-heard" };
     }
     const current = database();
-    const scope = { throughMicros, isDue: this.#dueIn(current.state, throughMicros), seen: seenIn(current.state.ruv) };
+    const isOld = this.#dueIn(current.state, throughMicros);
+    // A site follows its full node's purges. On its own, it purges only history records, whose purge no vector reveals,
+    // and the markers of erased entries that have left its areas.
+    const isDue: IsDue = current.site
+      ? ({ server, ts }) => server === ELSEWHERE && ts > HANDING_OVER_MICROS && ts <= throughMicros
+      : isOld;
+    const scope = { throughMicros, isDue, isRecordDue: isOld, seen: seenIn(current.state.ruv) };
     const entries = await purge(this.context, current, scope, closing);
     await this.#forget(throughMicros, true);
     if (entries > 0)
@@ -66,11 +118,7 @@ export class Purging {
    * gone permanently, so after twice the retention period, it is enough that the version vector covers the tombstone.
    */
   #dueIn({ ruv, uncovered }: DatabaseState, throughMicros: number): IsDue {
-    const { database, links, live } = this.context;
-    // A site follows its full node's purges. On its own, it purges only the markers of erased entries that have left
-    // its areas.
-    if (database().site)
-      return ({ server, ts }) => server === ELSEWHERE && ts > HANDING_OVER_MICROS && ts <= throughMicros;
+    const { links, live } = this.context;
     const seen = seenIn(ruv);
     const anywayMicros = throughMicros - live().changelogMaxAgeMs * 1_000;
     return (change, context) => {

@@ -20,6 +20,7 @@ const state = (seen: Readonly<Record<string, number>>, sequence: number): Databa
   head: { sequence, commit: new Uint8Array(8) },
   clockMicros: 0,
   totals: { liveEntries: 9, tombstones: 0, recordBytes: 0 },
+  history: undefined,
   unclaimed: NO_STREAMS,
   uncovered: new Map(),
   purgedSequence: 0,

@@ -17,6 +17,7 @@ import {
 } from "@concordat/crdt";
 import type { WriteBatch } from "../../content/write/write-batch.js";
 import type { Database } from "../../database/database.js";
+import { isHistoryRecord } from "../../database/history-record.js";
 import { newServerUuid } from "../../database/site-state.js";
 
 /** The time of each server's newest removal, in microseconds. */
@@ -103,7 +104,7 @@ export class Joining {
    */
   deletedElsewhere(batch: WriteBatch, entry: EntryState, seen: Seen, removed?: Removals): EntryState | undefined {
     const left = deletedElsewhere(entry, seen, () => this.#nextChange(batch, entry));
-    if (left || !removed) return left;
+    if (left || !removed || isHistoryRecord(entry)) return left;
     for (const [server, ts] of newestRemovals(entry)) removed.set(server, Math.max(ts, removed.get(server) ?? 0));
     return undefined;
   }

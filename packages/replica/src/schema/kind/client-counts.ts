@@ -22,7 +22,7 @@ export const COUNTED: NamedKind = "x.concordat/counted";
  */
 export type Rows = Map<string, readonly [step: number, amount: number]>;
 
-const rowsOf = ({ named }: AttributeState): Rows => mergedRows(valuesIn(named?.get(COUNTED)));
+export const countedRowsOf = ({ named }: AttributeState): Rows => mergedRows(valuesIn(named?.get(COUNTED)));
 
 /** Merges encoded rows. For each key, the row with the highest step wins. */
 export const mergedRows = (values: readonly ValueBytes[]): Rows => {
@@ -41,22 +41,33 @@ export const encodeRows = (rows: Rows) => encodeValue([...rows].map(([key, row])
 
 /** Returns a counter's value, corrected so that a total that a client sent twice counts once. */
 export const countedIn = (state: AttributeState): number =>
-  (state.counter ? counterValue(state.counter) : 0) + sumOfRows(rowsOf(state));
+  (state.counter ? counterValue(state.counter) : 0) + sumOfRows(countedRowsOf(state));
 
 /**
- * Returns the amount that a client's total adds, and the updated note. Returns `undefined` if this step or a later one
- * is already known.
+ * Returns the amount that the totals of clients add, and the updated note. Returns `undefined` if each of these steps,
+ * or a later one, is already known.
  */
-export const newInCount = (state: AttributeState, { by, step, total }: ClientCount, { server }: ChangeId) => {
-  const rows = rowsOf(state);
-  const [known, before] = rows.get(`+${by}`) ?? [-1, 0];
-  if (step <= known) return undefined;
+export const newInCounts = (state: AttributeState, counts: readonly ClientCount[], { server }: ChangeId) => {
+  const rows = countedRowsOf(state);
+  let amount: number | undefined;
+  for (const { by, step, total } of counts) {
+    const [known, before] = rows.get(`+${by}`) ?? [-1, 0];
+    if (step <= known) continue;
+    amount = (amount ?? 0) + (total - before);
+    rows.set(`+${by}`, [step, total]);
+  }
+  if (amount === undefined) return undefined;
   const [serverStep, added] = rows.get(`-${server}`) ?? [0, 0];
-  const amount = total - before;
-  return {
-    amount,
-    value: encodeRows(rows.set(`+${by}`, [step, total]).set(`-${server}`, [serverStep + 1, added - amount])),
-  };
+  return { amount, value: encodeRows(rows.set(`-${server}`, [serverStep + 1, added - amount])) };
+};
+
+/**
+ * Returns the note for a copy of a counter that starts at its current value, so that the clients' totals are not counted
+ * again there. Returns `undefined` if no client has sent a total.
+ */
+export const carriedCounts = (state: AttributeState, { ts }: ChangeId) => {
+  const rows: Rows = new Map([...countedRowsOf(state)].filter(([key]) => key.startsWith("+")));
+  return rows.size === 0 ? undefined : encodeRows(rows.set("", [ts, -sumOfRows(rows)]));
 };
 
 /**
@@ -64,7 +75,7 @@ export const newInCount = (state: AttributeState, { by, step, total }: ClientCou
  * `undefined` if there is none.
  */
 export const settledCounts = (state: AttributeState, { ts }: ChangeId) => {
-  const rows = rowsOf(state);
+  const rows = countedRowsOf(state);
   const twice = sumOfRows(rows);
   return twice === 0 ? undefined : encodeRows(rows.set("", [ts, (rows.get("")?.[1] ?? 0) - twice]));
 };

@@ -1,0 +1,126 @@
+import {
+  apartBy,
+  type ChangeId,
+  causalChangesOf,
+  compareChangeIds,
+  type EntryState,
+  isKnownTo,
+  isUnseen,
+  lostUpdates,
+  newestChangesByServer,
+  type Seen,
+  type ServerUuid,
+  sameValue,
+  versionsOf,
+} from "@concordat/crdt";
+import { encodeValue } from "@concordat/protocol";
+import { placementOf } from "../../database/area.js";
+import type { HistoryRecord, RecordArea } from "../../database/history-record.js";
+import type { EntryChange } from "../records/entry-change.js";
+import type { EntryContent } from "../records/places.js";
+
+/** What one record says about one entry. */
+export interface LoggedChange extends EntryChange {
+  readonly record: HistoryRecord;
+}
+
+export const microsOf = ({ record }: LoggedChange): number => record.changeId.ts;
+
+export const isRevert = ({ record }: LoggedChange): boolean => record.revert !== undefined;
+
+interface Held {
+  readonly creations: readonly EntryState[];
+  readonly content: EntryContent | undefined;
+}
+
+/**
+ * Selects the recorded changes of an entry that count, and corrects their timestamps. See section 11 of the data model.
+ *
+ * @param changes all recorded changes of the entry, oldest first.
+ * @param seen what the version vector of this node covers.
+ */
+export const countedChanges = (changes: readonly LoggedChange[], entry: Held, seen: Seen): LoggedChange[] => {
+  const known = knownIn(entry.creations);
+  // A record can arrive before its changes, and the changes of a site may be waiting or may never be applied.
+  const arrived = changes.filter(({ record }) => !isUnseen(record.changeId, seen) || !isUnseen(record.changeId, known));
+  const ofFullNodes = arrived.filter(({ record }) => record.area === undefined);
+  const { content } = entry;
+  // Creations in different areas are different entries, and the record of a full node does not say which one it means.
+  const isAmbiguous = entry.creations.some(apartBy);
+  const counted = arrived.filter(({ record }) =>
+    record.area
+      ? content === undefined || wasInArea(record, record.area, content.shown, isAmbiguous ? [] : ofFullNodes)
+      : !isAmbiguous,
+  );
+  const isLost = lostTest(entry);
+  return withCorrectedTimes(counted).map((change) =>
+    isLost(change.record.changeId) ? { ...change, counts: [] } : change,
+  );
+};
+
+/** Returns, for each server, the time of its newest change that the creations hold or have replaced. */
+const knownIn = (creations: readonly EntryState[]): Seen => {
+  const newest = new Map<ServerUuid, number>();
+  const note = (server: ServerUuid, ts: number): unknown => newest.set(server, Math.max(ts, newest.get(server) ?? 0));
+  for (const creation of creations)
+    for (const { changeId, context } of causalChangesOf(creation)) {
+      note(changeId.server, changeId.ts);
+      for (const [server, ts] of context) note(server, ts);
+    }
+  return (server) => newest.get(server) ?? 0;
+};
+
+/**
+ * Returns whether the entry was in the area of a site's record. A site can make up records, so the evidence must come
+ * from the entry itself or from the record of a full node.
+ */
+const wasInArea = (
+  { changeId }: HistoryRecord,
+  { attribute, name }: RecordArea,
+  entry: EntryState,
+  ofFullNodes: readonly LoggedChange[],
+): boolean => {
+  const { area, changes, movedMicros } = placementOf(entry, attribute);
+  if (area === name) return true;
+  // A full node has accepted the move by which this very transaction gave the entry away.
+  if (movedMicros > 0 && changes.some((change) => compareChangeIds(change, changeId) === 0)) return true;
+  const value = encodeValue(name);
+  return ofFullNodes.some(
+    (move) =>
+      microsOf(move) > changeId.ts &&
+      move.places.some((place) => place.attribute === attribute && sameValue(place.before, value)),
+  );
+};
+
+/** Returns a test for the changes that lost to an earlier deletion, and that the entry did not get when it returned. */
+const lostTest = ({ creations, content }: Held): ((changeId: ChangeId) => boolean) => {
+  const former = creations.flatMap((one) =>
+    one.kind === "tombstone" && !content?.creations.includes(one) && lostUpdates(one)
+      ? [{ deletions: versionsOf(one.deletion), newest: newestChangesByServer(one) }]
+      : [],
+  );
+  return (changeId) =>
+    former.some(
+      ({ deletions, newest }) =>
+        changeId.ts <= (newest.get(changeId.server) ?? 0) && !deletions.some((one) => isKnownTo(one, changeId)),
+    );
+};
+
+/**
+ * Converts the times inside records whose timestamps were corrected, which still refer to the former timestamps. No time
+ * inside a record can be as late as the record itself.
+ */
+const withCorrectedTimes = (changes: readonly LoggedChange[]): LoggedChange[] => {
+  const corrected = new Map(changes.map(({ record }) => [record.stampMicros, record.changeId.ts]));
+  corrected.delete(0);
+  return changes.map((change) => {
+    const timeOf = (micros: number): number =>
+      Math.min((change.record.stampMicros > 0 ? corrected.get(micros) : undefined) ?? micros, microsOf(change) - 1);
+    const places = change.places.map((place) => ({
+      ...place,
+      beforeMicros: timeOf(place.beforeMicros),
+      originMicros: timeOf(place.originMicros),
+    }));
+    return { ...change, places };
+  });
+};

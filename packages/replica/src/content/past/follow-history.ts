@@ -1,0 +1,135 @@
+import type { Uuid } from "@concordat/crdt";
+import { expectOnlyOptions } from "../../api/arguments.js";
+import type { FollowHistoryOptions, RecordedTransaction } from "../../api/history.js";
+import type { Database } from "../../database/database.js";
+import { type FeedPosition, newestPosition } from "../../database/feed-position.js";
+import { parseHistoryRecord } from "../../database/history-record.js";
+import { entryKeyOfBytes, feedBetween, numberOfKey } from "../../database/key-space.js";
+import { isNearRecords } from "../../database/record-uuid.js";
+import { pageOf } from "../../database/snapshot-reads.js";
+import { stateOf } from "../../database/stored-state.js";
+import { AbortScope, endedByReturn } from "../../runtime/abort-scope.js";
+import { filterAfter } from "./history-filter.js";
+import { type HistoryLog, withHistoryLog } from "./history-log.js";
+import { type HistoryQuery, matchesOf, PAGE_LIMIT, parseHistoryQuery } from "./list-history.js";
+
+export interface FollowContext {
+  /** Returns the current database, which a refresh can replace. */
+  readonly database: () => Database;
+  /** Runs a read on the current database, and repeats it if that database is closed meanwhile. */
+  readonly read: <T>(work: (database: Database) => Promise<T>) => Promise<T>;
+  readonly closing: AbortSignal;
+}
+
+/**
+ * Yields the transactions whose records reach this node from now on.
+ *
+ * @throws ReplicaError `invalid_argument`.
+ */
+export const followHistory = (
+  context: FollowContext,
+  options: FollowHistoryOptions,
+): AsyncIterable<RecordedTransaction> => {
+  expectOnlyOptions(options, { by: true, entry: true, entriesMax: true, since: true, signal: true });
+  const { signal, ...conditions } = options;
+  const query = parseHistoryQuery({ ...conditions, oldestFirst: true });
+  const follower = new Follower(context.database(), query, options.since !== undefined);
+  return endedByReturn(async function* (returned) {
+    const scope = new AbortScope([signal, returned, context.closing]);
+    try {
+      while (!scope.signal.aborted) {
+        const database = context.database();
+        if (follower.hasReached(database)) {
+          await database.news.next(scope.signal);
+          continue;
+        }
+        const page = await context
+          .read((current) => withHistoryLog(current, (log) => follower.next(log)))
+          .catch((error: unknown) => (scope.signal.aborted ? [] : Promise.reject(error)));
+        for (const transaction of page) if (!scope.signal.aborted) yield transaction;
+      }
+    } finally {
+      scope.release();
+    }
+  });
+};
+
+/** The number of yielded IDs that are remembered, because a site's transaction has a last record in each of its areas. */
+const REMEMBERED_MAX = 1_000;
+
+/** Reads the stored transactions by time, if it has to catch up, and then the new ones along the feed. */
+class Follower {
+  #position: FeedPosition;
+  /** The query for the next page of the transactions that arrived up to `#position`, while there are any. */
+  #backlog: HistoryQuery | undefined;
+  /** The time up to which this node had stored changes when the follower started, or of the newest yielded transaction. */
+  #reachedMicros: number;
+  readonly #yielded = new Set<Uuid>();
+
+  constructor(
+    database: Database,
+    private readonly query: HistoryQuery,
+    hasBacklog: boolean,
+  ) {
+    this.#position = newestPosition(database);
+    this.#reachedMicros = database.state.clockMicros;
+    this.#backlog = hasBacklog ? query : undefined;
+  }
+
+  hasReached({ serverUuid, state }: Database): boolean {
+    const { server, sequence } = this.#position;
+    return this.#backlog === undefined && server === serverUuid && sequence >= state.head.sequence;
+  }
+
+  async next(log: HistoryLog): Promise<RecordedTransaction[]> {
+    const newest = newestPosition(log.database);
+    // The feed of a replaced database starts over, so the follower continues by time.
+    if (newest.server !== this.#position.server) {
+      const { filter } = this.query;
+      const sinceMicros = Math.max(filter.sinceMicros, this.#reachedMicros + 1);
+      this.#backlog ??= { ...this.query, filter: { ...filter, sinceMicros } };
+      this.#position = newest;
+      return [];
+    }
+    const page = await (this.#backlog ? this.#fromBacklog(log, this.#backlog) : this.#fromFeed(log));
+    return page.filter((transaction) => this.#isNew(transaction));
+  }
+
+  async #fromBacklog(log: HistoryLog, backlog: HistoryQuery): Promise<RecordedTransaction[]> {
+    const page: RecordedTransaction[] = [];
+    for await (const match of matchesOf(log, backlog)) {
+      // A transaction that arrived later is found along the feed.
+      if (match.transaction.sequence <= this.#position.sequence) page.push(await match.view());
+      if (page.length < PAGE_LIMIT) continue;
+      this.#backlog = { ...backlog, filter: filterAfter(backlog.filter, match.transaction.id) };
+      return page;
+    }
+    this.#backlog = undefined;
+    return page;
+  }
+
+  async #fromFeed(log: HistoryLog): Promise<RecordedTransaction[]> {
+    const { database, head, snapshot } = log;
+    const { rows, more } = await pageOf(snapshot, feedBetween(this.#position.sequence, head.sequence));
+    const keys = rows.filter(({ value }) => isNearRecords(value, 0)).map(({ value }) => entryKeyOfBytes(value));
+    const page: RecordedTransaction[] = [];
+    for (const value of await snapshot.getMany(keys)) {
+      const record = value && parseHistoryRecord(stateOf(database, value));
+      if (!record?.isLast || (await log.transaction(record.id)) === undefined) continue;
+      const query = { ...this.query, filter: { ...this.query.filter, names: [record.id] } };
+      for await (const match of matchesOf(log, query)) page.push(await match.view());
+    }
+    const last = more ? rows.at(-1) : undefined;
+    this.#position = { ...this.#position, sequence: last ? numberOfKey(last.key) : head.sequence };
+    return page;
+  }
+
+  #isNew({ id, changeId }: RecordedTransaction): boolean {
+    if (this.#yielded.has(id as Uuid)) return false;
+    this.#yielded.add(id as Uuid);
+    const [oldest] = this.#yielded;
+    if (oldest && this.#yielded.size > REMEMBERED_MAX) this.#yielded.delete(oldest);
+    this.#reachedMicros = Math.max(this.#reachedMicros, changeId.ts);
+    return true;
+  }
+}

@@ -1,0 +1,35 @@
+import { ReplicaError } from "../../api/replica-error.js";
+
+/** The actor of the writes that an application makes without naming one. */
+export const APPLICATION = "app";
+
+const CHARACTERS_MAX = 200;
+
+/** Matches control characters, which could forge lines in a terminal, and unpaired surrogates. */
+const UNPRINTABLE = /[\p{Cc}\p{Cs}]/u;
+
+/**
+ * Validates an actor, or the words that are appended to one.
+ *
+ * @throws ReplicaError `invalid_argument`.
+ */
+export const parseActor = (given: unknown): string => {
+  if (typeof given === "string" && given.trim() !== "" && given.length <= CHARACTERS_MAX && !UNPRINTABLE.test(given))
+    return given.trim();
+  const shown = typeof given === "string" ? JSON.stringify(given.slice(0, 60)) : typeof given;
+  throw new ReplicaError(
+    "invalid_argument",
+    `Invalid actor: ${shown}. Pass a string of 1 to ${CHARACTERS_MAX} characters, without control characters.`,
+  );
+};
+
+/** Appends a caller's `by` to an actor. It throws like `parseActor`. */
+export const actorWith = (actor: string, by: unknown): string =>
+  by === undefined ? actor : `${actor} ${parseActor(by)}`;
+
+/** Returns whether `actor` starts with the whole words `by`. */
+export const isActedBy = (actor: string, by: string): boolean => actor === by || actor.startsWith(`${by} `);
+
+/** Returns an actor from a record in a form that is safe to print, because a site may have written anything. */
+export const printableActor = (actor: string): string =>
+  actor.slice(0, 10 * CHARACTERS_MAX).replace(new RegExp(UNPRINTABLE, "gu"), "\uFFFD");

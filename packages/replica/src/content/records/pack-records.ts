@@ -1,0 +1,104 @@
+import { type ChangeId, type Tombstone, UUID_BYTES, type Uuid, writeUuid } from "@concordat/crdt";
+import { pieceState, type RecordArea, type RevertMark, recordState } from "../../database/history-record.js";
+import { recordUuidFrom, transactionIdOf } from "../../database/record-uuid.js";
+import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
+import type { EntryChange } from "./entry-change.js";
+import { encodeDetails, encodeItem } from "./record-details.js";
+
+/** What all records of one transaction have in common. */
+export interface TransactionFacts {
+  readonly changeId: ChangeId;
+  readonly actor: string;
+  readonly resolvesConflict: boolean;
+  /** The ID of the revert of which the transaction is a step. */
+  readonly revert: Uuid | undefined;
+}
+
+/** What a transaction did in one area of a site, or everything that it did on a full node. */
+export interface AreaChanges {
+  readonly area: RecordArea | undefined;
+  readonly changes: (readonly [Uuid, EntryChange])[];
+  readonly marks: RevertMark[];
+}
+
+/**
+ * The new entries in this many records at the start of a transaction get no mention rows, which makes inserts cheaper.
+ * They are found by reading those records, so the number must stay small.
+ */
+export const CREATION_RECORDS_MAX = 8;
+
+/** Builds the records of a transaction. Each of them is smaller than `entryBytesMax`, however large the values are. */
+export const packRecords = (
+  { changeId, actor, resolvesConflict, revert }: TransactionFacts,
+  areas: Iterable<AreaChanges>,
+  entryBytesMax: number,
+): Tombstone[] => {
+  const id = transactionIdOf(changeId);
+  const bytesMax = Math.min(REPLICA_LIMITS.recordDetailsBytesMax, Math.ceil(entryBytesMax / 4));
+  const entriesMax = Math.min(REPLICA_LIMITS.recordEntriesMax, Math.ceil(bytesMax / (2 * UUID_BYTES)));
+  const states: Tombstone[] = [];
+  for (const { area, changes, marks } of areas) {
+    let [packedChanges, packedMarks] = [0, 0];
+    for (let isLast = false; !isLast; ) {
+      const candidates = changes.slice(packedChanges, packedChanges + entriesMax);
+      const { created, written, details } = packEntries(candidates, states.length < CREATION_RECORDS_MAX, bytesMax);
+      packedChanges += created.length + written.length;
+      packedMarks += entriesMax;
+      isLast = packedChanges === changes.length && packedMarks >= marks.length;
+      const pieces = Math.max(0, Math.ceil(details.length / bytesMax) - 1);
+      for (let piece = 0; piece < pieces; piece += 1) {
+        const bytes = details.subarray(piece * bytesMax, (piece + 1) * bytesMax);
+        states.push(pieceState(recordUuidFrom(id, states.length), changeId, area, bytes));
+      }
+      states.push(
+        recordState(recordUuidFrom(id, states.length), changeId, area, {
+          position: states.length,
+          actor,
+          isLast,
+          resolvesConflict,
+          stampMicros: 0,
+          revert,
+          marks: marks.slice(packedMarks - entriesMax, packedMarks),
+          created: uuidList(created),
+          written: uuidList(written),
+          pieces,
+          details: details.subarray(pieces * bytesMax),
+        }),
+      );
+    }
+  }
+  return states;
+};
+
+/** Takes the first `changes`. Their details fit into `bytesMax`, unless there is only one. */
+const packEntries = (changes: AreaChanges["changes"], mayOmitCreations: boolean, bytesMax: number) => {
+  const [created, written]: [Uuid[], Uuid[]] = [[], []];
+  const items: Uint8Array[] = [];
+  const attributes = new Set<string>();
+  const counts = { changed: 0, created: 0, returned: 0, deleted: 0 };
+  let bytes = 0;
+  for (const [uuid, change] of changes) {
+    if (change.action === "created" && mayOmitCreations) {
+      created.push(uuid);
+      continue;
+    }
+    const item = encodeItem(change);
+    // A large item gets its own record, because pieces would move the creations to a later position.
+    if (bytes + item.length > bytesMax / 3 && created.length + written.length > 0) break;
+    written.push(uuid);
+    items.push(item);
+    bytes += item.length;
+    counts[change.action] += 1;
+    if (change.action === "changed")
+      for (const rows of [change.places, change.counts]) for (const { attribute } of rows) attributes.add(attribute);
+    if (bytes > bytesMax / 3) break;
+  }
+  const summary = { created: counts.created + counts.returned, deleted: counts.deleted, attributes: [...attributes] };
+  return { created, written, details: encodeDetails({ ...summary, items }) };
+};
+
+const uuidList = (uuids: readonly Uuid[]): Uint8Array => {
+  const bytes = new Uint8Array(uuids.length * UUID_BYTES);
+  for (const [at, uuid] of uuids.entries()) writeUuid(uuid, bytes, at * UUID_BYTES);
+  return bytes;
+};

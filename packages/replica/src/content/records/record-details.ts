@@ -1,0 +1,138 @@
+import { elementBytes, elementKey, sameValue, type Value, type ValueBytes } from "@concordat/crdt";
+import { decodeValue, type EntryLimits, encodeText, encodeValue } from "@concordat/protocol";
+import { isCount } from "../../database/history-record.js";
+import type { CountChange, EntryAction, EntryChange, PlaceChange } from "./entry-change.js";
+import type { AttributeType } from "./places.js";
+
+/*
+ * The details of a record describe the entries in its list `written`, in the same order:
+ *
+ *     details  [created, deleted, [attribute, ...], [item, ...]]
+ *     item     the encoding of [action, row, row, ...], where the cells of all rows follow each other
+ *     place    type, attribute, part, before, time of before, after, origin
+ *     count    type, attribute, before, amount, is assignment, client, step, previous step + 1, total
+ *
+ * Each item is encoded separately, so that the history of one entry decodes only that entry's item. A value is its
+ * encoding as bytes, or `false` if there is none. `after` is `true` if it equals `before`.
+ */
+
+const ACTIONS: readonly EntryAction[] = ["changed", "created", "returned", "deleted"];
+const TYPES: readonly AttributeType[] = ["register", "set", "map", "counter", "custom"];
+const [PLACE_CELLS, COUNT_CELLS] = [7, 9];
+
+export interface RecordDetails {
+  /** The number of items with the action `created` or `returned`. */
+  readonly created: number;
+  readonly deleted: number;
+  /** The attributes that the items with the action `changed` wrote. */
+  readonly attributes: readonly string[];
+  readonly items: readonly Uint8Array[];
+}
+
+export const NO_DETAILS: RecordDetails = { created: 0, deleted: 0, attributes: [], items: [] };
+
+export const encodeDetails = ({ created, deleted, attributes, items }: RecordDetails): Uint8Array =>
+  items.length === 0 ? new Uint8Array(0) : encodeValue([created, deleted, attributes, items]);
+
+/** Decodes the details of a record. Malformed details count as empty. */
+export const parseDetails = (bytes: Uint8Array): RecordDetails => {
+  const [created, deleted, attributes, items] = bytes.length === 0 ? [] : cellsOf(bytes);
+  const hasAttributes = Array.isArray(attributes) && attributes.every((name) => typeof name === "string");
+  const hasItems = Array.isArray(items) && items.every((item) => item instanceof Uint8Array);
+  const isValid =
+    hasAttributes && hasItems && isCount(created) && isCount(deleted) && created + deleted <= items.length;
+  return isValid ? { created, deleted, attributes, items } : NO_DETAILS;
+};
+
+export const encodeItem = ({ action, places, counts }: EntryChange): Uint8Array => {
+  const cells: Value[] = [ACTIONS.indexOf(action)];
+  for (const { type, attribute, part, before, beforeMicros, after, originMicros } of places) {
+    const afterCell = after === undefined ? false : sameValue(before, after) || after;
+    const partCell = type === "set" ? elementBytes(part) : part;
+    cells.push(TYPES.indexOf(type), attribute, partCell, before ?? false, beforeMicros, afterCell, originMicros);
+  }
+  for (const { attribute, before, amount, isAssignment, client } of counts) {
+    cells.push(TYPES.indexOf("counter"), attribute, before, amount, isAssignment);
+    cells.push(client?.by ?? false, client?.step ?? 0, (client?.previousStep ?? -1) + 1, client?.total ?? 0);
+  }
+  return encodeValue(cells);
+};
+
+/**
+ * Decodes an item, or returns `undefined` if it is malformed. A revert writes the names and values of an item, so they
+ * are validated like those of an entry from a partner.
+ */
+export const parseItem = (bytes: Uint8Array, limits: EntryLimits): EntryChange | undefined => {
+  const cells = cellsOf(bytes);
+  const action = typeof cells[0] === "number" ? ACTIONS[cells[0]] : undefined;
+  const places: PlaceChange[] = [];
+  const counts: CountChange[] = [];
+  for (let at = 1; at < cells.length; ) {
+    const [index, attribute] = [cells[at], cells[at + 1]];
+    const type = typeof index === "number" ? TYPES[index] : undefined;
+    if (type === undefined || !isName(attribute, limits)) return undefined;
+    const end = at + (type === "counter" ? COUNT_CELLS : PLACE_CELLS);
+    const rest = cells.slice(at + 2, end);
+    const row = type === "counter" ? countIn(attribute, rest) : placeIn(attribute, type, rest, limits);
+    if (row === undefined) return undefined;
+    if ("amount" in row) counts.push(row);
+    else places.push(row);
+    at = end;
+  }
+  return action && { action, places, counts };
+};
+
+const placeIn = (
+  attribute: string,
+  type: PlaceChange["type"],
+  [partCell, beforeCell, beforeMicros, afterCell, originMicros]: readonly Value[],
+  limits: EntryLimits,
+): PlaceChange | undefined => {
+  const isOptionalValue = (cell: unknown): cell is ValueBytes | false => cell === false || isValue(cell, limits);
+  const element = type === "set" && isValue(partCell, limits) ? elementKey(partCell) : undefined;
+  const part = type === "set" ? element : partCell;
+  const after = afterCell === true ? beforeCell : afterCell;
+  if (typeof part !== "string" || (part !== "" && type !== "set" && type !== "map")) return undefined;
+  if (!isOptionalValue(beforeCell) || !isOptionalValue(after) || !isCount(beforeMicros) || !isCount(originMicros))
+    return undefined;
+  return {
+    attribute,
+    type,
+    part,
+    before: beforeCell || undefined,
+    beforeMicros,
+    after: after || undefined,
+    originMicros,
+  };
+};
+
+const countIn = (
+  attribute: string,
+  [before, amount, isAssignment, by, step, nextStep, total]: readonly Value[],
+): CountChange | undefined => {
+  if (!isInteger(before) || !isInteger(amount) || typeof isAssignment !== "boolean") return undefined;
+  if (!isCount(step) || !isCount(nextStep) || !isInteger(total)) return undefined;
+  const client = typeof by === "string" ? { by, step, previousStep: nextStep - 1, total } : undefined;
+  return { attribute, before, amount, isAssignment, client };
+};
+
+const isInteger = (cell: unknown): cell is number => Number.isSafeInteger(cell);
+
+const isName = (cell: unknown, { attributeNameBytesMax }: EntryLimits): cell is string =>
+  typeof cell === "string" && cell !== "" && encodeText(cell).length <= attributeNameBytesMax;
+
+const isValue = (cell: unknown, { depthMax }: EntryLimits): cell is ValueBytes =>
+  cell instanceof Uint8Array && decoded(cell, depthMax) !== undefined;
+
+const cellsOf = (bytes: Uint8Array): readonly Value[] => {
+  const value = decoded(bytes);
+  return Array.isArray(value) ? value : [];
+};
+
+const decoded = (bytes: Uint8Array, depthMax?: number): Value | undefined => {
+  try {
+    return decodeValue(bytes, depthMax);
+  } catch {
+    return undefined;
+  }
+};

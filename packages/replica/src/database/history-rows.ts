@@ -1,0 +1,103 @@
+import { type EntryState, UUID_BYTES, uuidToBytes } from "@concordat/crdt";
+import {
+  compareKeys,
+  type KeyRange,
+  type Operation,
+  type Page,
+  type PageLimits,
+  type Snapshot,
+} from "@concordat/storage";
+import type { Totals } from "../api/replica-status.js";
+import { isHistoryRecord, parseHistoryRecord } from "./history-record.js";
+import { entryKey, MENTIONS, mentionKey, numberBytes, numbersOf } from "./key-space.js";
+import { MetaRow } from "./meta.js";
+import { RECORD_RANGE } from "./record-uuid.js";
+import { type Head, partsOf } from "./rows.js";
+import { firstRowOf } from "./snapshot-reads.js";
+
+/** Counts what is stored in `RECORD_RANGE`. */
+export interface HistoryTotals {
+  readonly records: number;
+  readonly bytes: number;
+  /** The number of ordinary entries and tombstones in the range. */
+  readonly others: number;
+}
+
+export const NO_HISTORY: HistoryTotals = { records: 0, bytes: 0, others: 0 };
+
+/** Returns the totals after a stored entry is added (1) or removed (-1). */
+export const totalsWith = (totals: HistoryTotals, state: EntryState, bytes: number, sign: 1 | -1): HistoryTotals => {
+  const key = entryKey(state.uuid);
+  if (compareKeys(key, RECORD_RANGE.from) < 0 || compareKeys(key, RECORD_RANGE.to) >= 0) return totals;
+  if (!isHistoryRecord(state)) return { ...totals, others: totals.others + sign };
+  return { ...totals, records: totals.records + sign, bytes: totals.bytes + sign * bytes };
+};
+
+export const sumOfHistory = (one: HistoryTotals, other: HistoryTotals): HistoryTotals => ({
+  records: one.records + other.records,
+  bytes: one.bytes + other.bytes,
+  others: one.others + other.others,
+});
+
+/** Returns the keys of the rows through which a record is found from the entries and transactions that it mentions. */
+export const mentionKeysOf = (state: EntryState): Uint8Array[] => {
+  const record = parseHistoryRecord(state);
+  if (record === undefined) return [];
+  const own = uuidToBytes(record.uuid);
+  const mentioned = [...partsOf(record.written, UUID_BYTES), ...record.marks.map(({ id }) => uuidToBytes(id))];
+  return mentioned.map((uuid) => mentionKey(uuid, own));
+};
+
+/**
+ * The totals, followed by a stamp of the commit that stored them. Released versions store and purge records without
+ * maintaining the totals or the mention rows. Their commits leave the stamp outdated, and both are then built again.
+ */
+const HISTORY_TOTALS = new MetaRow<readonly number[]>("history", (numbers) => numberBytes(...numbers), numbersOf);
+
+const stampOf = (head: Head, totals: Totals): number[] => [head.sequence, totals.tombstones, totals.recordBytes];
+
+export const isEmptyHistory = ({ records, others }: HistoryTotals): boolean => records + others === 0;
+
+export const historyTotalsOperation = (history: HistoryTotals, head: Head, totals: Totals): Operation =>
+  HISTORY_TOTALS.write(
+    isEmptyHistory(history) ? undefined : [history.records, history.bytes, history.others, ...stampOf(head, totals)],
+  );
+
+/** Reads the totals. Returns `undefined` if they are outdated, in which case the mention rows are outdated too. */
+export const readHistoryTotals = async (
+  snapshot: Snapshot,
+  head: Head,
+  totals: Totals,
+): Promise<HistoryTotals | undefined> => {
+  const [records = 0, bytes = 0, others = 0, ...stamp] = (await HISTORY_TOTALS.read(snapshot)) ?? [];
+  if (stampOf(head, totals).every((number, at) => number === stamp[at])) return { records, bytes, others };
+  const row = (await firstRowOf(snapshot, RECORD_RANGE)) ?? (await firstRowOf(snapshot, MENTIONS));
+  return row ? undefined : NO_HISTORY;
+};
+
+/**
+ * Wraps `snapshot` so that scans of the entries jump over the records. It returns `snapshot` itself if there are no
+ * records, or if ordinary entries lie among them.
+ */
+export const withoutRecords = (history: HistoryTotals | undefined, snapshot: Snapshot): Snapshot =>
+  history && history.records > 0 && history.others === 0
+    ? {
+        getMany: (keys) => snapshot.getMany(keys),
+        scan: (range, limits) => pageAroundRecords(snapshot, range, limits),
+        close: () => snapshot.close(),
+      }
+    : snapshot;
+
+const pageAroundRecords = async (snapshot: Snapshot, range: KeyRange, limits: PageLimits): Promise<Page> => {
+  const { from, to } = range;
+  const isApart = compareKeys(from, RECORD_RANGE.to) >= 0 || (to && compareKeys(to, RECORD_RANGE.from) <= 0);
+  if (isApart) return snapshot.scan(range, limits);
+  const [below, above] = [
+    { ...range, to: RECORD_RANGE.from },
+    { ...range, from: RECORD_RANGE.to },
+  ];
+  const [first, second] = range.reverse ? [above, below] : [below, above];
+  const page = await snapshot.scan(first, limits);
+  if (page.rows.length === 0) return snapshot.scan(second, limits);
+  return page.more ? page : { rows: page.rows, more: (await firstRowOf(snapshot, second)) !== undefined };
+};

@@ -1,0 +1,382 @@
+import type { Uuid } from "@concordat/crdt";
+import { describe, expect, it } from "vitest";
+import { type Attributes, defineKinds, defineMergeKind, type RevertOutcome, type Schema } from "../index.js";
+import { backupOf, inPieces } from "../testing/backups.js";
+import { goBack, photographDisk, photographDiskAlone } from "../testing/disks.js";
+import { actorsAt, DAY_MS, historyNodes, purgeAfter, writeAs } from "../testing/history-nodes.js";
+import {
+  createEntries,
+  expectConverged,
+  heal,
+  pullOnce,
+  refreshFrom,
+  restart,
+  SCHEMA,
+  type TestNode,
+} from "../testing/test-topology.js";
+
+const JOB = { by: "app job" };
+
+const shown = async ({ replica }: TestNode, uuid: Uuid): Promise<Attributes | undefined> =>
+  (await replica.get(uuid))?.attributes;
+
+const conflictsAt = async ({ replica }: TestNode): Promise<number> => (await replica.conflicts()).conflicts.length;
+
+const undo = (node: TestNode, { revert }: RevertOutcome): Promise<RevertOutcome> =>
+  node.replica.revert({ transactions: [revert?.id ?? ""] });
+
+describe("a revert", () => {
+  it("repairs deletions and prices on two nodes at once, keeps later work, and can be reverted", async () => {
+    const [a, b] = await historyNodes(2);
+    const { result: uuids } = await a.replica.transact((tx) =>
+      Promise.all(Array.from({ length: 600 }, (_, price) => tx.create({ price: price + 1, hits: 50, tags: ["t"] }))),
+    );
+    const [deleted, zeroed] = [uuids.slice(0, 300), uuids.slice(300)] as [Uuid[], [Uuid, Uuid]];
+    await writeAs(a, "job", (tx) => Promise.all(deleted.map((uuid) => tx.delete(uuid))));
+    await writeAs(a, "job", (tx) =>
+      Promise.all(zeroed.map((uuid) => tx.modify(uuid, { price: 0, hits: { increment: -5 } }))),
+    );
+    await heal([a, b]);
+    await writeAs(b, "ann", (tx) => tx.modify(zeroed[0], { price: 777 }));
+    await writeAs(b, "till", (tx) => tx.modify(zeroed[1], { hits: { increment: -1 }, tags: { add: ["u"] } }));
+    await heal([a, b]);
+    const all = async () => (await a.replica.getMany(uuids)).map((entry) => entry?.attributes);
+    const [wrong, digest] = [await all(), await a.replica.digest()];
+
+    const plan = await a.replica.revert(JOB, { dryRun: true });
+    expect(plan).toMatchObject({ revert: undefined, returned: 300, changed: 300, deleted: 0, skipped: 1 });
+    expect(plan.skippedEntries).toMatchObject([{ uuid: zeroed[0], reason: "changed-since", attributes: ["price"] }]);
+    expect(await a.replica.digest()).toEqual(digest);
+    const outcome = await a.replica.revert(JOB);
+    expect({ ...outcome, revert: undefined }).toEqual(plan);
+    await b.replica.revert(JOB);
+    await heal([a, b]);
+    const right = uuids.map((_, at) => ({
+      price: at === 300 ? 777 : at + 1,
+      hits: at === 301 ? 49 : 50,
+      tags: at === 301 ? ["t", "u"] : ["t"],
+    }));
+    expect(await all()).toEqual(right);
+    expect(await conflictsAt(a)).toBe(0);
+    expect((await a.replica.revert(JOB)).revert).toBeUndefined();
+    expect((await b.replica.history(JOB)).transactions.map(({ isReverted }) => isReverted)).toEqual([true, true]);
+
+    await undo(b, outcome);
+    await heal([a, b]);
+    expect(await all()).toEqual(wrong);
+    expect((await a.replica.history({ transactions: [outcome.revert?.id ?? ""] })).transactions).toMatchObject([
+      { isReverted: true, revert: { ...outcome.revert, undone: outcome.transactions, redone: [] } },
+    ]);
+    await expectConverged([a, b]);
+  });
+
+  it("finishes when it is run again after an interruption, and does not select itself", async () => {
+    const [a] = await historyNodes(1);
+    await createEntries(a, 600);
+    const stop = new AbortController();
+    const interrupted = a.replica.revert({ by: "app" }, { signal: stop.signal, onProgress: () => stop.abort() });
+    await expect(interrupted).rejects.toMatchObject({ name: "AbortError" });
+    expect(await a.replica.count()).toBe(100);
+    const rest = await a.replica.revert({ by: "app" });
+    expect([rest.deleted, rest.skipped, await a.replica.count()]).toEqual([100, 0, 0]);
+    expect((await undo(a, rest)).returned).toBe(600);
+  });
+
+  it("needs a condition, and may only be planned on a read-only node", async () => {
+    const [a] = await historyNodes(1);
+    await a.replica.create({});
+    await expect(a.replica.revert({})).rejects.toMatchObject({ code: "invalid_argument" });
+    await expect(a.replica.revert({ by: "app", dryRun: true } as never)).rejects.toMatchObject({
+      code: "invalid_argument",
+    });
+    a.replica.adjust({ readOnly: true });
+    await expect(a.replica.revert({ by: "app" })).rejects.toMatchObject({ code: "read_only" });
+    expect((await a.replica.revert({ by: "app" }, { dryRun: true })).deleted).toBe(1);
+  });
+
+  it("undoes two mistakes in either order", async () => {
+    const [a] = await historyNodes(1);
+    const tea = await a.replica.create({ price: 480 });
+    const ids = [
+      await writeAs(a, "job", (tx) => tx.modify(tea, { price: 1 })),
+      await writeAs(a, "job", (tx) => tx.modify(tea, { price: 2 })),
+    ];
+    for (const id of ids) await a.replica.revert({ transactions: [id] });
+    expect(await shown(a, tea)).toEqual({ price: 480 });
+  });
+
+  it("puts the write of a node that was offline in force when it is run again", async () => {
+    const [a, b] = await historyNodes(2);
+    const tea = await a.replica.create({ price: 480 });
+    await writeAs(a, "job", (tx) => tx.modify(tea, { price: 0 }));
+    await heal([a, b]);
+    await b.replica.modify(tea, { price: 500 });
+    a.clock.advance(1);
+    await a.replica.revert(JOB);
+    await heal([a, b]);
+    expect([await shown(a, tea), await conflictsAt(a)]).toEqual([{ price: 480 }, 1]);
+    await a.replica.revert(JOB);
+    expect([await shown(a, tea), await conflictsAt(a)]).toEqual([{ price: 500 }, 0]);
+  });
+
+  it("never undoes a write or a deletion without a record", async () => {
+    const [a] = await historyNodes(1);
+    const [tea, coffee] = (await createEntries(a, 2)) as [Uuid, Uuid];
+    const milk = await a.replica.transact(
+      async (tx) => {
+        await Promise.all([tx.modify(tea, { price: 0 }), tx.delete(coffee)]);
+        return tx.create({});
+      },
+      { by: "job" },
+    );
+    await a.replica.setHistory({ enabled: false });
+    await a.replica.modify(tea, { price: 500 });
+    await a.replica.modify(milk.result, { price: 90 });
+    await a.replica.create({}, { uuid: coffee, again: true });
+    await a.replica.delete(coffee);
+    await a.replica.setHistory({ enabled: true });
+    expect(await a.replica.revert(JOB)).toMatchObject({ returned: 0, changed: 0, deleted: 0, skipped: 3 });
+  });
+
+  it("does not bring back a reverted value after the record of its transaction has expired", async () => {
+    const [a] = await historyNodes(1);
+    const tea = await a.replica.create({ price: 480 });
+    await writeAs(a, "job", (tx) => tx.modify(tea, { price: 1 }));
+    a.clock.micros += 5 * DAY_MS * 1_000;
+    await writeAs(a, "job", (tx) => tx.modify(tea, { price: 2 }));
+    const outcome = await a.replica.revert(JOB);
+    await purgeAfter([a], 5 * DAY_MS);
+    await a.replica.revert({ transactions: [await writeAs(a, "ann", (tx) => tx.modify(tea, { price: 3 }))] });
+    expect(await shown(a, tea)).toEqual({ price: 480 });
+    await expect(undo(a, outcome)).rejects.toMatchObject({ code: "transaction_not_found" });
+  });
+
+  it("writes stored values without transforming them again, and names a custom merge type that it cannot undo", async () => {
+    const cents = {
+      "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value: Number(value) * 100 }) },
+    } as const;
+    const max = defineMergeKind<number>({
+      name: "example.com/max",
+      empty: 0,
+      join: Math.max,
+      encode: Number,
+      decode: Number,
+    });
+    const [a] = await historyNodes(1, { attributes: { price: { type: cents }, best: { merge: max, type: "json" } } });
+    const tea = await a.replica.create({ price: 4, best: 1 });
+    await writeAs(a, "job", (tx) => tx.modify(tea, { price: 0, best: 9 }));
+    expect((await a.replica.revert(JOB)).skippedEntries).toMatchObject([
+      { reason: "not-revertible", attributes: ["best"] },
+    ]);
+    await a.replica.revert({ transactions: [await writeAs(a, "ann", (tx) => tx.delete(tea))] });
+    expect(await shown(a, tea)).toEqual({ price: 400, best: 9 });
+  });
+});
+
+describe("a revert of counts", () => {
+  it("counts a client's step once, however many nodes have recorded and reverted it", async () => {
+    const [a, b] = await historyNodes(2);
+    const tea = await a.replica.create({ hits: 100 });
+    await heal([a, b]);
+    for (const [node, step, total] of [
+      [a, 1, -5],
+      [b, 1, -5],
+      [a, 2, -7],
+      [b, 3, -10],
+    ] as const)
+      await writeAs(node, "job", (tx) => tx.modify(tea, { hits: { by: "till", step, total } }));
+    await heal([a, b]);
+    for (const node of [a, b]) await node.replica.revert(JOB);
+    await heal([a, b]);
+    expect(await shown(a, tea)).toEqual({ hits: 100 });
+  });
+
+  it("leaves a count alone if somebody has set the counter since, until that is reverted too", async () => {
+    const [a] = await historyNodes(1);
+    const tea = await a.replica.create({ hits: 100 });
+    await writeAs(a, "job", (tx) => tx.modify(tea, { hits: { increment: -30 } }));
+    const stocktaking = await writeAs(a, "ann", (tx) => tx.modify(tea, { hits: 98 }));
+    expect((await a.replica.revert(JOB)).skippedEntries).toMatchObject([
+      { reason: "changed-since", attributes: ["hits"] },
+    ]);
+    expect(await shown(a, tea)).toEqual({ hits: 98 });
+    await a.replica.revert({ transactions: [stocktaking] });
+    expect(await shown(a, tea)).toEqual({ hits: 100 });
+  });
+
+  it("returns an entry with the update that lost to its deletion, and does not count a client's total again", async () => {
+    const [a, b] = await historyNodes(2);
+    const tea = await a.replica.create({ hits: 9 });
+    await heal([a, b]);
+    await writeAs(a, "job", (tx) => tx.delete(tea));
+    await b.replica.modify(tea, { hits: { by: "till", step: 1, total: -2 } });
+    await heal([a, b]);
+    for (const node of [a, b]) await node.replica.revert(JOB);
+    await heal([a, b]);
+    expect([await shown(a, tea), await conflictsAt(a)]).toEqual([{ hits: 7 }, 0]);
+    await b.replica.modify(tea, { hits: { by: "till", step: 2, total: -3 } });
+    expect(await shown(b, tea)).toEqual({ hits: 6 });
+  });
+});
+
+describe("a revert under constraints", () => {
+  const kinds = defineKinds({
+    product: { name: { type: "string", unique: true } },
+    order: { product: { reference: "product" } },
+  });
+  const open = () => historyNodes(1, { attributes: {}, kinds });
+
+  it("names an entry whose unique value is taken, and reverts the others", async () => {
+    const [a] = await open();
+    const product = (name: string) => a.replica.create({ kind: "product", name });
+    const [tea, coffee, milk] = [await product("Tea"), await product("Coffee"), await product("Milk")];
+    await writeAs(a, "job", (tx) =>
+      Promise.all([tx.delete(tea), tx.modify(coffee, { name: "Milk" }), tx.modify(milk, { name: "Coffee" })]),
+    );
+    await product("Tea");
+    const outcome = await a.replica.revert(JOB);
+    expect(outcome).toMatchObject({ returned: 0, changed: 2, skippedEntries: [{ uuid: tea, reason: "rejected" }] });
+    expect([(await shown(a, coffee))?.name, (await shown(a, milk))?.name]).toEqual(["Coffee", "Milk"]);
+  });
+
+  it("deletes a new entry only if nothing that stays refers to it", async () => {
+    const [a] = await open();
+    const {
+      result: [tea],
+    } = await a.replica.transact(
+      async (tx) => {
+        const products = [
+          await tx.create({ kind: "product", name: "Tea" }),
+          await tx.create({ kind: "product", name: "Milk" }),
+        ];
+        for (const product of products) await tx.create({ kind: "order", product });
+        return products;
+      },
+      { by: "job" },
+    );
+    await a.replica.create({ kind: "order", product: tea });
+    expect(await a.replica.revert(JOB)).toMatchObject({
+      deleted: 3,
+      skippedEntries: [{ uuid: tea, reason: "referenced" }],
+    });
+  });
+
+  it("retries the entries that a later step unblocks, in the plan as well", async () => {
+    const [a] = await open();
+    const tea = await a.replica.create({ kind: "product", name: "Tea" });
+    await writeAs(a, "job", async (tx) => {
+      const product = "00000000-0000-4000-8000-000000000001" as Uuid;
+      await tx.create({ kind: "product", name: "Tea" });
+      await tx.create({ kind: "order", product });
+      for (let filler = 0; filler < 500; filler += 1) await tx.create({ kind: "order" });
+      await tx.create({ kind: "product", name: "Milk" }, { uuid: product });
+      await tx.delete(tea);
+    });
+    const expected = { returned: 1, deleted: 503, skipped: 0 };
+    expect(await a.replica.revert(JOB, { dryRun: true })).toMatchObject(expected);
+    expect(await a.replica.revert(JOB)).toMatchObject(expected);
+    expect((await a.replica.list()).entries).toMatchObject([{ uuid: tea }]);
+  });
+});
+
+describe("a revert after an accident", () => {
+  const mistake = (node: TestNode, tea: Uuid) =>
+    writeAs(node, "job", (tx) => tx.modify(tea, { price: 0, hits: { increment: -5 } }));
+
+  it.each([
+    ["a rolled-back disk", photographDiskAlone],
+    ["a fork", photographDisk],
+  ])("works after %s, with the records of both histories", async (_, photograph) => {
+    const nodes = await historyNodes(2);
+    const [first, b] = nodes;
+    const tea = await first.replica.create({ price: 480, hits: 10 });
+    await heal(nodes);
+    await first.replica.create({});
+    await heal(nodes);
+    const disk = await photograph(first);
+    await writeAs(first, "ann", (tx) => tx.modify(tea, { price: 500 }));
+    await pullOnce(b, first);
+    const a = await goBack(first, disk);
+    nodes[0] = a;
+    a.clock.advance(1_000);
+    await mistake(a, tea);
+    await writeAs(a, "job", (tx) => tx.create({ title: "wrong" }));
+    await heal(nodes);
+    await heal(nodes);
+    expect(await actorsAt(b, { entry: tea })).toEqual(["app", "app ann", "app job"]);
+    expect(await b.replica.revert(JOB)).toMatchObject({ changed: 1, deleted: 1 });
+    await heal(nodes);
+    expect([await shown(a, tea), await conflictsAt(a)]).toEqual([{ price: 500, hits: 10 }, 0]);
+    await expectConverged(nodes);
+  });
+
+  it("works on a node that was restored from an earlier backup", async () => {
+    const [a, b] = await historyNodes(2);
+    const tea = await a.replica.create({ price: 480, hits: 10 });
+    const backup = await backupOf(a);
+    await mistake(a, tea);
+    await heal([a, b]);
+    await a.replica.restore({ backup: inPieces(backup), discardLocalChanges: true });
+    await heal([a, b]);
+    await a.replica.revert(JOB);
+    expect(await shown(a, tea)).toEqual({ price: 480, hits: 10 });
+  });
+
+  it("is not blocked by the record of a deletion that a refresh has undone", async () => {
+    const [a, b] = await historyNodes(2);
+    const tea = await a.replica.create({ price: 480 });
+    await heal([a, b]);
+    await b.replica.delete(tea);
+    await refreshFrom(b, a, { localDeletions: "undo", mayDiscard: true });
+    await heal([a, b]);
+    await writeAs(b, "job", (tx) => tx.delete(tea));
+    await heal([a, b]);
+    await a.replica.revert(JOB);
+    expect(await shown(a, tea)).toEqual({ price: 480 });
+  });
+
+  it("works after timestamps from a clock that was ahead have been corrected", async () => {
+    const [a, b] = await historyNodes(2);
+    const tea = await a.replica.create({ price: 480, hits: 10 });
+    await heal([a, b]);
+    a.clock.micros += 30 * DAY_MS * 1_000;
+    const milk = await a.replica.create({ price: 90 });
+    await writeAs(a, "ann", (tx) => tx.modify(tea, { price: 500, hits: { increment: 1 } }));
+    await mistake(a, tea);
+    await writeAs(a, "job", (tx) => tx.modify(milk, { price: 0 }));
+    await a.replica.revert({ by: "app ann" });
+    for (const { clock } of [a, b]) clock.micros = b.clock.micros + 60_000_000;
+    await heal([a, b]);
+    await heal([a, b]);
+    const { transactions } = await b.replica.history({ until: { ts: b.clock.micros }, oldestFirst: true });
+    expect(transactions.map(({ by, isReverted }) => [by, isReverted])).toEqual([
+      ["app", false],
+      ["app", false],
+      ["app ann", true],
+      ["app job", false],
+      ["app job", false],
+      ["app", false],
+    ]);
+    await b.replica.revert(JOB);
+    expect([await shown(b, tea), await shown(b, milk)]).toEqual([{ price: 480, hits: 10 }, { price: 90 }]);
+    await b.replica.revert({ transactions: [transactions.at(-1)?.id ?? ""] });
+    expect(await shown(b, tea)).toEqual({ price: 500, hits: 11 });
+  });
+
+  it.each<[string, Schema]>([
+    ["the writer's", {}],
+    ["another", SCHEMA],
+  ])("undoes plain values that replaced a set, a map and a counter, under %s schema", async (_, attributes) => {
+    const [a, b] = await historyNodes(2);
+    const before = { tags: ["x", "y"], settings: { size: "s" }, hits: 10 };
+    const tea = await a.replica.create(before);
+    await restart(b, { attributes: {} });
+    await heal([a, b]);
+    await writeAs(b, "job", (tx) => tx.modify(tea, { tags: ["a"], settings: { colour: "red" }, hits: 3 }));
+    await writeAs(b, "job", (tx) => tx.modify(tea, { tags: ["b", "x"], settings: { size: "m" }, hits: 4 }));
+    await restart(b, { attributes });
+    expect((await b.replica.revert(JOB)).skipped).toBe(0);
+    await heal([a, b]);
+    expect([await shown(a, tea), await shown(b, tea)]).toEqual([before, before]);
+  });
+});

@@ -1,0 +1,75 @@
+import { expectOnlyOptions } from "./api/arguments.js";
+import type { EntryKinds } from "./api/entry-kinds.js";
+import type { Replica } from "./api/replica.js";
+import { ReplicaError } from "./api/replica-error.js";
+import type { Transaction, TransactOptions } from "./api/transaction.js";
+import { resolveConflict } from "./content/conflict/resolve-conflict.js";
+import { closedError } from "./content/query/queries.js";
+import { actorWith } from "./content/records/actor.js";
+import { revert } from "./content/revert/revert.js";
+import type { ProgramTransaction } from "./content/write/kind-writer.js";
+import type { Writer } from "./content/write/writer.js";
+import { KindCalls } from "./kind-calls.js";
+import type { ReplicaServices } from "./replica-services.js";
+import { mapValues } from "./schema/constraint/constraints.js";
+
+/** The methods of a replica that write entries, and that the history records under one actor. */
+export type WriteCalls = Pick<Replica, "create" | "modify" | "delete" | "transact" | "resolveConflict" | "revert">;
+
+export interface ActorCalls {
+  readonly writes: WriteCalls;
+  /** Returns the API of each kind, by name. */
+  readonly kinds: () => Readonly<Record<string, KindCalls>>;
+}
+
+export const actorCalls = (services: ReplicaServices, actor: string): ActorCalls => {
+  const { queries, writer } = services;
+  const writable = (): Writer => writerOf(services);
+  const asActor = { actor };
+  const actorOf = (options: TransactOptions | undefined): string => {
+    // Applications pass `transact` to `map`, which adds an index.
+    if (typeof options !== "object") return actor;
+    expectOnlyOptions(options, { by: true });
+    return actorWith(actor, options.by);
+  };
+  const write = async <T>(work: (transaction: ProgramTransaction & Transaction) => Promise<T>): Promise<T> =>
+    (await writable().transact(work, asActor)).result;
+
+  let kinds: [EntryKinds | undefined, Readonly<Record<string, KindCalls>>] = [undefined, {}];
+
+  return {
+    kinds: () => {
+      const { entryKinds } = services.schema;
+      if (kinds[0] !== entryKinds)
+        kinds = [entryKinds, mapValues(entryKinds?.byName ?? [], (kind) => new KindCalls(kind, queries, write))];
+      return kinds[1];
+    },
+    writes: {
+      create: (attributes, options) => write((transaction) => transaction.create(attributes, options)),
+      modify: (uuid, changes, options) => write((transaction) => transaction.modify(uuid, changes, options)),
+      delete: (uuid, options) => write((transaction) => transaction.delete(uuid, options)),
+      transact: async (work, options) => writable().transact(work, { actor: actorOf(options) }),
+      resolveConflict: async (id, resolution, options) =>
+        writable().transact((transaction) => resolveConflict(transaction, id, resolution), {
+          actor: actorOf(options),
+          readsStore: true,
+        }),
+      revert: async (filter, options = {}) => {
+        const read = queries.current.bind(queries);
+        return revert(
+          { writing: writer.context, writable, read, actor: actorWith(actor, options?.by) },
+          filter,
+          options,
+        );
+      },
+    },
+  };
+};
+
+/** @throws ReplicaError `closed` or `read_only`. */
+export const writerOf = ({ closing, live, remedies, writer }: ReplicaServices): Writer => {
+  if (closing.aborted) throw closedError();
+  if (!live.readOnly) return writer;
+  const how = remedies.takeWrites;
+  throw new ReplicaError("read_only", `This node is read-only. Send the write to another node, or ${how}.`);
+};
