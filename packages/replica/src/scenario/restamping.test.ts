@@ -217,16 +217,22 @@ test("a power failure during restamping undoes it completely, and the next pull 
 test.each(["the copy", "the original"])(
   "a disk that is copied with future increments counts each of them once, if %s corrects them first",
   async (first) => {
-    const uuid = await a.replica.create({ hits: 100 });
+    const own = await a.replica.create({ hits: 100 });
+    for (const { clock } of [a, b, c]) clock.advance(1_000);
+    const newer = await b.replica.create({ hits: 100 });
     await heal([a, b, c]);
-    await whileAhead(a, () => a.replica.modify(uuid, { hits: { increment: 10 } }));
+    const count = async (increment: number) => {
+      for (const uuid of [own, newer]) await a.replica.modify(uuid, { hits: { increment } });
+    };
+    await whileAhead(a, () => count(10));
     const copy = await cloneOf(await photographDiskAlone(a), a, "copy");
-    await whileAhead(a, () => a.replica.modify(uuid, { hits: { increment: 1 } }));
+    await whileAhead(a, () => count(1));
 
     for (const node of first === "the copy" ? [copy, a] : [a, copy]) await pullOnce(b, node);
     await heal([a, b, c, copy]);
 
-    for (const node of [a, b, c, copy]) expect(await shown(node, uuid), node.name).toEqual({ hits: 111 });
+    for (const node of [a, b, c, copy])
+      for (const uuid of [own, newer]) expect(await shown(node, uuid), node.name).toEqual({ hits: 111 });
     await expectConverged([a, copy]);
     await closeAll([copy]);
   },
