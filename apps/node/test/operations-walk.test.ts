@@ -108,6 +108,9 @@ it("the commands in the operations guides work on a cluster of four nodes", asyn
     findings: [],
   });
 
+  // Alerts
+  await follow("concordat token create prometheus --scope monitor --everywhere");
+
   // Back up, restore
   await follow("concordat backup /var/backups/node-a.concordat");
   const since = await a.put({ class: "note", title: "written since the backup" });

@@ -16,7 +16,7 @@ const ofSites = (
   help: string,
   value: (site: SiteJson) => number | undefined,
 ): StatusMetric<ScrapedSites> => ({
-  name: `concordat_site_${name}`,
+  name,
   help,
   kind: "gauge",
   labels: ["domain", "site"],
@@ -38,26 +38,32 @@ const INFO: StatusMetric<ScrapedSites> = {
 /** The metrics about the sites of the whole cluster, including those that follow other full nodes. */
 export const SITE_METRICS: readonly StatusMetric<ScrapedSites>[] = [
   INFO,
-  ofSites("online", "1 if the site is connected to a full node, otherwise 0.", ({ isOnline }) => Number(isOnline)),
-  ofSites("last_seen_timestamp_seconds", "Time at which a full node last heard from the site.", ({ lastSeenAt }) =>
-    seconds(lastSeenAt),
+  ofSites("concordat_site_online", "1 if the site is connected to a full node, otherwise 0.", ({ isOnline }) =>
+    Number(isOnline),
   ),
   ofSites(
-    "writes_arrived_timestamp_seconds",
+    "concordat_site_last_seen_timestamp_seconds",
+    "Time at which a full node last heard from the site.",
+    ({ lastSeenAt }) => seconds(lastSeenAt),
+  ),
+  ofSites(
+    "concordat_site_writes_arrived_timestamp_seconds",
     "Time before which every write of the site has arrived at a full node.",
     ({ writesArrivedUntil }) => seconds(writesArrivedUntil),
   ),
   ofSites(
-    "writes_waiting",
+    "concordat_site_writes_waiting",
     "1 if writes from the site are waiting for a decision on a full node, otherwise 0.",
     ({ writesWaitingAt }) => Number(writesWaitingAt.length > 0),
   ),
   ofSites(
-    "expected_interval_seconds",
+    "concordat_site_expected_interval_seconds",
     "How often the site is expected to connect, if that is set.",
     ({ expectEverySeconds }) => expectEverySeconds,
   ),
-  ofSites("overdue", "1 if the site has been offline for longer than expected, otherwise 0.", ({ isOverdue }) =>
-    Number(isOverdue),
+  ofSites(
+    "concordat_site_overdue",
+    "1 if the site has been offline for longer than expected, otherwise 0.",
+    ({ isOverdue }) => Number(isOverdue),
   ),
 ];

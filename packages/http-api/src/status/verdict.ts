@@ -59,8 +59,8 @@ const linksText = (partners: readonly PartnerStatus[], node: NodeFacts | undefin
 };
 
 /** Returns whether a partner is outbound-only and not connected. A site that is fetching a new copy is connected. */
-const isAbsent = ({ isPulling, origin, state }: PartnerStatus): boolean =>
-  state === "away" ? !isPulling : state === "supply-only" && isPulling === false && isOutboundOnly(origin);
+const isAbsent = ({ isPulling, origin, site, state }: PartnerStatus): boolean =>
+  state === "away" ? !(site && isPulling) : state === "supply-only" && isPulling === false && isOutboundOnly(origin);
 
 const isOutboundOnly = (origin: string): boolean => !origin.includes("://");
 
