@@ -108,9 +108,6 @@ it("the commands in the operations guides work on a cluster of four nodes", asyn
     findings: [],
   });
 
-  // Alerts
-  await follow("concordat token create prometheus --scope monitor --everywhere");
-
   // Back up, restore
   await follow("concordat backup /var/backups/node-a.concordat");
   const since = await a.put({ class: "note", title: "written since the backup" });
@@ -150,6 +147,7 @@ it("the commands in the operations guides work on a cluster of four nodes", asyn
     "repl://e2.example:8444": `repl://localhost:${await freePort()}`,
   };
   expect((await follow("concordat members", [0], founder, known)).stdout).toContain(renamed.origin);
+  await follow("concordat token create prometheus --scope monitor --everywhere", [0], founder);
   await follow("concordat members remove repl://d.example:8444", [0], founder, known);
   await follow("concordat members promote repl://c.example:8444", [0], founder, known);
   await follow("concordat members rename repl://e.example:8444 repl://e2.example:8444", [0], renamed, known);

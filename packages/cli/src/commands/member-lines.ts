@@ -17,6 +17,7 @@ export const memberLines = (
   const sites = members.filter((member): member is ContactedSite => member.contact !== undefined);
   const others = members.filter(({ contact }) => contact === undefined);
   const hasSites = others.some(({ site }) => site !== undefined);
+  const siteNames = new Set(sites.map(({ origin }) => origin));
   const rows = others.map((member) => [
     nameOf(member),
     member.id,
@@ -25,7 +26,7 @@ export const memberLines = (
     member.report?.worst ?? "",
     member.report?.version ?? "",
     member.report?.certificateEnds.slice(0, 10) ?? "",
-    pullsFrom(member),
+    pullsFrom(member, siteNames),
     ...(hasSites ? [areasCell(member)] : []),
   ]);
   const header = ["ORIGIN", "ID", "ROLE", "STATE", "ATTENTION", "VERSION", "CERTIFICATE UNTIL", "PULLS FROM"];
@@ -68,8 +69,10 @@ const stateOf = ({ isSelf, answers, report }: MemberJson, nowMs: number): string
   return nowMs - Date.parse(report.at) < REPORT_FRESH_MS ? "up" : `seen ${ageOf(report.at, nowMs)} ago`;
 };
 
-const pullsFrom = ({ report }: MemberJson): string =>
+/** Lists the nodes that a member pulls from, except the sites that have rows of their own. */
+const pullsFrom = ({ report }: MemberJson, siteNames: ReadonlySet<string | undefined>): string =>
   (report?.pullsFrom ?? [])
+    .filter(({ origin }) => !siteNames.has(origin))
     .map(({ origin, state, lagSeconds }) => {
       const name = origin.replace("repl://", "");
       if (state !== "in-sync") return `${name} (${state})`;

@@ -31,6 +31,9 @@ export interface StoredFleet {
 const EXPECTED_MS_MIN = 1_000;
 const EXPECTED_MS_MAX = 366 * 86_400_000;
 
+const WITHOUT_CLUSTER_TOKENS =
+  "Omit --everywhere to use a token of this node. For partners that are configured manually, copy its file in db_path/tokens to each of them.";
+
 /** Assembles what only full nodes share: the cluster's API tokens, the expectations of sites, and their sightings. */
 export class FleetService {
   readonly view: FleetView;
@@ -56,7 +59,7 @@ export class FleetService {
       settings,
       exchange: this.exchange,
       isInformed: () => kept.self !== undefined && !kept.self.site && meetings.removalElsewhere === undefined,
-      publish: (decide) => this.#publish(decide),
+      publish: (decide) => this.#publish(WITHOUT_CLUSTER_TOKENS, decide),
     });
   }
 
@@ -70,7 +73,7 @@ export class FleetService {
       const message = `${known.nameOf(fullNode.key)} is a full node, and only a site can be expected at an interval. Nothing was changed.`;
       throw new MembershipError("expectation_invalid", message);
     }
-    await this.#publish(({ secret }, settings) =>
+    await this.#publish("Run this on an administrator of the cluster that has the sites.", ({ secret }, settings) =>
       sites.flatMap(({ key }) => this.#expectation(secret, settings, key, everyMs)),
     );
   }
@@ -88,12 +91,14 @@ export class FleetService {
     return [settingCodec.sign(secret, { kind: "expectation", author: secret.key, subject, serial, everyMs })];
   }
 
-  async #publish(decide: (state: MembershipState, settings: Settings) => readonly Setting[]): Promise<void> {
+  /** Signs settings and sends them to the other full nodes. `otherwise` is the advice for a node that is no member. */
+  async #publish(
+    otherwise: string,
+    decide: (state: MembershipState, settings: Settings) => readonly Setting[],
+  ): Promise<void> {
     const { kept, meetings, own } = this.#parts;
     if (kept.role === undefined) {
-      const message =
-        "This node is not a member of a cluster. Run `concordat invite` to start one, or `concordat join` to join one.";
-      throw new MembershipError("not_a_member", message);
+      throw new MembershipError("not_a_member", `This node is not a member of a cluster. ${otherwise}`);
     }
     await this.#settings.sign((state, settings) => {
       own.assertAdministrator();
