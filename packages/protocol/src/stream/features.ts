@@ -17,6 +17,8 @@ export const FEATURES = [
   "rules",
   /** The node can be a site (a partial replica), and applies the rights in a full node's `Hello`. */
   "site",
+  /** The node records its transactions while the cluster has history turned on. */
+  "history",
   /** The node knows writer UUIDs, and sends its version vector if it differs for any writer of the consumer. */
   "writers",
   VECTOR_PARTS_FEATURE,

@@ -237,6 +237,8 @@ export interface Peer {
   readonly saidAtMicros: number;
   /** The largest number of servers that the partner supports in a domain. */
   readonly serversMax?: number;
+  /** Whether the partner's version can record history. Version 0.4 and earlier cannot. */
+  readonly recordsHistory?: boolean;
   /** The partner's rules for each attribute. Only some earlier versions send them. */
   readonly rules?: AttributeRules;
 }
