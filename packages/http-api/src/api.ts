@@ -10,7 +10,9 @@ import { registerConflictRoutes } from "./routes/conflict-routes.js";
 import { registerEntriesRoutes } from "./routes/entries-routes.js";
 import { registerEntryRoutes } from "./routes/entry-routes.js";
 import { registerHealthRoutes } from "./routes/health-routes.js";
+import { registerHistoryRoutes } from "./routes/history-routes.js";
 import { refuseOtherMethods } from "./routes/method-not-allowed.js";
+import { registerRevertsRoute } from "./routes/reverts-route.js";
 import { registerSchemaRoutes } from "./routes/schema-routes.js";
 import { registerTransactionsRoute } from "./routes/transactions-route.js";
 import { registerUnsentRoute } from "./routes/unsent-route.js";
@@ -56,6 +58,8 @@ export const createApi = (options: ApiOptions): Hono => {
   registerChangesRoute(app, context);
   registerSchemaRoutes(app, context);
   registerConflictRoutes(app, context);
+  registerHistoryRoutes(app, context);
+  registerRevertsRoute(app, context);
   registerHealthRoutes(app, context);
   registerUnsentRoute(app, context);
   app.get("/openapi.json", async () => {

@@ -8,6 +8,7 @@ import { freePort } from "../testing/free-port.js";
 import { fetchOnce } from "../testing/http.js";
 import type { TestNode } from "../testing/node.js";
 import { createCaller, createNode, createPair, createSyncedPair } from "../testing/nodes.js";
+import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 import { holdsItsPart, joinShop, startHeadquarters, startShop } from "../testing/sites.js";
 import { throttleTo } from "../testing/throttle.js";
 import { CERTIFICATE_SITUATIONS } from "./certificate-situations.js";
@@ -156,6 +157,24 @@ export const NODE_SITUATIONS: Readonly<Record<Exclude<OtherCode, "writes-left-ou
       await a.start();
       await b.start(ofOtherVersion());
       return { node: a, others: [b], acts: { "replace-program": () => b.restart() } };
+    },
+  ],
+  "history-unsupported": [
+    async () => {
+      const [a, b] = await createPair();
+      const released = await unpackProgram("700e82c");
+      b.program = commandLineOf(released);
+      await a.addPartner(b);
+      await b.addPartner(a, { automaticRefresh: true });
+      await a.start();
+      await a.json("history", "on");
+      await b.start();
+      const upgrade = (): Promise<void> => {
+        b.program = a.program;
+        return b.restart();
+      };
+      const release = () => rm(released, { recursive: true });
+      return { node: a, others: [b], acts: { "replace-program": upgrade }, release };
     },
   ],
   refreshing: [

@@ -1,11 +1,15 @@
 import type { Uuid } from "@concordat/crdt";
 import { isWriterOf, notesIn, type Replica, type Transaction } from "@concordat/replica";
+import { type Actor, writingAs } from "../actor/request-actor.js";
 
 /**
  * The name prefix of the note for a pending deletion, followed by the UUID. The note holds its arrival time in
  * microseconds.
  */
 const NOTE = "late-deletion/";
+
+/** The name prefix of the note that holds the actor of a pending deletion. Deletions of older versions have none. */
+const ACTOR_NOTE = "late-deletion-by/";
 
 /** An entry that has not arrived within 30 days was either deleted and purged, or never existed. */
 const WAIT_MICROS_MAX = 30 * 86_400 * 1_000_000;
@@ -26,10 +30,11 @@ export class LateDeletions {
    * Stores a pending deletion durably. Returns false and stores nothing if the entry exists here or was already
    * deleted.
    */
-  async keep(uuid: Uuid): Promise<boolean> {
+  async keep(uuid: Uuid, actor: Actor): Promise<boolean> {
     const { result: isKept } = await this.replica.transact(async (transaction) => {
       if ((await transaction.lookup(uuid)).kind !== "absent") return false;
       notesIn(transaction).write(NOTE + uuid, String(transaction.changeId.ts));
+      notesIn(transaction).write(ACTOR_NOTE + uuid, actor.join("\n"));
       return true;
     });
     if (isKept) void this.#follow();
@@ -43,31 +48,58 @@ export class LateDeletions {
     this.#following = following;
     try {
       const changes = this.replica.changes({ signal: following.signal });
-      let waiting = (await this.replica.transact(carryOut)).result;
+      let waiting = await this.#carryOut();
       if (waiting.size === 0) return;
       for await (const { uuid } of changes) {
-        if (uuid === undefined || waiting.has(uuid)) waiting = (await this.replica.transact(carryOut)).result;
+        if (uuid === undefined || waiting.has(uuid)) waiting = await this.#carryOut();
         if (waiting.size === 0) return;
       }
     } catch {
       // The replica is closed or read-only. The notes are kept until the next deletion or the next start.
     }
   }
+
+  /** Deletes the entries that have arrived, in one transaction for each actor. Returns the UUIDs that are awaited. */
+  async #carryOut(): Promise<ReadonlySet<Uuid>> {
+    const { result: pending } = await this.replica.transact(pendingByActor);
+    const waiting = new Set<Uuid>();
+    for (const [actor, uuids] of pending) {
+      const writer = writingAs(this.replica, actor.split("\n"));
+      const { result } = await writer.transact((transaction) => carryOut(transaction, uuids));
+      for (const uuid of result) waiting.add(uuid);
+    }
+    return waiting;
+  }
 }
 
+const pendingByActor = async (transaction: Transaction): Promise<ReadonlyMap<string, readonly Uuid[]>> => {
+  const notes = notesIn(transaction);
+  const pending = new Map<string, Uuid[]>();
+  for await (const [name] of notes.list(NOTE)) {
+    const uuid = name.slice(NOTE.length) as Uuid;
+    const [actor = "app"] = await notes.read([ACTOR_NOTE + uuid]);
+    const uuids = pending.get(actor) ?? [];
+    uuids.push(uuid);
+    pending.set(actor, uuids);
+  }
+  return pending;
+};
+
 /**
- * Deletes the entries that have arrived, and returns the UUIDs that are still awaited. A deletion that has waited for
- * 30 days is dropped.
+ * Deletes those of `uuids` that have arrived, and returns the others. A deletion that has waited for 30 days is
+ * dropped.
  */
-const carryOut = async (transaction: Transaction): Promise<ReadonlySet<Uuid>> => {
+const carryOut = async (transaction: Transaction, uuids: readonly Uuid[]): Promise<readonly Uuid[]> => {
   const { server, ts } = transaction.changeId;
   const notes = notesIn(transaction);
-  const waiting = new Set<Uuid>();
-  for await (const [name, sinceMicros] of notes.list(NOTE)) {
-    const uuid = name.slice(NOTE.length) as Uuid;
+  const waiting: Uuid[] = [];
+  for (const uuid of uuids) {
+    const [sinceMicros] = await notes.read([NOTE + uuid]);
+    // An overlapping call has already applied this deletion.
+    if (sinceMicros === undefined) continue;
     const found = await transaction.lookup(uuid);
-    if (found.kind === "absent" && ts - Number(sinceMicros) < WAIT_MICROS_MAX) waiting.add(uuid);
-    else notes.write(name, undefined);
+    if (found.kind === "absent" && ts - Number(sinceMicros) < WAIT_MICROS_MAX) waiting.push(uuid);
+    else for (const prefix of [NOTE, ACTOR_NOTE]) notes.write(prefix + uuid, undefined);
     // An entry that this node has since created under that UUID is not the one that the client meant.
     if (found.kind === "live" && !isWriterOf(server, found.entry.createdAt.server)) await transaction.delete(uuid);
   }

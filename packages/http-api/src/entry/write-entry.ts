@@ -23,6 +23,7 @@ import {
   recoverDiscarded,
   type Transaction,
 } from "@concordat/replica";
+import { writerOf } from "../actor/request-actor.js";
 import { demandPrecondition, entityTag, type Precondition, versionsIn } from "./entity-tag.js";
 
 export type EntryOperation =
@@ -67,12 +68,12 @@ export interface OperationResult {
  * Applies one write in its own transaction, and responds with the resulting entry. The status is 201 if the entry is
  * new, and 204 without a body if the entry was deleted.
  */
-export const writeEntry = async (replica: Replica, operation: EntryOperation): Promise<Response> => {
-  const { result } = await replica.transact(async (transaction) => {
+export const writeEntry = async (replica: Replica, request: Request, operation: EntryOperation): Promise<Response> => {
+  const { result, transactionId } = await writerOf(replica, request).transact(async (transaction) => {
     const { outcome, uuid } = await applyOperation(transaction, operation);
     return { outcome, uuid, entry: entryOf(await transaction.lookup(uuid)) };
   });
-  const headers = tokenHeaders(replica);
+  const headers = writeHeaders(replica, transactionId);
   if (result.entry === undefined) return new Response(null, { status: 204, headers });
   const entry = await asShown(replica, result.entry);
   if (result.outcome !== "created") return entryResponse(entry, { headers });
@@ -101,10 +102,13 @@ export const entryResponse = (
 type HeaderValues = Readonly<Record<string, string>>;
 
 /**
- * Returns the header with a consistency token. A client can use the token on any node to wait for everything that
- * `replica` has seen.
+ * Returns the headers of a response to a write. A client can use the consistency token on any node to wait for
+ * everything that `replica` has seen. With the ID of a recorded transaction, it can revert the write.
  */
-export const tokenHeaders = (replica: Replica): HeaderValues => ({ "Concordat-Token": replica.token() });
+export const writeHeaders = (replica: Replica, transactionId: string | undefined): HeaderValues => ({
+  "Concordat-Token": replica.token(),
+  ...(transactionId !== undefined && { "Concordat-Transaction": transactionId }),
+});
 
 /**
  * Applies `operation` in `transaction`. If this throws a `Problem`, `ReplicaError` or `InvalidValue`, the transaction

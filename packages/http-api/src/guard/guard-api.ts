@@ -1,5 +1,6 @@
 import { isLoopbackHost } from "@concordat/config";
 import { Problem } from "@concordat/json";
+import { setActor } from "../actor/request-actor.js";
 import { allows, type TokenScope } from "../token/access-token.js";
 import type { TokenCheck } from "../token/token-check.js";
 import { endWhenRevoked } from "./revocable-stream.js";
@@ -22,7 +23,8 @@ export interface ApiGuard {
 
 /**
  * Passes a request to `answer` if it is not a cross-origin browser request and its token allows it. `/livez`, `/readyz`
- * and `/openapi.json` need no token. A change feed is closed when its token expires or is revoked.
+ * and `/openapi.json` need no token. A change feed is closed when its token expires or is revoked. The history
+ * records the writes of the request under the actor `token NAME`.
  *
  * @throws Problem `unauthenticated`, `insufficient_scope`, `foreign_host` or `foreign_origin`
  */
@@ -40,7 +42,7 @@ export const guardApi = async (
     return isAuthenticated ? answer() : withoutReasons(await answer());
   }
   if (token === undefined) throw unauthenticated("This route requires a token.");
-  await assertAllowed(tokens, token, needed);
+  setActor(request, `token ${await allowedName(tokens, token, needed)}`);
   const response = await answer();
   if (!response.headers.get("content-type")?.startsWith("text/event-stream")) return response;
   return endWhenRevoked(response, async () => (await tokens.check(token)).kind === "valid");
@@ -89,13 +91,14 @@ const neededScope = (method: string, path: string): TokenScope | undefined => {
   return MONITOR_PATHS.has(path) ? "monitor" : "read";
 };
 
-const assertAllowed = async (tokens: ApiGuard["tokens"], token: string, needed: TokenScope): Promise<void> => {
+/** Returns the name of the token, if the token is valid and has the scope `needed`. */
+const allowedName = async (tokens: ApiGuard["tokens"], token: string, needed: TokenScope): Promise<string> => {
   const verdict = await tokens.check(token);
   if (verdict.kind === "unknown") throw unauthenticated("This node does not recognise the token.", "invalid_token");
   if (verdict.kind === "expired")
     throw unauthenticated(`The token ${verdict.name} expired at ${verdict.expiresAt}.`, "invalid_token");
   const { name, scope } = verdict.record;
-  if (allows(scope, needed)) return;
+  if (allows(scope, needed)) return name;
   throw new Problem(
     "insufficient_scope",
     `The token ${name} has the scope ${scope}, but this request requires ${needed}.`,

@@ -16,6 +16,10 @@ const authorship = {
   by: v.pipe(v.string(), v.description("The actor, such as `token price-job` or `cli ann`.")),
 };
 
+export const transactionIdShape = optional(
+  v.pipe(v.string(), v.description("The ID of the transaction in the history. Omitted if nothing was recorded.")),
+);
+
 export const transactionNameShape = shape(names);
 
 export const recordedChangeShape = shape({

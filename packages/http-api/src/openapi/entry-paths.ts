@@ -1,5 +1,5 @@
 import { HTTP_LIMITS } from "../request/http-limits.js";
-import { answer, inHeader, inPath, inQuery, operation } from "./operation.js";
+import { answer, BY, inHeader, inPath, inQuery, operation, ref, WRITE_HEADERS } from "./operation.js";
 
 const ONE_ENTRY = [
   inPath("uuid", { type: "string", format: "uuid" }),
@@ -22,9 +22,12 @@ const SEARCH =
 const LATE =
   "For clients that read the entry on another node. If the entry has not arrived here yet, this node keeps the deletion pending for at least 30 days.";
 
-const written = (description: string) => answer(description, "Entry", { headers: ["ETag", "Concordat-Token"] });
+const AT =
+  "Return the entry with all recorded changes up to and including this time, even if it has been deleted since.";
+
+const written = (description: string) => answer(description, "Entry", { headers: ["ETag", ...WRITE_HEADERS] });
 const created = (description: string) =>
-  answer(description, "Entry", { headers: ["ETag", "Concordat-Token", "Location"] });
+  answer(description, "Entry", { headers: ["ETag", ...WRITE_HEADERS, "Location"] });
 
 const OF_ONE_ENTRY = ["invalid_uuid", "invalid_parameter"] as const;
 const OF_A_CHANGE = [...OF_ONE_ENTRY, "entry_not_found", "entry_deleted", "precondition_failed"] as const;
@@ -34,9 +37,10 @@ export const entryPaths = {
     post: operation({
       operationId: "createEntry",
       summary: "Create an entry",
+      parameters: [BY],
       body: ["NewEntry"],
       answers: { "201": created("The created entry.") },
-      problems: ["entry_exists", "entry_deleted"],
+      problems: ["invalid_parameter", "entry_exists", "entry_deleted"],
     }),
     get: operation({
       operationId: "listEntries",
@@ -83,10 +87,14 @@ export const entryPaths = {
   "/v1/entries/{uuid}": {
     get: operation({
       operationId: "readEntry",
-      summary: "Read an entry",
-      parameters: ONE_ENTRY,
+      summary: "Read an entry, now or as of an earlier time",
+      parameters: [...ONE_ENTRY, inQuery("at", AT, { type: "string", format: "date-time" })],
       answers: {
-        "200": answer("The entry.", "Entry", { headers: ["ETag"] }),
+        "200": answer(
+          "The entry. With `at`, it is a `PastEntry`.",
+          { anyOf: [ref("Entry"), ref("PastEntry")] },
+          { headers: ["ETag"] },
+        ),
         "304": answer("The entry is at a version listed in `If-None-Match`."),
       },
       problems: OF_A_CHANGE,
@@ -94,7 +102,7 @@ export const entryPaths = {
     put: operation({
       operationId: "putEntry",
       summary: "Create an entry, or replace all of its attributes",
-      parameters: ONE_ENTRY,
+      parameters: [...ONE_ENTRY, BY],
       body: ["NewEntry"],
       answers: { "200": written("Replaced."), "201": created("Created.") },
       problems: [...OF_ONE_ENTRY, "entry_deleted", "precondition_failed"],
@@ -102,7 +110,7 @@ export const entryPaths = {
     patch: operation({
       operationId: "patchEntry",
       summary: "Apply a JSON Merge Patch (RFC 7396) to an entry",
-      parameters: ONE_ENTRY,
+      parameters: [...ONE_ENTRY, BY],
       body: ["EntryPatch", "application/merge-patch+json", "application/json"],
       answers: { "200": written("The updated entry.") },
       problems: OF_A_CHANGE,
@@ -110,13 +118,13 @@ export const entryPaths = {
     delete: operation({
       operationId: "deleteEntry",
       summary: "Delete an entry (a later write with `again` can restore it under the same UUID)",
-      parameters: [...ONE_ENTRY, inQuery("late", LATE, { type: "boolean" })],
+      parameters: [...ONE_ENTRY, BY, inQuery("late", LATE, { type: "boolean" })],
       answers: {
         "202": answer(
           "The entry has not arrived yet, and will be deleted when it does. Returned only with `late`.",
           undefined,
         ),
-        "204": answer("Deleted.", undefined, { headers: ["Concordat-Token"] }),
+        "204": answer("Deleted.", undefined, { headers: WRITE_HEADERS }),
       },
       problems: [...OF_A_CHANGE, "storage_full", "read_only"],
     }),
@@ -125,7 +133,7 @@ export const entryPaths = {
     post: operation({
       operationId: "modifyEntry",
       summary: "Change sets, maps and counters element by element, so that concurrent changes are all kept",
-      parameters: ONE_ENTRY,
+      parameters: [...ONE_ENTRY, BY],
       body: ["EntryChanges"],
       answers: { "200": written("The updated entry.") },
       problems: OF_A_CHANGE,
@@ -137,8 +145,9 @@ export const entryPaths = {
       summary: "Apply several writes atomically under one change ID",
       description:
         "The operations run in order, and each sees the results of the previous ones. An error gives the index of the failing operation in `operation`.",
+      parameters: [BY],
       body: ["Transaction"],
-      answers: { "200": answer("All operations were applied.", "TransactionResult", { headers: ["Concordat-Token"] }) },
+      answers: { "200": answer("All operations were applied.", "TransactionResult", { headers: WRITE_HEADERS }) },
       problems: ["invalid_parameter", "entry_not_found", "entry_exists", "entry_deleted", "precondition_failed"],
     }),
   },

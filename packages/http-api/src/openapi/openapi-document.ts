@@ -1,5 +1,6 @@
 import { HTTP_LIMITS } from "../request/http-limits.js";
 import { entryPaths } from "./entry-paths.js";
+import { historyPaths } from "./history-paths.js";
 import { inHeader, type OpenapiObject } from "./operation.js";
 import { changesPath, conflictPaths, schemaPaths, servicePaths, statusPath } from "./other-paths.js";
 import { schemas } from "./schemas.js";
@@ -14,7 +15,14 @@ export const openapiDocument = (version: string): OpenapiObject => ({
     license: { name: "MIT", identifier: "MIT" },
   },
   paths: {
-    ...withTokenWait({ ...entryPaths, ...changesPath, ...schemaPaths, ...conflictPaths, ...statusPath }),
+    ...withTokenWait({
+      ...entryPaths,
+      ...changesPath,
+      ...schemaPaths,
+      ...conflictPaths,
+      ...historyPaths,
+      ...statusPath,
+    }),
     ...servicePaths,
   },
   components: {

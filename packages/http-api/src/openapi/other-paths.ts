@@ -1,6 +1,6 @@
 import { PERIODS } from "../entry/totals-json.js";
 import { HTTP_LIMITS } from "../request/http-limits.js";
-import { answer, inHeader, inPath, inQuery, operation } from "./operation.js";
+import { answer, BY, inHeader, inPath, inQuery, operation, WRITE_HEADERS } from "./operation.js";
 
 const TEXT = { type: "string" };
 const CONFLICT = [inPath("id", TEXT, "The conflict's ID, as returned in the list.")];
@@ -129,18 +129,18 @@ export const conflictPaths = {
     post: operation({
       operationId: "resolveConflict",
       summary: "Resolve a conflict, or all conflicts with one cause, on every node",
-      parameters: CONFLICT,
+      parameters: [...CONFLICT, BY],
       body: ["ConflictResolution"],
       answers: {
         "200": answer(
           "The conflict was resolved. `uuid` is the entry that holds the kept values.",
           "ResolvedConflict",
           {
-            headers: ["Concordat-Token"],
+            headers: WRITE_HEADERS,
           },
         ),
       },
-      problems: ["conflict_not_found", "entry_exists", "entry_deleted"],
+      problems: ["invalid_parameter", "conflict_not_found", "entry_exists", "entry_deleted"],
     }),
   },
 };

@@ -19,8 +19,19 @@ import {
   resolvedConflictShape,
 } from "../conflict/conflict-shape.js";
 import { kindPageShape, schemaShape, totalsShape } from "../entry/schema-shape.js";
+import {
+  deletedPageShape,
+  historyPageShape,
+  pastEntryShape,
+  recordedChangeShape,
+  recordedTransactionShape,
+  revertOutcomeShape,
+  transactionIdShape,
+  transactionNameShape,
+} from "../history/history-shape.js";
 import { HTTP_LIMITS } from "../request/http-limits.js";
 import { AGAIN, SeenShape } from "../routes/entry-body.js";
+import { RevertBody } from "../routes/reverts-route.js";
 import { OperationBody } from "../routes/transaction-body.js";
 import { sitesShape } from "../status/site-shape.js";
 import { nodeStatusShape } from "../status/status-shape.js";
@@ -36,6 +47,7 @@ const transactionResultShape = shape({
       ),
     ),
   ),
+  transactionId: transactionIdShape,
   results: v.pipe(
     listOf(
       shape({
@@ -63,6 +75,14 @@ const FROM_SHAPES = toJsonSchemaDefs(
     EntryChanges: shape({ attributes: attributesOf("Change"), seen: SeenShape }),
     Operation: OperationBody,
     TransactionResult: transactionResultShape,
+    TransactionName: transactionNameShape,
+    RecordedTransaction: recordedTransactionShape,
+    RecordedChange: recordedChangeShape,
+    HistoryPage: historyPageShape,
+    DeletedPage: deletedPageShape,
+    PastEntry: pastEntryShape,
+    Revert: RevertBody,
+    RevertOutcome: revertOutcomeShape,
     Status: nodeStatusShape,
     Sites: sitesShape,
     Unsent: unsentShape,
@@ -169,6 +189,10 @@ export const schemas: OpenapiObject = {
       line: { type: "integer" },
       column: { type: "integer" },
       position: { type: "integer", description: "The position of the error in the filter, starting at 1." },
+      isComplete: {
+        type: "boolean",
+        description: "In a read as of a time, false if records are missing, so that the entry may have existed.",
+      },
       deletedAt: { type: "string", format: "date-time", description: "A UTC timestamp with microseconds." },
     },
     required: ["type", "title", "status", "detail"],

@@ -1,12 +1,20 @@
 export interface EventStreamOptions<Item> {
   /** The event ID from which a client resumes if the stream breaks before its first event. */
-  readonly firstId: string;
+  readonly firstId?: string;
   /** Formats one server-sent event, including the blank line that ends it. */
   readonly render: (item: Item) => string;
   /** Called when the stream ends for any reason. It should close the source. */
   readonly onEnd: () => void;
   readonly heartbeatIntervalMs: number;
 }
+
+export const EVENT_STREAM_HEADERS = {
+  "Content-Type": "text/event-stream",
+  // Without these headers, proxies delay events to compress them, and nginx buffers several kilobytes.
+  "Cache-Control": "no-store, no-transform",
+  "X-Accel-Buffering": "no",
+  "Content-Encoding": "identity",
+};
 
 /** An SSE comment that keeps proxies from closing the connection and detects disconnected clients. */
 const HEARTBEAT = new TextEncoder().encode(":\n\n");
@@ -38,7 +46,7 @@ export const eventStream = <Item>(
 
   return new ReadableStream<Uint8Array>({
     start(controller) {
-      controller.enqueue(encoder.encode(opening(firstId)));
+      controller.enqueue(firstId === undefined ? HEARTBEAT : encoder.encode(opening(firstId)));
       heartbeat = setInterval(() => {
         if ((controller.desiredSize ?? 0) > 0) controller.enqueue(HEARTBEAT);
       }, heartbeatIntervalMs);

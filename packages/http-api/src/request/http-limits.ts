@@ -19,6 +19,11 @@ export const HTTP_LIMITS = {
   groupsMax: 10_000,
   /** The maximum number of attributes by which totals are grouped. */
   groupingsMax: 8,
+  pageTransactionsMax: 1_000,
+  /** The number of changes that all transactions on a page of the history may list together. */
+  pageChangesMax: 20_000,
+  /** The number of entries whose changes are listed for each transaction in the history. */
+  transactionEntriesDefault: 20,
   /** A page ends early after this many UTF-16 code units of JSON, so that pages of large entries fit into memory. */
   pageCharactersMax: 8 * 1024 * 1024,
   /** Proxies close an idle connection after 30 s at the earliest. */

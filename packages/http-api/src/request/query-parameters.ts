@@ -35,7 +35,7 @@ const singleValues = <Name extends string>(
   return Object.fromEntries(queries.map(([name, [value]]) => [name, value])) as { readonly [N in Name]?: string };
 };
 
-/** Parses the `limit` parameter, which is the page size for entries or conflicts. */
+/** Parses the `limit` parameter, which is the size of a page. */
 export const limitOf = (text: string | undefined, max: number): number => {
   if (text === undefined) return HTTP_LIMITS.pageEntriesDefault;
   const limit = /^\d{1,6}$/.test(text) ? Number(text) : 0;

@@ -1,7 +1,7 @@
 import { entryToJson } from "@concordat/json";
 import type { Change } from "@concordat/replica";
 import type { Hono } from "hono";
-import { eventStream } from "../request/event-stream.js";
+import { EVENT_STREAM_HEADERS, eventStream } from "../request/event-stream.js";
 import type { ApiContext } from "./api-context.js";
 
 /**
@@ -12,7 +12,7 @@ import type { ApiContext } from "./api-context.js";
 export const registerChangesRoute = (app: Hono, { replica, heartbeatIntervalMs }: ApiContext): void => {
   app.get("/v1/changes", ({ req }) => {
     // Nothing would ever read or cancel the body of a HEAD request.
-    if (req.method === "HEAD") return new Response(null, { headers: HEADERS });
+    if (req.method === "HEAD") return new Response(null, { headers: EVENT_STREAM_HEADERS });
     const ended = new AbortController();
     // The header takes precedence, because an `EventSource` sends it only on reconnecting, when it is newer than the
     // query.
@@ -20,16 +20,8 @@ export const registerChangesRoute = (app: Hono, { replica, heartbeatIntervalMs }
     const changes = replica.changes({ signal: ended.signal, ...(after && { after }) });
     const onEnd = (): void => ended.abort();
     const options = { firstId: changes.position, render: changeEvent, onEnd, heartbeatIntervalMs };
-    return new Response(eventStream(changes, options), { headers: HEADERS });
+    return new Response(eventStream(changes, options), { headers: EVENT_STREAM_HEADERS });
   });
-};
-
-const HEADERS = {
-  "Content-Type": "text/event-stream",
-  // Without these headers, proxies delay events to compress them, and nginx buffers several kilobytes.
-  "Cache-Control": "no-store, no-transform",
-  "X-Accel-Buffering": "no",
-  "Content-Encoding": "identity",
 };
 
 const changeEvent = (change: Change): string =>

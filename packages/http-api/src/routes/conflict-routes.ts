@@ -1,8 +1,9 @@
 import { type Conflict, type ConflictsOptions, type Replica, ReplicaError } from "@concordat/replica";
 import type { Context, Hono } from "hono";
+import { writerOf } from "../actor/request-actor.js";
 import { conflictPageToJson, conflictToJson } from "../conflict/conflict-json.js";
 import { conflictResolutionShape } from "../conflict/conflict-shape.js";
-import { tokenHeaders } from "../entry/write-entry.js";
+import { writeHeaders } from "../entry/write-entry.js";
 import { HTTP_LIMITS } from "../request/http-limits.js";
 import { limitOf, queryOf } from "../request/query-parameters.js";
 import { parseShape, readJsonBody } from "../request/request-body.js";
@@ -18,9 +19,10 @@ export const registerConflictRoutes = (app: Hono, { replica, bodyBytesMax }: Api
 
   app.post(`${PATH}/:id/resolve`, async (context) => {
     const resolution = parseShape(conflictResolutionShape, await readJsonBody(context, bodyBytesMax));
-    const { result } = await replica.resolveConflict(idOf(context), resolution);
-    const body = { resolved: idOf(context), ...(result !== undefined && { uuid: result }) };
-    return Response.json(body, { headers: tokenHeaders(replica) });
+    const writer = writerOf(replica, context.req.raw);
+    const { result, transactionId } = await writer.resolveConflict(idOf(context), resolution);
+    const body = { resolved: idOf(context), ...(result !== undefined && { uuid: result }), transactionId };
+    return Response.json(body, { headers: writeHeaders(replica, transactionId) });
   });
 };
 

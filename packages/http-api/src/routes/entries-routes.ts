@@ -16,7 +16,7 @@ const PATH = "/v1/entries";
 
 export const registerEntriesRoutes = (app: Hono, { replica, bodyBytesMax }: ApiContext): void => {
   app.post(PATH, async (context) => {
-    return writeEntry(replica, { op: "create", ...(await readEntryBody(context, bodyBytesMax)) });
+    return writeEntry(replica, context.req.raw, { op: "create", ...(await readEntryBody(context, bodyBytesMax)) });
   });
 
   app.get(PATH, async (context) => {

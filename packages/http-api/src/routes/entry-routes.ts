@@ -3,6 +3,7 @@ import { attributesOf, changesFromJson, isJsonObject, isoMicros, type JsonObject
 import { type Entry, type Replica, ReplicaError } from "@concordat/replica";
 import type { Context, Hono } from "hono";
 import * as v from "valibot";
+import { actorOf } from "../actor/request-actor.js";
 import {
   demandPrecondition,
   entityTag,
@@ -12,8 +13,10 @@ import {
 } from "../entry/entity-tag.js";
 import { LateDeletions } from "../entry/late-deletions.js";
 import { entryResponse, writeEntry } from "../entry/write-entry.js";
-import { invalidParameter } from "../request/query-parameters.js";
+import { pastEntryToJson } from "../history/history-json.js";
+import { invalidParameter, queryOf } from "../request/query-parameters.js";
 import { parseShape, readJsonBody } from "../request/request-body.js";
+import { timeParameter } from "../request/time-parameter.js";
 import { uuidParameter } from "../request/uuid-parameter.js";
 import type { ApiContext } from "./api-context.js";
 import { Replacement, readEntryBody, SeenShape, seenFromJson } from "./entry-body.js";
@@ -27,6 +30,7 @@ const EntryChanges = v.strictObject({ attributes: attributesOf("Change"), seen: 
 
 export const registerEntryRoutes = (app: Hono, { replica, bodyBytesMax }: ApiContext): void => {
   app.get(PATH, async (context) => {
+    if (context.req.query("at") !== undefined) return pastEntryResponse(replica, context);
     const entry = await liveEntry(replica, uuidOf(context));
     const precondition = preconditionOfRequest(context);
     if (precondition === undefined) return entryResponse(entry);
@@ -46,7 +50,7 @@ export const registerEntryRoutes = (app: Hono, { replica, bodyBytesMax }: ApiCon
         `/uuid is ${uuid}, but the path has ${target.uuid}. Omit /uuid, or make the two match.`,
       );
     }
-    return writeEntry(replica, { op: "put", ...target, ...content });
+    return writeEntry(replica, context.req.raw, { op: "put", ...target, ...content });
   });
 
   app.patch(PATH, async (context) => {
@@ -54,13 +58,13 @@ export const registerEntryRoutes = (app: Hono, { replica, bodyBytesMax }: ApiCon
     const body = await readJsonBody(context, bodyBytesMax, ["application/merge-patch+json", "application/json"]);
     // An empty patch is valid and changes nothing (RFC 7396).
     const { attributes = {} } = parseShape(EntryPatch, parseShape(AnyObject, body));
-    return writeEntry(replica, { op: "patch", ...target, attributes, pointer: "/attributes" });
+    return writeEntry(replica, context.req.raw, { op: "patch", ...target, attributes, pointer: "/attributes" });
   });
 
   app.post(`${PATH}/modify`, async (context) => {
     const target = targetOf(context);
     const { attributes, seen } = parseShape(EntryChanges, await readJsonBody(context, bodyBytesMax));
-    return writeEntry(replica, {
+    return writeEntry(replica, context.req.raw, {
       op: "modify",
       ...target,
       changes: changesFromJson(attributes, "/attributes"),
@@ -76,8 +80,9 @@ export const registerEntryRoutes = (app: Hono, { replica, bodyBytesMax }: ApiCon
       throw invalidParameter(
         "late must be true or false, and late=true cannot be combined with If-Match or If-None-Match.",
       );
-    if (late === "true" && (await lateDeletions.keep(target.uuid))) return new Response(null, { status: 202 });
-    return writeEntry(replica, { op: "delete", ...target });
+    if (late === "true" && (await lateDeletions.keep(target.uuid, actorOf(context.req.raw))))
+      return new Response(null, { status: 202 });
+    return writeEntry(replica, context.req.raw, { op: "delete", ...target });
   });
 };
 
@@ -97,4 +102,17 @@ const liveEntry = async (replica: Replica, uuid: Uuid): Promise<Entry> => {
   if (found.kind === "absent") throw new ReplicaError("entry_not_found", `Entry ${uuid} does not exist on this node.`);
   const deletedAt = isoMicros(found.deletedAt.ts);
   throw new Problem("entry_deleted", `Entry ${uuid} was deleted at ${deletedAt}.`, { members: { deletedAt } });
+};
+
+const pastEntryResponse = async (replica: Replica, context: Context): Promise<Response> => {
+  if (preconditionOfRequest(context)) throw invalidParameter("at cannot be combined with If-Match or If-None-Match.");
+  const uuid = uuidOf(context);
+  const at = timeParameter("at", queryOf(context, "at").at ?? "");
+  const found = await replica.lookup(uuid, { at });
+  if (found.kind === "live") return Response.json(pastEntryToJson(found.entry, at.ts));
+  const { isComplete } = found;
+  const detail = isComplete
+    ? `Entry ${uuid} did not exist at ${isoMicros(at.ts)}.`
+    : `The history does not show entry ${uuid} at ${isoMicros(at.ts)}, but some records are missing. The entry may have existed then.`;
+  throw new Problem("entry_not_found", detail, { members: { isComplete } });
 };

@@ -1,7 +1,8 @@
 import { problemOfError } from "@concordat/json";
 import { ReplicaError, readAhead, type Transaction } from "@concordat/replica";
 import type { Hono } from "hono";
-import { applyOperation, type EntryOperation, type OperationResult, tokenHeaders } from "../entry/write-entry.js";
+import { writerOf } from "../actor/request-actor.js";
+import { applyOperation, type EntryOperation, type OperationResult, writeHeaders } from "../entry/write-entry.js";
 import { readJsonBody } from "../request/request-body.js";
 import type { ApiContext } from "./api-context.js";
 import { parseTransactionBody } from "./transaction-body.js";
@@ -13,13 +14,13 @@ export const registerTransactionsRoute = (app: Hono, { replica, bodyBytesMax }: 
   app.post("/v1/transactions", async (context) => {
     const operations = parseTransactionBody(await readJsonBody(context, bodyBytesMax));
     const results: OperationResult[] = [];
-    const { changeId } = await replica
+    const { changeId, transactionId } = await writerOf(replica, context.req.raw)
       .transact((transaction) => applyAll(transaction, operations, results))
       .catch((error: unknown) => {
         throw placed(error, results);
       });
     const change = changeId && { changeId: { ts: changeId.ts, server: changeId.server } };
-    return Response.json({ ...change, results }, { headers: tokenHeaders(replica) });
+    return Response.json({ ...change, transactionId, results }, { headers: writeHeaders(replica, transactionId) });
   });
 };
 

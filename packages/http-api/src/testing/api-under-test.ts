@@ -8,6 +8,7 @@ import { onTestFinished } from "vitest";
 import { createApi } from "../api.js";
 import { conflictPageShape, conflictShape, resolvedConflictShape } from "../conflict/conflict-shape.js";
 import { kindPageShape, schemaShape, totalsShape } from "../entry/schema-shape.js";
+import { deletedPageShape, historyPageShape, pastEntryShape, revertOutcomeShape } from "../history/history-shape.js";
 import type { ApiMetrics, ApiOptions } from "../routes/api-context.js";
 
 /** The API on an in-memory replica, which is closed after the test. */
@@ -48,6 +49,10 @@ export const openApi = async (
 /** The responses that every test validates against their declared schemas. */
 const ANSWERS: readonly (readonly [RegExp, v.GenericSchema])[] = [
   [/^GET \/v1\/entries(\?|$)/, entryPageShape],
+  [/^GET \/v1\/entries\/.*\?at=/, pastEntryShape],
+  [/^GET \/v1\/history(\?|$)/, historyPageShape],
+  [/^GET \/v1\/history\/deleted/, deletedPageShape],
+  [/^POST \/v1\/reverts/, revertOutcomeShape],
   [/^(POST|GET|PUT|PATCH) \/v1\/entries/, entryShape],
   [/^GET \/v1\/schema$/, schemaShape],
   [/^GET \/v1\/kinds(\?|$)/, kindPageShape],

@@ -136,6 +136,11 @@ const PARTNERS = {
     cause: "The partner reports a different version of Concordat.",
     remedy: "Finish the [upgrade](../guides/upgrades.md).",
   },
+  "history-unsupported": {
+    cause: "History is turned on, and the partner runs version 0.4 or earlier.",
+    remedy:
+      "Upgrade the partner. Until then, see [running alongside older nodes](../guides/upgrades.md#running-alongside-older-nodes).",
+  },
   "refused-connections": {
     cause: "Peers with unknown certificates connected during the last hour. The message lists the certificates.",
     remedy:

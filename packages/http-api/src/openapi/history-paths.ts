@@ -1,0 +1,85 @@
+import { HTTP_LIMITS } from "../request/http-limits.js";
+import { answer, BY, inQuery, operation, WRITE_HEADERS } from "./operation.js";
+
+const TIME = { type: "string", format: "date-time" };
+
+const ACTOR = inQuery("by", "The first words of the actor, such as `token price-job`.");
+const SINCE = inQuery("since", "The earliest time, inclusive.", TIME);
+
+const FILTER = [
+  inQuery("transactions", "The comma-separated IDs or short IDs of the transactions."),
+  ACTOR,
+  SINCE,
+  inQuery("until", "The latest time, inclusive.", TIME),
+];
+
+const PAGE = [
+  inQuery("limit", "The maximum size of the page. A page may be shorter and still have a `next` cursor.", {
+    type: "integer",
+    minimum: 1,
+    maximum: HTTP_LIMITS.pageTransactionsMax,
+    default: HTTP_LIMITS.pageEntriesDefault,
+  }),
+  inQuery("cursor", "The `next` value of the previous page, for pagination."),
+];
+
+const ENTRIES = [
+  inQuery("entry", "Return only the changes to this entry, which may be deleted.", { type: "string", format: "uuid" }),
+  inQuery("entries", "The maximum number of entries whose changes are listed for each transaction.", {
+    type: "integer",
+    minimum: 0,
+    maximum: HTTP_LIMITS.pageEntriesMax,
+    default: HTTP_LIMITS.transactionEntriesDefault,
+  }),
+];
+
+const EVENTS =
+  "A stream of server-sent events. The data of each `transaction` event is a `RecordedTransaction`. Events have no IDs, so pass `since` to catch up after a disconnection.";
+
+export const historyPaths = {
+  "/v1/history": {
+    get: operation({
+      operationId: "listHistory",
+      summary: "List recorded transactions: when, by whom, and what they changed",
+      parameters: [
+        ...FILTER,
+        ...ENTRIES,
+        inQuery("order", "Which transaction is listed first.", { type: "string", enum: ["newest", "oldest"] }),
+        ...PAGE,
+      ],
+      answers: { "200": answer("A page of transactions, by default the newest first.", "HistoryPage") },
+      problems: ["invalid_parameter", "invalid_uuid", "transaction_not_found"],
+    }),
+  },
+  "/v1/history/deleted": {
+    get: operation({
+      operationId: "listDeletedEntries",
+      summary: "List deleted entries with their last values",
+      description: "The parameters select the transactions that deleted the entries.",
+      parameters: [...FILTER, inQuery("kind", "Return only entries of this kind."), ...PAGE],
+      answers: { "200": answer("A page of entries, the latest deletion first.", "DeletedPage") },
+      problems: ["invalid_parameter", "transaction_not_found"],
+    }),
+  },
+  "/v1/history/feed": {
+    get: operation({
+      operationId: "followHistory",
+      summary: "Stream transactions as their records reach this node",
+      parameters: [ACTOR, SINCE, ...ENTRIES],
+      answers: { "200": answer(EVENTS, { type: "string" }, { mediaType: "text/event-stream" }) },
+      problems: ["invalid_parameter", "invalid_uuid"],
+    }),
+  },
+  "/v1/reverts": {
+    post: operation({
+      operationId: "revert",
+      summary: "Revert transactions on every node, or preview a revert",
+      description:
+        "Reverts the transactions that match all of `transactions`, `by`, `since` and `until`. Later changes by others are left alone. A large revert writes in steps, and stops if the client disconnects. Sending the request again finishes the revert, and otherwise writes nothing.",
+      parameters: [BY],
+      body: ["Revert"],
+      answers: { "200": answer("What the revert did, or would do.", "RevertOutcome", { headers: WRITE_HEADERS }) },
+      problems: ["invalid_parameter", "transaction_not_found", "history_off"],
+    }),
+  },
+};

@@ -1,0 +1,101 @@
+import { Problem } from "@concordat/json";
+import { type HistoryFilter, type RecordedTransaction, ReplicaError } from "@concordat/replica";
+import type { Hono } from "hono";
+import { deletedEntryToJson, transactionToJson } from "../history/history-json.js";
+import { EVENT_STREAM_HEADERS, eventStream } from "../request/event-stream.js";
+import { HTTP_LIMITS } from "../request/http-limits.js";
+import { invalidParameter, limitOf, queryOf } from "../request/query-parameters.js";
+import { timeParameter } from "../request/time-parameter.js";
+import { uuidParameter } from "../request/uuid-parameter.js";
+import type { ApiContext } from "./api-context.js";
+
+const PATH = "/v1/history";
+const FILTER = ["transactions", "by", "since", "until"] as const;
+
+/** Registers the routes that read the history: its transactions, a feed of them, and the deleted entries. */
+export const registerHistoryRoutes = (app: Hono, { replica, heartbeatIntervalMs }: ApiContext): void => {
+  app.get(PATH, async (context) => {
+    const query = queryOf(context, ...FILTER, "entry", "order", "entries", "limit", "cursor");
+    const { entry, entriesMax } = entryOptionsOf(query);
+    // A page ends early if its transactions could list more changes than fit into memory.
+    const fitting = Math.floor(HTTP_LIMITS.pageChangesMax / (entry === undefined ? Math.max(1, entriesMax) : 1));
+    const { transactions, next } = await replica
+      .history({
+        ...historyFilterOf(query),
+        entry,
+        entriesMax,
+        oldestFirst: isOldestFirst(query.order),
+        limit: Math.min(fitting, limitOf(query.limit, HTTP_LIMITS.pageTransactionsMax)),
+        after: query.cursor,
+      })
+      .catch(rejectAs("invalid_parameter"));
+    return Response.json({ transactions: transactions.map(transactionToJson), ...(next !== undefined && { next }) });
+  });
+
+  app.get(`${PATH}/deleted`, async (context) => {
+    const query = queryOf(context, ...FILTER, "kind", "limit", "cursor");
+    const { entries, next } = await replica
+      .deletedEntries({
+        ...historyFilterOf(query),
+        kind: query.kind,
+        limit: limitOf(query.limit, HTTP_LIMITS.pageTransactionsMax),
+        after: query.cursor,
+      })
+      .catch(rejectAs("invalid_parameter"));
+    return Response.json({ entries: entries.map(deletedEntryToJson), ...(next !== undefined && { next }) });
+  });
+
+  app.get(`${PATH}/feed`, (context) => {
+    const query = queryOf(context, "by", "since", "entry", "entries");
+    const { by, since } = historyFilterOf(query);
+    const options = { by, since, ...entryOptionsOf(query) };
+    // Nothing would ever read or cancel the body of a HEAD request.
+    if (context.req.method === "HEAD") return new Response(null, { headers: EVENT_STREAM_HEADERS });
+    const ended = new AbortController();
+    const events = eventStream(replica.followHistory({ ...options, signal: ended.signal }), {
+      render: transactionEvent,
+      onEnd: () => ended.abort(),
+      heartbeatIntervalMs,
+    });
+    return new Response(events, { headers: EVENT_STREAM_HEADERS });
+  });
+};
+
+/** Returns a handler that reports the replica's `invalid_argument` as the client's fault, and rethrows other errors. */
+export const rejectAs =
+  (code: "invalid_parameter" | "invalid_body") =>
+  (cause: unknown): never => {
+    const isInvalid = cause instanceof ReplicaError && cause.code === "invalid_argument";
+    throw isInvalid ? new Problem(code, cause.message, { cause }) : cause;
+  };
+
+const transactionEvent = (transaction: RecordedTransaction): string =>
+  `event: transaction\ndata: ${JSON.stringify(transactionToJson(transaction))}\n\n`;
+
+type Query<Name extends string> = { readonly [N in Name]?: string };
+
+const historyFilterOf = ({ transactions, by, since, until }: Query<(typeof FILTER)[number]>): HistoryFilter => {
+  if (by?.trim() === "") throw invalidParameter("by must not be empty. Omit it to select every actor.");
+  return {
+    transactions: transactions?.split(","),
+    by,
+    since: since === undefined ? undefined : timeParameter("since", since),
+    until: until === undefined ? undefined : timeParameter("until", until),
+  };
+};
+
+const entryOptionsOf = ({ entry, entries }: Query<"entry" | "entries">) => ({
+  entry: entry === undefined ? undefined : uuidParameter(entry),
+  entriesMax: entries === undefined ? HTTP_LIMITS.transactionEntriesDefault : entriesMaxOf(entries),
+});
+
+const entriesMaxOf = (text: string): number => {
+  const max = HTTP_LIMITS.pageEntriesMax;
+  if (/^\d{1,6}$/.test(text) && Number(text) <= max) return Number(text);
+  throw invalidParameter(`entries must be an integer from 0 to ${max}, but got ${JSON.stringify(text.slice(0, 60))}.`);
+};
+
+const isOldestFirst = (order = "newest"): boolean => {
+  if (order === "newest" || order === "oldest") return order === "oldest";
+  throw invalidParameter(`order must be newest or oldest, but got ${JSON.stringify(order.slice(0, 60))}.`);
+};
