@@ -1,5 +1,6 @@
 import { attributesFromJson, problemOfError } from "@concordat/json";
 import {
+  actingAs,
   checkTransaction,
   type Entry,
   mergeKindOf,
@@ -13,6 +14,7 @@ import { compareRow, isEditedRow } from "./compare-row.js";
 import { counterEdits } from "./counter-edit.js";
 import { type EntryLife, hashOfAttribute, nameOfChange, noteDifference } from "./entry-life.js";
 import { EntryRules } from "./entry-rules.js";
+import { importActor } from "./import-actor.js";
 import { type ImportNotes, withNotes } from "./import-notes.js";
 import type { DifferentValue, ImportedRows, ImportRequest, ImportRow, RowOutcome } from "./import-request.js";
 import { changesType } from "./known-columns.js";
@@ -42,8 +44,9 @@ export const importRows = async (
   request: ImportRequest,
   search: RowSearch,
 ): Promise<ImportedRows> => {
+  const writer = actingAs(replica, importActor(request.id, request.file));
   // A trial takes the path of a real import, and rolls its transaction back.
-  const step = new ImportStep(replica, request.isTrial ? { ...request, isPlan: false } : request, search);
+  const step = new ImportStep(writer, request.isTrial ? { ...request, isPlan: false } : request, search);
   const { answer, recovered } = step;
   try {
     await step.run();

@@ -1,7 +1,8 @@
 import type { Json } from "@concordat/json";
-import type { Replica, Uuid } from "@concordat/replica";
+import { actingAs, type Replica, type Uuid } from "@concordat/replica";
 import { blankNote, type EntryLife, type EntryNote, hashOfAttribute, nameOfChange, standingAt } from "./entry-life.js";
 import { EntryRules } from "./entry-rules.js";
+import { importActor, undoActor } from "./import-actor.js";
 import { type ImportNotes, withNotes } from "./import-notes.js";
 import { forEachNote, STEP_ENTRIES } from "./import-runs.js";
 import { changesOf, isCounter, placeOf } from "./places.js";
@@ -32,6 +33,41 @@ type IsUndone = (run: string) => boolean;
  * refer to it. It is safe to rerun after an interruption.
  */
 export const undoImport = async (replica: Replica, id: Uuid): Promise<UndoAnswer> => {
+  const answer = (await finishRevert(replica, id)) ?? (await undoFromNotes(actingAs(replica, undoActor(id)), id));
+  await withNotes(replica, async (notes) => {
+    await notes.forgetKeyOf(id);
+    notes.noteRun({ id, undoneAt: notes.now });
+  });
+  return answer;
+};
+
+/**
+ * If any transaction of the import has been reverted, reverts the others too. The notes do not know of a revert, so an
+ * undo from them would subtract the import's increments a second time.
+ */
+const finishRevert = async (replica: Replica, id: Uuid): Promise<UndoAnswer | undefined> => {
+  if (!(await hasRevertedTransaction(replica, id))) return undefined;
+  const outcome = await actingAs(replica, undoActor(id)).revert({ by: importActor(id) }, { entriesMax: EXAMPLES_MAX });
+  return {
+    removed: outcome.deleted,
+    restored: outcome.changed + outcome.returned,
+    left: outcome.skipped,
+    examples: outcome.skippedEntries.map(({ uuid }) => uuid),
+  };
+};
+
+const hasRevertedTransaction = async (replica: Replica, id: Uuid): Promise<boolean> => {
+  if (replica.status().history === undefined) return false;
+  let after: string | undefined;
+  do {
+    const page = await replica.history({ by: importActor(id), entriesMax: 0, after });
+    if (page.transactions.some(({ isReverted, revert }) => isReverted && revert === undefined)) return true;
+    after = page.next;
+  } while (after !== undefined);
+  return false;
+};
+
+const undoFromNotes = async (replica: Replica, id: Uuid): Promise<UndoAnswer> => {
   const { written, undo } = await withNotes(replica, async (notes) => {
     const written = await notes.writtenBy(id);
     return { written, undo: new Undo((run) => run === id || notes.isUndone(run), written) };
@@ -47,10 +83,6 @@ export const undoImport = async (replica: Replica, id: Uuid): Promise<UndoAnswer
     left.add(uuid);
   };
   await forEachNote(replica, written, (...entry) => undo.revert(...entry), leave);
-  await withNotes(replica, async (notes) => {
-    await notes.forgetKeyOf(id);
-    notes.noteRun({ id, undoneAt: notes.now });
-  });
   return {
     removed: removed.size,
     restored: restored.size,

@@ -1,7 +1,7 @@
 import type { Uuid } from "@concordat/crdt";
 import { allPlaces, textOf } from "@concordat/import/write";
 import { attributesToJson, type Json } from "@concordat/json";
-import type { Lookup, Replica, Transaction } from "@concordat/replica";
+import { actingAs, type Lookup, type Replica, type Transaction } from "@concordat/replica";
 import type { RecordedWriter, RecordingTransaction } from "./recording-replica.js";
 
 /** Describes how one write changed one place in an entry: a value, a set element or a map key. */
@@ -24,7 +24,7 @@ const WRITES: ReadonlySet<unknown> = new Set(["put", "modify", "delete"]);
  */
 export const watchedReplica = (
   replica: Replica,
-  writer: RecordedWriter,
+  writerOf: (replica: Replica) => RecordedWriter,
   onChange: (change: ChangedPlace) => void,
 ): Replica => {
   const watched = (recording: RecordingTransaction): Transaction => {
@@ -46,8 +46,9 @@ export const watchedReplica = (
     return withMembers(recording.inner, (name) => (WRITES.has(name) ? write(name as "put") : undefined));
   };
   const transact = (work: (transaction: Transaction) => unknown): Promise<unknown> =>
-    writer.transact((recording) => work(watched(recording as RecordingTransaction)));
-  return withMembers(replica, (name) => (name === "transact" ? transact : undefined));
+    writerOf(replica).transact((recording) => work(watched(recording as RecordingTransaction)));
+  const watchedAs = (actor: string): Replica => watchedReplica(actingAs(replica, actor), writerOf, onChange);
+  return withMembers(replica, (name) => (name === "transact" ? transact : name === "actingAs" ? watchedAs : undefined));
 };
 
 /** Returns a proxy for `object` with some members replaced. The other methods stay bound to `object`. */

@@ -160,9 +160,13 @@ const atDesk = (world: World, node: SimulatedNode, seed: number, work: (desk: De
   if (replica === undefined || process === undefined || index === world.plan.pullOnly) return false;
   if (world.workload !== defaultWorkload || files.busy.has(replica)) return false;
   const allowing: Desk["allowing"] = (what, isAllowed) =>
-    watchedReplica(replica, recordingWriter(replica, node, world.history), (change) => {
-      if (!isAllowed(change)) world.violate("content", `node ${index}: ${what} wrote ${JSON.stringify(change)}`);
-    });
+    watchedReplica(
+      replica,
+      (view) => recordingWriter(view, node, world.history),
+      (change) => {
+        if (!isAllowed(change)) world.violate("content", `node ${index}: ${what} wrote ${JSON.stringify(change)}`);
+      },
+    );
   files.busy.add(replica);
   process.writes += 1;
   const done = work({ files, random: SeededRandom.of(seed), replica, allowing }).finally(() => {

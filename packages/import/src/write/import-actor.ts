@@ -1,0 +1,19 @@
+import type { Uuid } from "@concordat/replica";
+
+const FILE_CHARACTERS_MAX = 100;
+
+/**
+ * Returns the actor under which the history records an import, as in `import ID products.csv`. Without `file`, returns
+ * the words that select the import and its undo.
+ */
+export const importActor = (id: Uuid, file?: string): string => {
+  if (file === undefined) return `import ${id}`;
+  const name = [...file.replace(/^.*[\\/]/s, "").replace(/[\p{Cc}\p{Cs}]/gu, "?")];
+  return `import ${id} ${name.slice(0, FILE_CHARACTERS_MAX).join("")}`.trim();
+};
+
+/**
+ * Returns the actor of an import's undo. It begins like that of the import, so that a revert by actor covers both, and
+ * does not subtract an increment that the undo has already subtracted.
+ */
+export const undoActor = (id: Uuid): string => `${importActor(id)} (undo)`;
