@@ -59,7 +59,10 @@ it("no personal data remains after a deletion, a purge and `compact`, except in 
   const node = await createNode();
   await node.addReplicationLines('changelog_max_age = "1s"');
   await node.start();
+  await node.json("history", "on");
   const uuid = await node.put({ name: PERSON, town: "Zug" });
+  // The history records the old and the new name.
+  for (const name of [`Dr. ${PERSON}`, PERSON]) await node.patch(uuid, { name });
   // An import stores the values that it replaced next to the entry.
   const changed = JSON.stringify({ uuid, attributes: { town: "Bern" } });
   expect(await node.runWith(changed, "import", "--yes", "-")).toMatchObject({ exitCode: 0 });
@@ -76,13 +79,14 @@ it("no personal data remains after a deletion, a purge and `compact`, except in 
     ).toBe(true);
   }
   await rm(backup);
+  await node.patch(uuid, { name: "unknown" });
   await node.remove(uuid);
   await eventually(
     async () => {
       await node.run("compact");
-      return (await node.status()).totals.tombstones;
+      return node.status();
     },
-    (tombstones) => tombstones === 0,
+    ({ totals, history }) => totals.tombstones === 0 && history?.records === 0,
   );
   await node.editConfig((text) => `${text}\n[backup]\n`);
   await node.reload();

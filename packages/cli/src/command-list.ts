@@ -68,6 +68,14 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Lis
       summary: "List, inspect and resolve conflicts",
       load: async () => (await import("./commands/conflicts.js")).addConflicts,
     },
+    history: {
+      summary: "Show who changed what, and when",
+      load: async () => (await import("./commands/history.js")).addHistory,
+    },
+    revert: {
+      summary: "Undo transactions on every node",
+      load: async () => (await import("./commands/revert.js")).addRevert,
+    },
     schema: {
       summary: "Show and change the schema that all nodes share",
       load: async () => (await import("./commands/schema.js")).addSchema,

@@ -38,6 +38,7 @@ const readAttribute = (name: string, table: TableReader): AttributeConfig => {
     unique: is("unique"),
     reference: is("reference"),
     required: is("required"),
+    ...(table.boolean("history") === false && { history: false }),
   };
   for (const [key, what, kinds, why] of IMPOSSIBLE)
     if (kinds.includes(merge) && table.any(key) === true)

@@ -151,4 +151,6 @@ export interface AttributeConfig {
   readonly reference: boolean;
   /** Reports entries that lack this attribute as conflicts. */
   readonly required: boolean;
+  /** If it is `false`, the history does not record the values of this attribute. By default, it records them. */
+  readonly history?: boolean;
 }

@@ -44,7 +44,7 @@ export type TableKind = keyof typeof knownKeys;
 const laterKeys: Readonly<Partial<Record<TableKind, readonly string[]>>> = {
   top: ["backup"],
   backup: ["with_identity"],
-  attribute: ["ordered"],
+  attribute: ["ordered", "history"],
   partner: ["bandwidth_max"],
   replication: ["name", "switch_after"],
 };

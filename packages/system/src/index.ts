@@ -7,3 +7,4 @@ export { allowsColour } from "./text/allows-colour.js";
 export { formatBytes, formatCount, formatDuration, formatEntries } from "./text/quantity.js";
 export { formatAddress } from "./text/socket-address.js";
 export { textLines } from "./text/text-lines.js";
+export { userName } from "./text/user-name.js";

@@ -1,7 +1,8 @@
-import { createApi } from "@concordat/http-api";
+import { createApi, setActor } from "@concordat/http-api";
 import { statusJson } from "@concordat/http-api/json";
 import { replicaTarget } from "@concordat/import";
 import type { Replica } from "@concordat/replica";
+import { userName } from "@concordat/system";
 import { capabilitiesOf } from "./ui-capabilities.js";
 import type { UiSource } from "./ui-source.js";
 import { VERSION } from "./version.js";
@@ -15,6 +16,7 @@ export interface ReplicaSourceOptions {
 /** Creates a web UI source for a replica in this process. The UI then omits the features that need a daemon. */
 export const replicaSource = (replica: Replica, { name, isReadOnly }: ReplicaSourceOptions): UiSource => {
   const api = createApi({ replica, version: VERSION });
+  const actor = `ui ${userName()}`;
   const startedAt = new Date().toISOString();
   return {
     overview: async (nowMs) => {
@@ -34,7 +36,10 @@ export const replicaSource = (replica: Replica, { name, isReadOnly }: ReplicaSou
         ...(isReadOnly && { isReadOnly }),
       };
     },
-    data: async (request) => api.fetch(request),
+    data: async (request) => {
+      setActor(request, actor);
+      return api.fetch(request);
+    },
     importTarget: replicaTarget(replica),
     isReadOnly,
   };

@@ -5,6 +5,7 @@ import { type Config, strictTexts } from "@concordat/config";
 import { CommandError, codeOf, EXIT_CODE, textLines } from "@concordat/system";
 import { connectToAdminSocket } from "@concordat/system/sockets";
 import { serverCommand } from "../terminal/server-command.js";
+import { actorHeader } from "./actor-header.js";
 import { parseAnswer } from "./parse-answer.js";
 import { plainGet } from "./plain-get.js";
 import { problemOf } from "./problem-of.js";
@@ -158,6 +159,7 @@ const responseTo = (
       path,
       headers: {
         ...(bytes && { "content-type": "application/json", "content-length": bytes.length }),
+        ...(method !== "GET" && actorHeader("cli")),
         ...headers,
       },
       ...(signal && { signal }),

@@ -6,15 +6,18 @@ import {
   isJsonObject,
   JsonError,
   type JsonObject,
+  type PastEntryJson,
   parseTypedJson,
 } from "@concordat/http-api/json";
-import type { DaemonRequest } from "../client/daemon-client.js";
+import type { DaemonClient, DaemonRequest } from "../client/daemon-client.js";
 import { readText } from "../client/typed-text.js";
 import type { Answer } from "../terminal/answer.js";
 import { printable } from "../terminal/printable.js";
+import { TIME_HELP, typedTime } from "../terminal/typed-time.js";
 import { usageError } from "../terminal/usage-error.js";
 import { type CommandContext, defineCommand } from "./command-context.js";
 import { type EntryTable, entryTable } from "./entry-table.js";
+import { statusWithHistory } from "./history-filter.js";
 import { serverNamesOf } from "./server-names.js";
 import { unreadText } from "./unread-text.js";
 
@@ -34,9 +37,12 @@ const addGet = (entry: Command): void => {
   const command = entry
     .command("get")
     .description("Print an entry, including when and on which node each value was written.")
-    .argument("<uuid>");
-  defineCommand(command, `concordat entry get ${EXAMPLE_UUID}`, ({ terminal, withDaemon }, _, uuid) =>
+    .argument("<uuid>")
+    .option("--at <time>", `Print the entry as of an earlier time, even if it has been deleted since. ${TIME_HELP}`);
+  const example = `concordat entry get ${EXAMPLE_UUID}\nconcordat entry get ${EXAMPLE_UUID} --at 10:00`;
+  defineCommand(command, example, ({ terminal, withDaemon }, options, uuid) =>
     withDaemon(async (daemon) => {
+      if (options.at !== undefined) return pastEntryAnswer(daemon, uuid, typedTime("--at", options.at, new Date()));
       const found = await daemon.json<EntryJson>({ method: "GET", path: pathOf(uuid) });
       // JSON output keeps the server UUIDs, because they never change, unlike node names.
       if (terminal.json) return entryAnswer(found);
@@ -48,6 +54,20 @@ const addGet = (entry: Command): void => {
       return entryAnswer(found, { ...found, written: Object.fromEntries(written) });
     }),
   );
+};
+
+const pastEntryAnswer = async (daemon: DaemonClient, uuid: string, at: string): Promise<Answer> => {
+  // An older daemon would ignore `at`, and return the current entry.
+  await statusWithHistory(daemon);
+  const path = `${pathOf(uuid)}?${new URLSearchParams({ at })}`;
+  const entry = await daemon.json<PastEntryJson>({ method: "GET", path });
+  return {
+    json: [entry],
+    lines: [JSON.stringify(entry, null, 2)],
+    says: entry.isComplete
+      ? []
+      : ["A later change to this entry has no record, so some values may be missing or too new."],
+  };
 };
 
 const addPut = (entry: Command): void => {

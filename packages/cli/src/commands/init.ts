@@ -12,7 +12,7 @@ export interface InitOptions {
 export const addInit = (program: Command): void => {
   const command = program
     .command("init")
-    .description("Create server.toml and the node's key and certificate.")
+    .description("Create server.toml and the node's key and certificate. A new cluster records history.")
     .requiredOption("--origin <repl://host:port>", "The address that other nodes use to connect to this node.")
     .option("--bindaddress <host:port>", "Also serve the data API over TCP at this address.")
     .option(
@@ -21,6 +21,8 @@ export const addInit = (program: Command): void => {
     );
   defineCommand(command, "concordat init --origin repl://localhost:8444", async ({ file }, options) => {
     const { config, identity } = await newNode(file, options);
+    const { writeNewClusterMark } = await import("@concordat/daemon/setup");
+    await writeNewClusterMark(config.dbPath);
     const { base64, fingerprintSha256 } = identity.certificate;
     return {
       json: [{ config: resolve(file), certificate: base64, fingerprintSha256 }],

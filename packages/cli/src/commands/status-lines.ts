@@ -11,6 +11,7 @@ import { printable } from "../terminal/printable.js";
 import { remedyLines } from "../terminal/remedy-lines.js";
 import { tableRows, wrapped } from "../terminal/table.js";
 import type { Style } from "../terminal/terminal.js";
+import { historyText } from "./history-lines.js";
 
 /**
  * Formats the output of `concordat status`: the summary line, then the node and each partner with their problems and
@@ -46,6 +47,7 @@ const nodeLines = (status: NodeStatus, nowMs: number): string[] => {
     `${origin ?? "no replication"} · ${formatEntries(totals.liveEntries)}, ${tombstones}, ${formatBytes(totals.recordBytes)} · version ${version}, up ${ago(startedAt, nowMs)}${readOnly ? " · read-only" : ""}${expiry}`,
     `domain ${domainUuid} · server ${serverUuid}`,
     ...(status.site ? [printable(`site replicating from ${status.site.follows} · ${areasText(status.site)}`)] : []),
+    printable(historyText(status.history)),
     ...renewalLines(status, nowMs),
     ...(status.discardedFiles ?? []).map((path) => `discarded entries (recover them with concordat import): ${path}`),
   ];

@@ -1,5 +1,6 @@
 import { Readable } from "node:stream";
 import type { UiSource } from "@concordat/ui-server";
+import { actorHeader } from "../client/actor-header.js";
 import type { DaemonClient, DaemonRequest } from "../client/daemon-client.js";
 import { daemonTarget } from "../import/daemon-target.js";
 import { type OverviewOptions, readOverview } from "./ui-overview.js";
@@ -25,7 +26,10 @@ const forwardToDaemon = async (daemon: DaemonClient, request: Request): Promise<
   const { status, headers, body } = await daemon.response({
     method: request.method as DaemonRequest["method"],
     path: `${pathname}${search}`,
-    headers: Object.fromEntries(asked.flatMap(([name, value]) => (value === null ? [] : [[name, value]]))),
+    headers: {
+      ...Object.fromEntries(asked.flatMap(([name, value]) => (value === null ? [] : [[name, value]]))),
+      ...actorHeader("ui"),
+    },
     ...(text !== "" && { body: text }),
     signal: request.signal,
   });

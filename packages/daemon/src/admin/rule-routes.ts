@@ -2,7 +2,7 @@ import { isUnfitForAreas, whyUnfit } from "@concordat/cluster/node";
 import { Problem } from "@concordat/http-api";
 import { isoMicros } from "@concordat/http-api/json";
 import type { MembershipService } from "@concordat/membership";
-import { domainRules, type Replica, ReplicaError } from "@concordat/replica";
+import { domainRules, type HistoryStatus, type Replica, ReplicaError } from "@concordat/replica";
 import { Hono } from "hono";
 import * as v from "valibot";
 import { readBody } from "./read-body.js";
@@ -32,7 +32,16 @@ export interface RuleAnswer {
   readonly breaks: number;
 }
 
-/** Creates the routes that read and change the shared schema. `membership` is absent without `[replication]`. */
+/** The response to a change of the history settings. */
+export interface HistoryAnswer {
+  /** It is absent if history has never been turned on. */
+  readonly history?: HistoryStatus | undefined;
+}
+
+/**
+ * Creates the routes that read and change the shared schema, and the history settings that replicate with it.
+ * `membership` is absent without `[replication]`.
+ */
 export const ruleRoutes = (replica: Replica, membership: MembershipService | undefined): Hono => {
   const app = new Hono();
   const all = domainRules(replica);
@@ -50,30 +59,45 @@ export const ruleRoutes = (replica: Replica, membership: MembershipService | und
   });
   app.post("/rules", async (c) => {
     const { name, rules } = await readBody(c.req.raw, RULE, '{"name": "product.price", "rules": ["type=number"]}');
-    expectSchemaIsShared(replica, membership);
+    expectChangeIsShared("The schema", replica, membership);
     const change = changeOf(name, rules);
     if (change.attribute === membership?.areaAttribute && isUnfitForAreas(change))
       throw new Problem("invalid_change", `${whyUnfit(change.attribute)} Store the area in each entry instead.`);
-    const breaks = await all.breaksOf(change).catch(rejectInvalidSchema);
-    if (c.req.query("dry-run") !== "true") await all.state(change).catch(rejectInvalidSchema);
+    const breaks = await all.breaksOf(change).catch(rejectInvalidChange);
+    if (c.req.query("dry-run") !== "true") await all.state(change).catch(rejectInvalidChange);
     return c.json({ breaks } satisfies RuleAnswer);
+  });
+  app.post("/history", async (c) => {
+    const settings = await readBody(
+      c.req.raw,
+      HISTORY,
+      '{"enabled": true, "bytesMax": 1073741824, "excludedKinds": []}',
+    );
+    expectChangeIsShared("The history settings", replica, membership);
+    await replica.setHistory(settings).catch(rejectInvalidChange);
+    return c.json({ history: replica.status().history } satisfies HistoryAnswer);
   });
   return app;
 };
 
-const rejectInvalidSchema = (cause: unknown): never => {
-  if (!(cause instanceof ReplicaError && cause.code === "invalid_schema")) throw cause;
+const rejectInvalidChange = (cause: unknown): never => {
+  if (!(cause instanceof ReplicaError && ["invalid_schema", "invalid_argument"].includes(cause.code))) throw cause;
   throw new Problem("invalid_change", cause.message, { cause });
 };
 
 /** No partner accepts the schema of a site or of a read-only member, so a change there would affect that node alone. */
-const expectSchemaIsShared = (replica: Replica, membership: MembershipService | undefined): void => {
+const expectChangeIsShared = (subject: string, replica: Replica, membership: MembershipService | undefined): void => {
   const isSite = replica.status().site !== undefined || membership?.site !== undefined;
   if (!isSite && membership?.role !== "reader") return;
   throw new Problem(
     "read_only",
-    `The schema cannot be changed on ${isSite ? "a site" : "a read-only member"}, because no partner would accept the change. Run the command on a full node that accepts writes.`,
+    `${subject} cannot be changed on ${isSite ? "a site" : "a read-only member"}, because no partner would accept the change. Run the command on a full node that accepts writes.`,
   );
 };
 
 const RULE = v.object({ name: v.string(), rules: v.optional(v.array(v.string())) });
+const HISTORY = v.strictObject({
+  enabled: v.optional(v.boolean()),
+  bytesMax: v.optional(v.number()),
+  excludedKinds: v.optional(v.array(v.string())),
+});

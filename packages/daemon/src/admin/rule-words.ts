@@ -44,6 +44,8 @@ const ruleIn = (word: string): readonly [rule: string, value: ReturnType<typeof 
   // `default=false` sets the default to false, so removing a default needs a word of its own.
   if (word === "no-default") return ["default", undefined];
   if (rule === "default") return [rule, valueFromJson(jsonOf(text), "/default")];
+  // Attributes are recorded by default, so it is `false` that has to be stored.
+  if (rule === "history" && (text === "true" || text === "false")) return [rule, text === "true" ? undefined : false];
   if (LIST_RULES.includes(rule) && end >= 0 && text !== "false") return [rule, text.split(",")];
   return [rule, text === "true" || (text === "false" ? undefined : text)];
 };

@@ -18,6 +18,7 @@ import { copyOfDatabase, isReadOnly } from "./database-copy.js";
 import type { DiscardedFiles } from "./discarded-files.js";
 import type { DiskSpace } from "./disk-space.js";
 import { liveSettings } from "./live-settings.js";
+import { hasNewClusterMark, removeNewClusterMark } from "./new-cluster-mark.js";
 import { nodeStorage } from "./node-storage.js";
 import { type ObserveCommit, timedStorage } from "./timed-storage.js";
 
@@ -50,7 +51,10 @@ export const openNodeReplica = async ({
 }: NodeReplicaOptions): Promise<Replica> => {
   const { dbPath, attributes, replication } = config;
   await ensureDirectory(dbPath);
-  return openReplica({
+  const isMarked = await hasNewClusterMark(dbPath);
+  // A restore may have created the database since `init`. That database keeps the setting of its own cluster.
+  const isNewCluster = isMarked && !(await hasReplica(await nodeStorage(config)));
+  const replica = await openReplica({
     storage: timedStorage(await nodeStorage(config), (seconds, error) => {
       metrics.observeCommit(seconds, error);
       room.note(error);
@@ -67,6 +71,14 @@ export const openNodeReplica = async ({
     log: replicaLog(logger, tellOfLink),
     onDiscard: keepDiscarded(discardedFiles, logger),
   });
+  // The option `history` of `openReplica` would also turn history on in any cluster that this node joins later.
+  if (isNewCluster && !config.readOnly)
+    await replica.setHistory({ enabled: true }).catch(async (error: unknown) => {
+      await replica.close();
+      throw error;
+    });
+  if (isMarked) await removeNewClusterMark(dbPath);
+  return replica;
 };
 
 const keepDiscarded =

@@ -107,6 +107,7 @@ const ATTRIBUTE: Readings<AttributeConfig> = {
   unique: ({ unique }) => unique,
   reference: ({ reference }) => reference,
   required: ({ required }) => required,
+  history: ({ history = true }) => history,
 };
 
 const partnerChanges = (before: readonly PartnerConfig[], after: readonly PartnerConfig[]): ConfigChange[] =>

@@ -1,0 +1,33 @@
+import type { NodeStatus } from "@concordat/daemon";
+import { CommandError } from "@concordat/system";
+import type { DaemonClient } from "../client/daemon-client.js";
+import { typedTime } from "../terminal/typed-time.js";
+import { usageError } from "../terminal/usage-error.js";
+
+/** The options with which `history` and `revert` select transactions. */
+export interface HistoryFilter {
+  readonly by?: string;
+  readonly since?: string;
+  readonly until?: string;
+}
+
+/** Converts the options to the format of the data API. */
+export const historyFilterOf = ({ by, since, until }: HistoryFilter, now: Date): HistoryFilter => {
+  // An unset shell variable must not widen a revert to every actor.
+  if (by?.trim() === "") throw usageError("--by must not be empty.", "Omit it to select every actor.");
+  return {
+    ...(by !== undefined && { by }),
+    ...(since !== undefined && { since: typedTime("--since", since, now) }),
+    ...(until !== undefined && { until: typedTime("--until", until, now) }),
+  };
+};
+
+/** Returns the node's status. Throws a `CommandError` if the cluster has never recorded history. */
+export const statusWithHistory = async (daemon: DaemonClient): Promise<NodeStatus> => {
+  const status = await daemon.json<NodeStatus>({ method: "GET", path: "/v1/status" });
+  if (status.history !== undefined) return status;
+  throw new CommandError("History is turned off, so no transactions have been recorded.", {
+    relayedCode: "history_off",
+    remedy: "To record future transactions, run: concordat history on",
+  });
+};

@@ -1,0 +1,163 @@
+import type { Command } from "@commander-js/extra-typings";
+import { strictTexts } from "@concordat/config";
+import type { DeletedPageJson, HistoryPageJson, RecordedTransactionJson } from "@concordat/http-api/json";
+import { CommandError, EXIT_CODE, type ExitCode, formatCount, formatEntries, textLines } from "@concordat/system";
+import type { DaemonClient } from "../client/daemon-client.js";
+import type { Answer } from "../terminal/answer.js";
+import { interruptible } from "../terminal/interruptible.js";
+import { printable } from "../terminal/printable.js";
+import { formatTable } from "../terminal/table.js";
+import type { Terminal } from "../terminal/terminal.js";
+import { TIME_HELP } from "../terminal/typed-time.js";
+import { usageError } from "../terminal/usage-error.js";
+import { defineCommand } from "./command-context.js";
+import { historyFilterOf, statusWithHistory } from "./history-filter.js";
+import {
+  changeText,
+  deletedRow,
+  HISTORY_HEADER,
+  type HistoryView,
+  summaryText,
+  transactionRow,
+} from "./history-lines.js";
+import { addHistorySwitch } from "./history-switch.js";
+import { serverNamesOf } from "./server-names.js";
+
+const EXAMPLE = `concordat history --since 1h
+concordat history 3f2b8c1e-9d4a-4e6f-8a7b-5c0d1e2f3a4b
+concordat history --deleted --by 'token price-job'`;
+
+export const addHistory = (program: Command): void => {
+  const command = program
+    .command("history")
+    .description("List the transactions of all nodes, newest first: when, by whom, on which node, and what changed.")
+    .argument("[uuid-or-id]", "Show the old and new values of one entry, even a deleted one, or of one transaction.")
+    .option("--by <actor>", "List only transactions whose actor begins with these words, such as 'token price-job'.")
+    .option("--since <time>", `List only transactions from this time on. ${TIME_HELP}`)
+    .option("--until <time>", "List only transactions up to this time.")
+    .option("--deleted", "List the deleted entries with their last values.")
+    .option("--follow", "Print each transaction when it reaches this node, until you press Ctrl-C.")
+    .option("--limit <count>", "The maximum number of lines to print. The default is 100.")
+    .option("--cursor <cursor>", "Continue from where the previous page ended.");
+  defineCommand(command, EXAMPLE, async ({ terminal, withDaemon }, options, argument) => {
+    const { deleted, follow, limit, cursor, until } = options;
+    const subject = subjectOf(argument);
+    if (deleted && subject.entry) throw usageError("--deleted cannot be combined with the UUID of an entry.");
+    if (follow && (deleted ?? limit ?? cursor ?? until ?? subject.transactions) !== undefined)
+      throw usageError("--follow can be combined only with --by, --since and the UUID of an entry.");
+    const now = new Date();
+    const query = { ...historyFilterOf(options, now), ...subject, ...(limit && { limit }), ...(cursor && { cursor }) };
+    return withDaemon(async (daemon) => {
+      const status = await statusWithHistory(daemon);
+      if (!status.history?.enabled && !terminal.json)
+        terminal.say("History is turned off, so recent transactions are not listed.");
+      const listing = { daemon, terminal, query, view: { names: serverNamesOf(status), now } };
+      if (follow) return followTransactions(listing);
+      if (deleted) return listDeleted(listing);
+      return subject.transactions === undefined ? listTransactions(listing) : showTransaction(listing);
+    });
+  });
+  addHistorySwitch(command);
+};
+
+type Subject = { readonly entry?: string; readonly transactions?: string };
+
+/** The ID of a transaction has the form of a UUID, but begins with eight f's, which no entry's UUID is given. */
+const subjectOf = (argument: string | undefined): Subject => {
+  if (argument === undefined) return {};
+  if (/^([\da-f]{8}$|ffffffff-)/i.test(argument)) return { transactions: argument };
+  if (/^[\da-f-]{36}$/i.test(argument)) return { entry: argument };
+  throw usageError(
+    `${JSON.stringify(argument)} is neither the UUID of an entry nor the ID of a transaction.`,
+    "To list the transactions, run: concordat history",
+  );
+};
+
+interface Listing {
+  readonly daemon: DaemonClient;
+  readonly terminal: Terminal;
+  readonly query: Subject & Readonly<Record<string, string>>;
+  readonly view: HistoryView;
+}
+
+const pathOf = (route: string, query: Readonly<Record<string, string>>): string =>
+  `/v1/history${route}?${new URLSearchParams(query)}`;
+
+const nextPageNotes = (next: string | undefined): string[] =>
+  next === undefined ? [] : [`There are more. For the next page, add --cursor ${next}`];
+
+const rowOf = (transaction: RecordedTransactionJson, { query, view }: Listing): string[] => {
+  const [change] = query.entry === undefined ? [] : transaction.entries;
+  return transactionRow(transaction, change ? changeText(change) : summaryText(transaction), view);
+};
+
+const listTransactions = async (listing: Listing): Promise<Answer> => {
+  const { daemon, terminal, query } = listing;
+  // The table names an entry only if the transaction wrote no other.
+  const path = pathOf("", terminal.json ? query : { ...query, entries: "1" });
+  const { transactions, next } = await daemon.json<HistoryPageJson>({ method: "GET", path });
+  if (transactions.length === 0) return { json: [], says: ["No transactions found."], notes: nextPageNotes(next) };
+  const rows = transactions.map((transaction) => rowOf(transaction, listing));
+  return {
+    json: transactions,
+    lines: formatTable([HISTORY_HEADER, ...rows], terminal.style.width),
+    notes: nextPageNotes(next),
+  };
+};
+
+const showTransaction = async (listing: Listing): Promise<Answer> => {
+  const { limit = "100", ...query } = listing.query;
+  const path = pathOf("", { ...query, entries: limit });
+  const { transactions } = await listing.daemon.json<HistoryPageJson>({ method: "GET", path });
+  if (transactions.length === 0) return { json: [], says: ["No transactions found."] };
+  const changes = transactions.flatMap(({ entries }) => entries);
+  const total = transactions.reduce((sum, { summary }) => sum + summary.created + summary.changed + summary.deleted, 0);
+  const rows = transactions.map((transaction) => rowOf(transaction, listing));
+  const omitted = `Only ${formatCount(changes.length)} of ${formatEntries(total)} are shown. To see more, raise --limit.`;
+  return {
+    json: transactions,
+    lines: [
+      ...formatTable([HISTORY_HEADER, ...rows], listing.terminal.style.width),
+      "",
+      ...changes.map((change) => printable(`${change.uuid}  ${changeText(change)}`)),
+    ],
+    notes: changes.length < total ? [omitted] : [],
+  };
+};
+
+const listDeleted = async ({ daemon, terminal, query, view }: Listing): Promise<Answer> => {
+  const { entries, next } = await daemon.json<DeletedPageJson>({ method: "GET", path: pathOf("/deleted", query) });
+  if (entries.length === 0) return { json: [], says: ["No deleted entries found."], notes: nextPageNotes(next) };
+  const rows = entries.map((entry) => deletedRow(entry, view));
+  return {
+    json: entries,
+    lines: formatTable([HISTORY_HEADER, ...rows], terminal.style.width),
+    notes: nextPageNotes(next),
+  };
+};
+
+const EVENT_DATA = "data: ";
+/** The most changes that the data API lists for one transaction. */
+const ENTRIES_MAX = "10000";
+
+const followTransactions = (listing: Listing): Promise<ExitCode> =>
+  interruptible(async (signal) => {
+    const { daemon, terminal, query, view } = listing;
+    // The JSON output may be kept as an audit log, so it lists as many changes as possible.
+    const path = pathOf("/feed", { ...query, entries: terminal.json ? ENTRIES_MAX : "1" });
+    const print = (json: string): Promise<void> => {
+      if (terminal.json) return terminal.print(json);
+      return terminal.print(rowOf(JSON.parse(json), { ...listing, view: { ...view, now: new Date() } }).join("  "));
+    };
+    try {
+      for await (const lines of textLines(strictTexts(daemon.bytes({ method: "GET", path, signal }), "utf-8")))
+        for (const line of lines) if (line.startsWith(EVENT_DATA)) await print(line.slice(EVENT_DATA.length));
+    } catch (error) {
+      if (!signal.aborted) throw error;
+    }
+    if (signal.aborted) return EXIT_CODE.ok;
+    throw new CommandError("The daemon has ended the feed, probably because it is shutting down.", {
+      code: "daemon_gone",
+      remedy: "Run the command again with --since, so that no transaction is missed.",
+    });
+  });

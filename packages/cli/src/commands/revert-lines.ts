@@ -1,0 +1,70 @@
+import type { MemberJson, NodeStatus } from "@concordat/daemon";
+import type { RevertOutcomeJson } from "@concordat/http-api/json";
+import { formatCount, formatEntries } from "@concordat/system";
+import { printable } from "../terminal/printable.js";
+import { shortTimeText } from "../terminal/typed-time.js";
+import { changeText } from "./history-lines.js";
+import { REPORT_FRESH_MS } from "./member-lines.js";
+
+const EXAMPLES_MAX = 5;
+
+/** Formats the plan or the result of a revert. A plan has examples of its changes, and both name skipped entries. */
+export const revertLines = (outcome: RevertOutcomeJson, stage: "plan" | "done"): string[] => {
+  const { transactions, returned, changed, deleted, skipped, entries, skippedEntries } = outcome;
+  const selected = `${formatCount(transactions.length)} ${transactions.length === 1 ? "transaction" : "transactions"}`;
+  const section = (count: number, what: string, examples: readonly string[]): string[] =>
+    count === 0
+      ? []
+      : [`  ${formatEntries(count)} ${what}`, ...exampleLines(examples, count).map((line) => `    ${line}`)];
+  const changes = (action: string): string[] =>
+    entries
+      .filter((change) => stage === "plan" && change.action === action)
+      .map((change) => `${change.uuid}  ${changeText(change)}`);
+  const reasons = skippedEntries.map(({ uuid, message }) => (message.includes(uuid) ? message : `${uuid}  ${message}`));
+  const sections = [
+    ...section(returned, "brought back", changes("created")),
+    ...section(changed, "reset to earlier values", changes("changed")),
+    ...section(deleted, "deleted", changes("deleted")),
+    ...section(skipped, "left alone, completely or in part", reasons),
+  ];
+  const heading = stage === "plan" ? `Plan for reverting ${selected}:` : `Result of reverting ${selected}:`;
+  return [heading, ...(sections.length > 0 ? sections : ["  no entries affected"])];
+};
+
+const exampleLines = (examples: readonly string[], total: number): string[] => {
+  const shown = examples.slice(0, EXAMPLES_MAX).map(printable);
+  return shown.length === 0 || shown.length === total
+    ? shown
+    : [...shown, `and ${formatCount(total - shown.length)} more`];
+};
+
+/**
+ * Names the nodes whose latest writes may not have reached this node. A revert can overwrite such a write, and puts it
+ * back when it is run again.
+ */
+export const offlineLines = (
+  { partners }: Pick<NodeStatus, "partners">,
+  members: readonly MemberJson[],
+  now: Date,
+): string[] => {
+  const lastHeard = new Map<string, string | undefined>();
+  for (const { origin, isSelf, role, answers, report } of members) {
+    const isSilent = report === undefined || now.getTime() - Date.parse(report.at) >= REPORT_FRESH_MS;
+    if (origin !== undefined && !isSelf && role !== "reader" && (answers === false || isSilent))
+      lastHeard.set(origin, report?.at);
+  }
+  // The state of a link is more recent than a member's report.
+  for (const { origin, direction, state, lastPullAt } of partners) {
+    if (direction === "supply") continue;
+    if (state === "in-sync" || state === "catching-up") lastHeard.delete(origin);
+    else lastHeard.set(origin, lastPullAt ?? lastHeard.get(origin));
+  }
+  if (lastHeard.size === 0) return [];
+  const lines = [...lastHeard].map(([origin, at]) =>
+    at === undefined ? `${origin} (not heard from yet)` : `${origin} (last heard from at ${shortTimeText(at, now)})`,
+  );
+  return [
+    "These nodes are offline, and may have writes that this node lacks. Run the revert again when they are back:",
+    ...exampleLines(lines, lines.length).map((line) => `  ${line}`),
+  ];
+};

@@ -1,0 +1,99 @@
+import type { Command } from "@commander-js/extra-typings";
+import type { MembersAnswer, NodeStatus } from "@concordat/daemon";
+import type { RevertOutcomeJson } from "@concordat/http-api/json";
+import { CommandError, EXIT_CODE } from "@concordat/system";
+import type { DaemonClient } from "../client/daemon-client.js";
+import { DaemonProblem } from "../client/problem-of.js";
+import { type Answer, tell } from "../terminal/answer.js";
+import { confirm } from "../terminal/confirm.js";
+import { interruptible } from "../terminal/interruptible.js";
+import { TIME_HELP } from "../terminal/typed-time.js";
+import { usageError } from "../terminal/usage-error.js";
+import { defineCommand } from "./command-context.js";
+import { historyFilterOf, statusWithHistory } from "./history-filter.js";
+import { offlineLines, revertLines } from "./revert-lines.js";
+
+const EXAMPLE = "concordat revert 7c41e0a2\nconcordat revert --by 'token price-job' --since 10:00";
+
+export const addRevert = (program: Command): void => {
+  const command = program
+    .command("revert")
+    .description(
+      "Undo transactions on every node, and keep the changes that others have made since. Shows the plan, and asks for confirmation. Safe to rerun if interrupted.",
+    )
+    .argument("[id...]", "The transactions, as listed by `concordat history`. Give a revert's own ID to undo it.")
+    .option("--by <actor>", "Revert the transactions whose actor begins with these words, such as 'token price-job'.")
+    .option("--since <time>", `Revert only transactions from this time on. ${TIME_HELP}`)
+    .option("--until <time>", "Revert only transactions up to this time.")
+    .option("--dry-run", "Show the plan, and change nothing.")
+    .option("--yes", "Do not ask for confirmation.");
+  defineCommand(command, EXAMPLE, async ({ terminal, withDaemon }, options, ids) => {
+    const filter = { ...historyFilterOf(options, new Date()), ...(ids.length > 0 && { transactions: ids }) };
+    if (Object.keys(filter).length === 0)
+      throw usageError(
+        "No transactions were selected.",
+        "Give their IDs, or use --by, --since or --until. To list the transactions, run: concordat history",
+      );
+    return withDaemon(async (daemon) => {
+      const status = await statusWithHistory(daemon);
+      const offline = offlineLines(status, await membersOf(daemon, status), new Date());
+      if (options.yes && !options.dryRun) return doneAnswer(await revert(daemon, filter), offline);
+
+      const plan = await send(daemon, { ...filter, dryRun: true });
+      if (plan.transactions.length === 0) return noMatchAnswer(plan);
+      await tell(terminal, { json: [plan], lines: revertLines(plan, "plan"), notes: offline });
+      if (options.dryRun) return EXIT_CODE.ok;
+      if (!terminal.interactive || !(await confirm("Revert?"))) {
+        terminal.say(
+          `Nothing was changed.${terminal.interactive ? "" : " To revert without confirmation, add --yes."}`,
+        );
+        return EXIT_CODE.confirmationNeeded;
+      }
+      // More transactions may match by now, but the user has confirmed only these.
+      const outcome = await revert(daemon, { transactions: plan.transactions.map(({ id }) => id) });
+      return doneAnswer(outcome, []);
+    });
+  });
+};
+
+const send = (daemon: DaemonClient, body: object, signal?: AbortSignal): Promise<RevertOutcomeJson> =>
+  daemon.json({ method: "POST", path: "/v1/reverts", body, ...(signal && { signal }) });
+
+const revert = (daemon: DaemonClient, body: object): Promise<RevertOutcomeJson> =>
+  interruptible((signal) =>
+    send(daemon, body, signal).catch((error: unknown) => {
+      if (!signal.aborted) throw error;
+      throw new CommandError("The revert was interrupted, so some entries may not have been reverted.", {
+        code: "cancelled",
+        remedy: "Run the same command again to finish it.",
+      });
+    }),
+  );
+
+/** A revert that selects nothing fails, because the usual cause is a misspelt actor or a wrong time. */
+const noMatchAnswer = (outcome: RevertOutcomeJson): Answer => ({
+  json: [outcome],
+  says: ["No transactions match, so nothing was changed. To list the transactions, run: concordat history"],
+  exitCode: EXIT_CODE.failed,
+});
+
+const doneAnswer = (outcome: RevertOutcomeJson, offline: readonly string[]): Answer => {
+  if (outcome.transactions.length === 0) return noMatchAnswer(outcome);
+  const id = outcome.revert?.shortId;
+  const ending =
+    id === undefined
+      ? "Nothing was left to revert."
+      : `Reverted as ${id}. To undo the revert, run: concordat revert ${id}`;
+  return { json: [outcome], lines: revertLines(outcome, "done"), says: [ending], notes: offline };
+};
+
+const membersOf = async (daemon: DaemonClient, { origin }: NodeStatus): Promise<MembersAnswer["members"]> => {
+  if (origin === undefined) return [];
+  try {
+    return (await daemon.json<MembersAnswer>({ method: "GET", path: "/v1/admin/members" })).members;
+  } catch (error) {
+    // The list only adds to a warning, and must not stand in the way of a repair.
+    if (error instanceof DaemonProblem) return [];
+    throw error;
+  }
+};

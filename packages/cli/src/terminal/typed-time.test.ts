@@ -1,0 +1,34 @@
+import { afterAll, beforeAll, expect, it, vi } from "vitest";
+import { shortTimeText, typedTime } from "./typed-time.js";
+
+beforeAll(() => void vi.stubEnv("TZ", "Europe/Zurich"));
+afterAll(() => void vi.unstubAllEnvs());
+
+const NOW = new Date("2026-11-05T11:30:00Z");
+
+it.each([
+  ["10:00", "2026-11-05T09:00:00.000Z"],
+  ["9:05:07", "2026-11-05T08:05:07.000Z"],
+  ["2026-07-01 10:00", "2026-07-01T08:00:00.000Z"],
+  ["2026-07-01", "2026-06-30T22:00:00.000Z"],
+  ["90m", "2026-11-05T10:00:00.000Z"],
+  ["2026-11-05T10:14:02.000001Z", "2026-11-05T10:14:02.000001Z"],
+])("reads %s as %s", (text, expected) => {
+  expect(typedTime("--since", text, NOW)).toBe(expected);
+});
+
+it.each([
+  ["10", "must be a time"],
+  ["yesterday", "must be a time"],
+  ["25:00", "does not exist"],
+  ["2026-02-30", "does not exist"],
+  ["2026-03-29 02:30", "does not exist"],
+  ["2026-10-25 02:30", "occurs twice"],
+  ["23:00", "in the future"],
+])("rejects %s", (text, reason) => {
+  expect(() => typedTime("--since", text, NOW)).toThrow(reason);
+});
+
+it.each(["2026-11-05T09:00:07.000Z", "2026-07-01T08:00:00.000Z"])("prints %s in a format that it reads", (iso) => {
+  expect(typedTime("--at", shortTimeText(iso, NOW), NOW)).toBe(iso);
+});

@@ -1,0 +1,19 @@
+import { rm, stat, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+
+// History is a setting in the database, but `concordat init` cannot create the database, because the operator may still
+// choose another storage. It leaves this file for the first start instead.
+
+const pathIn = (dbPath: string): string => join(dbPath, "new-cluster");
+
+const EXPLANATION = "When the node creates its database, it turns history on and removes this file.\n";
+
+/** Makes the node turn history on when it creates its database. */
+export const writeNewClusterMark = (dbPath: string): Promise<void> =>
+  writeFile(pathIn(dbPath), EXPLANATION, { mode: 0o600 });
+
+export const hasNewClusterMark = async (dbPath: string): Promise<boolean> =>
+  (await stat(pathIn(dbPath)).catch(() => undefined)) !== undefined;
+
+/** Removes the mark. A mark that cannot be removed is harmless, because it has no effect on an existing database. */
+export const removeNewClusterMark = (dbPath: string): Promise<void> => rm(pathIn(dbPath)).catch(() => undefined);
