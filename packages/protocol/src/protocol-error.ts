@@ -32,7 +32,7 @@ export type ProtocolErrorCode =
   | "certificate_not_pinned"
   /** The peer's certificate is pinned, but has expired or is not valid yet. */
   | "certificate_expired"
-  /** The peer presented no certificate. */
+  /** The peer presented no certificate. A firewall that inspects TLS, or another service, may have answered. */
   | "certificate_missing"
   /** The peer closed the connection before its `Hello`, because it does not accept this node's certificate. */
   | "certificate_refused"

@@ -142,7 +142,7 @@ const REMEDIES: Readonly<Record<Trouble, (link: Link) => Remedy>> = {
   "certificate-expired": ({ partner }) => renewedThere(partner.origin),
   "certificate-missing": ({ partner: { origin } }) =>
     replaced(
-      `check which service is listening at ${origin}, because a Concordat node always presents a certificate`,
+      `check which service is listening at ${origin}, and that no firewall or proxy intercepts TLS on the way`,
       origin,
     ),
   "storage-full": () => FREE_DISK_SPACE,

@@ -156,7 +156,6 @@ describe("network failures", () => {
 
 describe("the protocol version", () => {
   it.each<[string, TlsOptions]>([
-    ["TLS 1.2", { minVersion: "TLSv1.2", maxVersion: "TLSv1.2" }],
     ["concordat/2", { ALPNProtocols: ["concordat/2"] }],
     ["no application protocol", { ALPNProtocols: [] }],
   ])("rejects a supplier that uses %s, and names the supported protocol", async (_name, options) => {
@@ -165,6 +164,21 @@ describe("the protocol version", () => {
     expect(error).toMatchObject({ code: "version", blame: "peer", retryable: false });
     expect(error.message).toContain("this node supports only concordat/1 over TLS 1.3");
     expect(error.message).toContain(`127.0.0.1:${supplier.port}`);
+  });
+
+  it("reports a firewall that intercepts TLS, and does not blame the partner's version", async () => {
+    // A server with an RSA or ECDSA certificate sends handshake_failure to a client that offers only Ed25519.
+    const handshakeFailure = Uint8Array.of(21, 3, 3, 0, 2, 2, 40);
+    const firewall = createTcpServer((client) =>
+      client.on("error", () => {}).once("data", () => client.end(handshakeFailure)),
+    );
+    const outdatedProxy = await fakeSupplier(fixture.supplier, { minVersion: "TLSv1.2", maxVersion: "TLSv1.2" });
+    for (const port of [await serve(firewall), outdatedProxy.port]) {
+      const error = await failureOf(fixture.connect(port));
+      expect(error.code).toBe("certificate_missing");
+      expect(error.message).toContain("a firewall that inspects TLS");
+      expect(error.message).not.toContain("same major version");
+    }
   });
 
   it("rejects a server that replies with plain HTTP or plain text", async () => {

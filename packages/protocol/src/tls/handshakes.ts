@@ -18,22 +18,23 @@ interface Handshake {
  * its remote address and port. They are stored here, because a closed socket no longer reports them.
  */
 export class Handshakes {
+  /** The maximum number of pending handshakes. */
+  countMax: number;
   readonly #timeoutMs: number;
-  readonly #countMax: number;
   readonly #onFailure: (remoteAddress: string, error: ProtocolError) => void;
   readonly #byPeer = new Map<string, Handshake>();
 
   /** @param onFailure Called once for each failed handshake, when its socket is closed. */
   constructor(timeoutMs: number, countMax: number, onFailure: (remoteAddress: string, error: ProtocolError) => void) {
     this.#timeoutMs = timeoutMs;
-    this.#countMax = countMax;
+    this.countMax = countMax;
     this.#onFailure = onFailure;
   }
 
   begin(socket: Socket): void {
     const peer = peerOf(socket);
     const remoteAddress = socket.remoteAddress ?? "";
-    if (this.#byPeer.size >= this.#countMax) this.#closeOldest();
+    if (this.#byPeer.size >= this.countMax) this.#closeOldest();
     const timer = setTimeout(() => {
       this.#setFailure(peer, handshakeTimeout(peer, this.#timeoutMs));
       socket.destroy();

@@ -33,7 +33,8 @@ export interface ListenTlsOptions {
   readonly port: number;
   readonly identity: TlsIdentity;
   /**
-   * The DER certificates of each partner by origin. A partner has one, or two during a renewal. The total limit is 512.
+   * The DER certificates of each partner by origin. A partner has one, or two during a renewal. The total limit is
+   * 8,192.
    */
   readonly partners: ReadonlyMap<string, readonly Uint8Array[]>;
   readonly limits: ProtocolLimits;
@@ -44,7 +45,8 @@ export interface ListenTlsOptions {
   readonly onCall?: (channel: Channel) => void;
   /**
    * Receives connections from nodes whose certificates are not pinned, which the caller must authenticate through their
-   * messages. At most 32 are open at a time. If omitted, such connections are refused during the handshake.
+   * messages. At most 32 are open at a time, not counting those of partners. If omitted, such connections are refused
+   * during the handshake.
    */
   readonly onMeeting?: (meeting: Meeting) => void;
   /** Reports each connection that did not become a channel. Any client can trigger this, so rate-limit the logging. */
@@ -93,16 +95,30 @@ export const listenTls = async (options: ListenTlsOptions): Promise<TlsListener>
 /** Limits the connections from unpinned nodes, because each can hold one frame in memory. */
 const MEETINGS_MAX = 32;
 
-/** The maximum number of concurrent handshakes, in addition to the partners' connections. */
+/** A member that admits several nodes at once tells this node about each of them on a separate connection. */
+const MEETINGS_PER_PARTNER_MAX = 32;
+
+/** The maximum number of concurrent handshakes, in addition to those for the partners. */
 const HANDSHAKES_MAX = 128;
+
+/** After a restart of this node, each outbound-only partner opens a connection to pull, one to supply and one to meet. */
+const HANDSHAKES_PER_PARTNER = 3;
+
+/** The number of connections that the operating system queues. It may apply a lower limit of its own. */
+const BACKLOG = 4_096;
+
+/** The purpose of an open connection: an ALPN name. */
+type Protocol = string | false | null;
 
 class Listener implements TlsListener {
   readonly #options: ListenTlsOptions;
   readonly #nowMs: () => number;
   readonly #server: Server;
   readonly #handshakes: Handshakes;
-  readonly #channels = new Map<TlsChannel, string | false | null>();
+  readonly #channels = new Set<TlsChannel>();
   readonly #meetings = new Set<TlsMeeting>();
+  /** The number of open connections for each protocol and partner. */
+  readonly #counts = new Map<string, number>();
   readonly #refused = new Set<TLSSocket>();
   #pins: PinSet;
   /** The protocols that the last rejected client offered. Node.js reports the failure right after `ALPNCallback`. */
@@ -135,7 +151,7 @@ class Listener implements TlsListener {
     const { host, port } = this.#options;
     return new Promise((resolve, reject) => {
       this.#server.once("error", reject);
-      this.#server.listen({ host, port }, () => {
+      this.#server.listen({ host, port, backlog: BACKLOG }, () => {
         this.#server.off("error", reject);
         this.#server.on("error", (error) => this.#onAcceptError(error));
         resolve();
@@ -144,11 +160,11 @@ class Listener implements TlsListener {
   }
 
   update(options: Parameters<TlsListener["update"]>[0]): void {
-    const pins = options.partners === undefined ? this.#pins : parsePins(options.partners);
+    const pins = options.partners === undefined ? this.#pins : parsePins(options.partners, this.#pins);
     if (options.identity !== undefined) this.#server.setSecureContext(secureContextOptions(options.identity));
     this.#pins = pins;
     this.#limitConnections();
-    for (const channel of this.#channels.keys()) {
+    for (const channel of this.#channels) {
       if (!this.#isPinned(channel.pin)) void channel.close(noLongerPinned(channel.pin));
     }
   }
@@ -157,7 +173,7 @@ class Listener implements TlsListener {
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
     this.#handshakes.abandon();
     for (const socket of this.#refused) socket.destroy();
-    await Promise.all([...this.#channels.keys(), ...this.#meetings].map((channel) => channel.close()));
+    await Promise.all([...this.#channels, ...this.#meetings].map((channel) => channel.close()));
     await closed;
   }
 
@@ -208,11 +224,16 @@ class Listener implements TlsListener {
     const { limits, onMeeting } = this.#options;
     const { pin } = verdict;
     const meeting = new TlsMeeting({ socket, pin, frameBytesMax: MEETING_FRAME_BYTES_MAX, limits, nowMs: this.#nowMs });
-    if (this.#meetings.size >= MEETINGS_MAX) {
-      void meeting.close(tooManyConnections("this node"));
-      this.#refuse(remoteAddress, tooManyConnections("this node"));
+    // Each partner has its own limit, so that neither unknown clients nor other partners can lock it out.
+    const partner = this.#pins.get(pin.fingerprint)?.partner;
+    const countMax = partner === undefined ? MEETINGS_MAX : MEETINGS_PER_PARTNER_MAX;
+    if (this.#connectionsOf(partner, MEETING_PROTOCOL) >= countMax) {
+      const error = tooManyConnections(partner ?? "this node");
+      void meeting.close(error);
+      this.#refuse(remoteAddress, error, partner);
       return;
     }
+    this.#count(socket, partner);
     this.#meetings.add(meeting);
     socket.once("close", () => this.#meetings.delete(meeting));
     onMeeting?.(meeting);
@@ -222,7 +243,8 @@ class Listener implements TlsListener {
   #openChannel(socket: TLSSocket, pin: Pin, limits: ProtocolLimits, receives: "request" | "reply"): Channel {
     const frameBytesMax = limits[`${receives}FrameBytesMax`];
     const channel = new TlsChannel({ socket, pin, frameBytesMax, limits, nowMs: this.#nowMs });
-    this.#channels.set(channel, socket.alpnProtocol);
+    this.#channels.add(channel);
+    this.#count(socket, pin.partner);
     socket.once("close", () => this.#channels.delete(channel));
     return channel;
   }
@@ -286,20 +308,34 @@ class Listener implements TlsListener {
     return this.#pins.get(pin.fingerprint)?.partner === pin.partner;
   }
 
-  /** Counts a partner's connections for one protocol, and therefore for one direction of replication. */
-  #connectionsOf(partner: string, protocol: string | false | null): number {
-    let count = 0;
-    for (const [channel, spoken] of this.#channels) if (channel.partner === partner && spoken === protocol) count += 1;
-    return count;
+  /** Returns the number of open connections for one protocol. `partner` is `undefined` for all unknown clients. */
+  #connectionsOf(partner: string | undefined, protocol: Protocol): number {
+    return this.#counts.get(countKey(partner, protocol)) ?? 0;
+  }
+
+  /** Counts a connection until it closes. */
+  #count(socket: TLSSocket, partner: string | undefined): void {
+    const key = countKey(partner, socket.alpnProtocol);
+    const change = (difference: number): void => {
+      const count = (this.#counts.get(key) ?? 0) + difference;
+      if (count > 0) this.#counts.set(key, count);
+      else this.#counts.delete(key);
+    };
+    change(1);
+    socket.once("close", () => change(-1));
   }
 
   #limitConnections(): void {
-    const partners = new Set([...this.#pins.values()].map((pin) => pin.partner));
-    const perPartner = this.#options.limits.connectionsPerPartnerMax * (this.#options.onCall ? 2 : 1);
+    const { limits, onCall } = this.#options;
+    const partners = new Set([...this.#pins.values()].map((pin) => pin.partner)).size;
+    const handshakesMax = HANDSHAKES_MAX + partners * HANDSHAKES_PER_PARTNER;
+    this.#handshakes.countMax = handshakesMax;
     // Allow extra connections, because evicted handshakes count until their sockets have closed.
-    this.#server.maxConnections = partners.size * perPartner + 2 * HANDSHAKES_MAX;
+    this.#server.maxConnections = partners * limits.connectionsPerPartnerMax * (onCall ? 2 : 1) + 2 * handshakesMax;
   }
 }
+
+const countKey = (partner: string | undefined, protocol: Protocol): string => `${protocol} ${partner ?? ""}`;
 
 const PROTOCOLS_SHOWN_MAX = 8;
 

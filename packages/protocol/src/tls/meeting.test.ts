@@ -48,3 +48,16 @@ it("rejects an unpinned node whose certificate has expired", async () => {
   expect(await here.receive()).toBeUndefined();
   expect(await refusals.next()).toMatchObject({ error: { code: "certificate_expired" } });
 });
+
+it("meets a partner even while unknown clients use all of their connections", async () => {
+  const met = new Inbox<Meeting>();
+  const { listener, refusals } = await fixture.listen({ onMeeting: met.put });
+  const stranger = fixture.certificates.make();
+  const open = await Promise.all(Array.from({ length: 33 }, () => meet(listener.address.port, stranger)));
+  expect(await refusals.next()).toMatchObject({ error: { code: "too_many_connections" } });
+  for (let count = 0; count < 32; count += 1) await met.next();
+
+  open.push(await meet(listener.address.port, fixture.consumer));
+  expect(Buffer.from((await met.next()).peerCertificate)).toEqual(Buffer.from(fixture.consumer.der));
+  await Promise.all(open.map((meeting) => meeting.close()));
+});

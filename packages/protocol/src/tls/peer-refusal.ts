@@ -67,7 +67,7 @@ export const noLongerPinned = (pin: Pin): ProtocolError =>
 export const versionMismatch = (peerVersion: string, cause?: unknown): ProtocolError =>
   new ProtocolError(
     "version",
-    `${peerVersion}, but this node supports only ${APPLICATION_PROTOCOL} over TLS 1.3. Check the host and port, and run the same major version on both nodes.`,
+    `${peerVersion}, but this node supports only ${APPLICATION_PROTOCOL} over TLS 1.3. Check the host and port, check that no firewall or proxy terminates TLS between the nodes, and run the same major version on both.`,
     { blame: "peer", cause },
   );
 

@@ -35,6 +35,16 @@ it("accepts PINS_MAX pins and no more", () => {
     der.writeUInt16BE(i, der.length - 2);
     return der;
   });
-  expect(parsePins(new Map([["repl://a:1", many.slice(1)]])).size).toBe(PINS_MAX);
-  expect(() => parsePins(new Map([["repl://a:1", many]]))).toThrow(RangeError);
+  const partners = many.map((der, at) => [`shop-${at}`, [der]] as const);
+  const most = parsePins(new Map(partners.slice(1)));
+  expect(most.size).toBe(PINS_MAX);
+  expect(() => parsePins(new Map(partners), most)).toThrow(RangeError);
+}, 60_000);
+
+it("parses only the certificates that are new or belong to another partner now", () => {
+  const before = parsePins(new Map([["repl://a:1", [a.der]]]));
+  const [kept] = parsePins(new Map([["repl://a:1", [Uint8Array.from(a.der)]]]), before).values();
+  expect(kept).toBe([...before.values()][0]);
+  const [moved] = parsePins(new Map([["repl://b:1", [a.der]]]), before).values();
+  expect(moved?.partner).toBe("repl://b:1");
 });

@@ -17,20 +17,26 @@ export interface Pin {
 /** Pinned certificates by fingerprint. */
 export type PinSet = ReadonlyMap<string, Pin>;
 
-/** The maximum number of pinned certificates, which is more than any supported cluster needs. */
-export const PINS_MAX = 512;
+/** The maximum number of pinned certificates. Each of a cluster's 2,000 members may have four. */
+export const PINS_MAX = 8_192;
 
 /**
  * Parses the pinned certificates of all partners.
  *
  * @param partners The DER certificates of each partner by origin.
+ * @param known Earlier pins, which are reused instead of being parsed again.
  * @throws TypeError if a pin is not exactly one certificate, or belongs to two partners.
  * @throws RangeError for more than `PINS_MAX` pins.
  */
-export const parsePins = (partners: ReadonlyMap<string, readonly Uint8Array[]>): PinSet => {
+export const parsePins = (partners: ReadonlyMap<string, readonly Uint8Array[]>, known: PinSet = new Map()): PinSet => {
+  const knownByPartner = new Map<string, Pin[]>();
+  for (const pin of known.values()) knownByPartner.set(pin.partner, [...(knownByPartner.get(pin.partner) ?? []), pin]);
   const pins = new Map<string, Pin>();
   for (const [partner, certificates] of partners) {
-    for (const der of certificates) addPin(pins, parsePin(partner, der));
+    for (const der of certificates) {
+      const unchanged = knownByPartner.get(partner)?.find((pin) => pin.der.equals(der));
+      addPin(pins, unchanged ?? parsePin(partner, der));
+    }
   }
   if (pins.size > PINS_MAX) {
     throw new RangeError(

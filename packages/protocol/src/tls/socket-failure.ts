@@ -24,15 +24,23 @@ export const connectFailure = (error: unknown, host: string, port: number): Prot
 };
 
 /**
- * Creates the error for a failed TLS handshake on the connecting side. It also detects a server that does not use TLS.
+ * Creates the error for a failed TLS handshake on the connecting side.
+ *
+ * Every version of Concordat supports TLS 1.3 with Ed25519, and versions differ only in their ALPN names. Any other
+ * disagreement about TLS therefore means that something else has answered.
  */
 export const connectHandshakeFailure = (error: unknown, peer: string): ProtocolError => {
-  if (!/^ERR_SSL_(WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG)$/.test(codeOf(error)))
-    return handshakeFailure(error, peer);
-  return new ProtocolError(
-    "certificate_missing",
-    `${peer} replied without TLS and presented no certificate. A different service is probably listening on that port.`,
-    { blame: "peer", cause: error },
+  const code = codeOf(error);
+  const notConcordat = (message: string): ProtocolError =>
+    new ProtocolError("certificate_missing", message, { blame: "peer", cause: error });
+  if (/^ERR_SSL_(WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG)$/.test(code))
+    return notConcordat(
+      `${peer} replied without TLS and presented no certificate. A different service is probably listening on that port, or a proxy or login page has answered instead.`,
+    );
+  const failure = handshakeFailure(error, peer);
+  if (failure.code !== "version" || isProtocolAlert(code)) return failure;
+  return notConcordat(
+    `The server that answered at ${peer} is not a Concordat node, because it does not support TLS 1.3 with Ed25519 (${reasonOf(error)}). It may be a firewall that inspects TLS, a proxy, a login page or a web server. Check the host and port, and exempt this address from TLS inspection.`,
   );
 };
 
@@ -68,6 +76,8 @@ export const handshakeTimeout = (peer: string, timeoutMs: number): ProtocolError
 const isCertificateAlert = (code: string): boolean =>
   /ALERT_(BAD_CERTIFICATE|UNSUPPORTED_CERTIFICATE|CERTIFICATE_\w+|UNKNOWN_CA|ACCESS_DENIED|DECRYPT_ERROR)$/.test(code);
 
+const isProtocolAlert = (code: string): boolean => code.endsWith("NO_APPLICATION_PROTOCOL");
+
 const certificateRefused = (error: unknown, peer: string): ProtocolError =>
   new ProtocolError(
     "certificate_refused",
@@ -76,7 +86,7 @@ const certificateRefused = (error: unknown, peer: string): ProtocolError =>
   );
 
 const versionClause = (code: string, error: unknown, peer: string): string => {
-  if (code.endsWith("NO_APPLICATION_PROTOCOL")) return `${peer} uses a different protocol or protocol version`;
+  if (isProtocolAlert(code)) return `${peer} uses a different protocol or protocol version`;
   if (code === "ERR_SSL_HTTP_REQUEST") return `${peer} uses plain HTTP`;
   return `${peer} does not support TLS 1.3 with Ed25519 (${reasonOf(error)})`;
 };

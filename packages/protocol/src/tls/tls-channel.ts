@@ -128,6 +128,8 @@ export class TlsChannel implements Channel {
       this.#gauge?.noteSent(measuredBytes, performance.now() - startedAtMs);
     }
     this.#traffic.bytesSent += header.length + payloadBytes;
+    // A connection is not idle while this side is sending, even if a `receive` has been pending all along.
+    if (this.#receiver?.idle) this.#receiver.timer.refresh();
   }
 
   flush(): void {

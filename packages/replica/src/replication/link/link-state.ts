@@ -237,7 +237,7 @@ const PROTOCOL_REPORTS: Readonly<Record<ProtocolErrorCode, readonly [LinkState, 
   ],
   certificate_missing: [
     "certificate-missing",
-    "Check what is listening at ORIGIN. A Concordat node always presents a certificate.",
+    "Check what is listening at ORIGIN, and that no firewall or proxy intercepts TLS on the way. A Concordat node always presents a certificate.",
   ],
   certificate_refused: ["certificate-refused", "Pin this node's certificate on ORIGIN."],
   left_out: [
