@@ -99,7 +99,7 @@ test("keeps only the newest idle connection per partner, and returns it for that
   await expect(calls.next("a", gone.signal)).rejects.toMatchObject({ code: "timeout" });
   const [, late] = channelPair({ partners: ["hub", "a"] });
   calls.arrived(late);
-  expect(await wanted).toBe(late);
+  expect((await wanted).partner).toBe("a");
 
   // A connection that closed while it was idle must not be returned.
   const [near, far] = channelPair({ partners: ["hub", "a"] });
@@ -107,4 +107,51 @@ test("keeps only the newest idle connection per partner, and returns it for that
   await near.close();
   await new Promise((resolve) => setImmediate(resolve));
   await expect(calls.next("a", AbortSignal.timeout(20))).rejects.toMatchObject({ code: "timeout" });
+});
+
+test.each([
+  { keepsSpare: true, keptCalls: 1 },
+  { keepsSpare: false, keptCalls: 0 },
+])("closes the connection in use when the partner calls more often than it needs to (%o)", async (partner) => {
+  const calls = new Calls(() => partner.keepsSpare);
+  const call = (): Channel => {
+    const [near, far] = channelPair({ partners: ["hub", "laptop"] });
+    calls.arrived(far);
+    return near;
+  };
+  const first = call();
+  const used = await calls.next("laptop", never);
+  for (let count = 0; count < partner.keptCalls; count += 1) call();
+  await first.send([Uint8Array.of(1)]);
+  expect(await used.receive()).toEqual(Uint8Array.of(1));
+
+  const listening = used.receive();
+  const fromAnotherNetwork = call();
+  await expect(listening).rejects.toMatchObject({ code: "connection_lost" });
+  await (await calls.next("laptop", never)).send([Uint8Array.of(2)]);
+  expect(await fromAnotherNetwork.receive()).toEqual(Uint8Array.of(2));
+});
+
+test("without a spare connection, calls again only after the current connection has ended and a pause", async () => {
+  const stop = new AbortController();
+  const steps: string[] = [];
+  await keepCalling({
+    connect: async () => {
+      steps.push("connect");
+      const [near, far] = channelPair();
+      await far.send([Uint8Array.of(1)]);
+      return near;
+    },
+    onChannel: async () => {
+      await new Promise((resolve) => setImmediate(resolve));
+      steps.push("served");
+    },
+    keepsSpare: () => {
+      if (steps.length > 1) stop.abort();
+      return false;
+    },
+    pause: async (failures) => steps.push(`pause ${failures}`),
+    signal: stop.signal,
+  });
+  expect(steps).toEqual(["connect", "served", "pause 1", "connect", "served", "pause 1"]);
 });

@@ -4,20 +4,35 @@ import type { Channel } from "./channel.js";
 /**
  * Holds the connections that outbound-only partners have opened so that this node can pull from them. This node cannot
  * connect to such a partner, so it calls `next` instead.
+ *
+ * When a partner moves to another network, this node is not told that the old connections are gone. It learns that from
+ * the partner's next connection, and closes the old ones so that it does not wait for their timeout.
  */
 export class Calls {
   /** The newest unused connection from each partner. */
   readonly #waiting = new Map<string, Channel>();
-  readonly #takers = new Set<{ readonly partner: string; readonly take: (channel: Channel) => void }>();
+  /** The connections that `next` has returned and that have not been closed since. */
+  readonly #used = new Map<string, Set<Channel>>();
+  readonly #takers = new Map<string, Set<(channel: Channel) => void>>();
+  readonly #keepsSpare: (partner: string) => boolean;
+
+  /** @param keepsSpare Returns whether a partner opens another connection as soon as this node uses the current one. */
+  constructor(keepsSpare: (partner: string) => boolean = () => true) {
+    this.#keepsSpare = keepsSpare;
+  }
 
   arrived(channel: Channel): void {
     const { partner } = channel;
-    const taker = [...this.#takers].find((one) => one.partner === partner);
-    if (taker !== undefined) {
-      taker.take(channel);
+    const replaced = this.#waiting.get(partner);
+    // A partner opens a connection beyond those that it keeps only after it has lost them.
+    if (replaced !== undefined || !this.#keepsSpare(partner))
+      for (const lost of this.#used.get(partner) ?? []) void lost.close(calledAgain(partner));
+    void replaced?.close();
+    const [take] = this.#takers.get(partner) ?? [];
+    if (take !== undefined) {
+      take(channel);
       return;
     }
-    void this.#waiting.get(partner)?.close();
     // The partner sends nothing until this node does, so this read only detects that the idle connection has closed.
     const first = channel.receive({ idle: true });
     const waiting = withFirst(first, channel);
@@ -34,27 +49,52 @@ export class Calls {
   next(partner: string, signal: AbortSignal): Promise<Channel> {
     const waiting = this.#waiting.get(partner);
     this.#waiting.delete(partner);
-    if (waiting !== undefined) return Promise.resolve(waiting);
+    if (waiting !== undefined) return Promise.resolve(this.#use(waiting));
     return new Promise((resolve, reject) => {
       const settle = (act: () => void): void => {
-        this.#takers.delete(taker);
+        removeFrom(this.#takers, partner, take);
         signal.removeEventListener("abort", giveUp);
         act();
       };
       const giveUp = (): void => settle(() => reject(notCalled(partner)));
-      const taker = { partner, take: (channel: Channel) => settle(() => resolve(channel)) };
-      this.#takers.add(taker);
+      const take = (channel: Channel): void => settle(() => resolve(this.#use(channel)));
+      addTo(this.#takers, partner, take);
       signal.addEventListener("abort", giveUp);
       if (signal.aborted) giveUp();
     });
   }
+
+  #use(channel: Channel): Channel {
+    const used = withMethods(channel, {
+      close: (reason) => {
+        removeFrom(this.#used, channel.partner, used);
+        return channel.close(reason);
+      },
+    });
+    addTo(this.#used, channel.partner, used);
+    return used;
+  }
 }
+
+const addTo = <T>(sets: Map<string, Set<T>>, partner: string, item: T): void => {
+  sets.set(partner, (sets.get(partner) ?? new Set<T>()).add(item));
+};
+
+const removeFrom = <T>(sets: Map<string, Set<T>>, partner: string, item: T): void => {
+  const set = sets.get(partner);
+  if (set?.delete(item) && set.size === 0) sets.delete(partner);
+};
 
 /** The options of `keepCalling`. */
 export interface CallingOptions {
   readonly connect: (signal: AbortSignal) => Promise<Channel>;
-  /** Serves a connection on which the partner has started to pull. */
+  /** Serves a connection on which the partner has started to pull. It may return a promise for the end of that. */
   readonly onChannel: (channel: Channel) => void;
+  /**
+   * Returns whether to open another connection while the partner uses the current one, which is the default. If not,
+   * the next connection is opened after the promise from `onChannel` has settled.
+   */
+  readonly keepsSpare?: (() => boolean) | undefined;
   /**
    * Waits before the next attempt, given the number of consecutive failures. Must return early when `signal` aborts.
    */
@@ -66,13 +106,19 @@ export interface CallingOptions {
  * Keeps one idle connection open for a partner to pull on, until `signal` aborts. As soon as the partner starts to use
  * it, another one is opened, because the partner may need several. Never rejects.
  */
-export const keepCalling = async ({ connect, onChannel, pause, signal }: CallingOptions): Promise<void> => {
+export const keepCalling = async (options: CallingOptions): Promise<void> => {
+  const { connect, keepsSpare = () => true, onChannel, pause, signal } = options;
   let failures = 0;
   while (!signal.aborted) {
     const called = await begun(connect, signal).catch(() => "refused" as const);
-    if (typeof called === "object") onChannel(called);
-    failures = called === "refused" ? failures + 1 : called === "lost" ? 1 : 0;
-    if (failures > 0) await pause(failures, signal);
+    if (typeof called === "object") {
+      const served = Promise.allSettled([onChannel(called)]);
+      failures = 0;
+      if (keepsSpare()) continue;
+      await served;
+    }
+    failures = called === "refused" ? failures + 1 : 1;
+    await pause(failures, signal);
   }
 };
 
@@ -103,14 +149,23 @@ const withFirst = (first: ReturnType<Channel["receive"]>, channel: Channel): Cha
     next = undefined;
     return frame;
   };
-  return new Proxy(channel, {
+  return withMethods(channel, { receive });
+};
+
+/** Returns a view of `channel` in which some methods are replaced. */
+const withMethods = (channel: Channel, methods: Partial<Pick<Channel, "close" | "receive">>): Channel =>
+  new Proxy(channel, {
     get: (target, name) => {
-      if (name === "receive") return receive;
+      if (Object.hasOwn(methods, name)) return Reflect.get(methods, name);
       const value: unknown = Reflect.get(target, name, target);
       return typeof value === "function" ? value.bind(target) : value;
     },
   });
-};
+
+const calledAgain = (partner: string): ProtocolError =>
+  new ProtocolError("connection_lost", `${partner} has connected again, so its earlier connection is gone.`, {
+    blame: "network",
+  });
 
 const notCalled = (partner: string): ProtocolError =>
   new ProtocolError(
