@@ -59,6 +59,7 @@ export {
   type UnwillingReason,
   type VectorParts,
   type VectorRows,
+  type Wake,
   type WireRuvRow,
 } from "./messages/message.js";
 export {

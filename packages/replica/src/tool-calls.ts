@@ -9,6 +9,7 @@ import { cursorAfter } from "./content/query/query-source.js";
 import type { EntryVisitor } from "./content/read/entry-reader.js";
 import type { KindCalls } from "./kind-calls.js";
 import type { DomainRules, ReplicaHandle } from "./replica-handle.js";
+import type { MemberLinks } from "./replication/link/member-links.js";
 import { isOfKind, kindView, ownOf, withoutPlaceholders } from "./schema/view/kind-view.js";
 
 /** Gives tools access to one kind of any application. Attributes use their stored names. */
@@ -98,3 +99,10 @@ async function* visitEach(replica: Replica, visitor: EntryVisitor): AsyncGenerat
 
 /** Returns the attribute that holds the area of an entry, or `undefined` if the cluster has no sites. */
 export const areaAttributeOf = (replica: Replica): string | undefined => (replica as ReplicaHandle).areaAttribute();
+
+/**
+ * Returns the interface through which a node's membership observes and uses the replica's links.
+ *
+ * @internal
+ */
+export const memberLinksOf = (replica: Replica): MemberLinks => (replica as ReplicaHandle).memberLinks;

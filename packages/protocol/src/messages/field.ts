@@ -128,6 +128,13 @@ export const binaryOrAbsent = (bytesMax: number): Field<Uint8Array | undefined> 
   write: (writer, value) => writer.binary(value ?? new Uint8Array(0)),
 });
 
+/** A non-essential flag. Any item other than `true` is read as `undefined`. */
+export const flag: Field<true | undefined> = {
+  shape: { kind: "scalar", isLenient: true },
+  read: (decoded) => (decoded === true ? true : undefined),
+  write: (writer, value) => boolean.write(writer, value === true),
+};
+
 const UUID_LENGTHS = [UUID_BYTES];
 
 export const uuid = <U extends Uuid | ServerUuid | DomainUuid>(): Field<U> =>

@@ -10,6 +10,7 @@ import {
   boolean,
   checked,
   cutText,
+  flag,
   integer,
   list,
   type MessageLimits,
@@ -29,7 +30,6 @@ import {
   type DigestEntry,
   type DigestRange,
   type HelloCertificates,
-  type Incremental,
   type Message,
   UNWILLING_REASONS,
   type WireRuvRow,
@@ -136,12 +136,7 @@ const digestEntry = array<DigestEntry>({
   ),
 });
 
-const pullFields = array<Pick<Incremental, "domainUuid" | "frozenDigest" | "rows" | "cursor">>({
-  domainUuid,
-  frozenDigest: optional(digest),
-  rows,
-  cursor: optional(cursor),
-});
+const pullFields = { domainUuid, frozenDigest: optional(digest), rows, cursor: optional(cursor) };
 
 /** The fields of each message after its type, in wire order. `readRecords` reads the records of a chunk. */
 export const MESSAGE_FIELDS: {
@@ -168,14 +163,15 @@ export const MESSAGE_FIELDS: {
     7,
   ),
   ping: array({}),
-  incremental: pullFields,
+  incremental: array(pullFields),
   refresh: array({ cursor: optional(cursor) }),
   subscribe: array({}),
   digest: array({ after: optional(entryUuid), through: optional(entryUuid), entriesPerRange: integer }),
   "vector-parts": array({ digests: binary(VECTOR_PARTS_BYTES) }),
   "moved-rows": array({ rows }),
-  follow: pullFields,
-  pong: array({}),
+  follow: array({ ...pullFields, isQuiet: flag }, 4),
+  wake: array({}),
+  pong: array({ membership: binaryOrAbsent(DIGEST_BYTES) }, 0),
   "domain-mismatch": array({ domainUuid }),
   "no-changes": array({}),
   "refresh-required": array({ lags }),

@@ -14,6 +14,8 @@ export const MESSAGE_TYPES = {
   "vector-parts": 6,
   "moved-rows": 7,
   follow: 8,
+  // The released test vectors use 9 as an unknown type.
+  wake: 10,
   pong: 16,
   "domain-mismatch": 17,
   "no-changes": 18,

@@ -21,6 +21,11 @@ export const FEATURES = [
   "history",
   /** The node knows writer UUIDs, and sends its version vector if it differs for any writer of the consumer. */
   "writers",
+  /**
+   * A full node accepts a quiet `Follow` and `Wake`. A site reads the membership digest in `Pong`, and keeps no spare
+   * connection.
+   */
+  "quiet",
   VECTOR_PARTS_FEATURE,
   FOLLOW_FEATURE,
 ] as const;

@@ -55,17 +55,15 @@ const record = arbitraryEntry.map((entry) => encodeEntry(entry, indexOfServer));
 
 const type = <T extends Message["type"]>(name: T) => fc.constant(name);
 
+const pull = { domainUuid: uuid<DomainUuid>(), frozenDigest: optional(bytesOf(32)), rows, cursor: optional(cursor) };
+
 export const arbitraryRequest: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ type: type("ping") }),
   fc.record({ type: type("subscribe") }),
+  fc.record({ type: type("wake") }),
   fc.record({ type: type("refresh"), cursor: optional(cursor) }),
-  fc.record({
-    type: fc.constantFrom("incremental" as const, "follow" as const),
-    domainUuid: uuid<DomainUuid>(),
-    frozenDigest: optional(bytesOf(32)),
-    rows,
-    cursor: optional(cursor),
-  }),
+  fc.record({ type: type("incremental"), ...pull }),
+  fc.record({ type: type("follow"), ...pull, isQuiet: optional(fc.constant(true as const)) }),
   fc.record({
     type: type("digest"),
     after: optional(uuid<Uuid>()),
@@ -75,7 +73,7 @@ export const arbitraryRequest: fc.Arbitrary<Message> = fc.oneof(
 );
 
 export const arbitraryReply: fc.Arbitrary<Message> = fc.oneof(
-  fc.record({ type: type("pong") }),
+  fc.record({ type: type("pong"), membership: optional(bytesOf(16)) }),
   fc.record({ type: type("no-changes") }),
   fc.record({ type: type("changed"), domainRules: optional(bytesOf(5)) }),
   fc.record({ type: type("domain-mismatch"), domainUuid: uuid<DomainUuid>() }),

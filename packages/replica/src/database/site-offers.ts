@@ -42,6 +42,11 @@ export class SiteOffers {
     return offer && Math.abs(nowMicros - offer.sinceMicros) < OFFER_AGAIN_MICROS ? offer : undefined;
   }
 
+  /** Returns whether writes of a site wait, however long ago it has offered them. */
+  has(tag: string): boolean {
+    return this.#byTag.has(tag);
+  }
+
   set(tag: string, offer: SiteOffer | undefined): void {
     if (offer) this.#byTag.set(tag, offer);
     else this.#byTag.delete(tag);

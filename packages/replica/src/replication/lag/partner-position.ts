@@ -82,6 +82,7 @@ export class PartnerPosition {
   /** Returns the time of the oldest change that the partner has and this node lacks. */
   oldestMissingMicros(ours: Ruv): number | undefined {
     this.#missingHere = nextBacklog(this.#missingHere, ours, this.#theirs);
+    if (this.#missingHere.size === 0) this.#theirs = NOTHING;
     return oldestOf(this.#missingHere);
   }
 
@@ -134,10 +135,21 @@ export class PartnerPosition {
   /** Returns how far the partner is behind this node, or `undefined` if it has never acknowledged anything. */
   behindBy(state: DatabaseState, nowMicros: number, stored?: PartnerProgress): BehindBy | undefined {
     const progress = this.progress(state, stored);
-    if (progress === undefined) return undefined;
-    if (progress.oldestMicros === undefined) return { seconds: 0, changes: 0 };
-    const entries = state.totals.liveEntries + state.totals.tombstones;
-    const changes = Math.max(1, Math.min(state.head.sequence - progress.sequence, entries));
-    return { seconds: secondsSince(progress.oldestMicros, nowMicros), changes };
+    return progress && behindByOf(state, nowMicros, progress.sequence, progress.oldestMicros);
   }
 }
+
+/**
+ * Describes a partner that has acknowledged the feed up to `sequence`. `oldestMicros` is the time of the oldest change
+ * that it lacks, if there is one.
+ */
+export const behindByOf = (
+  { head, totals }: DatabaseState,
+  nowMicros: number,
+  sequence: number,
+  oldestMicros: number | undefined,
+): BehindBy => {
+  if (oldestMicros === undefined) return { seconds: 0, changes: 0 };
+  const changes = Math.max(1, Math.min(head.sequence - sequence, totals.liveEntries + totals.tombstones));
+  return { seconds: secondsSince(oldestMicros, nowMicros), changes };
+};

@@ -53,10 +53,11 @@ export class PartnerLinks {
       }),
     );
     const ended = [...before.values()].filter((link) => this.get(link.options.origin) !== link);
+    for (const { record } of ended) record.end();
     this.#ending = Promise.all([this.#ending, ...ended.map((link) => link.stop())]);
     // A connection keeps the site rights that it started with, so it must be closed when the rights change.
     for (const origin of new Set([...before.keys(), ...this.#links.keys()]))
-      if (!isSameRights(before.get(origin)?.site, this.get(origin)?.site)) void this.context.endSupply(origin);
+      if (!hasSameRights(before.get(origin), this.get(origin))) void this.context.endSupply(origin);
     this.area = this.#all.find(({ site }) => site)?.site?.attribute;
     for (const [origin, link] of this.#links) {
       if (before.get(origin) === link) continue;
@@ -191,10 +192,7 @@ export class PartnerLinks {
   }
 
   noteCommit(state: DatabaseState): void {
-    for (const { record } of this.#links.values()) {
-      record.position.committed(state);
-      record.keepProgress();
-    }
+    for (const { record } of this.#links.values()) record.noteCommit(state);
   }
 
   wake(): void {
@@ -215,9 +213,10 @@ export class PartnerLinks {
    * and `pulling` has the partners that are pulling from this node.
    */
   status(refreshingFrom: string | undefined, pulling: ReadonlySet<string>): PartnerStatus[] {
+    const ahead = this.context.stampsAhead();
     return this.#all.map((link) => {
       const { origin } = link.options;
-      const status = link.record.status(origin === refreshingFrom, pulling.has(origin));
+      const status = link.record.status(origin === refreshingFrom, pulling.has(origin), ahead);
       const pausedSinceMicros = this.#pausedSinceMicros(origin);
       return pausedSinceMicros === undefined ? status : { ...status, ...pausedReport(origin, pausedSinceMicros) };
     });
@@ -230,3 +229,6 @@ export class PartnerLinks {
 }
 
 const isWriter = ({ pulls, site }: PartnerLink): boolean => pulls && site === undefined;
+
+const hasSameRights = (one: PartnerLink | undefined, other: PartnerLink | undefined): boolean =>
+  one === other || isSameRights(one?.site, other?.site);

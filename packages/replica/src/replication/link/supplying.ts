@@ -11,6 +11,7 @@ import type { Restamping } from "../../history/restamping.js";
 import { within } from "../../runtime/abort-scope.js";
 import { Mutex } from "../../runtime/mutex.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
+import { Turns } from "../../runtime/turns.js";
 import { type SupplierContext, SupplierSession } from "../supplier/supplier.js";
 import type { LinkedContext } from "./partner-links.js";
 
@@ -33,6 +34,7 @@ export class Supplying {
   readonly #serving = new Set<Channel>();
   readonly #ended = new Set<Promise<void>>();
   readonly #digestLock = new Mutex();
+  readonly #siteCopies = new Turns(REPLICA_LIMITS.siteCopiesMax);
   /** The monotonic time of the last warning about each partner. It keeps repeated connections from flooding the log. */
   readonly #complainedAtMs = new Map<string, number>();
 
@@ -122,6 +124,7 @@ export class Supplying {
       await new SupplierSession({
         ...this.context,
         digestLock: this.#digestLock,
+        siteCopies: this.#siteCopies,
         database,
         conversation,
         consumer,

@@ -16,12 +16,15 @@ import type { Database } from "../../database/database.js";
  * the data model.
  *
  * @param isOwedStream whether the consumer must get this node's version vector even if there are no changes.
+ * @param held for a site, a version vector whose changes the site has as far as they are in its areas. Purging those
+ * changes cannot make the site miss a deletion.
  */
 export const decideIncremental = (
   request: Pick<Incremental, "domainUuid">,
   consumer: Ruv,
   { domainUuid, ruv }: { readonly domainUuid: DomainUuid; readonly ruv: Ruv },
   isOwedStream: boolean,
+  held: Ruv = PartedRuv.EMPTY,
 ): DomainMismatch | NoChanges | RefreshRequired | Unwilling | undefined => {
   if (request.domainUuid !== domainUuid) return { type: "domain-mismatch", domainUuid };
   const difference = diffRuv(consumer, ruv);
@@ -29,6 +32,7 @@ export const decideIncremental = (
     case "supply":
       return difference.ranges.length === 0 && !isOwedStream ? { type: "no-changes" } : undefined;
     case "consumer-lags":
+      if (difference.lags.every(({ server, purged }) => purged <= seenIn(held)(server))) return undefined;
       return { type: "refresh-required", lags: difference.lags };
     case "supplier-lags":
     case "critical":

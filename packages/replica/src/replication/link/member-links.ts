@@ -1,0 +1,69 @@
+import { hasFeature } from "@concordat/protocol";
+import type { LinkState } from "../../api/replica-status.js";
+import type { ReplicaContext } from "../../database/replica-context.js";
+import { SiteNews } from "../site/site-news.js";
+import type { PartnerLinks } from "./partner-links.js";
+
+/**
+ * Carries a digest of the membership from a full node to its sites, so that a site has to ask for the members only when
+ * they have changed. Neither function may throw.
+ *
+ * @internal
+ */
+export interface MembershipDigests {
+  /** On a full node, returns the digest for the site at `origin`. It is called for every request, so it must be cheap. */
+  readonly tell: (origin: string) => Uint8Array | undefined;
+  /**
+   * On a site, receives the digest from the full node at `origin`. `undefined` marks the start of a connection, on which
+   * an older version sends no digest.
+   */
+  readonly hear: (origin: string, digest: Uint8Array | undefined) => void;
+}
+
+/**
+ * The facts about one link that the network layer needs.
+ *
+ * @internal
+ */
+export interface MemberLink {
+  readonly isSite: boolean;
+  /** Whether the partner opens another connection while this node pulls from it. Sites of this version do not. */
+  readonly keepsSpare: boolean;
+  readonly isConnected: boolean;
+  readonly state: LinkState;
+}
+
+/**
+ * Connects the links of a replica with the membership of its node. Unlike `Replica.status`, its methods take the same
+ * time with any number of partners.
+ *
+ * @internal
+ */
+export interface MemberLinks {
+  attach(digests: MembershipDigests): void;
+  /** Sends the digest to the site at `origin`, or to all sites, if it has changed. */
+  noteMembership(origin?: string): void;
+  linkTo(origin: string): MemberLink | undefined;
+}
+
+export const memberLinksOver = (
+  { database, links }: Pick<ReplicaContext, "database"> & { readonly links: PartnerLinks },
+  attach: MemberLinks["attach"],
+): MemberLinks => ({
+  attach,
+  noteMembership: (origin) => {
+    const site = origin === undefined ? undefined : links.get(origin)?.site;
+    if (site || origin === undefined) SiteNews.of(database()).notify(site);
+  },
+  linkTo: (origin) => {
+    const link = links.get(origin);
+    if (link === undefined) return undefined;
+    const { record, site, state } = link;
+    return {
+      isSite: site !== undefined,
+      keepsSpare: site === undefined || !hasFeature(record, "quiet"),
+      isConnected: record.channel !== undefined,
+      state,
+    };
+  },
+});

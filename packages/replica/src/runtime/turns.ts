@@ -1,0 +1,36 @@
+import { onAbort } from "./on-abort.js";
+
+/** A first-in, first-out semaphore whose callers can give up. */
+export class Turns {
+  readonly #waiting = new Set<() => void>();
+  #free: number;
+
+  constructor(countMax: number) {
+    this.#free = countMax;
+  }
+
+  /** Waits for a turn, and returns the function that ends it. Returns `undefined` if `signal` aborts first. */
+  async take(signal: AbortSignal): Promise<(() => void) | undefined> {
+    if (this.#free > 0) this.#free -= 1;
+    else if (!(await this.#handedOver(signal))) return undefined;
+    return () => {
+      const [next] = this.#waiting;
+      if (next) next();
+      else this.#free += 1;
+    };
+  }
+
+  #handedOver(signal: AbortSignal): Promise<boolean> {
+    if (signal.aborted) return Promise.resolve(false);
+    return new Promise((resolve) => {
+      const settle = (hasTurn: boolean): void => {
+        this.#waiting.delete(begin);
+        release();
+        resolve(hasTurn);
+      };
+      const begin = (): void => settle(true);
+      const release = onAbort(signal, () => settle(false));
+      this.#waiting.add(begin);
+    });
+  }
+}

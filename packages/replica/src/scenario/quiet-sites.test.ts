@@ -1,0 +1,236 @@
+// A site costs its full node nothing unless something in its areas changes. See section 13.9 of the protocol.
+import type { Uuid } from "@concordat/crdt";
+import {
+  type Channel,
+  type Conversation,
+  DEFAULT_LIMITS,
+  decodeMessage,
+  type Hello,
+  joinedBytes,
+  type Message,
+  openConversation,
+} from "@concordat/protocol";
+import { expect, test } from "vitest";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import { settled } from "../testing/event-loop.js";
+import { Gate } from "../testing/gate.js";
+import { becomes, eventually, statusOf } from "../testing/links.js";
+import { openShops } from "../testing/shops.js";
+import { give, rightsOf } from "../testing/sites.js";
+import { dial, partner, refreshFrom, type TestNode } from "../testing/test-topology.js";
+import { held, observed, withoutFeatures, wrapped } from "../testing/wire.js";
+import { domainRules, memberLinksOf } from "../tool-calls.js";
+
+const DAY_MS = 86_400_000;
+
+/** Links `north` with `hq`, and records the messages in both directions once the links are idle. */
+const linkedShops = async (wrap = (channel: Channel): Channel => channel) => {
+  const shops = await openShops();
+  const { hq, north } = shops;
+  const messages: Message[] = [];
+  const recorded = (from: TestNode, to: TestNode) => async (): Promise<Channel> => {
+    const channel = observed(wrap(dial(from, to)), (message) => messages.push(message));
+    return wrapped(channel, {
+      send: (parts) => {
+        messages.push(decodeMessage(joinedBytes(parts), "request", DEFAULT_LIMITS));
+        return channel.send(parts);
+      },
+    });
+  };
+  hq.replica.setPartners([
+    partner(hq, north, { site: rightsOf(north), connect: recorded(hq, north) }),
+    partner(hq, shops.south, { site: rightsOf(shops.south), calls: true, connect: () => new Promise(() => undefined) }),
+  ]);
+  north.replica.setPartners([partner(north, hq, { connect: recorded(north, hq) })]);
+  await becomes(north, hq, "in-sync");
+  await becomes(hq, north, "in-sync");
+  const pass = async (ms: number): Promise<void> => {
+    await settled();
+    for (const { clock } of [hq, north]) clock.advance(ms);
+    await settled();
+  };
+  await pass(REPLICA_LIMITS.siteQuietMs);
+  messages.length = 0;
+  const streams = (): number => messages.filter(({ type }) => type === "begin").length;
+  return { ...shops, messages, pass, streams };
+};
+
+const arrives = (uuid: Uuid, at: TestNode): Promise<void> =>
+  eventually(async () => expect(await at.replica.get(uuid)).toBeDefined());
+
+test("writes in other areas cause no message, and the site is not reported as lagging", async () => {
+  const { hq, north, south, messages, pass, streams } = await linkedShops();
+  for (let count = 0; count < 10; count += 1) {
+    await hq.replica.create({ area: "south" });
+    await south.replica.create({});
+    await give(south, hq);
+    await pass(REPLICA_LIMITS.siteQuietMs);
+  }
+  expect(messages).toEqual([]);
+  expect(statusOf(hq).behindBy).toEqual({ seconds: 0, changes: 0 });
+
+  await arrives(await hq.replica.create({ area: "all" }), north);
+  expect(streams()).toBe(1);
+});
+
+test("heartbeats carry no version vector rows, and keep both links current", async () => {
+  const { hq, north, messages, pass } = await linkedShops();
+  for (let count = 0; count < 5; count += 1) {
+    await hq.replica.create({ area: "south" });
+    await pass(REPLICA_LIMITS.subscribeHeartbeatMs);
+  }
+  expect(new Set(messages.map(({ type }) => type))).toEqual(new Set(["pong", "follow", "subscribe"]));
+  expect(messages.flatMap((message) => ("rows" in message ? message.rows : []))).toEqual([]);
+  for (const node of [hq, north])
+    expect(statusOf(node)).toMatchObject({ state: "in-sync", lastPullAtMicros: node.clock.micros });
+
+  await arrives(await north.replica.create({}), hq);
+  expect(await north.replica.waitUntilSent()).toEqual({ kind: "sent" });
+  await arrives(await hq.replica.create({ area: "north" }), north);
+});
+
+test("an offline site is behind by the writes in its areas only", async () => {
+  const { hq, north, pass } = await linkedShops();
+  north.replica.setPartners([]);
+  await hq.replica.create({ area: "south" });
+  await pass(5_000);
+  expect(statusOf(hq).behindBy?.seconds).toBe(0);
+  await hq.replica.create({ area: "north" });
+  await pass(7_000);
+  expect(statusOf(hq).behindBy?.seconds).toBe(7);
+});
+
+test("waitFor resolves for a token from another area, even if the write reaches the full node later", async () => {
+  const { hq, hq2, north, messages, pass } = await linkedShops();
+  await hq.replica.create({ area: "south" });
+  expect(await north.replica.waitFor(hq.replica.token())).toEqual({ kind: "seen" });
+
+  await hq2.replica.create({ area: "south" });
+  const waiting = north.replica.waitFor(hq2.replica.token());
+  await pass(REPLICA_LIMITS.siteQuietMs);
+  hq.replica.addPartner(partner(hq, hq2));
+  expect(await waiting).toEqual({ kind: "seen" });
+
+  // The request that was sent during the wait is answered once more.
+  await hq.replica.create({ area: "south" });
+  await pass(REPLICA_LIMITS.siteQuietMs);
+  messages.length = 0;
+  await hq.replica.create({ area: "south" });
+  await pass(REPLICA_LIMITS.siteQuietMs);
+  expect(messages).toEqual([]);
+});
+
+test("pullNow brings a resting site's version vector up to date", async () => {
+  const { hq, north } = await linkedShops();
+  const { server, ts } = await hq.replica.announce();
+  north.replica.pullNow();
+  await eventually(() => expect(north.replica.ruv().get(server)?.seen).toBe(ts));
+});
+
+test("a site without the quiet feature is told about other areas once a second", async () => {
+  const { hq, north, pass, streams } = await linkedShops((channel) => withoutFeatures(channel, "quiet"));
+  for (let second = 0; second < 3; second += 1) {
+    for (let count = 0; count < 5; count += 1) await hq.replica.create({ area: "south" });
+    await pass(REPLICA_LIMITS.siteQuietMs);
+  }
+  expect(north.replica.ruv()).toEqual(hq.replica.ruv());
+  expect(streams()).toBeLessThanOrEqual(4);
+});
+
+test("a resting site is told that the full node covers a change that touches no area", async () => {
+  const { hq, north, pass, streams } = await linkedShops();
+  await north.replica.announce();
+  await pass(REPLICA_LIMITS.siteQuietMs);
+  expect(statusOf(hq).lag?.seconds).toBe(0);
+  expect(streams()).toBe(2);
+});
+
+test("a resting site receives a change of the schema at once", async () => {
+  const { hq, north } = await linkedShops();
+  await domainRules(hq.replica).state({ attribute: "price", rules: { type: "integer" } });
+  await eventually(() => expect(domainRules(north.replica).stated).toEqual(domainRules(hq.replica).stated));
+  expect(domainRules(north.replica).stated).not.toEqual([]);
+});
+
+test("a resting site catches up long before the purge would overtake it", async () => {
+  const { hq, north, pass, streams } = await linkedShops();
+  const { siteRestFractionMax, subscribeHeartbeatMs } = REPLICA_LIMITS;
+  hq.replica.adjust({ changelogMaxAgeMs: (3 * subscribeHeartbeatMs) / siteRestFractionMax });
+  await hq.replica.delete(await hq.replica.create({ area: "south" }));
+  for (let count = 0; count < 2; count += 1) await pass(subscribeHeartbeatMs);
+  expect(streams()).toBe(0);
+  await pass(subscribeHeartbeatMs);
+  expect(north.replica.ruv()).toEqual(hq.replica.ruv());
+});
+
+test("a resting site needs no new copy when a late deletion in another area is purged at once", async () => {
+  const { hq, north, south, pass } = await linkedShops();
+  const cancelled = await south.replica.create({});
+  await give(south, hq);
+  await south.replica.delete(cancelled);
+  await pass(15 * DAY_MS);
+  const { serverUuid } = north.replica;
+  south.clock.advance(15 * DAY_MS);
+  await give(south, hq);
+  expect(await hq.replica.purge()).toMatchObject({ kind: "purged", entries: 1 });
+
+  await arrives(await hq.replica.create({ area: "all" }), north);
+  expect(north.replica.serverUuid).toBe(serverUuid);
+});
+
+test("a site that rests and then misses a purged deletion in its own areas takes a new copy", async () => {
+  const gate = new Gate();
+  let isStalled = false;
+  const { hq, north, pass } = await linkedShops((channel) =>
+    held(channel, () => (isStalled ? gate.pass() : undefined)),
+  );
+  const tea = await hq.replica.create({ area: "all" });
+  await arrives(tea, north);
+  isStalled = true;
+  await pass(REPLICA_LIMITS.subscribeHeartbeatMs);
+  await hq.replica.delete(tea);
+  await pass(15 * DAY_MS);
+  await hq.replica.purge();
+  expect(await hq.replica.lookup(tea)).toMatchObject({ kind: "absent" });
+
+  gate.open();
+  await eventually(async () => expect(await north.replica.get(tea)).toBeUndefined());
+});
+
+test("a site hears the membership digest once on each connection, and when it changes", async () => {
+  const { hq, north, pass } = await linkedShops();
+  let digest = Uint8Array.of(1);
+  const heard: (number | undefined)[] = [];
+  memberLinksOf(hq.replica).attach({ tell: () => digest, hear: () => undefined });
+  memberLinksOf(north.replica).attach({ tell: () => undefined, hear: (_, sent) => heard.push(sent?.[0]) });
+  for (let count = 0; count < 3; count += 1) await pass(REPLICA_LIMITS.subscribeHeartbeatMs);
+  digest = Uint8Array.of(2);
+  memberLinksOf(hq.replica).noteMembership();
+  await settled();
+  north.replica.reconnectPartner(statusOf(north).origin);
+  await eventually(() => expect(heard).toEqual([1, 2, undefined, 2]));
+});
+
+test("a full node sends a limited number of copies at once, and tells a site that waits too long to retry", async () => {
+  const { hq, north, south } = await openShops();
+  await hq.replica.transact(async (transaction) => {
+    for (let count = 0; count < 40; count += 1) await transaction.create({ area: "all" });
+  });
+  const stalled: Conversation<"consumer">[] = [];
+  for (let count = 0; count < REPLICA_LIMITS.siteCopiesMax; count += 1) {
+    const conversation = openConversation(dial(south, hq), { role: "consumer", limits: DEFAULT_LIMITS });
+    const hello = (await conversation.receiveHello()) as Hello;
+    await conversation.send({ ...hello, serverUuid: south.replica.serverUuid });
+    await conversation.send({ type: "refresh", cursor: undefined });
+    stalled.push(conversation);
+  }
+  const refused = refreshFrom(north, hq);
+  await settled();
+  hq.clock.advance(REPLICA_LIMITS.siteCopyWaitMs);
+  expect(await refused).toMatchObject({ kind: "refused" });
+
+  const waiting = refreshFrom(north, hq);
+  await settled();
+  await stalled[0]?.close();
+  expect(await waiting).toMatchObject({ kind: "refreshed", entries: 40 });
+});
