@@ -43,6 +43,9 @@ export type KnownMembers = ReadonlyMap<string, ReadonlySet<string>>;
  */
 export const MADE_BY_LIBRARIES = ["Replica", "Transaction", "Identity", "Certificate", "DeclaredKind", "RowSearch"];
 
+/** The exported limits that have been raised since a release. */
+const RAISED_LIMITS = [".MEMBERS_MAX", ".STATEMENTS_MAX"];
+
 /** The declarations of one file, for comparison with another version. */
 export class ComparableDeclarations {
   readonly #source: Buffer;
@@ -75,6 +78,7 @@ export class ComparableDeclarations {
    *
    * - New members of unions and constants are removed, because unions may grow and a constant's keys may form a union.
    * - New features are removed from `FEATURES`, which grows with the protocol.
+   * - A limit in `RAISED_LIMITS` becomes a `number`.
    * - The title of a problem becomes a `string`, because it is a message for people.
    * - Methods become properties, so that their parameters are checked contravariantly.
    * - The types in `MADE_BY_LIBRARIES` are compared by name.
@@ -95,6 +99,8 @@ export class ComparableDeclarations {
         const kept = features.filter((feature) => released.get(`${place}[]`)?.has(feature) ?? true);
         edits.push({ ...node.span, text: `[${kept.join(", ")}]` });
       }
+      if (node.type === "VariableDeclarator" && RAISED_LIMITS.includes(place))
+        edits.push({ ...node.span, text: `${node.id?.value}: number` });
       if (node.type === "TsLiteralType" && /^\.PROBLEMS\.\w+\.title$/.test(place))
         edits.push({ ...node.span, text: "string" });
       const { body = [], members = [], typeName } = node;

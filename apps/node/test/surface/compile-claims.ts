@@ -79,17 +79,26 @@ const writeComparable = (
   directory: string,
 ): void => {
   const known = new Map<string, KnownMembers>();
+  const knownByFile = new Map<string, KnownMembers>();
   for (const [packages, version] of [
     [released, "old"],
     [current, "new"],
   ] as const) {
     const comparable = packages.map((one) => {
       const declarations = [...one.files].map(([path, text]) => [path, new ComparableDeclarations(text)] as const);
-      if (version === "old")
+      if (version === "old") {
+        for (const [path, declaration] of declarations) knownByFile.set(`${one.name}/${path}`, declaration.unions());
         known.set(one.name, new Map(declarations.flatMap(([, declaration]) => [...declaration.unions()])));
+      }
       // A package that the release did not have contains code that has moved there from any of the others.
       const unions = known.get(one.name) ?? new Map([...known.values()].flatMap((members) => [...members]));
-      return { ...one, files: new Map(declarations.map(([path, declaration]) => [path, declaration.text(unions)])) };
+      // The bundle has several types of one name, so the union in the same file takes precedence.
+      const unionsFor = (path: string): KnownMembers =>
+        new Map([...unions, ...(knownByFile.get(`${one.name}/${path}`) ?? [])]);
+      return {
+        ...one,
+        files: new Map(declarations.map(([path, declaration]) => [path, declaration.text(unionsFor(path))])),
+      };
     });
     // The compiler treats two packages with equal names and versions as the same.
     writePackages(comparable, join(directory, version, "node_modules/@concordat"), `1.0.0-${version}`);
