@@ -80,7 +80,7 @@ describe("concordat conformance", () => {
     const before = await hq.export();
     const report = await shop.json<Report>("conformance", hq.origin, "--only", "site");
     expect(report.requirements.filter(({ outcome }) => outcome !== "ok")).toEqual([]);
-    expect(idsOf(report, "ok")).toHaveLength(13);
+    expect(idsOf(report, "ok")).toHaveLength(15);
     expect(await hq.export()).toBe(before);
     expect((await hq.run("verify")).exitCode).toBe(0);
   });

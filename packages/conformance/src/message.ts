@@ -15,6 +15,7 @@ export const TYPE = {
   subscribe: 4,
   digest: 5,
   follow: 8,
+  wake: 10,
   pong: 16,
   domainMismatch: 17,
   noChanges: 18,
@@ -28,7 +29,14 @@ export const TYPE = {
 } as const;
 
 /** The features that a `Hello` can announce, from section 12 of the protocol. */
-export const FEATURE = { ahead: "ahead", crc32: "crc32", deflate: "deflate", follow: "follow", site: "site" } as const;
+export const FEATURE = {
+  ahead: "ahead",
+  crc32: "crc32",
+  deflate: "deflate",
+  follow: "follow",
+  quiet: "quiet",
+  site: "site",
+} as const;
 
 export interface ReceivedMessage {
   readonly type: number;
@@ -186,11 +194,20 @@ export interface OwnPull {
   readonly digest?: string;
   readonly rows: Vector;
   readonly cursor?: Cursor;
+  /** Makes a `Follow` quiet. See section 13.9 of the protocol. */
+  readonly isQuiet?: boolean;
 }
 
 /** Encodes an `Incremental` or `Follow` request. */
-export const pullMessage = ({ type = TYPE.incremental, domain, digest, rows, cursor }: OwnPull): Uint8Array =>
-  message(type, hexToBytes(domain), digest ? hexToBytes(digest) : null, vectorItem(rows), cursorItem(cursor));
+export const pullMessage = ({ type = TYPE.incremental, domain, digest, rows, cursor, isQuiet }: OwnPull): Uint8Array =>
+  message(
+    type,
+    hexToBytes(domain),
+    digest ? hexToBytes(digest) : null,
+    vectorItem(rows),
+    cursorItem(cursor),
+    ...(isQuiet ? [true] : []),
+  );
 
 export interface ReceivedError {
   readonly code: string;

@@ -5,6 +5,7 @@ import { type Requirement, requirementsOf } from "../requirement.js";
 import { type Trial, withAsking } from "../trial.js";
 import { must, NotTested } from "../violation.js";
 import { ELSEWHERE, PlayedSite } from "./played-site.js";
+import { quietRequirements } from "./quiet-requirements.js";
 
 const ofSites = requirementsOf("both", "13.8 Sites");
 const site = (id: string, sentence: string, run: (site: PlayedSite, trial: Trial) => Promise<void>): Requirement =>
@@ -92,6 +93,7 @@ export const siteRequirements: readonly Requirement[] = [
       await asking.expectRefusal("a Digest", "unexpected_message");
     }),
   ),
+  ...quietRequirements,
 ];
 
 const moved = (played: PlayedSite, entry: DescribedRecord): Pick<DescribedRecord, "attributes"> => ({

@@ -1,0 +1,76 @@
+import type { Asking } from "../asking.js";
+import { expectType, FEATURE, message, nameOfType, pullMessage, type ReceivedMessage, TYPE } from "../message.js";
+import { type Requirement, requirementsOf } from "../requirement.js";
+import type { Stream } from "../stream.js";
+import { type Trial, withAsking } from "../trial.js";
+import { must, NotTested, violation } from "../violation.js";
+import { Silence } from "../wire.js";
+import { PlayedSite } from "./played-site.js";
+
+const ofQuietSites = requirementsOf("both", "13.9 Quiet sites");
+
+/** A full node that has a reply at hand will have sent it within this time. */
+const SILENT_MS = 1_500;
+
+/** A full node may first send a membership digest, and a stream that covers the site's earlier changes. */
+const REPLIES_BEFORE_REST_MAX = 4;
+
+/** Requirements on how a full node lets a site rest. They need a site's key, and run only on request. */
+export const quietRequirements: readonly Requirement[] = [
+  ofQuietSites(
+    "site.quiet",
+    "answers a quiet `Follow` when an entry in the site's areas changes, and not before",
+    async (trial) => {
+      const played = await PlayedSite.of(trial);
+      const entry = played.created(played.ownArea);
+      await asQuietSite(trial, async (asking) => {
+        await rest(asking, await played.copy());
+        await played.give([entry]);
+        const { type } = (await asking.receive()) ?? violation("the peer closed the connection of a resting site");
+        must(type === TYPE.begin || type === TYPE.changed, `expected begin or changed, but got ${nameOfType(type)}`);
+      });
+      await played.give([played.deleted(entry)]);
+    },
+  ),
+  ofQuietSites("site.wake", "sends no reply to `Wake`, whether or not a `Follow` is unanswered", async (trial) => {
+    const played = await PlayedSite.of(trial);
+    await asQuietSite(trial, async (asking) => {
+      await asking.say(message(TYPE.wake));
+      expectType(await asking.ask(message(TYPE.ping)), TYPE.pong, "a Ping after a Wake");
+      await rest(asking, await played.copy());
+      await asking.say(message(TYPE.wake));
+      must((await replyOrSilence(asking)) === undefined, "the peer replied to Wake although nothing had changed");
+    });
+  }),
+];
+
+const asQuietSite = (trial: Trial, use: (asking: Asking) => Promise<void>): Promise<void> =>
+  withAsking(
+    trial,
+    async (asking) => {
+      if (!asking.hello.features.includes(FEATURE.quiet)) throw new NotTested("the peer does not announce `quiet`");
+      await use(asking);
+    },
+    { features: [FEATURE.site, FEATURE.quiet] },
+  );
+
+/** Sends quiet `Follow` requests, starting from the end of `copy`, until one stays unanswered. */
+const rest = async (asking: Asking, copy: Stream): Promise<void> => {
+  let { rows, end: cursor } = copy;
+  for (let replies = 0; replies < REPLIES_BEFORE_REST_MAX; replies += 1) {
+    await asking.say(pullMessage({ type: TYPE.follow, domain: copy.domain, rows, cursor, isQuiet: true }));
+    const reply = await replyOrSilence(asking);
+    if (reply === undefined) return;
+    if (reply.type !== TYPE.pong) ({ rows, end: cursor } = await asking.rest(reply));
+  }
+  violation("the peer keeps answering a quiet Follow although nothing changes");
+};
+
+const replyOrSilence = async (asking: Asking): Promise<ReceivedMessage | undefined> => {
+  try {
+    return (await asking.receive(SILENT_MS)) ?? violation("the peer closed the connection of a resting site");
+  } catch (error) {
+    if (error instanceof Silence) return undefined;
+    throw error;
+  }
+};
