@@ -22,6 +22,7 @@ const PARTS = {
   topologies: { times: 50, run: (rounds) => stressMembership(String(rounds)) },
   kills: { times: 200, run: (cycles) => pnpm("run", "chaos", "--cycles", String(cycles), "--cuts", String(cycles)) },
   failover: { run: () => testFailover() },
+  fleet: { times: 1_000, run: (sites) => testFleet(String(sites)) },
   fuzz: { times: 1_000_000, run: (cases) => pnpm("run", "fuzz", "--cases", String(cases)) },
   nodes: { run: () => testOnOtherNodes() },
   speed: { run: () => pnpm("--filter", "@concordat/bench", "run", "check-speed") },
@@ -44,6 +45,13 @@ const testFailover = () => {
   process.env.CONCORDAT_PATRONI_TIMEOUTS = "default";
   pnpm("--filter", "@concordat/node", "exec", "vitest", "run", "test/postgres-failover.test.ts");
   delete process.env.CONCORDAT_PATRONI_TIMEOUTS;
+};
+
+/** Lets the given number of sites write to two hubs, and kills one hub. */
+const testFleet = (sites) => {
+  process.env.CONCORDAT_FLEET_SITES = sites;
+  pnpm("--filter", "@concordat/node", "exec", "vitest", "run", "test/hub-failover.test.ts");
+  delete process.env.CONCORDAT_FLEET_SITES;
 };
 
 /** Runs the property tests with more cases than `npm test` does (see `property-seed.mjs`). */

@@ -1,5 +1,5 @@
 export { callPartners } from "./links/call-partners.js";
-export { dialWith, takeCallsTo } from "./links/dial-partner.js";
+export { callsOf, dialWith, takeCallsTo } from "./links/dial-partner.js";
 export { PartnerListener } from "./links/partner-listener.js";
 export { type Dial, PartnerSet } from "./links/partner-set.js";
 export { type RefusedConnection, RefusedConnections } from "./links/refused-connections.js";

@@ -1,7 +1,8 @@
 import type { MemberKey } from "./member-key.js";
 import { type Members, membersOf } from "./members.js";
 import type { Membership } from "./membership.js";
-import type { Statement } from "./statement.js";
+import { memoized } from "./memoized.js";
+import type { Statement, StatementContent } from "./statement.js";
 
 /** The node at the other end of a connection. */
 export interface Listener {
@@ -32,30 +33,61 @@ export const statementsBySites = (
  */
 export class Audience {
   readonly #listener: Listener;
-  readonly #hidden: ReadonlySet<MemberKey>;
-  readonly #hiddenNames: ReadonlySet<string>;
+  readonly #members: Members;
+  readonly #hearsOfAll: boolean;
   /** The peer's key, if the peer is a site. */
   readonly site: MemberKey | undefined;
 
-  constructor({ sites }: Members, listener: Listener) {
+  constructor(members: Members, listener: Listener) {
     const { key, knowsSites } = listener;
     this.#listener = listener;
-    this.site = key !== undefined && sites?.has(key) ? key : undefined;
-    const hearsOfAll = knowsSites && key !== undefined && this.site === undefined;
-    const hidden = hearsOfAll ? [] : [...(sites ?? [])].filter(([one]) => !(knowsSites && one === key));
-    this.#hidden = new Set(hidden.map(([one]) => one));
-    this.#hiddenNames = new Set(hidden.map(([, { rights }]) => rights.content.name));
+    this.#members = members;
+    this.site = key !== undefined && members.sites?.has(key) ? key : undefined;
+    this.#hearsOfAll = knowsSites && key !== undefined && this.site === undefined;
   }
 
   readonly mayLearn = ({ content }: Statement): boolean =>
-    (content.kind !== "rights" || this.#listener.knowsSites) &&
-    this.hearsOf(content.kind === "profile" ? content.author : content.subject);
+    (content.kind !== "rights" || this.#listener.knowsSites) && this.hearsOf(subjectOf(content));
 
   hearsOf(key: MemberKey): boolean {
-    return !this.#hidden.has(key);
+    if (this.#hearsOfAll || !this.#members.sites?.has(key)) return true;
+    return this.#listener.knowsSites && key === this.#listener.key;
   }
 
   hearsOfName(name: string): boolean {
-    return !this.#hiddenNames.has(name);
+    return this.#hearsOfAll || (siteKeysByName(this.#members).get(name) ?? []).every((key) => this.hearsOf(key));
   }
 }
+
+/** Returns the statements that a site may learn. The time does not depend on the number of other sites. */
+export const statementsForSite = (membership: Membership, site: MemberKey): readonly Statement[] => {
+  const bySite = statementsBySite(membership);
+  return [...(bySite.get(undefined) ?? []), ...(bySite.get(site) ?? [])];
+};
+
+const subjectOf = (content: StatementContent): MemberKey =>
+  content.kind === "profile" ? content.author : content.subject;
+
+/** Groups the statements by the site that they are about. Those about full nodes are under `undefined`. */
+const statementsBySite = memoized((membership: Membership) => {
+  const { sites } = membersOf(membership);
+  return groupBy(membership.statements.values(), ({ content }) =>
+    sites?.has(subjectOf(content)) ? subjectOf(content) : undefined,
+  );
+});
+
+/** A name has several keys if the site was removed and invited again. */
+const siteKeysByName = memoized(({ sites }: Members) =>
+  groupBy(sites?.keys() ?? [], (key) => sites?.get(key)?.rights.content.name),
+);
+
+const groupBy = <T, Key>(items: Iterable<T>, keyOf: (item: T) => Key): ReadonlyMap<Key, readonly T[]> => {
+  const groups = new Map<Key, T[]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    const group = groups.get(key);
+    if (group) group.push(item);
+    else groups.set(key, [item]);
+  }
+  return groups;
+};

@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
 import { STATEMENTS_MAX } from "./limits.js";
-import { type Membership, statementIds, withStatements } from "./membership.js";
+import { type Membership, withStatements } from "./membership.js";
+import { memoized } from "./memoized.js";
 import type { Statement } from "./statement.js";
 import { readStatement, statementId } from "./statement-bytes.js";
 
@@ -8,8 +9,13 @@ import { readStatement, statementId } from "./statement-bytes.js";
 const ID_BYTES = 16;
 
 /** Returns the IDs of all known statements, concatenated in ascending order, to announce to a partner. */
-export const announcedStatements = ({ statements }: Membership): Uint8Array =>
-  Uint8Array.from(Buffer.from(statementIds(statements).join(""), "hex"));
+export const announcedStatements = ({ statements }: Membership): Uint8Array => announcedIds(statements.values());
+
+/** Returns the IDs of the given statements, concatenated in ascending order. */
+export const announcedIds = (statements: Iterable<Statement>): Uint8Array => {
+  const ids = Array.from(statements, ({ id }) => id).sort();
+  return Uint8Array.from(Buffer.from(ids.join(""), "hex"));
+};
 
 /**
  * Returns the encoded statements that are missing from a partner's `announced` IDs, and that `mayLearn` allows it to
@@ -38,6 +44,8 @@ export const takeStatements = (membership: Membership, sent: readonly Uint8Array
 
 /** Decodes and verifies the statements that `membership` does not have yet. Known statements are skipped. */
 export const readUnknown = (membership: Membership, sent: readonly Uint8Array[]): readonly Statement[] => {
-  const known = new Set([...membership.statements.values()].map(({ id }) => id));
+  const known = knownIds(membership);
   return sent.filter((bytes) => !known.has(statementId(bytes))).map(readStatement);
 };
+
+const knownIds = memoized(({ statements }: Membership) => new Set(Array.from(statements.values(), ({ id }) => id)));

@@ -1,11 +1,22 @@
-/** The maximum number of members. A listener holds 512 certificates, and each member has two during a renewal. */
-export const MEMBERS_MAX = 256;
+/** The maximum number of members, including sites. */
+export const MEMBERS_MAX = 2_000;
+
+/** The maximum number of full nodes. They all meet each other, and each learns every report about the others. */
+export const FULL_NODES_MAX = 256;
 
 /**
  * The maximum number of statements, whose IDs must fit in one request. A member normally needs two statements, even
- * after it has been removed.
+ * after it has been removed. A site needs another one for each administrator that signs its rights again.
  */
-export const STATEMENTS_MAX = 4_000;
+export const STATEMENTS_MAX = 16_000;
+
+/** The numbers of members and statements that a full node up to version 0.4.0 supports. */
+export const RELEASED_MEMBERS_MAX = 256;
+export const RELEASED_STATEMENTS_MAX = 4_000;
+
+/** The maximum number of reports in one meeting, and of links in one report. Released versions accept no more. */
+export const REPORTS_MAX = 256;
+export const REPORTED_LINKS_MAX = 512;
 
 /** The maximum number of keys that a removal can list as staying, including previously removed administrators. */
 export const STAYING_MAX = 1_024;

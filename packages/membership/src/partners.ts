@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
 import type { MemberKey } from "./member-key.js";
 import { certificateFingerprint, type Member, type Members } from "./members.js";
+import { memoized } from "./memoized.js";
 
 /** A partner's section in `server.toml`. */
 export interface PartnerTable {
@@ -36,13 +37,13 @@ export const partnersOf = (
   tables: readonly PartnerTable[],
 ): readonly Partner[] => {
   const refused = new Set([...removed.values()].flat().flatMap(({ fingerprints }) => fingerprints.map(hex)));
-  const ofSites = new Set(members.flatMap(({ site, certificates }) => (site ? certificates.map(hex) : [])));
-  const ofTables = new Set(tables.flatMap(({ certificates }) => certificates.map(hex)));
+  const ofSites = new Set(members.flatMap(({ site, certificates }) => (site ? certificates.map(certificateHex) : [])));
+  const ofTables = new Set(tables.flatMap(({ certificates }) => certificates.map(certificateHex)));
   const left = new Set(members.filter(({ key }) => key !== self));
   const partners: Partner[] = [];
   for (const table of tables) {
     const pinned = table.certificates.filter(
-      (der) => !refused.has(hex(certificateFingerprint(der))) && !ofSites.has(hex(der)),
+      (der) => !refused.has(certificateHex(der)) && !ofSites.has(certificateHex(der)),
     );
     const member = [...left].find(
       (one) => !one.site && (one.origin === table.origin || hasCommon(one.certificates, pinned)),
@@ -54,7 +55,7 @@ export const partnersOf = (
   const selfIsReader = members.some(({ key, role }) => key === self && role === "reader");
   for (const member of left) {
     const type = member.role === "reader" ? "allow-pull" : selfIsReader ? "pull" : "mutual-pull";
-    const certificates = member.certificates.filter((der) => !(member.site && ofTables.has(hex(der))));
+    const certificates = member.certificates.filter((der) => !(member.site && ofTables.has(certificateHex(der))));
     partners.push({ origin: member.origin, certificates, type, member, table: undefined });
   }
   return partners;
@@ -62,9 +63,11 @@ export const partnersOf = (
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString("hex");
 
+const certificateHex = memoized((der: Uint8Array) => hex(certificateFingerprint(der)));
+
 const hasCommon = (some: readonly Uint8Array[], others: readonly Uint8Array[]): boolean =>
   distinct([...some, ...others]).length < some.length + others.length;
 
 const distinct = (certificates: readonly Uint8Array[]): readonly Uint8Array[] => [
-  ...new Map(certificates.map((der) => [hex(der), der])).values(),
+  ...new Map(certificates.map((der) => [certificateHex(der), der])).values(),
 ];

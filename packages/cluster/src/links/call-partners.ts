@@ -17,18 +17,22 @@ const PAUSE_MS_MAX = 10_000;
 /**
  * Replaces the listener on an outbound-only node. It dials every partner that may pull from this node, and lets the
  * partner pull over that connection. Dialling starts with the first `update`, and a change of identity reopens all
- * connections.
+ * connections. Nothing is dialled after `close`.
  *
  * @param serve supplies changes over a connection, and resolves when the connection closes
+ * @param isSite returns whether this node is a site. A full node pulls from a site over one connection only, so a site
+ * keeps no spare one.
  */
 export const callPartners = (
   certificates: NodeCertificates,
   serve: (channel: Channel) => Promise<void>,
+  isSite: () => boolean = () => false,
 ): TlsListener => {
+  let isClosed = false;
   const calls = new Map<string, Call>();
   const begin = (partner: string, pins: readonly Uint8Array[]): void => {
     const parsed = parseOrigin(partner);
-    if (!parsed.ok) return;
+    if (!parsed.ok || isClosed) return;
     const stop = new AbortController();
     const { signal } = stop;
     const ended = keepCalling({
@@ -36,8 +40,10 @@ export const callPartners = (
       onChannel: (channel) => {
         const close = (): void => void channel.close();
         signal.addEventListener("abort", close);
-        void serve(channel).finally(() => signal.removeEventListener("abort", close));
+        if (signal.aborted) close();
+        return serve(channel).finally(() => signal.removeEventListener("abort", close));
       },
+      keepsSpare: () => !isSite(),
       pause: (failures) => {
         const mostMs = Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** Math.min(failures, 10));
         return wait(mostMs * (0.5 + Math.random() / 2), undefined, { signal }).catch(() => undefined);
@@ -60,6 +66,7 @@ export const callPartners = (
       for (const [partner, pins] of partners) if (!calls.has(partner)) begin(partner, pins);
     },
     close: async () => {
+      isClosed = true;
       await Promise.all([...calls.keys()].map(end));
     },
   };

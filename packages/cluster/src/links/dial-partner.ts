@@ -1,6 +1,7 @@
 import { isCaller, type Origin, parseCallerName } from "@concordat/config";
-import { type Calls, type Channel, DEFAULT_LIMITS, supplierLimits } from "@concordat/protocol";
+import { Calls, type Channel, DEFAULT_LIMITS, supplierLimits } from "@concordat/protocol";
 import { connectTls } from "@concordat/protocol/tls";
+import { memberLinksOf, type Replica } from "@concordat/replica";
 import { tlsIdentity } from "../certificates/tls-identity.js";
 import type { NodeCertificates } from "../renewal/node-certificates.js";
 import type { Dial } from "./partner-set.js";
@@ -19,6 +20,13 @@ export const dialWith =
     const pins = [...certificates.partners.accepted(origin.text).values()];
     return connectTo(origin, { certificates, pins, signal, supplies: false });
   };
+
+/** Creates the holder of the connections from outbound-only partners. `replica` returns the replica once it is open. */
+export const callsOf = (replica: () => Replica | undefined): Calls =>
+  new Calls((partner) => {
+    const open = replica();
+    return (open && memberLinksOf(open).linkTo(partner)?.keepsSpare) ?? true;
+  });
 
 /** Accepts reverse connections only from outbound-only nodes. Any other node can be dialled directly. */
 export const takeCallsTo =

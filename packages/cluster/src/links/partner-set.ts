@@ -2,6 +2,7 @@ import { isCaller, type PartnerConfig } from "@concordat/config";
 import type { Channel } from "@concordat/protocol";
 import { Bandwidth } from "@concordat/protocol/tls";
 import type { PartnerOptions } from "@concordat/replica";
+import { knownFingerprint } from "../certificates/known-fingerprint.js";
 
 /** Opens a connection on which this node can pull from a partner. */
 export type Dial = (partner: PartnerConfig, signal: AbortSignal) => Promise<Channel>;
@@ -68,4 +69,4 @@ export class PartnerSet {
 
 /** Returns a key made of all settings that require a new link when they change. */
 const keyOf = ({ certificates, ...settings }: PartnerConfig): string =>
-  JSON.stringify([settings, certificates.map((der) => Buffer.from(der).toString("base64"))]);
+  JSON.stringify([settings, certificates.map(knownFingerprint)]);

@@ -1,5 +1,5 @@
 import { isCaller, type MembershipService } from "@concordat/membership";
-import type { Replica } from "@concordat/replica";
+import { memberLinksOf, type Replica } from "@concordat/replica";
 import type { PartnerSet } from "./partner-set.js";
 
 /**
@@ -14,9 +14,9 @@ export const supplyWith =
   (channel) => {
     const { partner: name } = channel;
     if (isCaller(name)) {
-      const known = replica.status().partners.find(({ origin }) => origin === name);
+      const known = memberLinksOf(replica).linkTo(name);
       const isSite = membership.sites.some(({ origin }) => origin === name);
-      if (known === undefined || (known.site !== undefined) !== isSite) return channel.close();
+      if (known?.isSite !== isSite) return channel.close();
     }
     return replica.accept(partners.limited(channel));
   };

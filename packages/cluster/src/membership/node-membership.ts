@@ -8,11 +8,10 @@ import {
   parseOrigin,
   type ReplicationConfig,
 } from "@concordat/config";
-import { fingerprint } from "@concordat/identity";
 import { type MembershipHost, MembershipService, type Renaming, type StoredExtras } from "@concordat/membership";
 import { DEFAULT_LIMITS } from "@concordat/protocol";
 import { type Meeting, meetTls } from "@concordat/protocol/tls";
-import type { Replica } from "@concordat/replica";
+import { memberLinksOf, type Replica } from "@concordat/replica";
 import { CommandError, EXIT_CODE } from "@concordat/system";
 import { tlsIdentity } from "../certificates/tls-identity.js";
 import type { PartnerSet } from "../links/partner-set.js";
@@ -30,6 +29,7 @@ import { writeSettings } from "./settings-file.js";
 import { SightingsFile } from "./sightings-file.js";
 import { siteLinksOf } from "./site-links.js";
 import { readStoredExtras } from "./stored-extras.js";
+import { switchHub } from "./switch-hub.js";
 
 /** The parts of the configuration that determine the node's partners. */
 export type MembershipConfig = Pick<ReplicationConfig, "origin" | "partners" | "certificateRenewBeforeMs">;
@@ -177,6 +177,10 @@ export class NodeMembership {
   /** Connects the membership to the running node, and starts the periodic exchange with other members. */
   async attach(effects: MembershipEffects, findings: NodeFindings = {}): Promise<void> {
     this.#effects = effects;
+    memberLinksOf(effects.replica).attach({
+      tell: (name) => this.service.digestFor(name),
+      hear: (origin, digest) => this.service.hearDigest(origin, digest),
+    });
     this.#log.begin();
     // Apply the membership now, because the replica must know the area attribute before any write, and only the replica
     // knows which full node a site follows.
@@ -263,6 +267,13 @@ export class NodeMembership {
       siteLinks: () => this.#effects && siteLinksOf(this.#effects.replica.status()),
       onChange: () => this.#apply(),
       report: () => ownReport({ ...this.#node, origin: this.origin, service: this.service, findings: this.#findings }),
+      domainUuid: () => replica()?.domainUuid,
+      isLinked: (origin) => {
+        const link = memberLinksOf(this.#node.replica).linkTo(origin);
+        return link?.isConnected === true && (link.state === "in-sync" || link.state === "catching-up");
+      },
+      switchTo: (origin) => switchHub(this.#node.replica, origin, this.#logger, this.#stopping.signal),
+      onSiteMet: (name) => this.#effects && memberLinksOf(this.#effects.replica).noteMembership(name),
       announce: () => this.#node.replica.announce(),
       renewCertificate: () => this.#node.certificates.renewal.renew({ now: true, isAnother: true }),
       ...((this.#keeper || isCaller(this.#origin)) && { rename: (text: string) => this.#rename(text) }),
@@ -305,20 +316,23 @@ export class NodeMembership {
   }
 
   async #apply(): Promise<void> {
-    if (this.#effects === undefined) return;
-    this.#log.logChanges();
+    const { signal } = this.#stopping;
+    if (this.#effects === undefined || signal.aborted) return;
     const { certificates, partners, replica } = this.#effects;
-    const all = this.partnersBeside(this.#fileConfig.partners);
     // A removed site becomes read-only, because its writes could never replicate.
     const isCutOff = this.service.removal !== undefined && replica.status().site !== undefined;
     const readOnly = this.readOnlyBeside(this.#isFileReadOnly) || isCutOff;
-    const partnersText = all.map((partner) => ({ ...partner, certificates: partner.certificates.map(fingerprint) }));
-    const { areaAttribute: area } = this.service;
-    const text = JSON.stringify([readOnly, area, partnersText]);
+    const { areaAttribute: area, partnersRevision } = this.service;
+    const text = JSON.stringify([readOnly, area, partnersRevision, this.origin]);
     if (text === this.#applied) return;
+    this.#log.logChanges();
+    const all = this.partnersBeside(this.#fileConfig.partners);
     await certificates.takeOver(all, this.#fileConfig.certificateRenewBeforeMs, this.origins);
+    // A node that has been closed in the meantime must not start new links.
+    if (signal.aborted) return;
     replica.setPartners(partners.replace(all));
     replica.adjust({ readOnly, area });
+    memberLinksOf(replica).noteMembership();
     this.#applied = text;
   }
 

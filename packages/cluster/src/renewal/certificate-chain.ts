@@ -1,4 +1,5 @@
-import { fingerprint, IdentityError, readCertificate, verifyKnownSuccessor } from "@concordat/identity";
+import { IdentityError, readCertificate, verifyKnownSuccessor } from "@concordat/identity";
+import { knownFingerprint } from "../certificates/known-fingerprint.js";
 import type { LearnedCertificate } from "./learned-certificate.js";
 
 export interface CertificateChain {
@@ -20,7 +21,7 @@ export const followChain = (
   learned: readonly LearnedCertificate[],
   isTaken: (fingerprintSha256: string) => boolean,
 ): CertificateChain => {
-  const accepted = new Map(pinned.map((der) => [fingerprint(der), der]));
+  const accepted = new Map(pinned.map((der) => [knownFingerprint(der), der]));
   const following: LearnedCertificate[] = [];
   for (const one of learned) {
     const predecessor = accepted.get(one.signedBy);

@@ -8,6 +8,7 @@ import {
 } from "@concordat/identity";
 import type { AnnouncedSuccessor } from "@concordat/protocol";
 import type { HelloHeard } from "@concordat/replica";
+import { knownFingerprint } from "../certificates/known-fingerprint.js";
 import { learnedCertificatesPath } from "../files/learned-certificates-path.js";
 import type { Logger } from "../log/logger.js";
 import { type CertificateChain, followChain } from "./certificate-chain.js";
@@ -54,6 +55,7 @@ export class PartnerCertificates {
   readonly #context: PartnerCertificatesContext;
   #effects: CertificateEffects = { hold: () => undefined, sayHelloAgain: () => undefined };
   #partners: readonly PartnerConfig[] = [];
+  #byOrigin: ReadonlyMap<string, PartnerConfig> = new Map();
   #learned: LearnedCertificates = new Map();
   #chains: ReadonlyMap<string, CertificateChain> = new Map();
   #members = NO_MEMBERS;
@@ -108,8 +110,8 @@ export class PartnerCertificates {
    */
   isOutdated(origin: string): boolean {
     const accepted = this.accepted(origin);
-    const pinned = this.#partners.find((one) => one.origin.text === origin)?.certificates ?? [];
-    return accepted.size > 0 && pinned.every((der) => !accepted.has(fingerprint(der)));
+    const pinned = this.#byOrigin.get(origin)?.certificates ?? [];
+    return accepted.size > 0 && pinned.every((der) => !accepted.has(knownFingerprint(der)));
   }
 
   /** Returns the partner's learned certificates, including superseded ones. */
@@ -142,7 +144,7 @@ export class PartnerCertificates {
   }
 
   async #consider({ partner: origin, peerCertificate, certificates, dialled }: HelloHeard): Promise<void> {
-    const config = this.#partners.find((one) => one.origin.text === origin);
+    const config = this.#byOrigin.get(origin);
     if (config === undefined || peerCertificate === undefined) return;
     const shown = fingerprint(peerCertificate);
     const isNews = this.learned(origin).some(
@@ -254,6 +256,7 @@ export class PartnerCertificates {
     );
     this.#effects.hold(pinsOf(partners, chains));
     this.#partners = partners;
+    this.#byOrigin = new Map(partners.map((one) => [one.origin.text, one]));
     this.#learned = learned;
     this.#chains = chains;
   }
@@ -278,7 +281,7 @@ const withoutStale = (
   partners: readonly PartnerConfig[],
   { current, former }: MemberOrigins,
 ): LearnedCertificates => {
-  const pinned = new Map(partners.map(({ origin, certificates }) => [origin.text, certificates.map(fingerprint)]));
+  const pinned = new Map(partners.map(({ origin, certificates }) => [origin.text, certificates.map(knownFingerprint)]));
   const left = [...learned].flatMap(([origin, all]) => {
     const known = pinned.get(origin);
     if (known === undefined) return former.has(origin) ? [] : [[origin, all] as const];
@@ -312,7 +315,7 @@ const takenBy = (partners: readonly PartnerConfig[], learned: LearnedCertificate
       if (!holders.has(fingerprintSha256)) holders.set(fingerprintSha256, origin);
   }
   for (const { origin, certificates } of partners) {
-    for (const der of certificates) holders.set(fingerprint(der), origin.text);
+    for (const der of certificates) holders.set(knownFingerprint(der), origin.text);
   }
   return (origin: string) => (fingerprintSha256: string) => (holders.get(fingerprintSha256) ?? origin) !== origin;
 };

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { type BindAddress, isCaller, isLoopbackHost, type Origin, parseBindAddress } from "@concordat/config";
 import { isCaller as isCallerName, profileOf } from "@concordat/membership";
-import { Calls, DEFAULT_LIMITS } from "@concordat/protocol";
+import { DEFAULT_LIMITS } from "@concordat/protocol";
 import { listenTls, type TlsListener } from "@concordat/protocol/tls";
 import { type Log, type Replica, ReplicaError, SILENT_LOG } from "@concordat/replica";
 import { ensureDirectory } from "@concordat/storage/durable-files";
@@ -9,7 +9,7 @@ import { cannotListen, formatAddress } from "@concordat/system";
 import { tlsIdentity } from "../certificates/tls-identity.js";
 import { hostName } from "../files/host-name.js";
 import { callPartners } from "../links/call-partners.js";
-import { dialWith, takeCallsTo } from "../links/dial-partner.js";
+import { callsOf, dialWith, takeCallsTo } from "../links/dial-partner.js";
 import { PartnerSet } from "../links/partner-set.js";
 import { supplyWith } from "../links/supply-partner.js";
 import { loggerOfPort } from "../log/log-of-port.js";
@@ -50,7 +50,7 @@ export interface ServedReplica {
   readonly address: BindAddress;
   /**
    * Replaces the list of partners. Links to unchanged partners stay open. If a partner is invalid, this throws
-   * `invalid_argument` and changes nothing.
+   * `invalid_argument` and changes nothing. After `close`, it throws `closed`.
    */
   setPartners(partners: readonly ServedPartner[]): Promise<void>;
   /** Manages the nodes that joined with a token, which can be applications or daemons. */
@@ -92,9 +92,10 @@ export const serve = async (replica: Replica, options: ServeOptions): Promise<Se
     logger,
     membership.origins,
   );
-  const calls = new Calls();
+  const calls = callsOf(() => replica);
   const links = new PartnerSet(dialWith(certificates, calls), (one) => membership.service.formerOriginsOf(one));
   const onChannel = supplyWith(replica, links, membership.service);
+  const isSite = (): boolean => membership.service.site !== undefined;
   const listen = (): Promise<TlsListener> =>
     listenTls({
       ...bindAddress,
@@ -107,12 +108,13 @@ export const serve = async (replica: Replica, options: ServeOptions): Promise<Se
       onRefusal: ({ error, remoteAddress: from, partner }) =>
         logger.warn({ event: "connection_refused", code: error.code, from, partner }, error.message),
     });
-  const listener = await (isCaller(origin) ? Promise.resolve(callPartners(certificates, onChannel)) : listen()).catch(
-    (cause: unknown) => {
-      const { message } = cannotListen(formatAddress(bindAddress), "bindAddress", cause);
-      throw new ReplicaError("invalid_argument", `${message} Choose another bindAddress.`, { cause });
-    },
-  );
+  const listener = await (isCaller(origin)
+    ? Promise.resolve(callPartners(certificates, onChannel, isSite))
+    : listen()
+  ).catch((cause: unknown) => {
+    const { message } = cannotListen(formatAddress(bindAddress), "bindAddress", cause);
+    throw new ReplicaError("invalid_argument", `${message} Choose another bindAddress.`, { cause });
+  });
   let closing: Promise<void> | undefined;
   const stop = async (): Promise<void> => {
     await membership.close();
@@ -122,6 +124,9 @@ export const serve = async (replica: Replica, options: ServeOptions): Promise<Se
   const close = (): Promise<void> => {
     closing ??= stop();
     return closing;
+  };
+  const assertOpen = (): void => {
+    if (closing !== undefined) throw new ReplicaError("closed", "This node has been closed. Call serve() again.");
   };
   // This is the application's own setting. A member with the reader role is read-only regardless of it.
   const { readOnly } = replica.status();
@@ -141,9 +146,11 @@ export const serve = async (replica: Replica, options: ServeOptions): Promise<Se
     },
     address: listener.address,
     setPartners: async (given) => {
+      assertOpen();
       const tables = partnerConfigs(given, origin);
       const next = membership.partnersBeside(tables);
       await certificates.takeOver(next, RENEW_BEFORE_MS);
+      assertOpen();
       replica.setPartners(links.replace(next));
       // An outbound-only node may have received a different name when it joined.
       const own = isCaller(origin) ? callerOrigin(membership.origin) : origin;

@@ -8,7 +8,9 @@ import { lackingStatements } from "../exchange.js";
 import type { Invitations, InvitationTerms } from "../invitations.js";
 import { JOIN_EXPORTER_LABEL } from "../join-proof.js";
 import type { JoinToken } from "../join-token.js";
+import { RELEASED_MEMBERS_MAX } from "../limits.js";
 import type { MemberKey } from "../member-key.js";
+import { outgrowsReleased } from "../member-limits.js";
 import { areaAttributeOf, certificateFingerprint, type Member, membersOf } from "../members.js";
 import type { Membership } from "../membership.js";
 import { MembershipError } from "../membership-error.js";
@@ -38,7 +40,7 @@ export interface Inviter {
   readonly newcomers: Newcomers;
   readonly state: () => MembershipState | undefined;
   /** Stores the statements that `decide` signs, starts accepting the new node, and notifies the other members. */
-  readonly admit: (decide: (state: MembershipState) => readonly Statement[]) => Promise<void>;
+  readonly admit: (decide: (state: MembershipState) => readonly Statement[], isSite: boolean) => Promise<void>;
 }
 
 type JoinRequest = Extract<Request, { readonly kind: "join" }>;
@@ -104,7 +106,7 @@ export const answerJoin = async (meeting: Meeting, request: JoinRequest, inviter
         ...admitMember(membership, secret, { key: request.key, role, origin, site: areas }, host.nowMs()),
         profile,
       ];
-    });
+    }, site !== undefined);
   } catch (error) {
     redeemed.giveBack();
     // If this fails too, the token stays reserved for this node after a restart, which is safe.
@@ -133,7 +135,7 @@ const USED = [
   "This token is unknown, used, revoked or expired. Create a new token with `concordat invite`. To see which tokens have been used, run `concordat invite list`.",
 ] as const;
 
-const outdated = (request: JoinRequest, { recognized }: Membership, { site }: InvitationTerms): Problem | undefined => {
+const outdated = (request: JoinRequest, membership: Membership, { site }: InvitationTerms): Problem | undefined => {
   const cannot = (what: string): Problem => [
     "version_outdated",
     `The new node's version cannot ${what}. Upgrade the node and join again.`,
@@ -141,7 +143,9 @@ const outdated = (request: JoinRequest, { recognized }: Membership, { site }: In
   // After being offline, an older version would treat entries that left its areas as deleted, and delete them
   // everywhere.
   if (site !== undefined && request.knowsSites !== true) return cannot("act as a site, which this token requires");
-  if (recognized.length === 0 || request.takesRecognized === true) return undefined;
+  if (site === undefined && request.takesLargeClusters !== true && outgrowsReleased(membership, 1))
+    return cannot(`be a full node in a cluster of more than ${RELEASED_MEMBERS_MAX} members`);
+  if (membership.recognized.length === 0 || request.takesRecognized === true) return undefined;
   return cannot("join a cluster whose administrators were lost and replaced");
 };
 

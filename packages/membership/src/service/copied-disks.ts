@@ -31,6 +31,11 @@ export class CopiedDisks {
     return this.has(key, nowMs);
   }
 
+  /** Returns the process ID that an outbound-only node has reported last, in hexadecimal. */
+  lastProcess(key: MemberKey): string | undefined {
+    return [...(this.#processes.get(key)?.keys() ?? [])].at(-1);
+  }
+
   /** Clears a member's record after one of the machines has joined as a different member. */
   forget(key: MemberKey): void {
     this.#processes.delete(key);

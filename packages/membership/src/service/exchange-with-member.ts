@@ -1,6 +1,6 @@
 import { type ChangeId, sameBytes } from "@concordat/crdt";
-import { Audience } from "../audience.js";
-import { announcedStatements, lackingStatements } from "../exchange.js";
+import { Audience, statementsForSite } from "../audience.js";
+import { announcedIds, announcedStatements, lackingStatements } from "../exchange.js";
 import { answerIntroduction, introduce } from "../introduction.js";
 import type { MemberKey } from "../member-key.js";
 import { certificateFingerprint, type Members, membersOf } from "../members.js";
@@ -24,7 +24,8 @@ import type { NodeReport } from "./node-report.js";
 export interface Notes {
   readonly membership: () => Membership | undefined;
   readonly take: (statements: readonly Uint8Array[]) => Promise<void>;
-  readonly reports: () => readonly NodeReport[];
+  /** Returns the reports to send to a peer, which may be unknown. */
+  readonly reportsFor: (peer: MemberKey | undefined, audience: Audience) => readonly NodeReport[];
   readonly takeReports: (reports: readonly NodeReport[]) => Promise<void>;
   /** Continues the meeting after the reports, if both nodes are full nodes. */
   readonly continueWith: (meeting: Meeting, peer: MemberKey, side: MeetingSide) => Promise<void>;
@@ -39,12 +40,23 @@ export interface AskedNotes extends Notes {
   readonly isCopied: (key: MemberKey, process: Uint8Array) => boolean;
 }
 
+/** What a full node tells a site about itself as a hub. Both are false for versions up to 0.4.0. */
+export interface HubTerms {
+  /** Whether the full node sends a site only what concerns it. */
+  readonly letsSitesRest: boolean;
+  /** Whether the cluster has so many sites that they should spread over the full nodes. */
+  readonly spreadsSites: boolean;
+}
+
+/** Up to this many sites stay with the full node that they have joined through. */
+export const UNSPREAD_SITES_MAX = 50;
+
 export type MeetingOutcome =
   /**
    * Each node now has all statements of the other that it may learn. `change` is the requested empty change.
    * `takesCalls` is false for older versions, which do not support outbound-only nodes.
    */
-  | { readonly kind: "equal"; readonly change: ChangeId | undefined; readonly takesCalls: boolean }
+  | ({ readonly kind: "equal"; readonly change: ChangeId | undefined; readonly takesCalls: boolean } & HubTerms)
   /** Another machine is connecting to the peer under this node's name. */
   | { readonly kind: "copied" }
   /** The peer has a newer profile of this node. */
@@ -76,10 +88,11 @@ export const meetMember = async (
         meeting,
         lackingStatements(membership, reply.announced, (one) => isDue(one) && audience.mayLearn(one)),
       );
-      await sendReports(meeting, notes, audience);
+      await sendMessage(meeting, { kind: "reports", reports: notes.reportsFor(member?.key, audience) });
       await receiveReports(meeting, notes, audience);
       if (member && !member.site) await notes.continueWith(meeting, member.key, reply.continues ? "initiator" : "none");
-      return { kind: "equal", change: reply.change, takesCalls: reply.takesCalls === true };
+      const { change, letsSitesRest = false, spreadsSites = false, takesCalls = false } = reply;
+      return { kind: "equal", change, takesCalls, letsSitesRest, spreadsSites };
     }
     case "copied":
       return { kind: "copied" };
@@ -132,15 +145,26 @@ export const answerMeeting = async (
       await notes.takeMembership(answer.membership);
       if (process && notes.isCopied(key, process)) return sendMessage(meeting, { kind: "copied" });
       const change = asksForChange ? await notes.announce?.() : undefined;
-      const known = announcedStatements(answer.membership);
-      const continues = membersOf(answer.membership).sites?.has(key) !== true;
-      const takesCalls = process && true;
-      await sendMessage(meeting, { kind: "member", announced: known, change, takesCalls, knowsSites, continues });
+      const { members, sites } = membersOf(answer.membership);
+      const isSite = sites?.has(key) === true;
+      const continues = !isSite;
+      await sendMessage(meeting, {
+        kind: "member",
+        announced: isSite
+          ? announcedIds(statementsForSite(answer.membership, key))
+          : announcedStatements(answer.membership),
+        change,
+        takesCalls: process && true,
+        knowsSites,
+        continues,
+        letsSitesRest: isSite,
+        spreadsSites: isSite && members.filter(({ site }) => site).length > UNSPREAD_SITES_MAX,
+      });
       await sendStatements(meeting, answer.statements);
       await notes.take(await receiveStatements(meeting));
       const audience = new Audience(membersOf(notes.membership() ?? answer.membership), { key, knowsSites });
       await receiveReports(meeting, notes, audience);
-      await sendReports(meeting, notes, audience);
+      await sendMessage(meeting, { kind: "reports", reports: notes.reportsFor(key, audience) });
       return continues ? notes.continueWith(meeting, key, "responder") : undefined;
     }
     case "waiting":
@@ -166,14 +190,6 @@ const dueToOutsider = ({ peerCertificate }: Meeting, { removed }: Members): ((st
     .flat()
     .some((one) => one.fingerprints.some((each) => sameBytes(each, fingerprint)));
   return ({ content }) => isRemoved && content.kind !== "profile";
-};
-
-const sendReports = (meeting: Meeting, notes: Notes, audience: Audience): Promise<void> => {
-  const reports = notes
-    .reports()
-    .filter(({ key }) => audience.hearsOf(key))
-    .map((report) => ({ ...report, links: report.links.filter(({ origin }) => audience.hearsOfName(origin)) }));
-  return sendMessage(meeting, { kind: "reports", reports });
 };
 
 /**

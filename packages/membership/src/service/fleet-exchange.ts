@@ -41,7 +41,7 @@ export class FleetExchange {
   readonly #cursors = new Map<MemberKey, SightingCursor>();
   /** The settings that each full node had after its last complete exchange with this node. */
   readonly #shared = new Map<MemberKey, Settings>();
-  readonly #outdated = new Set<MemberKey>();
+  readonly #isOutdated = new Map<MemberKey, boolean>();
   #process: Uint8Array | undefined;
 
   constructor(parts: FleetExchangeParts) {
@@ -50,9 +50,8 @@ export class FleetExchange {
 
   /** Returns the other full nodes that are not known to have settings for which `has` is true. */
   uninformed(has: (settings: Settings) => boolean): Uninformed {
-    const { hasAnswered, kept } = this.#parts;
-    // A node that does not respond may have been upgraded since it last did.
-    const isOld = (key: MemberKey): boolean => this.#outdated.has(key) && hasAnswered(key) !== false;
+    const { kept } = this.#parts;
+    const isOld = (key: MemberKey): boolean => this.isOutdated(key) === true;
     const lacking = kept.members.members.filter(({ key, site }) => {
       const shared = this.#shared.get(key);
       return site === undefined && key !== kept.key && !(shared && has(shared));
@@ -60,6 +59,13 @@ export class FleetExchange {
     const names = (isOutdated: boolean): readonly string[] =>
       lacking.filter(({ key }) => isOld(key) === isOutdated).map(({ key, origin }) => origin ?? key.slice(0, 8));
     return { unreached: names(false), outdated: names(true) };
+  }
+
+  /** Returns whether a full node runs a version up to 0.4.0, or `undefined` if that is unknown. */
+  isOutdated(key: MemberKey): boolean | undefined {
+    const isOutdated = this.#isOutdated.get(key);
+    // A node that does not respond may have been upgraded since it last did.
+    return isOutdated && this.#parts.hasAnswered(key) === false ? undefined : isOutdated;
   }
 
   /** Runs the continuation with `peer`. Never rejects, because a failure here says nothing about the membership. */
@@ -70,7 +76,7 @@ export class FleetExchange {
     if (member === undefined || fullNode(kept.key) === undefined) return;
     try {
       const isSupported = side !== "none" && (await this.#exchange(meeting, peer, side === "initiator"));
-      this.#outdated[isSupported ? "delete" : "add"](peer);
+      this.#isOutdated.set(peer, !isSupported);
       if (!isSupported) this.#shared.delete(peer);
     } catch (error) {
       host.onFailure(member.origin ?? peer, error);

@@ -80,6 +80,7 @@ const ask = async (
     clockMs: host.nowMs(),
     takesRecognized: true,
     knowsSites: true,
+    takesLargeClusters: true,
   });
   for (;;) {
     const reply = await receiveMessage(meeting);

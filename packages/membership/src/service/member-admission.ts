@@ -8,6 +8,7 @@ import { answerJoin, type Newcomer, type Newcomers } from "./answer-join.js";
 import type { Meeting } from "./conversation.js";
 import { assertExpectedInterval, type FleetService } from "./fleet-service.js";
 import type { KeptMembership } from "./kept-membership.js";
+import { MemberCapacity } from "./member-capacity.js";
 import type { MemberMeetings } from "./member-meetings.js";
 import { type MemberNames, notAMember } from "./member-names.js";
 import type { MembershipHost } from "./membership-host.js";
@@ -47,11 +48,13 @@ export class MemberAdmission {
   readonly #services: AdmissionServices;
   readonly #invitations: Invitations;
   readonly #newcomers: Newcomers = new Map();
+  readonly #capacity: MemberCapacity;
   #storing: Promise<unknown> = Promise.resolve();
 
   constructor(services: AdmissionServices, stored: readonly StoredInvitation[] = []) {
     this.#services = services;
     this.#invitations = new Invitations(stored);
+    this.#capacity = new MemberCapacity({ ...services, isOutdated: (key) => services.fleet.exchange.isOutdated(key) });
   }
 
   get invitations(): readonly Invitation[] {
@@ -108,10 +111,12 @@ export class MemberAdmission {
   /**
    * Creates an invitation, and returns its token once the invitation is durable.
    *
-   * @throws MembershipError `not_administrator`, `too_many_invitations`.
+   * @throws MembershipError `not_administrator`, `too_many_invitations`, `too_many_members`.
    */
   async invite({ ttlMs = HOUR_MS, origin, name }: InviteOptions, terms: InvitationTerms): Promise<Invited> {
     this.#services.own.assertAdministrator();
+    const open = this.invitations.filter(({ usedBy }) => usedBy === undefined);
+    await this.#capacity.assertRoomFor([...open, terms].map(({ site }) => ({ isSite: site !== undefined })));
     const { nowMs, randomBytes, whereabouts } = this.#services.host;
     const [certificate] = whereabouts().certificates;
     const token = {
@@ -185,7 +190,9 @@ export class MemberAdmission {
       expectEvery: (everyMs) => fleet.expectAdmitted(request.key, everyMs),
       newcomers: this.#newcomers,
       state: () => kept.state,
-      admit: async (decide) => {
+      admit: async (decide, isSite) => {
+        // An older version may have joined, or another administrator may have admitted nodes, since the invitation.
+        await this.#capacity.assertRoomFor([{ isSite }]);
         suppliers.noteAdmitted(request.key);
         await kept.sign(decide);
         meetings.noteJoined(meeting.peerCertificate);

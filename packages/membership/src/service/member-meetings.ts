@@ -1,23 +1,34 @@
+import { Buffer } from "node:buffer";
 import { type ChangeId, sameBytes } from "@concordat/crdt";
+import type { Audience } from "../audience.js";
 import { isCaller } from "../caller.js";
+import { RELEASED_MEMBERS_MAX } from "../limits.js";
 import type { MemberKey } from "../member-key.js";
-import type { Member } from "../members.js";
+import { type Member, type Members, memberAt } from "../members.js";
+import { memoized } from "../memoized.js";
 import type { Meeting } from "./conversation.js";
 import { CopiedDisks } from "./copied-disks.js";
-import { answerMeeting, meetMember, type Notes } from "./exchange-with-member.js";
+import { answerMeeting, type HubTerms, meetMember, type Notes } from "./exchange-with-member.js";
 import type { KeptMembership } from "./kept-membership.js";
 import type { MembershipHost, MembershipState } from "./membership-host.js";
 import { PROCESS_BYTES, type Request } from "./message.js";
 import { type NodeReport, NodeReports } from "./node-report.js";
+import { RelayedReports } from "./relayed-reports.js";
 
 const MEETINGS_AT_ONCE = 8;
+
+/** Building a report takes time in proportion to the number of sites, so sites are sent the same one for this long. */
+const REPORT_REUSE_MS = 1_000;
 
 /** Runs exchanges with other members, and records their outcomes and reports. */
 export class MemberMeetings {
   readonly #host: MembershipHost;
   readonly #kept: KeptMembership;
   readonly #reports = new NodeReports();
+  readonly #relayed = new RelayedReports();
+  #reportForSites: NodeReport | undefined;
   readonly #answers = new Map<MemberKey, boolean>();
+  readonly #hubTerms = new Map<MemberKey, HubTerms>();
   /** Removals of this node that members have reported, but whose author this node does not know as an administrator. */
   readonly #removals = new Map<MemberKey, { readonly of: MemberKey; readonly atMs: number }>();
   readonly #copiedDisks = new CopiedDisks();
@@ -44,6 +55,17 @@ export class MemberMeetings {
   /** Returns whether the last exchange with a member succeeded, or `undefined` before the first attempt. */
   hasAnswered(key: MemberKey): boolean | undefined {
     return this.#answers.get(key);
+  }
+
+  /** Returns what a full node has told this site about itself, or `undefined` before their first exchange. */
+  hubTermsOf(key: MemberKey): HubTerms | undefined {
+    return this.#hubTerms.get(key);
+  }
+
+  /** Returns the ID of the process that has last met this node as the given member, in hexadecimal. */
+  processOf(key: MemberKey): string | undefined {
+    if (key !== this.#kept.key) return this.#copiedDisks.lastProcess(key);
+    return this.#process && Buffer.from(this.#process).toString("hex");
   }
 
   /** Clears the outcomes after this node has joined with a new key, which no member has rejected yet. */
@@ -116,7 +138,12 @@ export class MemberMeetings {
       ...this.#notes,
       takeMembership: ({ statements }) => this.#kept.add(statements.values()),
       announce: this.#host.announce,
-      isCopied: (key, process) => this.#copiedDisks.note(key, process, this.#host.nowMs()),
+      isCopied: (key, process) => {
+        const isCopied = this.#copiedDisks.note(key, process, this.#host.nowMs());
+        const name = this.#kept.members.sites?.get(key)?.rights.content.name;
+        if (name !== undefined) this.#host.onSiteMet?.(name);
+        return isCopied;
+      },
     });
   }
 
@@ -138,6 +165,7 @@ export class MemberMeetings {
         noteAnswer(outcome.kind !== "refused" && !isOfNoUse);
         this.#saidCopied[outcome.kind === "copied" ? "add" : "delete"](key);
         this.#removals.delete(key);
+        if (outcome.kind === "equal") this.#hubTerms.set(key, outcome);
         if (outcome.kind === "refused" && outcome.removedAtMs !== undefined)
           this.#removals.set(key, { of: state.secret.key, atMs: outcome.removedAtMs });
         if (outcome.kind === "outdated") await this.#onOutdated();
@@ -162,29 +190,49 @@ export class MemberMeetings {
     return {
       membership: () => this.#kept.state?.membership,
       take: (statements) => this.#kept.take(statements),
-      reports: () => this.#allReports(),
+      reportsFor: (peer, audience) => this.#reportsFor(peer, audience),
       takeReports: (reports) => this.#takeReports(reports),
       continueWith: this.#continueWith,
     };
   }
 
   #ownReport(): NodeReport | undefined {
-    const { key, state } = this.#kept;
-    return key && { ...this.#host.report(), key, atMs: this.#host.nowMs(), recognized: state?.membership.recognized };
+    const { key, members, state } = this.#kept;
+    if (key === undefined) return undefined;
+    const report = this.#host.report();
+    // Only released versions need the links to sites. In a cluster that is too large for them, the list would be too.
+    const listsSites = members.members.length <= RELEASED_MEMBERS_MAX;
+    const links = report.links.filter(({ origin }) => listsSites || !memberAt(members, origin)?.site);
+    return { ...report, links, key, atMs: this.#host.nowMs(), recognized: state?.membership.recognized };
   }
 
-  #allReports(): readonly NodeReport[] {
-    const own = this.#ownReport();
-    return own === undefined ? [] : [own, ...this.#reports.all];
+  #reportsFor(peer: MemberKey | undefined, audience: Audience): readonly NodeReport[] {
+    const own = audience.site ? this.#recentReport() : this.#ownReport();
+    if (own === undefined) return [];
+    const { sites } = this.#kept.members;
+    return this.#relayed.choose([own, ...this.#reports.all], peer, audience, (key) => sites?.has(key) === true);
+  }
+
+  #recentReport(): NodeReport | undefined {
+    const before = this.#reportForSites;
+    const isRecent =
+      before?.key === this.#kept.key && Math.abs(this.#host.nowMs() - (before?.atMs ?? 0)) < REPORT_REUSE_MS;
+    if (!isRecent) this.#reportForSites = this.#ownReport();
+    return this.#reportForSites;
   }
 
   async #takeReports(reports: readonly NodeReport[]): Promise<void> {
     const own = this.#kept.key;
-    const keys = new Set(this.#kept.members.members.map(({ key }) => key));
-    const before = new Map(this.#reports.all.map(({ key, domainUuid }) => [key, domainUuid]));
+    const keys = memberKeys(this.#kept.members);
+    const before = reports.map(({ key }) => this.#reports.of(key));
     this.#reports.take(reports, (key) => key !== own && keys.has(key), this.#host.nowMs());
     // A member whose domain has changed may now be eligible as a supplier, or may no longer be.
-    const isOther = ({ key, domainUuid }: NodeReport): boolean => !before.has(key) || before.get(key) !== domainUuid;
-    if (this.#reports.all.some(isOther)) await this.#host.onChange();
+    const isOther = ({ key }: NodeReport, at: number): boolean => {
+      const [earlier, now] = [before[at], this.#reports.of(key)];
+      return now !== undefined && (earlier === undefined || earlier.domainUuid !== now.domainUuid);
+    };
+    if (reports.some(isOther)) await this.#host.onChange();
   }
 }
+
+const memberKeys = memoized(({ members }: Members) => new Set(members.map(({ key }) => key)));

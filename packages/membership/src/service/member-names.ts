@@ -50,7 +50,7 @@ export class MemberNames {
   /** Returns the current origin of the member whose former origin is `name`, or else `name` itself. */
   currentOrigin(name: string): string {
     const key = this.#formerOrigins.get(name);
-    return this.#members.find((member) => member.key === key)?.origin ?? name;
+    return (key && this.#members.find((member) => member.key === key)?.origin) ?? name;
   }
 
   /** The origins of removed members, and the former origins of current members. */

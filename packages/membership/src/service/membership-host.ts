@@ -1,4 +1,4 @@
-import type { ChangeId } from "@concordat/crdt";
+import type { ChangeId, DomainUuid } from "@concordat/crdt";
 import type { Whereabouts } from "../describe-member.js";
 import type { SiteLink } from "../fleet/observe-sites.js";
 import type { Setting } from "../fleet/setting.js";
@@ -56,6 +56,17 @@ export interface MembershipHost {
    * For a site, returns the origin of the full node from which it has its copy. It is absent until the replica is open.
    */
   readonly follows?: (() => string | undefined) | undefined;
+  /** For a site, returns whether its link to the full node at `origin` is connected and working. */
+  readonly isLinked?: (origin: string) => boolean;
+  /**
+   * Makes a site take a copy from the partner at `origin`, and follow that node from then on. If that fails, the site
+   * stays with its current full node. Never rejects.
+   */
+  readonly switchTo?: (origin: string) => Promise<void>;
+  /** Is called when the site `name` has met this node, which may change the result of `digestFor`. */
+  readonly onSiteMet?: (name: string) => void;
+  /** Returns the same domain as `report`, at less cost. */
+  readonly domainUuid?: () => DomainUuid | undefined;
   /** Commits an empty change, so that a new member can check that changes reach it. */
   readonly announce?: () => Promise<ChangeId>;
   /**

@@ -1,3 +1,4 @@
+import { memberAt } from "../members.js";
 import { removeMember } from "../remove-member.js";
 import { replacedMembers } from "../replaced-members.js";
 import type { KeptMembership } from "./kept-membership.js";
@@ -5,6 +6,8 @@ import type { MemberMeetings } from "./member-meetings.js";
 import type { MembershipHost } from "./membership-host.js";
 import type { OwnOrigin } from "./own-origin.js";
 import type { OwnStatements } from "./own-statements.js";
+import { siteDigest } from "./site-digests.js";
+import { SiteRounds } from "./site-rounds.js";
 import type { SupplierChoice } from "./supplier-choice.js";
 
 interface RoundParts {
@@ -24,6 +27,7 @@ export class MembershipRounds {
   readonly #own: OwnStatements;
   readonly #ownOrigin: OwnOrigin;
   readonly #suppliers: SupplierChoice;
+  readonly #siteRounds: SiteRounds;
 
   constructor({ host, kept, meetings, own, ownOrigin, suppliers }: RoundParts) {
     this.#host = host;
@@ -32,17 +36,26 @@ export class MembershipRounds {
     this.#own = own;
     this.#ownOrigin = ownOrigin;
     this.#suppliers = suppliers;
+    this.#siteRounds = new SiteRounds({ host, kept, meetings, suppliers });
+  }
+
+  digestFor(name: string): Uint8Array | undefined {
+    const { members, state } = this.#kept;
+    const member = memberAt(members, name);
+    return state && member?.site && siteDigest(state.membership, member.key, this.#meetings.processOf(member.key));
+  }
+
+  hearDigest(origin: string, digest: Uint8Array | undefined): void {
+    this.#siteRounds.hear(origin, digest);
   }
 
   async run(): Promise<void> {
     if (this.#kept.state === undefined) return;
-    await this.#ownOrigin.look();
+    await this.#ownOrigin.lookIfDue();
     this.#suppliers.nextRound();
     await this.#own.describe();
-    const next = this.#suppliers.inTurn(this.#kept.others);
-    // Also visit one other member per round, because a read-only member may be the only one that this node can still
-    // reach.
-    await this.#meetings.meetAll([...new Set([...this.#suppliers.met(), ...(next ? [next] : [])])]);
+    const { self } = this.#kept;
+    await (self?.site ? this.#siteRounds.run(self.key) : this.#meetings.meetAll(this.#suppliers.met()));
     await this.#removeReplaced();
     // The choice of suppliers depends on which members have responded.
     await this.#host.onChange();

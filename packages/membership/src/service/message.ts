@@ -21,7 +21,14 @@ import {
   record,
   text,
 } from "../fields.js";
-import { MEMBERS_MAX, ORIGIN_LENGTH_MAX, STATEMENT_BYTES_MAX, STATEMENTS_MAX } from "../limits.js";
+import {
+  FULL_NODES_MAX,
+  ORIGIN_LENGTH_MAX,
+  REPORTED_LINKS_MAX,
+  REPORTS_MAX,
+  STATEMENT_BYTES_MAX,
+  STATEMENTS_MAX,
+} from "../limits.js";
 import { type MemberKey, memberKeyToBytes } from "../member-key.js";
 import { MembershipError } from "../membership-error.js";
 import { FLEET_MESSAGE_FIELDS, type FleetMessage } from "./fleet-message.js";
@@ -40,6 +47,8 @@ export type Request =
       /** Whether the joining node supports adopting the inviter's recognised administrators. */
       readonly takesRecognized?: boolean | undefined;
       readonly knowsSites?: boolean | undefined;
+      /** Whether the joining node can be a full node in a cluster of more than 256 members. */
+      readonly takesLargeClusters?: boolean | undefined;
     }
   | {
       readonly kind: "meet";
@@ -91,6 +100,10 @@ export type Reply =
       readonly knowsSites?: boolean | undefined;
       /** Whether the responder will continue with settings and sightings after the reports. Never set for a site. */
       readonly continues?: boolean | undefined;
+      /** Tells a site that the responder sends it only what concerns it, which makes the responder a better hub. */
+      readonly letsSitesRest?: boolean | undefined;
+      /** Tells a site that the cluster has so many sites that they should spread over the full nodes. */
+      readonly spreadsSites?: boolean | undefined;
     }
   /** Two machines are connecting under the outbound-only sender's name. */
   | { readonly kind: "copied" }
@@ -126,7 +139,7 @@ const origin = text(ORIGIN_LENGTH_MAX);
 /** The list of recognised administrators, which is omitted if it is empty. */
 const recognized: Field<readonly MemberKey[] | undefined> = {
   write: (keys = []) => keys.map(memberKeyToBytes),
-  read: list(MEMBERS_MAX, memberKey).read,
+  read: list(FULL_NODES_MAX, memberKey).read,
 };
 
 /** Returns a field for an optional UUID, which is encoded as zero bytes if it is unknown. */
@@ -167,7 +180,7 @@ const report = record<NodeReport>(
     atMs: integer,
     version: text(TEXT_LENGTH_MAX),
     certificateEndsMs: integer,
-    links: list(2 * MEMBERS_MAX, link),
+    links: list(REPORTED_LINKS_MAX, link),
     domainUuid: uuid<DomainUuid>(),
     recognized,
     worst,
@@ -183,7 +196,16 @@ const orFalse: Field<boolean | undefined> = { write: (value = false) => value, r
 
 /** The `member` reply, in which the change ID is encoded as two fields. */
 const answer = record<Omit<Extract<Reply, { readonly kind: "member" }>, "kind" | "change"> & Partial<ChangeId>>(
-  { announced, server: uuid<ServerUuid>(), ts, takesCalls: orFalse, knowsSites: orFalse, continues: orFalse },
+  {
+    announced,
+    server: uuid<ServerUuid>(),
+    ts,
+    takesCalls: orFalse,
+    knowsSites: orFalse,
+    continues: orFalse,
+    letsSitesRest: orFalse,
+    spreadsSites: orFalse,
+  },
   1,
 );
 
@@ -199,6 +221,7 @@ const message = oneKindOf<Message>("message", {
       clockMs: integer,
       takesRecognized: orFalse,
       knowsSites: orFalse,
+      takesLargeClusters: orFalse,
     },
     5,
   ),
@@ -238,7 +261,7 @@ const message = oneKindOf<Message>("message", {
   confirmed: NONE,
   ...FLEET_MESSAGE_FIELDS,
   statements: record({ statements: list(STATEMENTS_MAX, statement), isLast: boolean }),
-  reports: record({ reports: list(MEMBERS_MAX, report) }),
+  reports: record({ reports: list(REPORTS_MAX, report) }),
 });
 
 export const encodeMessage = (given: Message): Uint8Array => encodeValue(message.write(given));

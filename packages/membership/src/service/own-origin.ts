@@ -10,6 +10,9 @@ import type { MembershipHost } from "./membership-host.js";
 /** The TLS exporter label for a value that identifies a connection at both of its ends. */
 const CONNECTION_LABEL = "EXPORTER-concordat-connection-v1";
 
+/** The number of rounds, about two minutes, for which a node relies on having found itself at its own origin. */
+const ROUNDS_PER_LOOK = 12;
+
 /**
  * Detects whether this machine is a clone. It is a clone if a different machine with the same certificate responds at
  * this node's origin.
@@ -23,6 +26,7 @@ export class OwnOrigin {
    */
   readonly #arrived = new Set<string>();
   #original: { readonly origin: string; readonly key: MemberKey | undefined } | undefined;
+  #roundsToLook = 0;
 
   constructor(host: MembershipHost, kept: KeptMembership) {
     this.#host = host;
@@ -50,30 +54,45 @@ export class OwnOrigin {
     const { state } = this.#kept;
     const known = state && profileOf(state.membership, state.secret.key)?.content.origin;
     const origins = [...new Set([this.#host.whereabouts().origin, known ?? ""])].filter((one) => !isCaller(one));
-    await Promise.all(origins.map((origin) => this.#lookAt(origin)));
+    const found = await Promise.all(origins.map((origin) => this.#lookAt(origin)));
+    this.#roundsToLook = found.every(Boolean) ? ROUNDS_PER_LOOK : 0;
   }
 
-  async #lookAt(origin: string): Promise<void> {
+  /** Calls `look`, unless this node has recently found itself at its origin. Call it once in each round. */
+  async lookIfDue(): Promise<void> {
+    if (this.#roundsToLook > 0) this.#roundsToLook -= 1;
+    else await this.look();
+  }
+
+  /** Records that this node has just founded a cluster with a new key, of which no other machine can have a copy yet. */
+  noteFounded(): void {
+    this.#roundsToLook = ROUNDS_PER_LOOK;
+  }
+
+  /** Returns whether this node itself responds at `origin`. */
+  async #lookAt(origin: string): Promise<boolean> {
     const shown = (): Uint8Array => this.#host.whereabouts().certificates[0] as Uint8Array;
     try {
       const before = shown();
       const meeting = await this.#host.connect(origin);
       try {
-        if (!this.#isOwn(meeting)) return;
+        if (!this.#isOwn(meeting)) return false;
         const key = this.#kept.key ?? NOBODY;
         await sendMessage(meeting, { kind: "meet", key, credentials: [], announced: new Uint8Array() });
         // If this node is itself the other end, it has recorded the connection by the time that a response arrives.
-        if ((await receiveMessage(meeting)) === undefined) return;
+        if ((await receiveMessage(meeting)) === undefined) return false;
         const isItself = this.#arrived.delete(nameOf(meeting));
         // After a renewal, this node would no longer recognise the connection's certificate as its own.
-        if (!sameBytes(before, shown())) return;
+        if (!sameBytes(before, shown())) return false;
         if (!isItself) this.#original = { origin, key: this.#kept.key };
         else if (this.#original?.origin === origin) this.#original = undefined;
+        return isItself;
       } finally {
         await meeting.close();
       }
     } catch (error) {
       this.#host.onFailure(origin, error);
+      return false;
     }
   }
 

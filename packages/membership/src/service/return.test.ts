@@ -107,6 +107,8 @@ it("if two administrators remove each other concurrently, another member becomes
 it("a node whose certificate changes while it probes its own origin is not mistaken for a clone", async () => {
   const { network, nodes } = await fiveMembers();
   const [a, b] = nodes;
+  // A node probes its origin in its first round.
+  a.start();
   const connect = network.connect.bind(network);
   network.connect = (from, origin) => {
     const dialling = Object.create(from, { certificate: { value: from.certificate } });

@@ -1,8 +1,9 @@
 import type { DomainUuid } from "@concordat/crdt";
 import { isCaller } from "../caller.js";
+import { hubsOf } from "../hub-order.js";
 import type { MemberKey } from "../member-key.js";
-import type { Member } from "../members.js";
-import { pullPartners, suppliersAfter } from "../pull-partners.js";
+import type { Member, Members } from "../members.js";
+import { pullPartners } from "../pull-partners.js";
 import type { KeptMembership } from "./kept-membership.js";
 import type { MemberMeetings } from "./member-meetings.js";
 import type { MembershipHost } from "./membership-host.js";
@@ -22,7 +23,10 @@ export class SupplierChoice {
   readonly #meetings: MemberMeetings;
   readonly #admittedAtMs = new Map<MemberKey, number>();
   #inviterKey: MemberKey | undefined;
+  /** The full node that this site is moving to. */
+  #targetKey: MemberKey | undefined;
   #round = 0;
+  #revised: { readonly members: Members; readonly pulled: readonly Member[]; readonly revision: number } | undefined;
 
   constructor(host: MembershipHost, kept: KeptMembership, meetings: MemberMeetings) {
     this.#host = host;
@@ -52,6 +56,20 @@ export class SupplierChoice {
     this.#admittedAtMs.set(key, this.#host.nowMs());
   }
 
+  /** Records the full node that this site is moving to, or `undefined` once the move has succeeded or failed. */
+  noteMove(key: MemberKey | undefined): void {
+    this.#targetKey = key;
+  }
+
+  /** Returns a number that grows whenever the members or the result of `pulled` have changed. */
+  revision(): number {
+    const [members, pulled, before] = [this.#kept.members, this.pulled(), this.#revised];
+    const isSame = before?.members === members && before.pulled.length === pulled.length;
+    if (isSame && pulled.every((one, at) => one === before.pulled[at])) return before.revision;
+    this.#revised = { members, pulled, revision: (before?.revision ?? 0) + 1 };
+    return this.#revised.revision;
+  }
+
   /** Returns the members to pull from. */
   pulled(): readonly Member[] {
     if (this.#kept.self?.site) return this.#ofSite();
@@ -67,25 +85,34 @@ export class SupplierChoice {
     const chosen = new Set([isGone ? undefined : this.#inviterKey, ...admitted, ...regular, ...callers]);
     let ownDomain: DomainUuid | undefined;
     const isOwnDomain = (domain: DomainUuid): boolean => {
-      ownDomain ??= this.#host.report().domainUuid;
+      ownDomain ??= this.#host.domainUuid?.() ?? this.#host.report().domainUuid;
       return domain === ownDomain;
     };
+    const ownJoinedAtMs = this.#kept.self?.joinedAtMs ?? 0;
     const isReady = (one: Member): boolean =>
-      !this.#meetings.isCopyOf(one.key) && !this.#isInFirstRefresh(one, isOwnDomain);
+      !this.#meetings.isCopyOf(one.key) &&
+      (one.joinedAtMs <= ownJoinedAtMs || !this.#isInFirstRefresh(one, isOwnDomain));
     return members.filter((one) => chosen.has(one.key) && isReady(one));
   }
 
   /** Returns the members to exchange statements with in this round. */
   met(): readonly Member[] {
-    if (!this.#kept.self?.site) return this.#inRound(this.#round);
-    const own = this.#followed();
-    if (own === undefined) return this.#inRound(this.#round);
-    return this.#meetings.hasAnswered(own.key) === false ? [own, ...this.#inRound(this.#round)] : [own];
+    const { others, self } = this.#kept;
+    const regular = self?.site ? this.#metBySite() : this.#inRound(this.#round);
+    // Also visit one other member per round, because a read-only member may be the only one that this node can still
+    // reach.
+    const next = others[this.#round % others.length];
+    return [...new Set([...regular, ...(next ? [next] : [])])];
   }
 
-  /** Returns one of `members`, cycling through them from round to round. */
-  inTurn(members: readonly Member[]): Member | undefined {
-    return members[this.#round % members.length];
+  /** Returns a site's hub and, while that is unknown or not responding, the best candidates to replace it. */
+  #metBySite(): readonly Member[] {
+    const own = this.followed();
+    const mayAnswer = ({ key }: Member): boolean => this.#meetings.hasAnswered(key) !== false;
+    if (own && mayAnswer(own)) return [own];
+    const hubs = this.#hubs().filter((one) => one !== own);
+    const candidates = hubs.some(mayAnswer) ? hubs.filter(mayAnswer) : hubs;
+    return [...(own ? [own] : []), ...candidates.slice(0, 2)];
   }
 
   /**
@@ -94,17 +121,25 @@ export class SupplierChoice {
    * sites respond to a site.
    */
   #ofSite(): readonly Member[] {
-    const suppliers = suppliersAfter(this.#kept.members.members, this.#kept.key as MemberKey);
+    const hubs = this.#hubs();
     // Until the replica is open, the followed node could be any of the suppliers.
-    if (this.#host.follows === undefined) return suppliers;
-    const own = this.#followed();
+    if (this.#host.follows === undefined) return hubs;
+    const own = this.followed();
     const answers = ({ key }: Member): boolean | undefined => this.#meetings.hasAnswered(key);
     const inviter = this.#kept.others.find((one) => one.key === this.#inviterKey && answers(one) !== false);
-    const other = inviter ?? (own && answers(own) !== false ? undefined : suppliers.find(answers));
-    return [...new Set([own, other])].filter((one) => one !== undefined);
+    const other = inviter ?? (own && answers(own) !== false ? undefined : hubs.find(answers));
+    const target = hubs.find(({ key }) => key === this.#targetKey);
+    return [...new Set([own, other, target])].filter((one) => one !== undefined);
   }
 
-  #followed(): Member | undefined {
+  /** Returns the full nodes that this site can follow, in its order of preference. Older versions come last. */
+  #hubs(): readonly Member[] {
+    const rank = ({ key }: Member): number => (this.#meetings.hubTermsOf(key)?.letsSitesRest === false ? 1 : 0);
+    return hubsOf(this.#kept.members.members, this.#kept.key as MemberKey).toSorted((a, b) => rank(a) - rank(b));
+  }
+
+  /** Returns the full node from which this site has its copy, if that node is still a member. */
+  followed(): Member | undefined {
     const follows = this.#host.follows?.();
     if (follows === undefined) return undefined;
     const renamed = this.#kept.state?.formerOrigins?.get(follows);
@@ -118,13 +153,11 @@ export class SupplierChoice {
   }
 
   /**
-   * Returns whether a member is still in its first refresh: it joined after this node, and either reports a different
+   * Returns whether a member that joined after this node is still in its first refresh: it either reports a different
    * domain or is new and has neither reported nor responded. If the member reports a domain mismatch with this node,
    * its own database is established, and it is this node that lost its database.
    */
-  #isInFirstRefresh({ key, joinedAtMs, origin }: Member, isOwnDomain: (domain: DomainUuid) => boolean): boolean {
-    const ownJoinedAtMs = this.#kept.members.members.find((member) => member.key === this.#kept.key)?.joinedAtMs ?? 0;
-    if (joinedAtMs <= ownJoinedAtMs) return false;
+  #isInFirstRefresh({ key, joinedAtMs, origin, site }: Member, isOwnDomain: (domain: DomainUuid) => boolean): boolean {
     const report = this.#meetings.reportOf(key);
     if (report?.domainUuid !== undefined) {
       const { origin: own } = this.#host.whereabouts();
@@ -133,6 +166,8 @@ export class SupplierChoice {
         !isCaller(origin) && report.links.some((link) => link.origin === own && link.state === "domain-mismatch");
       return !isOwnDomain(report.domainUuid) && !isSettled;
     }
+    // Until a site has its first copy, it connects only to its inviter.
+    if (site && !this.#admittedAtMs.has(key)) return false;
     const isNew = this.#host.nowMs() - joinedAtMs < FIRST_REFRESH_MS;
     return isNew && report === undefined && this.#meetings.hasAnswered(key) !== true;
   }

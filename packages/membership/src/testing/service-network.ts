@@ -9,7 +9,7 @@ import type { Meeting } from "../service/conversation.js";
 import type { StoredSightings } from "../service/fleet-view.js";
 import type { MembershipState, Renaming } from "../service/membership-host.js";
 import { MembershipService } from "../service/membership-service.js";
-import { decodeMessage, type Message } from "../service/message.js";
+import { decodeMessage, encodeMessage, type Message } from "../service/message.js";
 import type { LinkReport } from "../service/node-report.js";
 import { SeededChance } from "./seeded-chance.js";
 
@@ -49,7 +49,7 @@ export class ServiceNetwork {
     if (to === undefined) throw new Error("connection refused");
     const key = this.chance.bytes(32);
     const [here, there] = channelPair();
-    const meeting = (channel: typeof here, peer: ServiceNode): Meeting => ({
+    const meeting = (channel: typeof here, self: ServiceNode, peer: ServiceNode): Meeting => ({
       partner: peer.origin,
       traffic: channel.traffic,
       peerCertificate: peer.certificate,
@@ -58,15 +58,25 @@ export class ServiceNetwork {
       send: async (parts) => {
         await this.delay();
         for (const part of parts) this.onMessage(decodeMessage(part), peer, part.length);
-        return channel.send(parts);
+        const [payload] = parts;
+        const sent = self.isReleased && payload ? asReleased(payload) : parts;
+        return sent ? channel.send(sent) : channel.close();
       },
       receive: () => channel.receive(),
       close: (reason) => channel.close(reason),
     });
-    void to.service.accept(meeting(there, from));
-    return meeting(here, to);
+    void to.service.accept(meeting(there, to, from));
+    return meeting(here, from, to);
   }
 }
+
+/** Removes the fields that version 0.4.0 lacks from a message. Returns `undefined` where that version ends the meeting. */
+const asReleased = (payload: Uint8Array): readonly Uint8Array[] | undefined => {
+  const message = decodeMessage(payload);
+  if (message.kind === "summary") return undefined;
+  const later = { continues: false, letsSitesRest: false, spreadsSites: false, takesLargeClusters: false };
+  return [encodeMessage({ ...message, ...later })];
+};
 
 export class ServiceNode {
   service: MembershipService;
@@ -83,8 +93,14 @@ export class ServiceNode {
   /** False if an application sets the node's origin, as `serve` does. */
   hasOwnOrigin = true;
   isDiskFull = false;
+  /** Whether the node sends only what version 0.4.0 sends. */
+  isReleased = false;
   /** For a site, the origin that its replica would report as following. */
   follows: string | undefined;
+  /** For a site, whether its link to the followed node works while that node is reachable. */
+  isLinked = true;
+  /** The origins that this node has connected to, or tried to. */
+  readonly dialled: string[] = [];
   /** The partners as of the last `onChange`. */
   applied: readonly unknown[] = [];
   #starts = 0;
@@ -117,6 +133,7 @@ export class ServiceNode {
         connect: async (origin) => {
           await this.network.delay();
           assertAlive();
+          this.dialled.push(origin);
           return this.network.connect(this, origin);
         },
         keep: async (state) => {
@@ -140,6 +157,10 @@ export class ServiceNode {
         report: () => ({ version: "1", certificateEndsMs: 1, links: this.links, domainUuid: this.domainUuid }),
         ...(this.hasOwnOrigin && { rename: (origin: string) => this.answerAt(origin) }),
         follows: () => this.follows,
+        isLinked: (origin) => this.isLinked && origin === this.follows && this.network.nodes.has(origin),
+        switchTo: async (origin) => {
+          if (this.service.partners([]).members.some((one) => one.origin === origin)) this.follows = origin;
+        },
         announce: async () => ({ server: SERVER, ts: this.network.nowMs }),
         renewCertificate: async () => {
           this.certificate = this.network.chance.bytes(12);

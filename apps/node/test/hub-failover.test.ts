@@ -1,0 +1,120 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Uuid } from "@concordat/crdt";
+import type { InviteAnswer } from "@concordat/daemon";
+import { serve } from "@concordat/daemon/serve";
+import type { EntryJson } from "@concordat/http-api/json";
+import { openReplica, type Replica } from "@concordat/replica";
+import { memoryStorage } from "@concordat/storage";
+import { expect, it, onTestFinished } from "vitest";
+import { eventually } from "./testing/eventually.js";
+import { type TestNode, useProcesses } from "./testing/node.js";
+import { startHeadquarters } from "./testing/sites.js";
+
+useProcesses();
+
+/** `npm run test:long -- fleet` sets this to 1,000. */
+const SITES = Number(process.env.CONCORDAT_FLEET_SITES ?? 10);
+const DEADLINE_MS = 100_000 + 600 * SITES;
+const JOINS_AT_ONCE = 16;
+
+interface Shop {
+  readonly name: string;
+  readonly replica: Replica;
+  /** The UUID of the entry in which the shop counts its sales. */
+  readonly till: Uuid;
+  /** The orders that the shop has acknowledged. */
+  readonly orders: string[];
+}
+
+/** Joins the sites, which share this process, through the hubs in turn. */
+const joinShops = async (hubs: readonly TestNode[]): Promise<readonly Shop[]> => {
+  const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
+  const replicas: Replica[] = [];
+  onTestFinished(async () => {
+    await Promise.all(replicas.map((replica) => replica.close()));
+    await rm(directory, { recursive: true });
+  }, DEADLINE_MS);
+  const shops: Shop[] = [];
+  const left = Array.from({ length: SITES }, (_, at) => at);
+  const work = async (): Promise<void> => {
+    for (let at = left.shift(); at !== undefined; at = left.shift()) {
+      const [name, hub] = [`shop-${at}`, hubs[at % hubs.length] as TestNode];
+      const rights = { name, reads: ["all", name], writes: [name] };
+      const { token } = await hub.ask<InviteAnswer>("POST", "/v1/admin/invitations", rights);
+      const attributes = { sales: { merge: "counter" } } as const;
+      const replica = await openReplica({ storage: memoryStorage(), attributes, switchAfterMs: 1_000 });
+      replicas.push(replica);
+      // A small fleet polls often, so that the test does not wait for the next attempt.
+      replica.adjust({ pollIntervalMs: Math.min(15_000, 100 * SITES) });
+      const { members } = await serve(replica, { directory: join(directory, name) });
+      await members.join(token);
+      shops.push({ name, replica, till: await replica.create({ sales: 0 }), orders: [] });
+    }
+  };
+  await Promise.all(Array.from({ length: JOINS_AT_ONCE }, work));
+  return shops;
+};
+
+const sell = async ({ orders, replica, till }: Shop): Promise<void> => {
+  const { result } = await replica.transact(async (transaction) => {
+    await transaction.modify(till, { sales: { increment: 1 } });
+    return transaction.create({ number: orders.length });
+  });
+  orders.push(result);
+};
+
+const entriesAt = async (hub: TestNode): Promise<readonly EntryJson[]> =>
+  (await hub.export())
+    .split("\n")
+    .filter(Boolean)
+    .map((line) => JSON.parse(line));
+
+const byUuid = (entries: readonly { readonly uuid: string; readonly attributes: object }[]): Record<string, object> =>
+  Object.fromEntries(entries.map(({ uuid, attributes }) => [uuid, attributes]));
+
+it(
+  `${SITES} sites write to two hubs, and lose nothing when one hub is killed`,
+  async () => {
+    const [lost, left] = await startHeadquarters();
+    const tea = await lost.put({ area: "all", price: 480 });
+    await left.put({ title: "salaries" });
+    const shops = await joinShops([lost, left]);
+    const following = ({ origin }: TestNode): number =>
+      shops.filter(({ replica }) => replica.status().site?.follows === origin).length;
+    expect(Math.min(following(lost), following(left))).toBeGreaterThan(SITES / 3);
+    await Promise.all(shops.map(sell));
+
+    // Some writes reach only the hub that is about to be killed, and others are on their way when it dies.
+    await left.pause(lost);
+    await Promise.all(shops.map(sell));
+    const sent = await Promise.all(shops.map(({ replica }) => replica.waitUntilSent({ timeoutMs: DEADLINE_MS })));
+    expect(sent.filter(({ kind }) => kind !== "sent")).toEqual([]);
+    await Promise.all([...shops.map(sell), lost.stop("SIGKILL")]);
+    await Promise.all(shops.map(sell));
+    await left.patch(tea, { price: 520 });
+
+    await eventually(
+      () => following(left),
+      (count) => count === SITES,
+      DEADLINE_MS,
+    );
+    await Promise.all(shops.map(sell));
+    const missing = async (): Promise<readonly string[]> => {
+      const there = byUuid(await entriesAt(left));
+      return shops.flatMap(({ orders }) => orders.filter((uuid) => !(uuid in there))).slice(0, 5);
+    };
+    await eventually(missing, ({ length }) => length === 0, DEADLINE_MS);
+
+    const entries = await entriesAt(left);
+    for (const { name, orders, replica, till } of shops) {
+      const part = byUuid(entries.filter(({ attributes }) => attributes.area === "all" || attributes.area === name));
+      expect(Object.keys(part).sort()).toEqual([tea, till, ...orders].sort());
+      expect(part[till]).toEqual({ area: name, sales: orders.length });
+      await expect.poll(async () => byUuid((await replica.list()).entries), { timeout: DEADLINE_MS }).toEqual(part);
+    }
+    expect((await left.verify()).problems).toEqual([]);
+  },
+  4 * DEADLINE_MS,
+);

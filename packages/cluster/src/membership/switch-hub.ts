@@ -1,0 +1,22 @@
+import type { Replica } from "@concordat/replica";
+import type { Logger } from "../log/logger.js";
+
+/**
+ * Makes a site take a new copy from the full node at `origin`. The site keeps its unsent writes. If the copy fails,
+ * the site stays with its current full node. Never rejects.
+ */
+export const switchHub = async (
+  replica: Replica,
+  origin: string,
+  logger: Logger,
+  signal: AbortSignal,
+): Promise<void> => {
+  const from = replica.status().site?.follows;
+  const failure = await replica.refresh({ from: origin, mayDiscard: false, signal }).then(
+    (outcome) => (outcome.kind === "refreshed" ? undefined : outcome.kind),
+    (error: unknown) => (error instanceof Error ? error.message : String(error)),
+  );
+  if (failure === undefined)
+    logger.info({ event: "hub_changed", origin, from }, `This site now follows ${origin} instead of ${from}.`);
+  else logger.debug({ event: "hub_not_changed", origin }, `This site could not move to ${origin}: ${failure}`);
+};

@@ -1,0 +1,36 @@
+import { FULL_NODES_MAX, MEMBERS_MAX, RELEASED_MEMBERS_MAX, RELEASED_STATEMENTS_MAX } from "./limits.js";
+import { type Member, membersOf } from "./members.js";
+import type { Membership } from "./membership.js";
+import { MembershipError } from "./membership-error.js";
+
+/** A node that is about to join, or that holds an invitation. */
+export interface Addition {
+  readonly isSite: boolean;
+}
+
+/**
+ * Checks that the cluster stays within its limits if all `additions` join. The last one is the node in question, and the
+ * others are open invitations.
+ *
+ * @throws MembershipError `too_many_members`.
+ */
+export const assertRoomFor = (members: readonly Member[], additions: readonly Addition[]): void => {
+  const assertWithin = (what: string, countMax: number, existing: number, added: number): void => {
+    if (existing + added <= countMax) return;
+    const counted = added > 1 ? `: it has ${existing}, and ${added - 1} more with open invitations` : "";
+    const remedy = added > 1 ? ", or revoke invitations" : "";
+    throw new MembershipError(
+      "too_many_members",
+      `The cluster has reached its limit of ${countMax} ${what}${counted}. Remove members that no longer exist${remedy}.`,
+    );
+  };
+  assertWithin("members", MEMBERS_MAX, members.length, additions.length);
+  if (additions.at(-1)?.isSite) return;
+  const fullNodes = members.filter(({ site }) => site === undefined).length;
+  assertWithin("full nodes", FULL_NODES_MAX, fullNodes, additions.filter(({ isSite }) => !isSite).length);
+};
+
+/** Returns whether the cluster is too large for a full node up to version 0.4.0, once `added` more nodes have joined. */
+export const outgrowsReleased = (membership: Membership, added: number): boolean =>
+  membersOf(membership).members.length + added > RELEASED_MEMBERS_MAX ||
+  membership.statements.size + 2 * added > RELEASED_STATEMENTS_MAX;

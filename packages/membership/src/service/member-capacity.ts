@@ -1,0 +1,56 @@
+import { RELEASED_MEMBERS_MAX } from "../limits.js";
+import type { MemberKey } from "../member-key.js";
+import { type Addition, assertRoomFor, outgrowsReleased } from "../member-limits.js";
+import type { Member } from "../members.js";
+import { MembershipError } from "../membership-error.js";
+import type { KeptMembership } from "./kept-membership.js";
+import type { MemberMeetings } from "./member-meetings.js";
+import type { MemberNames } from "./member-names.js";
+
+interface CapacityParts {
+  readonly kept: KeptMembership;
+  readonly meetings: MemberMeetings;
+  readonly names: MemberNames;
+  /** Returns whether a full node runs a version up to 0.4.0, or `undefined` if that is unknown. */
+  readonly isOutdated: (key: MemberKey) => boolean | undefined;
+}
+
+/** Decides whether the cluster can take more members. Only full nodes limit that, because sites do not hear of each other. */
+export class MemberCapacity {
+  readonly #parts: CapacityParts;
+
+  constructor(parts: CapacityParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Checks that every full node can take part once all `additions` have joined.
+   *
+   * @throws MembershipError `too_many_members`, with the nodes to upgrade if those are the reason.
+   */
+  async assertRoomFor(additions: readonly Addition[]): Promise<void> {
+    const { isOutdated, kept, meetings, names } = this.#parts;
+    const membership = kept.state?.membership;
+    if (membership === undefined) return;
+    assertRoomFor(kept.members.members, additions);
+    if (!outgrowsReleased(membership, additions.length)) return;
+    // All full nodes were checked when the cluster grew beyond that size, so one that is offline now is no obstacle.
+    const isChecked = outgrowsReleased(membership, 0);
+    const isInDoubt = ({ key }: Member): boolean => isOutdated(key) ?? !isChecked;
+    // A node may have been upgraded since the last meeting.
+    await meetings.meetAll(kept.others.filter(isInDoubt));
+    const doubted = kept.members.members.filter((one) => !one.site && one.key !== kept.key && isInDoubt(one));
+    if (doubted.length === 0) return;
+    const sentence = (isKnown: boolean, text: (list: string) => string): string[] => {
+      const some = doubted.filter(({ key }) => (isOutdated(key) !== undefined) === isKnown);
+      return some.length === 0 ? [] : [text(some.map(({ key }) => names.nameOf(key)).join(", "))];
+    };
+    const sentences = [
+      `A full node of version 0.4 or older supports at most ${RELEASED_MEMBERS_MAX} members, and fewer if many have been removed. The cluster would outgrow that, counting open invitations.`,
+      ...sentence(true, (list) => `Upgrade ${list}.`),
+      ...sentence(false, (list) => `The version of ${list} is unknown. Bring each of these online, or remove it.`),
+      "Sites do not have to be upgraded.",
+    ];
+    throw new MembershipError("too_many_members", sentences.join(" "));
+  }
+}

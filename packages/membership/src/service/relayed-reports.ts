@@ -1,0 +1,52 @@
+import type { Audience } from "../audience.js";
+import { REPORTED_LINKS_MAX, REPORTS_MAX } from "../limits.js";
+import type { MemberKey } from "../member-key.js";
+import type { NodeReport } from "./node-report.js";
+
+/** The number of site reports that a meeting repeats, so that a full node that has restarted gets them all in time. */
+const REPEATED_MAX = 32;
+
+/** What one full node has been sent. */
+interface Relay {
+  readonly sent: WeakSet<NodeReport>;
+  /** The position at which the next repetition begins. */
+  repeatFrom: number;
+}
+
+/**
+ * Chooses the reports for a meeting. The reports of full nodes are always sent. Those of sites are many, so a peer gets
+ * the new ones and only a few of the others.
+ */
+export class RelayedReports {
+  readonly #relays = new Map<MemberKey, Relay>();
+
+  /** @param all This node's own report, followed by those that it has received. */
+  choose(
+    all: readonly NodeReport[],
+    peer: MemberKey | undefined,
+    audience: Audience,
+    isSite: (key: MemberKey) => boolean,
+  ): readonly NodeReport[] {
+    const visible = all.filter(({ key }) => audience.hearsOf(key));
+    const ofSites = visible.filter(({ key }) => isSite(key));
+    const ofFullNodes = visible.filter(({ key }) => !isSite(key));
+    const room = Math.max(0, REPORTS_MAX - ofFullNodes.length);
+    const due = peer === undefined || audience.site ? ofSites.slice(0, room) : this.#due(peer, ofSites, room);
+    return [...ofFullNodes, ...due].map((report) => ({
+      ...report,
+      links: report.links.filter(({ origin }) => audience.hearsOfName(origin)).slice(0, REPORTED_LINKS_MAX),
+    }));
+  }
+
+  #due(peer: MemberKey, reports: readonly NodeReport[], room: number): readonly NodeReport[] {
+    const relay = this.#relays.get(peer) ?? { sent: new WeakSet(), repeatFrom: 0 };
+    this.#relays.set(peer, relay);
+    const known = reports.filter((report) => relay.sent.has(report));
+    const from = relay.repeatFrom < known.length ? relay.repeatFrom : 0;
+    relay.repeatFrom = from + REPEATED_MAX;
+    const repeated = known.slice(from, from + REPEATED_MAX);
+    const due = [...reports.filter((report) => !relay.sent.has(report)), ...repeated].slice(0, room);
+    for (const report of due) relay.sent.add(report);
+    return due;
+  }
+}
