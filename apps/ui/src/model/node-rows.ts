@@ -42,12 +42,18 @@ export interface NodeState {
   readonly isOnline: boolean | undefined;
 }
 
+/** The node that serves the web UI, and the time on its clock. */
+interface Viewpoint {
+  readonly origin: string | undefined;
+  readonly nowMs: number;
+}
+
 /** Full nodes exchange reports more often than this, so an older report does not show that a node is running. */
 const REPORT_FRESH_MS = 60_000;
 
 /** Returns one row for each node: this node, the other members, and the partners that are not members. */
 export const nodeRows = ({ status, members, at }: Overview): readonly NodeRow[] => {
-  const nowMs = Date.parse(at);
+  const here: Viewpoint = { origin: status.origin, nowMs: Date.parse(at) };
   const all = members?.members ?? [];
   const partners = new Map(status.partners.map((partner) => [partner.origin, partner]));
   const others = all
@@ -57,10 +63,10 @@ export const nodeRows = ({ status, members, at }: Overview): readonly NodeRow[] 
       const origin = [member.origin ?? "", ...(member.formerOrigins ?? [])].find((one) => partners.has(one)) ?? "";
       const partner = partners.get(origin);
       partners.delete(origin);
-      return otherRow(member.origin ?? member.id, member, partner, nowMs);
+      return otherRow(member.origin ?? member.id, member, partner, here);
     });
   const self = all.find(({ isSelf }) => isSelf);
-  const pinned = [...partners.values()].map((partner) => otherRow(partner.origin, undefined, partner, nowMs));
+  const pinned = [...partners.values()].map((partner) => otherRow(partner.origin, undefined, partner, here));
   return [ownRow(status, self), ...others, ...pinned];
 };
 
@@ -94,10 +100,10 @@ const otherRow = (
   name: string,
   member: MemberJson | undefined,
   partner: NodePartnerJson | undefined,
-  nowMs: number,
+  here: Viewpoint,
 ): NodeRow => {
   const { contact, report } = member ?? {};
-  const isOnline = isOnlineNow(name, member, partner, nowMs);
+  const isOnline = isOnlineNow(name, member, partner, here);
   const areas = member?.site ?? partner?.site;
   const seenTimes = [contact?.lastSeenAt, report?.at, partner?.lastPullAt, partner?.lastSuppliedAt];
   return {
@@ -108,7 +114,7 @@ const otherRow = (
     ...stateOf(member, partner, isOnline),
     isOnline,
     lastSeenAt: isOnline ? undefined : latestOf(seenTimes),
-    lagMs: lagOf(freshReport(member, nowMs), partner, isOnline),
+    lagMs: lagOf(freshReport(member, here.nowMs), partner, isOnline),
     version: contact?.version ?? report?.version ?? partner?.peer?.software.replace(/^concordat[/ ]/, ""),
     areas,
     member,
@@ -122,11 +128,12 @@ const isOnlineNow = (
   name: string,
   member: MemberJson | undefined,
   partner: NodePartnerJson | undefined,
-  nowMs: number,
+  { origin, nowMs }: Viewpoint,
 ): boolean | undefined => {
   if (partner?.connected) return true;
-  // A site may be connected to another full node.
-  if (member?.contact) return member.contact.isOnline;
+  // A site may be connected to another full node. If it follows this one, the link notices its absence first.
+  if (member?.contact)
+    return member.contact.isOnline && (member.contact.follows !== origin || partner?.state !== "away");
   if (partner?.state === "unreachable" || partner?.state === "name-not-resolved") return false;
   if (partner?.state === "in-sync" || partner?.state === "catching-up") return true;
   if (member?.answers !== undefined) return member.answers;

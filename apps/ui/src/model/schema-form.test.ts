@@ -13,6 +13,11 @@ it("tells a default of false from no default, and quotes the default of a string
   expect(changedWords({ type: "string" }, { type: "string", default: "5" })).toEqual(['default="5"']);
 });
 
+it("turns the history of an attribute off, and on again", () => {
+  expect(changedWords({}, { history: "false" })).toEqual(["history=false"]);
+  expect(changedWords({ history: "false" }, { history: "" })).toEqual(["history=true"]);
+});
+
 it.each(["price", "product.price", "product.size.eu", ".size.eu"])("splits and joins the name %s", (name) => {
   expect(joinName(splitName(name))).toBe(name);
 });

@@ -25,7 +25,8 @@ export const changedWords = (before: Settings, after: Settings): readonly string
     const value = after[name] ?? "";
     if (value === (before[name] ?? "")) return [];
     if (name === "default") return [defaultWord(value, after)];
-    if (value === "") return [`${name}=false`];
+    // History is the one setting that is on unless it is set.
+    if (value === "") return [`${name}=${name === "history"}`];
     if (name === "uniqueWith" || name === "indexWith")
       return [
         `${name}=${value
@@ -67,6 +68,7 @@ const LABELS = new Map<string, (value: string) => string>([
   ["reference", (kind) => (kind === "true" ? "Reference" : `Refers to ${kind}`)],
   ["belongs", (how) => (how === "cascade" ? "Deleted with its parent" : "Follows its parent")],
   ["default", (value) => `Default: ${value}`],
+  ["history", () => "No history"],
   ["initial", (value) => `Initial: ${value}`],
   ["uniqueWith", (names) => `Unique with ${names.replaceAll(",", ", ")}`],
   ["indexWith", (names) => `Indexed with ${names.replaceAll(",", ", ")}`],

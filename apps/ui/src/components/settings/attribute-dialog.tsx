@@ -155,6 +155,14 @@ export const AttributeDialog = ({ rule, kinds, onClose }: AttributeDialogProps) 
             <TextField label="Indexed together with" hint="Other attributes, in index order." {...field("indexWith")} />
           )}
           {hasKind && <SelectField label="The reference is the parent" choices={PARENTS} {...field("belongs")} />}
+          {overview.status.history && (
+            <CheckField
+              label="No history"
+              hint="Former values are not recorded."
+              value={settings.history === "false"}
+              onValue={(isSet) => field("history").onValue(isSet ? "false" : "")}
+            />
+          )}
         </div>
       </details>
       <div class="outcome-lines" role="alert">
@@ -169,7 +177,7 @@ export const AttributeDialog = ({ rule, kinds, onClose }: AttributeDialogProps) 
   );
 };
 
-const ADVANCED = ["uniqueWith", "indexWith", "initial", "belongs"];
+const ADVANCED = ["uniqueWith", "indexWith", "initial", "belongs", "history"];
 
 /** Drops the settings that only a kind can have, whose fields are hidden for an attribute of every kind. */
 const withoutKindSettings = (settings: Settings): Settings => ({
