@@ -1,0 +1,121 @@
+import { rm } from "node:fs/promises";
+import type { Page } from "playwright-core";
+import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { barriersOn, barriersOnAnyScreen } from "../testing/barriers.js";
+import { hasChromium } from "../testing/chromium.js";
+import { createNode } from "../testing/nodes.js";
+import { openPage, showNode, showSection } from "../testing/page.js";
+import { commandLineOf, unpackProgram } from "../testing/released-program.js";
+import { startShop } from "../testing/sites.js";
+import { type DemoCluster, disagreeOnPrice, startDemoCluster } from "./demo-cluster.js";
+
+/** Opens a route, and waits for a text that shows that its content has loaded. */
+const show = async (page: Page, route: string, text: string | RegExp): Promise<void> => {
+  await page.evaluate(`location.hash = ${JSON.stringify(route)}`);
+  await page.getByRole("main").getByText(text).first().waitFor();
+};
+
+/** Returns the labels of the buttons that do something to the node. */
+const actionsOn = async (page: Page): Promise<string[]> => {
+  const labels = await page.getByRole("main").locator("button:not(.sort), a[download]").allInnerTexts();
+  return [...new Set(labels.map((label) => label.split("\n")[0]?.trim() ?? "").filter(Boolean))];
+};
+
+describe.runIf(hasChromium)("the sections of the web UI", () => {
+  let cluster: DemoCluster;
+
+  beforeAll(async () => {
+    cluster = await startDemoCluster(["basel"]);
+    await disagreeOnPrice(cluster);
+  });
+
+  it("pass the accessibility checks in light and dark mode, on narrow and wide screens", async () => {
+    const page = await openPage(cluster.hq);
+    const found: string[] = [];
+    const check = async (name: string): Promise<void> => {
+      found.push(...(await barriersOnAnyScreen(page)).map((barrier) => `${name}, ${barrier}`));
+    };
+    for (const [route, text] of [
+      ["/overview", "Waiting for a decision"],
+      ["/nodes/~", "Domain UUID"],
+      ["/nodes/basel", "Site settings"],
+      ["/data?kind=product", "Darjeeling"],
+      ["/conflicts", "14.9"],
+      ["/settings/schema", "Refers to product"],
+      ["/settings/backups", /^concordat-.*\.backup$/],
+      ["/settings/tokens", "prometheus"],
+      ["/invitations", "winterthur"],
+      ["/nodes", "This node"],
+    ] as const) {
+      await show(page, route, text);
+      await check(route);
+    }
+    await page.getByRole("button", { name: "Invite a node…" }).click();
+    await page.getByText("More options").click();
+    await check("the invitation form");
+    expect(found).toEqual([]);
+  });
+
+  it("explain what is missing on a new node", async () => {
+    const node = await createNode();
+    await node.start();
+    const page = await openPage(node);
+    for (const [route, text] of [
+      ["/overview", "This node does not replicate yet"],
+      ["/nodes", "No other nodes yet"],
+      ["/invitations", "No open invitations"],
+      ["/settings/schema", "The schema is empty"],
+      ["/settings/tokens", "No API tokens"],
+    ] as const) {
+      await show(page, route, text);
+      expect(await barriersOn(page), route).toEqual([]);
+    }
+  });
+
+  it("offer no action on a site that the site would reject", async () => {
+    const page = await openPage(cluster.shops[0] ?? cluster.hq);
+    await show(page, "/nodes", "To invite or remove nodes, use an administrator");
+    expect(await actionsOn(page)).toEqual([]);
+    await showNode(page, cluster.hq);
+    expect(await actionsOn(page)).toEqual(["Pause…", "Replace the data on basel…"]);
+    await show(page, "/settings/schema", "Change it on a full node");
+    expect(await actionsOn(page)).toEqual([]);
+    await show(page, "/settings/tokens", "No API tokens");
+    await page.getByRole("button", { name: "Create token…" }).click();
+    expect(await page.getByRole("dialog").getByRole("checkbox").count()).toBe(0);
+  });
+
+  it("offer no action at all in read-only mode", async () => {
+    const page = await openPage(cluster.hq, "--read-only");
+    for (const [route, text] of [
+      ["/nodes/~", "Domain UUID"],
+      ["/nodes/basel", "Site settings"],
+      ["/invitations", "winterthur"],
+      ["/settings/schema", "Refers to product"],
+      ["/settings/backups", /^concordat-.*\.backup$/],
+      ["/settings/tokens", "prometheus"],
+    ] as const) {
+      await show(page, route, text);
+      expect(await actionsOn(page), route).toEqual([]);
+    }
+  });
+
+  it("offer only what a daemon of version 0.4.0 can do", async () => {
+    const [hub, program] = await Promise.all([createNode(), unpackProgram("700e82c")]);
+    onTestFinished(() => rm(program, { recursive: true }));
+    hub.program = commandLineOf(program);
+    await hub.start();
+    const shop = await startShop(hub, "zug");
+    const page = await openPage(hub);
+    await showSection(page, "Nodes");
+    await page.getByRole("row", { name: /^zug Site Online/ }).waitFor();
+    await shop.stop();
+    await page.getByRole("row", { name: /^zug Site Offline/ }).waitFor();
+    await showNode(page, shop);
+    expect(await actionsOn(page)).toEqual(["Pause…", "Remove…"]);
+    await show(page, "/settings/backups", "The running daemon is too old");
+    expect(await actionsOn(page)).toEqual(["Download a new backup"]);
+    await show(page, "/settings/tokens", "concordat token list");
+    expect(await actionsOn(page)).toEqual([]);
+  });
+});
