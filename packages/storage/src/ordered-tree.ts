@@ -99,8 +99,15 @@ const holds = (keys: readonly Bytes[], at: number, key: Bytes): boolean => {
 };
 
 const childFor = (branch: Branch, key: Bytes): number => {
-  const at = countBefore(branch.keys, key);
-  return holds(branch.keys, at, key) ? at : Math.max(at - 1, 0);
+  // Find the last child whose least key is at most `key`. The first child also takes all smaller keys.
+  let low = 0;
+  let high = branch.keys.length - 1;
+  while (low < high) {
+    const middle = (low + high + 1) >>> 1;
+    if (compare(branch.keys[middle] as Bytes, key) <= 0) low = middle;
+    else high = middle - 1;
+  }
+  return low;
 };
 
 const lookUp = (node: Node | undefined, key: Bytes): Bytes | undefined => {
@@ -134,15 +141,21 @@ const least = (node: Node): Bytes => node.keys[0] ?? "";
 const put = (node: Node, key: Bytes, value: Bytes, edit: Edit): Node | undefined => {
   if (isBranch(node)) return putInBranch(node, key, value, edit);
   const at = countBefore(node.keys, key);
-  const replaced = holds(node.keys, at, key) ? 1 : 0;
-  node.keys.splice(at, replaced, key);
-  node.values.splice(at, replaced, value);
+  if (!holds(node.keys, at, key)) {
+    // Unlike `splice`, this allocates no array for the result.
+    for (let from = node.keys.length - 1; from >= at; from -= 1) {
+      node.keys[from + 1] = node.keys[from] as Bytes;
+      node.values[from + 1] = node.values[from] as Bytes;
+    }
+  }
+  node.keys[at] = key;
+  node.values[at] = value;
   return split(node, edit);
 };
 
 const putInBranch = (branch: Branch, key: Bytes, value: Bytes, edit: Edit): Node | undefined => {
   const at = childFor(branch, key);
-  if (compare(key, least(branch)) < 0) branch.keys[0] = key;
+  if (at === 0 && compare(key, least(branch)) < 0) branch.keys[0] = key;
   const child = ownedChild(branch, at, edit);
   const right = child && put(child, key, value, edit);
   if (right === undefined) return undefined;

@@ -1,12 +1,21 @@
 let lastBytes: Uint8Array = new Uint8Array(0);
-let lastView = new DataView(lastBytes.buffer);
+let lastView: DataView = new DataView(lastBytes.buffer);
+let otherBytes = lastBytes;
+let otherView = lastView;
 
-/** Returns a `DataView` of `bytes`. The last view is cached, because consecutive entries usually share a buffer. */
-export const viewOf = (bytes: Uint8Array): DataView => {
-  if (bytes === lastBytes) return lastView;
+/**
+ * Returns a `DataView` of `bytes`. The last two views are cached, because consecutive entries usually share a buffer,
+ * and a merge alternates between two records.
+ */
+export const viewOf = (bytes: Uint8Array): DataView => (bytes === lastBytes ? lastView : switchView(bytes));
+
+const switchView = (bytes: Uint8Array): DataView => {
+  const view = bytes === otherBytes ? otherView : new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  otherBytes = lastBytes;
+  otherView = lastView;
   lastBytes = bytes;
-  lastView = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  return lastView;
+  lastView = view;
+  return view;
 };
 
 /** Returns whether two byte ranges are equal, comparing four bytes at a time. `length` must be at least 4. */
