@@ -1,6 +1,7 @@
 import { UUID_BYTES } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
 import type { Snapshot, UseValue } from "@concordat/storage";
+import type { Entry } from "../../api/entry.js";
 import type { EntryKind } from "../../api/entry-kinds.js";
 import type { Constraints } from "../../database/constraint-index.js";
 import type { Database } from "../../database/database.js";
@@ -20,18 +21,22 @@ import { CLAIM_BYTES } from "../../schema/constraint/unique-index.js";
 import { unmaskedView } from "../read/entry-reader.js";
 import { countIn, hasOneValue, membersKey, orderedRows, rowsNamed } from "./candidates.js";
 import type { Group } from "./group-totals.js";
-import { isMetByNone, isMetByPlaceholder } from "./matching.js";
+import { isMetByNone, isMetByPlaceholder, placeInResult } from "./matching.js";
 import type { ParsedQuery } from "./parsed-query.js";
 import type { ParsedCondition } from "./parsed-where.js";
 import type { QueryContext } from "./query-context.js";
-import { type MatchPage, matchesIn } from "./run-query.js";
+import type { MatchPage } from "./run-query.js";
 import { scanMatches } from "./scan-matches.js";
 
 /**
  * The fast path for the most common query, a lookup of one value, which takes two direct reads. Returns `undefined` if
- * several entries have the value, or if the query needs the general path.
+ * several entries have the value, or if the query needs the general path. It returns a promise only if the store lets
+ * other work run first.
  */
-export const onlyMatch = async (database: Database, query: ParsedQuery): Promise<MatchPage | undefined> => {
+export const onlyMatch = (
+  database: Database,
+  query: ParsedQuery,
+): MatchPage | undefined | Promise<MatchPage | undefined> => {
   const { conditions, of, orderBy, after } = query;
   const [condition] = conditions;
   const { store, index } = database;
@@ -40,10 +45,18 @@ export const onlyMatch = async (database: Database, query: ParsedQuery): Promise
   if (!store.readNow || !isAsStored || !isOne) return undefined;
   const key = onlyKey(database, of, condition);
   if (key === NOBODY) return { matches: [], reached: undefined };
-  // The store returns a promise when other work is waiting. Taking the general path lets that work run first.
-  if (!(key instanceof Uint8Array)) return undefined;
-  const found = await store.readNow(key, (buffer, length) => unmaskedView(database, buffer, length, undefined, of));
-  return { matches: matchesIn([found], query), reached: undefined };
+  // Once other work has run, the key may be outdated.
+  if (!(key instanceof Uint8Array)) return key?.then(() => undefined);
+  const found = store.readNow(key, (buffer, length) => unmaskedView(database, buffer, length, undefined, of));
+  return found instanceof Promise ? found.then((entry) => pageOfOne(entry, query)) : pageOfOne(found, query);
+};
+
+const pageOfOne = (entry: Entry | undefined, query: ParsedQuery): MatchPage => {
+  const place = entry && placeInResult(entry, query);
+  return {
+    matches: entry && place && (!query.filter || query.filter(entry)) ? [{ entry, place }] : [],
+    reached: undefined,
+  };
 };
 
 /** Returns the key of the only entry that has a value, or `NOBODY` if no entry has it. */
