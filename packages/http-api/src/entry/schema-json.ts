@@ -22,6 +22,9 @@ const rulesToJson = ({ merge = "register", type, ...rules }: AttributeSchema): A
   merge: typeof merge === "string" ? merge : merge.name,
   ...(typeof type === "string" && { type }),
   ...Object.fromEntries(RULES.filter((rule) => rules[rule] === true).map((rule) => [rule, true])),
+  ...(rules.belongs && { belongs: true }),
+  ...(rules.history === false && { history: false }),
+  ...(rules.initial !== undefined && { initial: rules.initial }),
 });
 
 const RULES = ["unique", "reference", "index", "ordered", "required"] as const;

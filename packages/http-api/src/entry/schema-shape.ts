@@ -14,6 +14,11 @@ const attributeRulesShape = shape({
   index: rule,
   ordered: rule,
   required: rule,
+  belongs: v.exactOptional(
+    v.pipe(v.boolean(), v.description("Whether the entry is always in the area of the entry that it refers to.")),
+  ),
+  history: v.exactOptional(v.pipe(v.boolean(), v.description("False if the history does not record the attribute."))),
+  initial: v.exactOptional(v.pipe(v.string(), v.description("The value that a new entry gets unless it has one."))),
 });
 
 export const schemaShape = shape({
