@@ -250,6 +250,9 @@ importers:
       '@concordat/http-api':
         specifier: workspace:*
         version: link:../../packages/http-api
+      '@concordat/import':
+        specifier: workspace:*
+        version: link:../../packages/import
       '@concordat/replica':
         specifier: workspace:*
         version: link:../../packages/replica

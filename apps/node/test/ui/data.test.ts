@@ -192,7 +192,7 @@ describe.runIf(hasChromium)("the data browser", () => {
     const card = page.getByRole("article", { name: "overwrite conflict on name" });
     await card.getByText("by a").waitFor();
     expect(await barriersOn(page)).toEqual([]);
-    await card.getByRole("button", { name: "Keep the loser" }).click();
+    await card.getByRole("button", { name: "Use by a" }).click();
     await card.waitFor({ state: "detached" });
     await heading(page, "by a");
     const partner = b;

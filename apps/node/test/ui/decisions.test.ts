@@ -1,6 +1,7 @@
 import { connect, inspect, memoryStorage, openReplica, type Replica, type Uuid } from "@concordat/concordat";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
+import { barriersOnAnyScreen } from "../testing/barriers.js";
 import { hasChromium, launchChromium } from "../testing/chromium.js";
 
 describe.runIf(hasChromium)("conflicts in the web UI", () => {
@@ -19,7 +20,7 @@ describe.runIf(hasChromium)("conflicts in the web UI", () => {
     prepare: (here: Replica) => Promise<void>,
     apart: (here: Replica, there: Replica) => Promise<void>,
   ) => {
-    const attributes = { product: { reference: true } };
+    const attributes = { product: { reference: true }, sku: { unique: true } };
     const [here, there] = await Promise.all([
       openReplica({ storage: memoryStorage(), attributes }),
       openReplica({ storage: memoryStorage(), attributes }),
@@ -68,6 +69,27 @@ describe.runIf(hasChromium)("conflicts in the web UI", () => {
     expect(texts.toSorted()).toEqual(["A cup of white tea", "A large cup of green tea"]);
   });
 
+  it("names and links both entries that have the same unique value", async () => {
+    let box = "" as Uuid;
+    const { here, page } = await openShop(
+      async (replica) => {
+        await replica.create({ kind: "product", name: "Assam", sku: "T-1000" });
+      },
+      async (one, other) => {
+        await one.create({ kind: "product", name: "Winter Punch", sku: "T-2000" });
+        box = await other.create({ kind: "product", name: "Gift Box", sku: "T-2000" });
+      },
+    );
+    await page.getByRole("link", { name: "Conflicts 1" }).click();
+    const heading = page.getByRole("heading", { name: "sku of Winter Punch, Gift Box" });
+    expect(await heading.getByRole("link", { name: "Gift Box" }).getAttribute("href")).toBe(`#/entry/${box}`);
+    await page.getByRole("button", { name: "Keep T-2000 on Winter Punch" }).waitFor();
+    expect(await barriersOnAnyScreen(page)).toEqual([]);
+    await page.getByRole("button", { name: "Move T-2000 to Gift Box" }).click();
+    await page.getByText("There are no conflicts").waitFor();
+    expect((await here.get(box))?.attributes.sku).toBe("T-2000");
+  });
+
   /** Opens a shop in which twelve orders refer to a product that was deleted concurrently. */
   const openWithoutTea = async () => {
     let tea = "" as Uuid;
@@ -91,7 +113,7 @@ describe.runIf(hasChromium)("conflicts in the web UI", () => {
     const { here, there, page, tea } = await openWithoutTea();
     for (const price of [4.5, 5]) {
       await page.getByRole("article").press("2");
-      await page.getByRole("link", { name: "Conflicts 0" }).waitFor();
+      await page.getByRole("link", { name: "Conflicts", exact: true }).waitFor();
       await there.waitFor(here.token());
       expect((await there.get(tea))?.attributes).toEqual({ kind: "product", name: "Assam", price });
       await there.modify(tea, { price: 5 });
@@ -113,12 +135,12 @@ describe.runIf(hasChromium)("conflicts in the web UI", () => {
     await page.goto((await inspect(here)).url);
     await page.getByRole("link", { name: "Conflicts 1" }).click();
     await page.getByText("has been purged or has not been replicated yet, but 12 orders refer to it.").waitFor();
-    expect(await page.getByRole("button", { name: "Restore the entry" }).count()).toBe(0);
+    expect(await page.getByRole("button", { name: /^Restore/ }).count()).toBe(0);
     await page.getByRole("button", { name: "Recreate the entry" }).click();
     await page.getByRole("heading", { level: 1, name: "New product" }).waitFor();
     await page.getByRole("textbox", { name: "name" }).fill("Assam again");
     await page.getByRole("button", { name: "Create", exact: true }).click();
-    await page.getByRole("link", { name: "Conflicts 0" }).waitFor();
+    await page.getByRole("link", { name: "Conflicts", exact: true }).waitFor();
     expect((await here.get(tea))?.attributes).toEqual({ kind: "product", name: "Assam again" });
     await here.delete(tea);
     await page.getByRole("link", { name: /^order/ }).click();
@@ -131,8 +153,8 @@ describe.runIf(hasChromium)("conflicts in the web UI", () => {
     await cell.getByRole("link", { name: "Cup" }).waitFor();
     await page.getByRole("link", { name: "Conflicts 1" }).click();
     await page.getByText("Assam again was deleted, but 11 orders refer to it.").waitFor();
-    await page.getByRole("button", { name: "Remove the reference" }).click();
-    await page.getByRole("link", { name: "Conflicts 0" }).waitFor();
+    await page.getByRole("button", { name: "Remove the references" }).click();
+    await page.getByRole("link", { name: "Conflicts", exact: true }).waitFor();
     expect((await here.conflicts()).conflicts).toEqual([]);
   });
 });

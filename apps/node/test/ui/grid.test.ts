@@ -136,7 +136,8 @@ describe.runIf(hasChromium)("the editable table", () => {
     await page.getByRole("link", { name: "sum" }).click();
     await expect.poll(() => page.getByRole("rowheader").allInnerTexts()).toEqual(["Second", "First"]);
     await page.getByRole("button", { name: "Filter by note" }).click();
-    await page.getByRole("button", { name: "Has no value" }).click();
+    await page.getByRole("combobox", { name: "Comparison" }).selectOption("has no value");
+    await page.getByRole("button", { name: "Apply filter" }).click();
     await expect.poll(() => page.getByRole("rowheader").allInnerTexts()).toEqual(["Second"]);
   });
 
@@ -150,11 +151,11 @@ describe.runIf(hasChromium)("the editable table", () => {
     await page.getByRole("combobox", { name: "Attribute" }).selectOption("price");
     const value = page.getByRole("textbox", { name: "New value" });
     await value.fill("7.50 each");
-    await page.getByRole("button", { name: "Apply to all" }).click();
+    await page.getByRole("button", { name: "Replace price in 2 entries" }).click();
     await page.getByText("Failed: Enter a number").waitFor();
     expect(await value.inputValue()).toBe("7.50 each");
     await value.fill("7.50");
-    await page.getByRole("button", { name: "Apply to all" }).click();
+    await page.getByRole("button", { name: "Replace price in 2 entries" }).click();
     await page.getByText("Changed price of 2 entries").waitFor();
     expect(await replica.count({ price: 7.5 })).toBe(2);
     const [download] = await Promise.all([

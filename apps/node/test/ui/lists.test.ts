@@ -50,15 +50,14 @@ describe.runIf(hasChromium)("entry lists in the web UI", () => {
       .toEqual([]);
   });
 
-  it("shows a sort arrow only if the rows are actually sorted", async () => {
+  it("keeps the sort order when a filter is added", async () => {
     const page = await openGroups("&sort=total");
-    expect(await page.locator("th[aria-sort]").count()).toBe(0);
     await page.getByRole("combobox", { name: "Search" }).fill("total lt 20");
     await page.keyboard.press("Enter");
+    await expect
+      .poll(() => page.locator('td[data-label="total"]').allInnerTexts())
+      .toEqual(Array.from({ length: 20 }, (_, at) => `${at}`));
     await page.locator('th[aria-sort="ascending"]').getByText("total").waitFor();
-    expect(await page.locator('td[data-label="total"]').allInnerTexts()).toEqual(
-      Array.from({ length: 20 }, (_, at) => `${at}`),
-    );
   });
 
   it("restores the scroll position and focus after navigating back", async () => {

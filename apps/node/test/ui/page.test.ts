@@ -139,7 +139,7 @@ describe.runIf(hasChromium)("the sections Overview, Nodes and Settings", () => {
     await card.focus();
     await page.keyboard.press("2");
     await card.waitFor({ state: "detached" });
-    await said(/Resolved the overwrite conflict on title .*: keep the loser\./);
+    await said("Resolved a conflict: Use by a.");
     await said("There are no conflicts");
     await expect.poll(() => sectionLink(page, "Conflicts").textContent()).toBe("Conflicts ");
     await converge(a, b);

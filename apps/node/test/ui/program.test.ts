@@ -51,7 +51,7 @@ describe.runIf(hasChromium)("the web UI for an embedded replica", () => {
 
     const ui = await startUi({ directory: folder }, "./data", "--no-open");
     const page = await open(ui.url);
-    expect(await page.getByRole("link", { name: "Node" }).count()).toBe(0);
+    expect(await page.getByRole("link", { name: "Nodes" }).count()).toBe(0);
     await page.getByRole("link", { name: "product 2" }).click();
     await page.getByRole("link", { name: "price" }).click();
     await page.getByRole("row").nth(1).getByText("C1").waitFor();

@@ -71,7 +71,7 @@ describe.runIf(hasChromium)("screen reader support", () => {
       await page.getByRole("columnheader", { name, exact: true }).waitFor();
     await page.getByRole("rowheader", { name: "Assam", exact: true }).getByRole("link").focus();
     await page.keyboard.press("Tab");
-    expect(await focused()).toBe("DisclosureTriangle Export");
+    expect(await page.locator("table:focus-within").count()).toBe(0);
   });
 
   it("announces the user's writes, undos, errors and search results, but not other people's writes", async () => {

@@ -1,12 +1,10 @@
 import type { ComponentChildren } from "preact";
-import { ActionDialog, type ActionOutcome } from "./action-dialog.js";
+import { ActionDialog, type ActionDialogProps, type ActionOutcome } from "./action-dialog.js";
 import { DialogButton, type DialogButtonProps } from "./dialog-button.js";
 
-export interface ActionButtonProps extends Omit<DialogButtonProps, "children"> {
-  readonly title: string;
-  readonly command?: string | undefined;
-  /** The text of the button that confirms the action. */
-  readonly action: string;
+export interface ActionButtonProps
+  extends Omit<DialogButtonProps, "children">,
+    Pick<ActionDialogProps, "title" | "command" | "action" | "isForm" | "isWide"> {
   /** Whether the action deletes data or cannot be undone. */
   readonly isDangerous?: boolean;
   /** Performs the action, and may resolve with sentences to display. Without any, the dialog closes. */
@@ -18,7 +16,18 @@ export interface ActionButtonProps extends Omit<DialogButtonProps, "children"> {
 
 /** Renders a button that asks for confirmation, shows the equivalent command, and reports the result. */
 export const ActionButton = (props: ActionButtonProps) => {
-  const { title, command, action, isDangerous = false, run, onDone, children, ...button } = props;
+  const {
+    title,
+    command,
+    action,
+    isDangerous = false,
+    isForm = false,
+    isWide = false,
+    run,
+    onDone,
+    children,
+    ...button
+  } = props;
   const perform = async (): Promise<ActionOutcome> => {
     const lines = (await run().finally(onDone)) ?? [];
     return lines.length === 0 ? "close" : { result: lines.map((line) => <p key={line}>{line}</p>) };
@@ -26,7 +35,7 @@ export const ActionButton = (props: ActionButtonProps) => {
   return (
     <DialogButton {...button}>
       {(close) => (
-        <ActionDialog {...{ title, command, action, isDangerous }} run={perform} onClose={close}>
+        <ActionDialog {...{ title, command, action, isDangerous, isForm, isWide }} run={perform} onClose={close}>
           {children}
         </ActionDialog>
       )}

@@ -7,9 +7,10 @@ import { useShell } from "./shell-context.js";
 /** What happens after an action: the dialog closes, stays open for another attempt, or shows a result. */
 export type ActionOutcome = "close" | "stay" | { readonly title?: string; readonly result: ComponentChildren };
 
-export interface ActionDialogProps extends Pick<DialogProps, "title" | "command" | "isDangerous" | "isForm"> {
-  /** The label of the button that runs the action. */
-  readonly action: string;
+export interface ActionDialogProps
+  extends Pick<DialogProps, "title" | "command" | "isDangerous" | "isForm" | "isWide"> {
+  /** The label of the button that runs the action, or `undefined` while there is nothing to run. */
+  readonly action: string | undefined;
   /** Performs the action. If it rejects, the dialog shows the error and keeps the user's input. */
   readonly run: () => Promise<ActionOutcome>;
   readonly onClose: () => void;

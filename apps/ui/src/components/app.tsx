@@ -58,16 +58,7 @@ export const App = ({ daemon }: { readonly daemon: Daemon }) => {
               {isClusterRoute(route) ? (
                 <ClusterPage route={route} view={view} decisions={decisions} refresh={refresh} />
               ) : (
-                <DataPage
-                  daemon={daemon}
-                  api={httpData}
-                  feed={databaseFeed}
-                  acts={acts}
-                  decisions={decisions}
-                  onTitle={setShown}
-                  overview={overview}
-                  route={route}
-                />
+                <DataPage api={httpData} feed={databaseFeed} acts={acts} decisions={decisions} route={route} />
               )}
             </div>
           </div>

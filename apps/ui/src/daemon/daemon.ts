@@ -26,7 +26,6 @@ export type MemberAct = "approve" | "promote" | "remove" | "retire";
  */
 export interface Daemon {
   overview(signal: AbortSignal): Promise<Overview>;
-  settle(id: string, body: object): Promise<void>;
   reload(options: { readonly dryRun: boolean }): Promise<ReloadAnswer>;
   renewCertificate(): Promise<RenewalAnswer>;
   pause(origin: string): Promise<void>;
@@ -52,9 +51,6 @@ export interface Daemon {
 
 export const httpDaemon: Daemon = {
   overview: (signal) => json("api/overview", { signal }),
-  settle: async (id, body) => {
-    await json(`api/v1/conflicts/${encodeURIComponent(id)}/resolve`, post(body));
-  },
   reload: ({ dryRun }) => json(`api/reload?dry-run=${dryRun}`, post()),
   renewCertificate: () => json("api/v1/admin/renew-certificate", post({ now: false })),
   pause: async (origin) => {

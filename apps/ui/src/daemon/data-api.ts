@@ -1,4 +1,13 @@
-import type { ConflictPageJson, EntryJson, KindPageJson, SchemaJson } from "@concordat/http-api/json";
+import type {
+  ConflictPageJson,
+  DeletedPageJson,
+  EntryJson,
+  HistoryPageJson,
+  KindPageJson,
+  RevertOutcomeJson,
+  SchemaJson,
+} from "@concordat/http-api/json";
+import type { RevertFilter } from "../model/data/transaction-text.js";
 import { answer, json, post } from "./request.js";
 
 /**
@@ -14,7 +23,7 @@ export interface ListQuery {
   readonly kind?: string | undefined;
   readonly search?: string | undefined;
   readonly filter?: string | undefined;
-  /** The name of an ordered attribute. A leading minus sign sorts in descending order. */
+  /** The name of an attribute. A leading minus sign sorts in descending order. Entries without it come last. */
   readonly sort?: string | undefined;
   readonly cursor?: string | undefined;
   readonly limit: number;
@@ -26,33 +35,78 @@ export interface EntryPage {
   readonly searched?: number;
 }
 
+export interface HistoryQuery {
+  readonly entry?: string | undefined;
+  readonly by?: string | undefined;
+  readonly since?: string | undefined;
+  readonly cursor?: string | undefined;
+  readonly limit: number;
+}
+
 /** The client for the data API. Each method rejects with a `DaemonProblem`, or with the abort reason of its signal. */
 export interface DataApi {
   schema(signal: AbortSignal): Promise<SchemaJson>;
   kinds(cursor: string | undefined, signal: AbortSignal): Promise<KindPageJson>;
   list(query: ListQuery, signal: AbortSignal): Promise<EntryPage>;
-  /** Fetches up to 200 entries by UUID. Entries that do not exist are omitted. */
-  entries(uuids: readonly string[], signal: AbortSignal): Promise<EntryPage>;
+  /** Fetches entries by UUID. Entries that do not exist are omitted. */
+  entries(uuids: readonly string[], signal?: AbortSignal): Promise<EntryPage>;
   entry(uuid: string, signal?: AbortSignal): Promise<ReadEntry>;
   /** Fetches the first 1,000 conflicts. */
   conflicts(signal: AbortSignal): Promise<ConflictPageJson>;
   conflictsOf(uuid: string, signal: AbortSignal): Promise<ConflictPageJson>;
-  /** Applies the operations atomically. */
-  transact(operations: readonly object[]): Promise<void>;
+  /** Applies the operations atomically. Resolves to the ID of the transaction, if the history has recorded it. */
+  transact(operations: readonly object[]): Promise<string | undefined>;
+  /** Resolves a conflict, or all conflicts of a cause. Resolves to the same ID as `transact`. */
+  resolve(id: string, resolution: object): Promise<string | undefined>;
+  /** Lists transactions, each with the change to its first entry. */
+  history(query: HistoryQuery, signal: AbortSignal): Promise<HistoryPageJson>;
+  /** Fetches one transaction with the changes to its first 200 entries. */
+  transaction(id: string, signal?: AbortSignal): Promise<HistoryPageJson>;
+  deleted(query: Omit<HistoryQuery, "entry">, signal: AbortSignal): Promise<DeletedPageJson>;
+  revert(filter: RevertFilter, options: { readonly isPlan: boolean }): Promise<RevertOutcomeJson>;
 }
 
 export const httpData: DataApi = {
   schema: (signal) => json("api/v1/schema", { signal }),
   kinds: (cursor, signal) => json(`api/v1/kinds${queryOf({ cursor })}`, { signal }),
-  list: ({ limit, ...query }, signal) => json(`api/v1/entries${queryOf({ ...query, limit: `${limit}` })}`, { signal }),
-  entries: (uuids, signal) => json(`api/v1/entries${queryOf({ uuids: uuids.join() })}`, { signal }),
+  list: ({ limit, ...query }, signal) => {
+    const read = (missing?: string): Promise<EntryPage> =>
+      json(`api/v1/entries${queryOf({ ...query, missing, limit: `${limit}` })}`, { signal });
+    if (query.sort === undefined) return read();
+    // A daemon of version 0.4.0 rejects the parameter, and omits the entries without a value.
+    return read("last").catch((error: unknown) => (Object(error).status === 400 ? read() : Promise.reject(error)));
+  },
+  entries: async (uuids, signal) => {
+    const entries: EntryJson[] = [];
+    for (let at = 0; at < uuids.length; at += UUIDS_MAX) {
+      const query = queryOf({ uuids: uuids.slice(at, at + UUIDS_MAX).join() });
+      entries.push(...(await json<EntryPage>(`api/v1/entries${query}`, signal ? { signal } : {})).entries);
+    }
+    return { entries };
+  },
   entry: (uuid, signal) => readEntry(pathOf(uuid), signal ? { signal } : {}),
   conflicts: (signal) => json("api/v1/conflicts?limit=1000", { signal }),
   conflictsOf: (uuid, signal) => json(`api/v1/conflicts${queryOf({ uuid })}`, { signal }),
-  transact: async (operations) => {
-    await answer("api/v1/transactions", post({ operations }));
-  },
+  transact: (operations) => write("api/v1/transactions", { operations }),
+  resolve: (id, resolution) => write(`api/v1/conflicts/${encodeURIComponent(id)}/resolve`, resolution),
+  history: ({ limit, ...query }, signal) =>
+    json(`api/v1/history${queryOf({ ...query, limit: `${limit}`, entries: "1" })}`, { signal }),
+  transaction: (id, signal) =>
+    json(`api/v1/history${queryOf({ transactions: id, entries: "200" })}`, signal ? { signal } : {}),
+  deleted: ({ limit, ...query }, signal) =>
+    json(`api/v1/history/deleted${queryOf({ ...query, limit: `${limit}` })}`, { signal }),
+  revert: ({ transactions, by, since }, { isPlan }) =>
+    json("api/v1/reverts", post({ transactions, by, since, dryRun: isPlan, entries: REVERTED_SHOWN })),
 };
+
+/** The maximum number of UUIDs in one request. */
+const UUIDS_MAX = 200;
+
+/** The number of entries that the preview of a revert lists. */
+const REVERTED_SHOWN = 20;
+
+const write = async (path: string, body: object): Promise<string | undefined> =>
+  (await json<{ readonly transactionId?: string }>(path, post(body))).transactionId;
 
 /** Returns the URL for downloading the matching entries as a file. */
 export const fileAddress = (

@@ -1,6 +1,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { type DoneAct, type DoneActs, withAct } from "../model/data/done-acts.js";
+import { type DoneAct, type DoneActs, PartlyDone, storedActs, withAct } from "../model/data/done-acts.js";
 import { type EntryChange, reversed } from "../model/data/entry-change.js";
+import { formatEntries } from "../model/quantity.js";
 import { withStop } from "../model/sentence.js";
 import type { ChangeFeed } from "./change-feed.js";
 import { DaemonProblem } from "./daemon-problem.js";
@@ -15,7 +16,8 @@ export interface Acts {
   readonly last: DoneAct | undefined;
   /** A message that describes the result of the last undo. */
   readonly note: string | undefined;
-  perform(write: () => Promise<DoneAct>): Promise<DoneAct>;
+  /** Runs a write. The write resolves to `undefined` if it cannot be undone. */
+  perform(write: () => Promise<DoneAct | undefined>): Promise<void>;
   /** Undoes the last action. Resolves to that action, or to `undefined` if nothing was undone. */
   undo(): Promise<DoneAct | undefined>;
   dismiss(): void;
@@ -29,58 +31,85 @@ const enqueue = <T>(work: () => Promise<T>): Promise<T> => {
   return done;
 };
 
-/** Tracks the user's actions for undo. The latest action is dropped from the history if someone else overwrites it. */
+/** The key in the tab's session storage. It includes the path, because another node may use the same port later. */
+const STORED = `undo ${location.pathname}`;
+
+/** A larger action is not announced entry by entry, and is not watched for changes by others. */
+const TOLD_MAX = 200;
+
+const CHANGED = "someone else has changed the data in the meantime";
+
+/**
+ * Tracks the user's actions for undo. An action that the history has recorded is undone by a revert, even after a
+ * reload. Any other action is dropped if someone else overwrites it.
+ */
 export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
-  const [acts, setActs] = useState<DoneActs>([]);
+  const [acts, setActs] = useState<DoneActs>(() => JSON.parse(sessionStorage.getItem(STORED) ?? "[]"));
   const [note, setNote] = useState<string | undefined>();
   const last = acts.at(-1);
   const newest = useRef(acts);
   const keep = (kept: DoneActs): void => {
     newest.current = kept;
     setActs(kept);
+    sessionStorage.setItem(STORED, storedActs(kept));
   };
   const forget = (act: DoneAct): void => keep(newest.current.filter((one) => one !== act));
   useEffect(() => {
-    if (last === undefined) return;
-    const uuids = last.changes.map(({ uuid }) => uuid);
+    if (last?.undoing.kind !== "write-back" || last.changes.length > TOLD_MAX) return;
+    const { holds } = last.undoing;
     return feed.listen(async (changed, own) => {
-      if (own || changed === undefined || !uuids.includes(changed)) return;
+      const change = last.changes.find(({ uuid }) => uuid === changed);
+      if (own || change === undefined) return;
       // Wait for pending writes, because the feed can report this page's next write before its response arrives.
       await queue;
       const before = queue;
-      const read = await api.entries(uuids, new AbortController().signal).catch(() => undefined);
+      const read = await api.entries([change.uuid]).catch(() => undefined);
       if (read === undefined || queue !== before || newest.current.at(-1) !== last) return;
-      if (!last.holds(new Map(read.entries.map((entry) => [entry.uuid, entry])))) forget(last);
+      if (!holds(change, read.entries[0])) forget(last);
     });
   }, [api, feed, last]);
   const tell = (changes: readonly EntryChange[]): void => {
-    for (const change of changes) feed.tell(change.uuid, change);
+    if (changes.length === 0 || changes.length > TOLD_MAX) feed.tell(undefined);
+    else for (const change of changes) feed.tell(change.uuid, change);
   };
-  const perform = async (write: () => Promise<DoneAct>): Promise<DoneAct> => {
-    const act = await write();
+  const remember = (act: DoneAct | undefined): void => {
     setNote(undefined);
-    keep(withAct(newest.current, act));
-    tell(act.changes);
-    return act;
+    if (act) keep(withAct(newest.current, act));
+    tell(act?.changes ?? []);
+  };
+  const perform = async (write: () => Promise<DoneAct | undefined>): Promise<void> => {
+    try {
+      remember(await write());
+    } catch (error) {
+      if (error instanceof PartlyDone) remember(error.act);
+      throw error;
+    }
+  };
+  /** Returns the number of entries that were left alone. */
+  const takeBack = async ({ undoing }: DoneAct): Promise<number> => {
+    if (undoing.kind === "write-back") return undoing.write().then(() => 0);
+    const { returned, changed, deleted, skipped, skippedEntries } = await api.revert(undoing, { isPlan: false });
+    if (skipped === 0 || returned + changed + deleted > 0) return skipped;
+    const [first] = skippedEntries;
+    throw new Error(first === undefined || first.reason === "changed-since" ? CHANGED : first.message, {
+      cause: SPENT,
+    });
   };
   const undo = async (): Promise<DoneAct | undefined> => {
     const last = newest.current.at(-1);
     if (last === undefined) return undefined;
     try {
-      await last.undo();
+      const left = await takeBack(last);
       forget(last);
-      tell(last.changes.map(reversed));
-      setNote(`Undone: ${last.words}.`);
+      tell(left === 0 ? last.changes.map(reversed) : []);
+      const rest = left === 0 ? "" : ` Some values in ${formatEntries(left)} could not be put back.`;
+      setNote(`Undone: ${last.words}.${rest}`);
       return last;
     } catch (error) {
-      const isChanged = error instanceof DaemonProblem && error.status === 412;
-      const reason = isChanged
-        ? "someone else has changed the data in the meantime"
-        : error instanceof Error
-          ? error.message
-          : String(error);
-      setNote(`Could not undo: ${withStop(reason)}`);
-      if (isChanged) forget(last);
+      const status = error instanceof DaemonProblem ? error.status : undefined;
+      const { message, cause } = error as Error;
+      setNote(`Could not undo: ${withStop(status === 412 ? CHANGED : message)}`);
+      if (status === 412 || status === 404 || cause === SPENT) forget(last);
       return undefined;
     }
   };
@@ -90,3 +119,6 @@ export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
   };
   return { last, note, perform: (write) => enqueue(() => perform(write)), undo: () => enqueue(undo), dismiss };
 };
+
+/** The cause of a failed undo that another attempt would not repair. */
+const SPENT = Symbol("spent");

@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { exampleIn, shortened } from "../model/data/columns.js";
 import { withValue } from "../model/data/entry-change.js";
 import { type Field, fieldOf, readForm } from "../model/data/field.js";
-import { ownValue, shownValue } from "../model/data/value.js";
+import { isEqual, ownValue, shownValue } from "../model/data/value.js";
 import { DaemonProblem } from "./daemon-problem.js";
 import type { DataApi } from "./data-api.js";
 import type { Acts } from "./use-acts.js";
@@ -47,13 +47,18 @@ export const rowsWithDrafts = (list: string, rows: readonly EntryJson[]): readon
   return [...entries.values()];
 };
 
-/** Manages the cells being edited in a list. Input is kept until it is saved or cancelled. */
+/**
+ * Manages the cells being edited in a list. Input is kept until it is saved or cancelled.
+ *
+ * @param areaAttribute the attribute in which an empty string means that the entry has no area
+ */
 export const useCells = (
   list: string,
   rows: readonly EntryJson[],
   api: DataApi,
   writer: EntryWriter,
   acts: Acts,
+  areaAttribute: string | undefined,
 ): Cells => {
   const form = formOf(list);
   const [, setDrafts] = useDraft<Drafts>(form);
@@ -68,10 +73,11 @@ export const useCells = (
   const close = (key: string): void => setOpened((now) => (now?.key === key ? undefined : now));
   const save = async (key: string, name: string, draft: CellDraft): Promise<void> => {
     const { base, field } = draft;
-    const isRemoved = field.text === "" && field.type !== "text";
+    const isRemoved = field.text === "" && (field.type !== "text" || name === areaAttribute);
     const read = readForm(isRemoved ? [] : [field], base.attributes);
     if (read.kind === "wrong") return set(key, { ...draft, problem: read.problems.get(name) });
     const attributes = withValue(base.attributes, name, ownValue(read.attributes, name));
+    if (isEqual(attributes, base.attributes) && !base.hidden?.includes(name)) return set(key, undefined);
     const sent = { ...draft, saving: { ...base, attributes }, problem: undefined };
     set(key, sent);
     try {

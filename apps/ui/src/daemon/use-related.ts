@@ -1,6 +1,6 @@
 import type { EntryJson, Json, SchemaJson } from "@concordat/http-api/json";
 import { useEffect, useState } from "preact/hooks";
-import { KIND } from "../model/data/columns.js";
+import { kindIn } from "../model/data/columns.js";
 import { pathText } from "../model/data/filter-completion.js";
 import { ownValue } from "../model/data/value.js";
 import type { ChangeFeed } from "./change-feed.js";
@@ -14,9 +14,6 @@ import { searchedPages } from "./use-table.js";
  */
 export type Targets = ReadonlyMap<string, EntryJson | undefined>;
 
-/** The maximum number of UUIDs in one request. */
-const TARGETS_AT_ONCE = 200;
-
 /** Loads the entries with the given UUIDs so that their names can be displayed. Changing `moment` reloads them. */
 export const useTargets = (api: DataApi, uuids: readonly string[], moment: string): Targets => {
   const [targets, setTargets] = useState<Targets>(new Map());
@@ -24,12 +21,9 @@ export const useTargets = (api: DataApi, uuids: readonly string[], moment: strin
   useEffect(() => {
     const stopped = new AbortController();
     const read = async (uuids: readonly string[]): Promise<void> => {
-      for (let at = 0; at < uuids.length; at += TARGETS_AT_ONCE) {
-        const asked = uuids.slice(at, at + TARGETS_AT_ONCE);
-        const { entries } = await api.entries(asked, stopped.signal);
-        const found = new Map(entries.map((entry) => [entry.uuid, entry]));
-        setTargets((before) => new Map([...before, ...asked.map((uuid) => [uuid, found.get(uuid)] as const)]));
-      }
+      const { entries } = await api.entries(uuids, stopped.signal);
+      const found = new Map(entries.map((entry) => [entry.uuid, entry]));
+      setTargets((before) => new Map([...before, ...uuids.map((uuid) => [uuid, found.get(uuid)] as const)]));
     };
     // If loading fails, the UUIDs are displayed instead of the names.
     if (wanted !== "") void read(wanted.split(" ")).catch(() => undefined);
@@ -101,8 +95,7 @@ export const targetKindOf = async (
   const uuid = [await exampleOf(api, kind, name)].flat()[0];
   if (typeof uuid !== "string") return undefined;
   const target = await api.entry(uuid).catch(() => undefined);
-  const found = target && ownValue(target.entry.attributes, KIND);
-  return typeof found === "string" ? found : undefined;
+  return target && kindIn(target.entry.attributes);
 };
 
 const EXAMPLE_WITHIN_MS = 2_000;
@@ -133,22 +126,29 @@ const referenceAttributes = ({ attributes, kinds = {} }: SchemaJson): readonly R
   ];
 };
 
-/**
- * Counts the other entries that refer to any of the given entries, up to 10,000 for each entry and attribute. Returns
- * `undefined` until the count is complete.
- */
+/** Counts the other entries that refer to any of the given entries. Returns `undefined` until the count is complete. */
 export const useReferrerCount = (api: DataApi, schema: SchemaJson, uuids: readonly string[]): number | undefined => {
   const [count, setCount] = useState<number | undefined>();
   const asked = uuids.join(" ");
   useEffect(() => {
     const stopped = new AbortController();
+    const targets = new Set<unknown>(uuids);
+    // For many entries, one pass over all references is cheaper than a query for each entry.
+    const tests = uuids.length > QUERIED_MAX ? ["pr"] : uuids.map((uuid) => `eq ${JSON.stringify(uuid)}`);
     const read = async (): Promise<void> => {
       const referrers = new Set<string>();
-      for (const uuid of asked.split(" "))
-        for (const { attribute, kind } of referenceAttributes(schema)) {
-          const filter = `${pathText(attribute)} eq ${JSON.stringify(uuid)}`;
-          for await (const { rows } of searchedPages(api, { kind, filter, limit: COUNTED_MAX }, stopped.signal))
-            for (const entry of rows) if (!asked.includes(entry.uuid)) referrers.add(entry.uuid);
+      for (const { attribute, kind } of referenceAttributes(schema))
+        for (const test of tests) {
+          let cursor: string | undefined;
+          do {
+            const filter = `${pathText(attribute)} ${test}`;
+            const { entries, next } = await api.list({ kind, filter, cursor, limit: COUNTED_AT_ONCE }, stopped.signal);
+            for (const { uuid, attributes } of entries) {
+              const values: readonly unknown[] = [ownValue(attributes, attribute)].flat();
+              if (!targets.has(uuid) && values.some((value) => targets.has(value))) referrers.add(uuid);
+            }
+            cursor = next;
+          } while (cursor !== undefined);
         }
       setCount(referrers.size);
     };
@@ -158,7 +158,8 @@ export const useReferrerCount = (api: DataApi, schema: SchemaJson, uuids: readon
   return count;
 };
 
-const COUNTED_MAX = 10_000;
+const QUERIED_MAX = 50;
+const COUNTED_AT_ONCE = 5_000;
 
 const referrersOf = async (
   api: DataApi,

@@ -93,22 +93,25 @@ export const useTable = (api: DataApi, feed: ChangeFeed, query: ListQuery | unde
   return reading;
 };
 
+const REQUEST_ENTRIES_MAX = 5_000;
+
 /** Fetches entries until the page is full or no entries are left, and yields the results so far after each request. */
 export async function* searchedPages(
   api: DataApi,
   { limit, cursor, ...query }: ListQuery,
   signal: AbortSignal,
 ): AsyncGenerator<Pick<TableReading, "rows" | "next" | "searched" | "isReading">> {
-  const rows: EntryJson[] = [];
+  const rows = new Map<string, EntryJson>();
   let next = cursor;
   let searched = 0;
   do {
-    const page = await api.list({ ...query, limit: limit - rows.length, cursor: next }, signal);
-    rows.push(...page.entries);
+    const wanted = Math.min(limit - rows.size, REQUEST_ENTRIES_MAX);
+    const page = await api.list({ ...query, limit: wanted, cursor: next }, signal);
+    for (const entry of page.entries) rows.set(entry.uuid, entry);
     searched += page.searched ?? 0;
     next = page.next;
-    yield { rows: [...rows], next, searched, isReading: next !== undefined && rows.length < limit };
-  } while (next !== undefined && rows.length < limit);
+    yield { rows: [...rows.values()], next, searched, isReading: next !== undefined && rows.size < limit };
+  } while (next !== undefined && rows.size < limit);
 }
 
 /** Adds the time and the server of the most recent change to each changed row. */

@@ -1,9 +1,14 @@
 import type { EntryJson } from "@concordat/http-api/json";
+import { ListFilter } from "lucide-preact";
+import type { ComponentChildren } from "preact";
+import { useEffect, useRef } from "preact/hooks";
 import { type Cells, keyOf } from "../../daemon/use-cells.js";
 import type { Column } from "../../model/data/columns.js";
 import { conditionFor } from "../../model/data/conditions.js";
 import { ownValue } from "../../model/data/value.js";
-import { useData } from "./data-context.js";
+import { Button } from "../button.js";
+import { AreaReach } from "./area-control.js";
+import { lockOf, useData } from "./data-context.js";
 import { FieldControl } from "./field-control.js";
 
 export interface CellEditorProps {
@@ -12,16 +17,23 @@ export interface CellEditorProps {
   readonly draft: NonNullable<ReturnType<Cells["draftOf"]>>;
   readonly cells: Cells;
   readonly onOnly: (condition: string) => void;
+  /** The cell's value as the table displays it. */
+  readonly children: ComponentChildren;
 }
 
 /**
- * Renders the editor for an open cell: the input control, any validation error, and a button to filter by the value.
+ * Renders an open cell: the input control, any validation error, and a button to filter by the value. A cell that this
+ * node may not write shows the reason instead of an input.
  */
-export const CellEditor = ({ entry, column: { name, rules }, draft, cells, onOnly }: CellEditorProps) => {
-  const { canWrite } = useData();
+export const CellEditor = ({ entry, column: { name, rules }, draft, cells, onOnly, children }: CellEditorProps) => {
+  const data = useData();
+  const { areas } = data;
+  const lock = lockOf(data, entry, name);
   const value = ownValue(entry.attributes, name);
   const condition = value === undefined ? undefined : conditionFor(name, value);
   const id = `cell ${keyOf(entry, name)}`.replaceAll(" ", "-");
+  const locked = useRef<HTMLDivElement>(null);
+  useEffect(() => locked.current?.focus(), []);
   return (
     <div
       class="editor"
@@ -30,27 +42,41 @@ export const CellEditor = ({ entry, column: { name, rules }, draft, cells, onOnl
         if (!currentTarget.contains(relatedTarget as Node | null)) cells.leave(entry, name);
       }}
     >
-      <label class="unseen" for={id}>
-        {name}
-      </label>
-      {canWrite && (
-        <FieldControl
-          id={id}
-          field={draft.field}
-          rules={rules}
-          problem={draft.problem}
-          focus={cells.open !== keyOf(entry, name) ? undefined : draft.isTyped ? "end" : "all"}
-          onText={(text) => cells.type(entry, name, text)}
-        />
+      {lock === undefined ? (
+        <>
+          <label class="unseen" for={id}>
+            {name}
+          </label>
+          <FieldControl
+            id={id}
+            field={draft.field}
+            rules={rules}
+            problem={draft.problem}
+            focus={cells.open !== keyOf(entry, name) ? undefined : draft.isTyped ? "end" : "all"}
+            onText={(text) => cells.type(entry, name, text)}
+          />
+        </>
+      ) : (
+        <div ref={locked} class="locked" tabIndex={-1} aria-describedby={`${id}-lock`}>
+          {children}
+        </div>
       )}
       <div class="cell-tools">
         <p id={`${id}-problem`} role="alert" class="problem">
           {draft.problem}
         </p>
+        {lock !== undefined && (
+          <p id={`${id}-lock`} class="hint">
+            {lock}
+          </p>
+        )}
+        {lock === undefined && name === areas?.attribute && (
+          <AreaReach areas={areas} area={draft.field.text || undefined} />
+        )}
         {condition !== undefined && (
-          <button type="button" class="quiet" onClick={() => onOnly(condition)}>
+          <Button variant="quiet" icon={ListFilter} onClick={() => onOnly(condition)}>
             Filter by this value
-          </button>
+          </Button>
         )}
       </div>
     </div>

@@ -1,4 +1,6 @@
+import { Columns3 } from "lucide-preact";
 import type { Column } from "../../model/data/columns.js";
+import { Menu } from "./menu.js";
 
 export interface ColumnMenuProps {
   readonly columns: readonly Column[];
@@ -8,18 +10,10 @@ export interface ColumnMenuProps {
 
 /** Renders the menu for showing and hiding table columns. */
 export const ColumnMenu = ({ columns, shown, onChoose }: ColumnMenuProps) => (
-  <details
-    class="menu"
-    onFocusOut={({ currentTarget, relatedTarget }) => {
-      if (relatedTarget !== null && !currentTarget.contains(relatedTarget as Node)) currentTarget.open = false;
-    }}
-    onKeyDown={({ key, currentTarget }) => {
-      if (key !== "Escape") return;
-      currentTarget.open = false;
-      currentTarget.querySelector("summary")?.focus();
-    }}
+  <Menu
+    icon={Columns3}
+    label={shown.size < columns.length ? `Columns (${shown.size} of ${columns.length})` : "Columns"}
   >
-    <summary>Columns{shown.size < columns.length && ` (${shown.size} of ${columns.length})`}</summary>
     <fieldset>
       <legend class="unseen">Columns</legend>
       {columns.map(({ name }) => (
@@ -33,5 +27,5 @@ export const ColumnMenu = ({ columns, shown, onChoose }: ColumnMenuProps) => (
         </label>
       ))}
     </fieldset>
-  </details>
+  </Menu>
 );

@@ -1,3 +1,4 @@
+import { X } from "lucide-preact";
 import { useReferredMatches, useTargets } from "../../daemon/use-related.js";
 import { labelOf } from "../../model/data/columns.js";
 import { conditionsOf, conditionWords, joined } from "../../model/data/conditions.js";
@@ -29,7 +30,7 @@ export const ConditionChips = ({ route }: { readonly route: TableRoute }) => {
               href={addressOf({ view: "table", kind, search, sort, filter: joined(...others) })}
               aria-label={`Remove filter: ${words}`}
             >
-              ×
+              <X />
             </a>
           </li>
         );

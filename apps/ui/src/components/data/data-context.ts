@@ -1,30 +1,30 @@
-import type { SchemaJson } from "@concordat/http-api/json";
+import type { EntryJson, SchemaJson } from "@concordat/http-api/json";
 import { createContext } from "preact";
 import { useContext, useMemo } from "preact/hooks";
 import type { ChangeFeed } from "../../daemon/change-feed.js";
-import type { Daemon } from "../../daemon/daemon.js";
 import type { DataApi } from "../../daemon/data-api.js";
 import type { Acts } from "../../daemon/use-acts.js";
 import type { Decisions } from "../../daemon/use-decisions.js";
 import type { CommandForm, EntryWriter } from "../../daemon/write-entries.js";
-import { schemaFor } from "../../model/data/columns.js";
+import { type Areas, areaIn, mayWrite, parentAttribute } from "../../model/data/areas.js";
+import { kindIn, schemaFor } from "../../model/data/columns.js";
 import type { ServerNames } from "../../model/server-names.js";
 
 /** The services and state that all components of the data browser share. */
 export interface DataContext {
   readonly api: DataApi;
   readonly feed: ChangeFeed;
-  /** The client used to resolve conflicts. */
-  readonly daemon: Daemon;
   readonly schema: SchemaJson;
   readonly names: ServerNames;
+  /** Whether the node accepts any writes. At a site, `areas` restricts them further. */
   readonly canWrite: boolean;
+  /** The cluster's areas, or `undefined` if it has no sites. */
+  readonly areas: Areas | undefined;
+  readonly isHistoryOn: boolean;
   readonly writer: EntryWriter;
   readonly acts: Acts;
   readonly decisions: Decisions;
   readonly command: CommandForm;
-  /** Sets the title of the browser tab. */
-  readonly onTitle: (title: string | undefined) => void;
   /** The current time according to the node's clock. */
   readonly nowMs: number;
 }
@@ -35,6 +35,18 @@ export const DataContext = createContext<DataContext | undefined>(undefined);
 export const useSchemaFor = (kind: string | undefined): SchemaJson => {
   const { schema } = useData();
   return useMemo(() => schemaFor(schema, kind), [schema, kind]);
+};
+
+/** Returns the reason why the user cannot edit one attribute of an entry, or `undefined` if the user can. */
+export const lockOf = (
+  { canWrite, areas, schema }: DataContext,
+  { attributes }: Pick<EntryJson, "attributes">,
+  name: string,
+): string | undefined => {
+  if (areas && !mayWrite(areas, attributes)) return `This site can only read the area “${areaIn(areas, attributes)}”.`;
+  if (!canWrite) return "This web UI is read-only.";
+  const parent = name === areas?.attribute ? parentAttribute(schemaFor(schema, kindIn(attributes))) : undefined;
+  return parent && `The entry is always in the area of its ${parent}.`;
 };
 
 export const useData = (): DataContext => useContext(DataContext) as DataContext;

@@ -1,17 +1,18 @@
-import type { Overview } from "@concordat/cli";
 import type { SchemaJson } from "@concordat/http-api/json";
-import { useMemo } from "preact/hooks";
 import type { ChangeFeed } from "../../daemon/change-feed.js";
-import type { Daemon } from "../../daemon/daemon.js";
 import type { DataApi } from "../../daemon/data-api.js";
 import type { Acts } from "../../daemon/use-acts.js";
 import type { Decisions } from "../../daemon/use-decisions.js";
 import { useKinds } from "../../daemon/use-kinds.js";
 import { useSchema } from "../../daemon/use-schema.js";
 import { EntryWriter } from "../../daemon/write-entries.js";
+import { areasOf } from "../../model/data/areas.js";
 import { addressOf, type Route } from "../../model/data/route.js";
 import { serverNames } from "../../model/server-names.js";
-import { DataContext } from "./data-context.js";
+import { HistoryPage } from "../history/history-page.js";
+import { ImportPage } from "../import/import-page.js";
+import { useShell } from "../shell-context.js";
+import { DataContext, useData } from "./data-context.js";
 import { DecisionPage } from "./decision-page.js";
 import { EntryPage } from "./entry-page.js";
 import { KindList } from "./kind-list.js";
@@ -20,66 +21,71 @@ import { TablePage } from "./table-page.js";
 import { UndoBar } from "./undo-bar.js";
 
 export interface DataPageProps {
-  readonly daemon: Daemon;
   readonly api: DataApi;
   readonly feed: ChangeFeed;
   readonly acts: Acts;
   readonly decisions: Decisions;
-  readonly onTitle: DataContext["onTitle"];
-  readonly overview: Overview;
   readonly route: Route;
 }
 
+/** Renders the sections Data, Conflicts and History. */
 export const DataPage = (props: DataPageProps) => {
   const schema = useSchema(props.api, props.feed);
-  return schema && <Browser {...props} schema={schema} />;
+  return schema && <Sections {...props} schema={schema} />;
 };
 
-interface BrowserProps extends DataPageProps {
-  readonly schema: SchemaJson;
-}
-
-const Browser = (props: BrowserProps) => {
-  const { daemon, api, feed, acts, decisions, onTitle, overview, route, schema } = props;
-  const { status, commandSuffix: suffix, replicaName, isReadOnly = false, at } = overview;
-  const isProgram = replicaName !== undefined;
-  const writer = useMemo(() => new EntryWriter(api, schema, { suffix, isProgram }), [api, schema, suffix, isProgram]);
-  const kinds = useKinds(api, feed);
-  const total = status.totals.liveEntries;
+const Sections = ({ api, feed, acts, decisions, route, schema }: DataPageProps & { readonly schema: SchemaJson }) => {
+  const { overview, can, suffix, nowMs } = useShell();
+  const { status } = overview;
+  const command = { suffix, isProgram: !can.isDaemon };
   const data: DataContext = {
     api,
     feed,
-    daemon,
     schema,
     names: serverNames(status),
-    canWrite: !isReadOnly && !status.readOnly,
-    writer,
+    canWrite: can.writeEntries,
+    areas: areasOf(overview),
+    isHistoryOn: status.history?.enabled === true,
+    writer: new EntryWriter(api, schema, command, status.history?.excludedKinds),
     acts,
     decisions,
-    onTitle,
-    command: { suffix, isProgram },
-    nowMs: Date.parse(at),
+    command,
+    nowMs,
   };
+  return (
+    <DataContext.Provider value={data}>
+      {route.view === "conflicts" ? (
+        <DecisionPage />
+      ) : route.view === "history" ? (
+        <HistoryPage route={route} />
+      ) : route.view === "import" ? (
+        <ImportPage kind={route.kind} />
+      ) : (
+        <Browser route={route} total={status.totals.liveEntries} />
+      )}
+      <UndoBar />
+    </DataContext.Provider>
+  );
+};
+
+interface BrowserProps {
+  readonly route: Extract<Route, { readonly view: "table" | "entry" | "new" }>;
+  readonly total: number;
+}
+
+const Browser = ({ route, total }: BrowserProps) => {
+  const { api, feed } = useData();
+  const kinds = useKinds(api, feed);
   const kindCount = (kind: string): number | undefined =>
     kinds?.isWhole ? kinds.kinds.find((one) => one.kind === kind)?.entries : undefined;
   return (
-    <DataContext.Provider value={data}>
-      <main class="data">
-        <KindList kinds={kinds} total={total} route={route.view === "table" ? route : undefined} />
-        <div class="data-content">
-          {route.view === "table" && (
-            <TablePage
-              key={route.kind}
-              route={route}
-              total={route.kind === undefined ? total : kindCount(route.kind)}
-            />
-          )}
-          {route.view === "conflicts" && <DecisionPage />}
-          {route.view === "entry" && <EntryPage uuid={route.uuid} />}
-          {route.view === "new" && <NewEntry key={addressOf(route)} {...route} />}
-        </div>
-      </main>
-      <UndoBar />
-    </DataContext.Provider>
+    <main class="data">
+      <KindList kinds={kinds} total={total} route={route.view === "table" ? route : undefined} />
+      {route.view === "table" && (
+        <TablePage key={route.kind} route={route} total={route.kind === undefined ? total : kindCount(route.kind)} />
+      )}
+      {route.view === "entry" && <EntryPage uuid={route.uuid} />}
+      {route.view === "new" && <NewEntry key={addressOf(route)} {...route} />}
+    </main>
   );
 };

@@ -1,23 +1,27 @@
-import type { ConflictSideJson, EntryJson } from "@concordat/http-api/json";
 import { useState } from "preact/hooks";
 import { targetKindOf, useTargets } from "../../daemon/use-related.js";
 import { goTo } from "../../daemon/use-route.js";
-import { KIND, labelOf } from "../../model/data/columns.js";
+import { mayWrite } from "../../model/data/areas.js";
+import { kindIn, shortUuid } from "../../model/data/columns.js";
+import { type Choice, choicesOf } from "../../model/data/conflict-choices.js";
 import {
-  type Choice,
-  choicesOf,
+  attributesIn,
+  conflictTitle,
   type Decision,
   decisionText,
-  sideTexts,
-  sideTitle,
+  nameIn,
+  sidesOf,
+  uuidsOf,
 } from "../../model/data/decision.js";
-import { addressOf } from "../../model/data/route.js";
-import { ownValue } from "../../model/data/value.js";
-import { formatCount, formatTime, zoneAt } from "../../model/quantity.js";
-import { shortName } from "../../model/server-names.js";
+import { recordedAct } from "../../model/data/done-acts.js";
+import { formatCount } from "../../model/quantity.js";
+import { Badge } from "../badge.js";
+import { Button } from "../button.js";
 import { CommandLine } from "../command-line.js";
+import { ConflictSides } from "./conflict-sides.js";
 import { useData } from "./data-context.js";
-import { DiffedText } from "./diffed-text.js";
+import { EntryLink } from "./entry-link.js";
+import { linkedInCell } from "./value-view.js";
 
 export interface DecisionCardProps {
   readonly decision: Decision;
@@ -27,37 +31,39 @@ export interface DecisionCardProps {
 const ENTRIES_NAMED = 10;
 
 /**
- * Renders a conflict: the competing values with their differences highlighted, and a button and shortcut key for each
+ * Renders a conflict: the entries that it is about, the competing values, and a button and shortcut key for each
  * resolution.
  */
 export const DecisionCard = ({ decision, onResolved }: DecisionCardProps) => {
-  const { api, feed, daemon, canWrite, command } = useData();
+  const { api, feed, acts, schema, areas, canWrite, command } = useData();
   const [failure, setFailure] = useState<string | undefined>();
   const { conflicts } = decision;
-  const [{ kind, attribute, uuid, winner, losers, target }] = conflicts;
-  const uuids = [...new Set(conflicts.map((conflict) => conflict.uuid))];
+  const [first] = conflicts;
+  const { kind, attribute, key, uuid, losers, target } = first;
+  const uuids = uuidsOf(decision);
   const named = uuids.slice(0, ENTRIES_NAMED);
-  const targets = useTargets(api, kind === "reference" ? uuids : named, "");
-  const choices = canWrite ? choicesOf(decision) : [];
-  const isOne = conflicts.length === 1;
-  const sides = isOne && kind !== "reference" ? [...(winner ? [winner] : []), ...losers] : [];
-  const texts = sideTexts(sides);
+  const needsAll = kind === "reference" || kind === "unique" || areas?.own !== undefined;
+  const referred = sidesOf(first).flatMap(({ value }) => (kind === "reference" ? [] : linkedInCell(value)));
+  const entries = useTargets(api, [...(needsAll ? uuids : named), ...referred], "");
+  const isWritable = canWrite && uuids.every((one) => mayWrite(areas, attributesIn(decision, one, entries) ?? {}));
+  const choices = (isWritable ? choicesOf(decision, entries, schema) : []).filter(
+    ({ body }) => body.action !== "bring-back" || mayWrite(areas, target?.attributes ?? {}),
+  );
   const settle = async ({ body, label }: Choice): Promise<void> => {
     try {
-      await daemon.settle(decision.id, body);
+      await acts.perform(async () =>
+        recordedAct(`Resolved a conflict: ${label}`, await api.resolve(decision.id, body)),
+      );
       onResolved?.(label);
     } catch (error) {
       setFailure(`Could not resolve the conflict: ${error instanceof Error ? error.message : String(error)}`);
+      // The conflict may be out of date, because the change feed does not report purges.
+      feed.tell(undefined);
     }
-    // Reload even if the request was rejected, because the change feed does not report purges.
-    feed.tell(undefined);
   };
   const recreate = async (): Promise<void> => {
-    const referrer = targets.get(uuid);
-    const kindOfIt = referrer && ownValue(referrer.attributes, KIND);
-    const missing = losers[0]?.value;
-    const wanted = await targetKindOf(api, typeof kindOfIt === "string" ? kindOfIt : undefined, attribute ?? "");
-    goTo({ view: "new", kind: wanted, uuid: String(missing) });
+    const wanted = await targetKindOf(api, kindIn(entries.get(uuid)?.attributes ?? {}), attribute ?? "");
+    goTo({ view: "new", kind: wanted, uuid: String(losers[0]?.value) });
   };
   const onKey = (event: KeyboardEvent): void => {
     const choice = choices[Number(event.key) - 1];
@@ -67,67 +73,66 @@ export const DecisionCard = ({ decision, onResolved }: DecisionCardProps) => {
     ((event.currentTarget as Element).nextElementSibling as HTMLElement | null)?.focus();
     void settle(choice);
   };
+  const isOfOneAttribute = conflicts.every((one) => one.attribute === attribute && one.key === key);
   return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex: the card's shortcut keys work only while it has focus
-    <article class="card" tabIndex={0} aria-label={`${kind} conflict on ${attribute ?? uuid}`} onKeyDown={onKey}>
-      <h3>
-        <span class="kind">{kind}</span> {attribute ?? "entry"} of{" "}
-        {named.map((one, index) => (
-          <span key={one}>
-            {index > 0 && ", "}
-            <a href={addressOf({ view: "entry", uuid: one })}>
-              <bdi>{nameOf(targets.get(one), one)}</bdi>
-            </a>
-          </span>
-        ))}
-        {uuids.length > named.length && ` and ${formatCount(uuids.length - named.length)} more`}
-      </h3>
-      <p>{decisionText(decision, targets)}</p>
-      {sides.length > 0 && (
-        <div class="sides">
-          {sides.map((side, index) => (
-            <Side
-              key={`${side.server} ${side.writtenAt} ${side.uuid}`}
-              title={sideTitle(conflicts[0], side === winner ? undefined : losers.indexOf(side))}
-              side={side}
-              text={texts[index] ?? ""}
-              other={texts[index === 0 ? 1 : 0]}
-            />
+    <article
+      class="conflict"
+      // biome-ignore lint/a11y/noNoninteractiveTabindex: the card's shortcut keys work only while it has focus
+      tabIndex={0}
+      aria-label={`${kind} conflict on ${attribute ?? shortUuid(uuid)}`}
+      onKeyDown={onKey}
+    >
+      <div class="conflict-heading">
+        <h3>
+          {attribute !== undefined &&
+            isOfOneAttribute &&
+            `${key === undefined ? attribute : `${attribute}.${key}`} of `}
+          {named.map((one, index) => (
+            <span key={one}>
+              {index > 0 && ", "}
+              <EntryLink uuid={one}>{nameIn(decision, one, entries)}</EntryLink>
+            </span>
           ))}
-        </div>
-      )}
+          {uuids.length > named.length && ` and ${formatCount(uuids.length - named.length)} more`}
+        </h3>
+        <Badge tone="warning">{conflictTitle(first)}</Badge>
+      </div>
+      <p class="soft">{decisionText(decision, entries)}</p>
+      <ConflictSides decision={decision} entries={entries} />
       {choices.length > 0 ? (
         <>
-          <ul class="choices" aria-label="Resolve the conflict on all nodes">
+          <ul class="outcomes" aria-label="Resolve the conflict on all nodes">
             {choices.map((choice, index) => (
-              <li key={choice.label}>
-                <button type="button" aria-keyshortcuts={`${index + 1}`} onClick={() => void settle(choice)}>
-                  <kbd>{index + 1}</kbd> {choice.label}
-                </button>
+              <li key={JSON.stringify(choice.body)}>
+                <Button aria-keyshortcuts={`${index + 1}`} onClick={() => void settle(choice)}>
+                  <span aria-hidden="true">
+                    <kbd>{index + 1}</kbd>
+                  </span>
+                  {choice.label}
+                </Button>
                 <span class="under">{choice.meaning}</span>
               </li>
             ))}
-            {kind === "reference" && (target === undefined || failure !== undefined) && (
+            {kind === "reference" && (target === undefined || failure !== undefined) && areas?.own === undefined && (
               <li>
-                <button type="button" onClick={() => void recreate()}>
-                  Recreate the entry
-                </button>
-                <span class="under">starts with an empty entry, and existing references point to it again</span>
+                <Button onClick={() => void recreate()}>Recreate the entry</Button>
+                <span class="under">Starts with an empty entry, which the references then point to.</span>
               </li>
             )}
           </ul>
-          <details class="commands">
-            <summary>{command.isProgram ? "Equivalent code" : "Equivalent command"}</summary>
+          <details class="equivalents">
+            <summary>{command.isProgram ? "Equivalent code" : "Equivalent commands"}</summary>
             {choices.map((choice) => (
               <CommandLine
-                key={choice.label}
+                key={JSON.stringify(choice.body)}
+                isValue={command.isProgram}
                 command={command.isProgram ? programLine(decision.id, choice) : choice.twin(command.suffix)}
               />
             ))}
           </details>
         </>
       ) : (
-        canWrite && <p class="hint">The next write to the {isOne ? "entry" : "entries"} will resolve this conflict.</p>
+        canWrite && <p class="hint">{isWritable ? (BY_EDITING[kind] ?? BY_EDITING.invalid) : ELSEWHERE}</p>
       )}
       <p role="alert" class="problem">
         {failure}
@@ -136,28 +141,12 @@ export const DecisionCard = ({ decision, onResolved }: DecisionCardProps) => {
   );
 };
 
-const nameOf = (entry: EntryJson | undefined, uuid: string): string => (entry ? labelOf(entry) : uuid.slice(0, 8));
+const BY_EDITING: Readonly<Record<string, string>> = {
+  unique: "To resolve this conflict, open one of the entries and give it a different value, or delete it.",
+  invalid: "To resolve this conflict, open each entry and correct it.",
+};
+
+const ELSEWHERE = "This site can only read the affected data. Resolve the conflict on a full node.";
 
 const programLine = (id: string, { body }: Choice): string =>
   `await replica.resolveConflict(${JSON.stringify(id)}, ${JSON.stringify(body)})`;
-
-interface SideProps {
-  readonly title: string;
-  readonly side: ConflictSideJson;
-  readonly text: string;
-  readonly other: string | undefined;
-}
-
-const Side = ({ title, side, text, other }: SideProps) => {
-  const { names } = useData();
-  return (
-    <section class="side">
-      <h4>{title}</h4>
-      <DiffedText text={text} other={other} />
-      <p class="under">
-        written {formatTime(side.writtenAt)} {zoneAt(side.writtenAt)} on{" "}
-        <abbr title={side.server}>{names.get(side.server) ?? shortName(side.server)}</abbr>
-      </p>
-    </section>
-  );
-};

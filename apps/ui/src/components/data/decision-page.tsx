@@ -1,13 +1,16 @@
+import { CircleCheck } from "lucide-preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useKeptOrder } from "../../daemon/use-kept-order.js";
 import type { Decision } from "../../model/data/decision.js";
+import { EmptyState } from "../empty-state.js";
+import { PageHeader } from "../page-header.js";
 import { useData } from "./data-context.js";
 import { DecisionCard } from "./decision-card.js";
-import { PageTitle } from "./page-title.js";
+import { useHeadingFocus } from "./use-heading-focus.js";
 
 /** Lists all unresolved conflicts. After a conflict is resolved, focus moves to the next one. */
 export const DecisionPage = () => {
-  const { decisions } = useData();
+  const { decisions, isHistoryOn } = useData();
   const [told, setTold] = useState("");
   const list = useRef<HTMLDivElement>(null);
   const settled = useRef<number | undefined>(undefined);
@@ -26,22 +29,29 @@ export const DecisionPage = () => {
       (cards[settled.current] ?? cards[settled.current - 1])?.focus();
     settled.current = undefined;
   }, [ids]);
-  const onResolved = ({ id, conflicts: [{ kind, attribute, uuid }] }: Decision, index: number, label: string): void => {
+  useHeadingFocus(shown.length === 0);
+  const onResolved = ({ id }: Decision, index: number, label: string): void => {
     setGone((before) => new Set([...before, id]));
-    setTold(`Resolved the ${kind} conflict on ${attribute ?? "entry"} ${uuid.slice(0, 8)}: ${label.toLowerCase()}.`);
+    // With history on, the undo bar reports the resolution.
+    setTold(isHistoryOn ? "" : `Resolved a conflict: ${label}.`);
     settled.current = index;
   };
   return (
-    <section aria-labelledby="decisions-title">
-      <PageTitle id="decisions-title" tab="Conflicts" part={shown.length === 0}>
-        Conflicts
-      </PageTitle>
-      <p role="status" class="told">
+    <main class="page conflicts-page">
+      <PageHeader
+        title="Conflicts"
+        description="Writes that could not be merged automatically. Your choice applies on every node."
+      />
+      <p role="status" class="resolved">
         {told}
       </p>
-      {shown.length === 0 && <p class="empty">There are no conflicts.</p>}
+      {shown.length === 0 && decisions.isLoaded && (
+        <EmptyState icon={CircleCheck} title="There are no conflicts">
+          If two nodes change the same value at the same time, both versions appear here so that you can choose.
+        </EmptyState>
+      )}
       <h2 class="unseen">Unresolved conflicts</h2>
-      <div ref={list}>
+      <div ref={list} class="conflict-list">
         {shown.map((decision, index) => (
           <DecisionCard
             key={decision.id}
@@ -51,6 +61,6 @@ export const DecisionPage = () => {
         ))}
       </div>
       {decisions.hasMore && <p>More conflicts will appear here when you have resolved these.</p>}
-    </section>
+    </main>
   );
 };

@@ -2,7 +2,7 @@ import type { Json, JsonObject } from "@concordat/http-api/json";
 import { useState } from "preact/hooks";
 import { DaemonProblem } from "../../daemon/daemon-problem.js";
 import { draftOf, useDraft } from "../../daemon/use-draft.js";
-import { columnsOf, KIND, rulesOf, shortened } from "../../model/data/columns.js";
+import { columnsOf, kindIn, nameFirst, rulesOf, shortened } from "../../model/data/columns.js";
 import { type ChangedEntry, withValue } from "../../model/data/entry-change.js";
 import { type Field, fieldOf } from "../../model/data/field.js";
 import { mergePatchBetween } from "../../model/data/merge-patch.js";
@@ -28,11 +28,14 @@ export interface EntryDraft {
  * and keeps the user's input.
  */
 export const EntryEditor = ({ entry, onEnd }: EntryEditorProps) => {
-  const { api, writer, acts } = useData();
-  const kind = ownValue(entry.attributes, KIND);
-  const schema = useSchemaFor(typeof kind === "string" ? kind : undefined);
+  const { api, writer, acts, areas } = useData();
+  const schema = useSchemaFor(kindIn(entry.attributes));
+  // An entry without an area gets the field too, because it is the way to bring the entry to a site.
+  const area = { attributes: areas ? { [areas.attribute]: "" } : {} };
   const fieldsOf = ({ attributes }: ChangedEntry): readonly Field[] =>
-    columnsOf(schema, [{ attributes }]).map(({ name, rules }) => fieldOf(name, attributes[name], rules));
+    nameFirst(columnsOf(schema, [{ attributes }, area])).map(({ name, rules }) =>
+      fieldOf(name, attributes[name], rules),
+    );
   const [first] = useState<EntryDraft>(() => ({ base: entry, fields: fieldsOf(entry), others: [] }));
   const [draft = first, setDraft] = useDraft<EntryDraft>(entry.uuid);
   const { base, fields, others } = draft;

@@ -1,12 +1,16 @@
 import type { AttributeRulesJson, JsonObject } from "@concordat/http-api/json";
+import { Plus, X } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useId, useRef, useState } from "preact/hooks";
 import { exampleOf } from "../../daemon/use-related.js";
 import { commandOf } from "../../daemon/write-entries.js";
+import { parentAttribute } from "../../model/data/areas.js";
 import { KIND, rulesOf } from "../../model/data/columns.js";
 import type { DataAct } from "../../model/data/data-command.js";
 import { FIELD_TYPES, type Field, type FieldType, fieldOf, readForm } from "../../model/data/field.js";
+import { Button } from "../button.js";
 import { CommandLine } from "../command-line.js";
+import { AreaReach } from "./area-control.js";
 import { useData, useSchemaFor } from "./data-context.js";
 import { FieldControl } from "./field-control.js";
 
@@ -27,13 +31,14 @@ export interface EntryFormProps {
 /** Renders an input for each attribute of an entry, and the command that would perform the same write. */
 export const EntryForm = (props: EntryFormProps) => {
   const { fields, onFields, shown, isNew, actOf, save, onCancel, children } = props;
-  const { api, command } = useData();
-  const schema = useSchemaFor(fields.find(({ name }) => name === KIND)?.text);
+  const { api, command, areas } = useData();
+  const kind = fields.find(({ name }) => name === KIND)?.text;
+  const schema = useSchemaFor(kind);
   const [failure, setFailure] = useState<string | undefined>();
   const [isSaving, setSaving] = useState(false);
   const [added, setAdded] = useState("");
   const id = useId();
-  const written = isNew ? fields.filter(({ text }) => text !== "") : fields;
+  const written = fields.filter(({ name, text }) => text !== "" || !(isNew || name === areas?.attribute));
   const read = readForm(written, shown);
   const act = read.kind === "read" ? actOf(read.attributes) : undefined;
   const set = (index: number, change: Partial<Field>): void =>
@@ -53,7 +58,7 @@ export const EntryForm = (props: EntryFormProps) => {
     const name = added.trim();
     if (name === "") return;
     setAdded("");
-    const example = await exampleOf(api, fields.find((field) => field.name === KIND)?.text, name);
+    const example = await exampleOf(api, kind, name);
     if (latest.current.some((field) => field.name === name)) return;
     onFields([...latest.current, fieldOf(name, undefined, rulesOf(schema, name), example)]);
   };
@@ -64,6 +69,8 @@ export const EntryForm = (props: EntryFormProps) => {
         <FieldInput
           key={field.name}
           field={field}
+          kind={kind}
+          isNew={isNew}
           rules={rulesOf(schema, field.name)}
           problem={read.kind === "wrong" ? read.problems.get(field.name) : undefined}
           onChange={(change) => set(index, change)}
@@ -83,9 +90,9 @@ export const EntryForm = (props: EntryFormProps) => {
             void add();
           }}
         />
-        <button type="button" onClick={() => void add()}>
+        <Button icon={Plus} onClick={() => void add()}>
           Add
-        </button>
+        </Button>
       </p>
       <p role="alert" class="problem">
         {failure}
@@ -99,25 +106,39 @@ export const EntryForm = (props: EntryFormProps) => {
         </button>
       </div>
       {/* The command is placed below the buttons so that it does not move them when it appears. */}
-      {act !== undefined && <CommandLine command={commandOf(act, command)} />}
+      {act !== undefined && <CommandLine command={commandOf(act, command)} isValue={command.isProgram} />}
     </form>
   );
 };
 
 interface FieldInputProps {
   readonly field: Field;
+  readonly kind: string | undefined;
+  readonly isNew: boolean;
   readonly rules: AttributeRulesJson | undefined;
   readonly problem: string | undefined;
   readonly onChange: (change: Partial<Field>) => void;
   readonly onRemove: () => void;
 }
 
-const FieldInput = ({ field, rules, problem, onChange, onRemove }: FieldInputProps) => {
-  const { name, type, types } = field;
+const FieldInput = ({ field, kind, isNew, rules, problem, onChange, onRemove }: FieldInputProps) => {
+  const { areas } = useData();
+  const { name, type, types, text } = field;
   const id = useId();
+  const schema = useSchemaFor(kind);
+  const isArea = name === areas?.attribute && type === "text";
+  const parent = isArea ? parentAttribute(schema) : undefined;
+  if (parent !== undefined) {
+    return (
+      <div class="field">
+        <bdi class="field-name">{name}</bdi>
+        <p class="field-name soft">The entry is always in the area of its {parent}.</p>
+      </div>
+    );
+  }
   return (
     <div class="field">
-      <label for={id}>
+      <label class="field-name" for={id}>
         <bdi>{name}</bdi> {rules?.required && <span class="hint">required</span>}
       </label>
       <FieldControl
@@ -125,10 +146,11 @@ const FieldInput = ({ field, rules, problem, onChange, onRemove }: FieldInputPro
         field={field}
         rules={rules}
         problem={problem}
+        use={isNew ? "new" : undefined}
         onText={(typed) => onChange({ text: typed })}
       />
       <span class="field-tools">
-        {types.length === 1 ? (
+        {isArea ? null : types.length === 1 ? (
           <span class="hint">{FIELD_TYPES[type]}</span>
         ) : (
           <select
@@ -143,12 +165,10 @@ const FieldInput = ({ field, rules, problem, onChange, onRemove }: FieldInputPro
             ))}
           </select>
         )}
-        <button type="button" class="quiet" aria-label={`Remove ${name}`} onClick={onRemove}>
-          Remove
-        </button>
+        {!isArea && <Button variant="quiet" icon={X} title="Remove" aria-label={`Remove ${name}`} onClick={onRemove} />}
       </span>
-      <p id={`${id}-problem`} class="problem">
-        {problem}
+      <p id={`${id}-problem`} class={isArea ? "field-note" : "field-note problem"}>
+        {isArea ? <AreaReach areas={areas} area={text || (isNew ? rules?.initial : undefined)} /> : problem}
       </p>
     </div>
   );

@@ -1,13 +1,15 @@
 import type { EntryJson } from "@concordat/http-api/json";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { keyOf, rowsWithDrafts, useCells } from "../../daemon/use-cells.js";
 import { useHeldRows } from "../../daemon/use-held-rows.js";
 import type { Targets } from "../../daemon/use-related.js";
 import type { TableMark } from "../../daemon/use-table.js";
 import type { Column } from "../../model/data/columns.js";
+import { decimalsOf } from "../../model/data/decimals.js";
 import { gridStep } from "../../model/data/grid-key.js";
 import type { TableRoute } from "../../model/data/route.js";
-import { useData } from "./data-context.js";
+import { ownValue } from "../../model/data/value.js";
+import { lockOf, useData } from "./data-context.js";
 import { GridHeading } from "./grid-heading.js";
 import { GridRow } from "./grid-row.js";
 
@@ -20,10 +22,7 @@ export interface EntryGridProps {
   readonly isReading: boolean;
   readonly marks: ReadonlyMap<string, TableMark>;
   readonly targets: Targets;
-  /** The current route. Its `sort` is the order that the rows actually have. */
   readonly route: TableRoute;
-  /** Whether all matching entries are loaded, in which case the browser can sort them by any column. */
-  readonly isWhole: boolean;
   readonly ticked: ReadonlySet<string>;
   readonly onTick: (ticked: ReadonlySet<string>) => void;
   /** Adds a condition to the current filter. */
@@ -38,17 +37,25 @@ const places = new Map<string, string>();
  * and Enter save and move to the next cell, and Escape cancels.
  */
 export const EntryGrid = (props: EntryGridProps) => {
-  const { caption, naming, columns, entries, isReading, marks, targets, route, isWhole, ticked, onTick, onOnly } =
-    props;
-  const { api, writer, acts, canWrite } = useData();
+  const { caption, naming, columns, entries, isReading, marks, targets, route, ticked, onTick, onOnly } = props;
+  const data = useData();
+  const { api, writer, acts, areas } = data;
   const list = JSON.stringify(route);
-  const cells = useCells(route.kind ?? "", entries, api, writer, acts);
+  const cells = useCells(route.kind ?? "", entries, api, writer, acts, areas?.attribute);
   const table = useRef<HTMLTableElement>(null);
   const [active, setActive] = useState(() => places.get(list));
-  const deleted = new Set(acts.last?.changes.flatMap(({ uuid, after }) => (after === undefined ? [uuid] : [])));
+  const deleted = useMemo(
+    () => new Set(acts.last?.changes.flatMap(({ uuid, after }) => (after === undefined ? [uuid] : []))),
+    [acts.last],
+  );
   const [held, holdListeners, isHeld] = useHeldRows(entries, isReading, list);
-  const rows = [...held, ...rowsWithDrafts(route.kind ?? "", held)].filter(({ uuid }) => !deleted.has(uuid));
   const present = new Set(entries.map(({ uuid }) => uuid));
+  const rows = [...held, ...rowsWithDrafts(route.kind ?? "", held)].filter(
+    ({ uuid }) => !deleted.has(uuid) || present.has(uuid),
+  );
+  const decimals = new Map(
+    columns.map(({ name }) => [name, decimalsOf(rows.map(({ attributes }) => ownValue(attributes, name)))]),
+  );
   const all = [...(naming ? [naming] : []), ...columns];
   useEffect(() => {
     const place = places.get(list);
@@ -74,7 +81,9 @@ export const EntryGrid = (props: EntryGridProps) => {
     const { name } = cell?.dataset ?? {};
     if (!cell || !entry || event.defaultPrevented) return;
     const isEditing = name !== undefined && target.closest(".editor") !== null;
-    const step = gridStep(event, isEditing, target.matches("textarea") && (target as HTMLTextAreaElement).rows > 1);
+    // Tab leads from the list of areas to the field for another area's name.
+    if (event.key === "Tab" && !event.shiftKey && target.matches("select:has(+ input)")) return;
+    const step = gridStep(event, isEditing, target.matches('select, textarea:not([rows="1"])'));
     const isLink = target.matches("a, button, input") && !isEditing;
     // Leave Enter to the browser when a link, button or checkbox has focus.
     if (step === undefined || (isLink && event.key === "Enter") || (step.act === "type" && name === undefined)) return;
@@ -83,7 +92,7 @@ export const EntryGrid = (props: EntryGridProps) => {
     if (step.act === "cancel") cells.cancel(entry, name ?? "");
     else if (isEditing) cells.leave(entry, name);
     if (step.act === "move" || step.act === "cancel") focusOn(neighbour(cell, step.rows, step.columns));
-    else if (canWrite || step.act === "edit") {
+    else if (step.act === "edit" || lockOf(data, entry, name ?? "") === undefined) {
       const next = step.columns === 0 ? cell : nextToWrite(cell, step.columns);
       if (next) begin(next);
       else focusOn(cell);
@@ -126,14 +135,14 @@ export const EntryGrid = (props: EntryGridProps) => {
               <GridHeading
                 key={column.name}
                 column={column}
+                isNumeric={decimals.get(column.name) !== undefined}
                 route={route}
-                isWhole={isWhole}
                 entries={entries}
                 onOnly={onOnly}
               />
             ))}
             <th scope="col" class="written">
-              Recent changes
+              <span class="unseen">Recent changes</span>
             </th>
           </tr>
         </thead>
@@ -145,6 +154,7 @@ export const EntryGrid = (props: EntryGridProps) => {
               isGone={!present.has(entry.uuid)}
               naming={naming}
               columns={columns}
+              decimals={decimals}
               mark={marks.get(entry.uuid)}
               targets={targets}
               cells={cells}

@@ -1,4 +1,5 @@
 import type { AttributeRulesJson, ConflictJson, EntryJson, Json } from "@concordat/http-api/json";
+import { Copy, Pencil, Trash2 } from "lucide-preact";
 import { useState } from "preact/hooks";
 import type { ReadEntry } from "../../daemon/data-api.js";
 import { draftOf } from "../../daemon/use-draft.js";
@@ -6,22 +7,28 @@ import { useEntry } from "../../daemon/use-entry.js";
 import { type Targets, useTargets } from "../../daemon/use-related.js";
 import { goTo } from "../../daemon/use-route.js";
 import { commandOf } from "../../daemon/write-entries.js";
-import { columnsOf, KIND, labelOf, rulesOf } from "../../model/data/columns.js";
+import { areaIn, mayCreate, mayWrite } from "../../model/data/areas.js";
+import { columnsOf, kindIn, labelOf, nameFirst, rulesOf } from "../../model/data/columns.js";
 import { addressOf } from "../../model/data/route.js";
 import { ownValue } from "../../model/data/value.js";
 import { ActionButton } from "../action-button.js";
+import { Badge } from "../badge.js";
+import { Button, LinkButton } from "../button.js";
+import { EntryHistory } from "../history/entry-history.js";
+import { PageHeader } from "../page-header.js";
+import { AreaReach } from "./area-control.js";
 import { useData, useSchemaFor } from "./data-context.js";
 import { DecisionCard } from "./decision-card.js";
 import { DeleteQuestion } from "./delete-question.js";
 import { type EntryDraft, EntryEditor } from "./entry-editor.js";
-import { PageTitle } from "./page-title.js";
 import { ReferrerList } from "./referrer-list.js";
+import { useHeadingFocus } from "./use-heading-focus.js";
 import { linkedUuids, WholeValue } from "./value-view.js";
 import { WrittenBy } from "./written-by.js";
 
 /** Renders one entry: its values, when they were written, its conflicts, and the entries that refer to it. */
 export const EntryPage = ({ uuid }: { readonly uuid: string }) => {
-  const { api, feed } = useData();
+  const { api, feed, isHistoryOn } = useData();
   const reading = useEntry(api, feed, uuid);
   switch (reading.kind) {
     case "reading":
@@ -35,13 +42,15 @@ export const EntryPage = ({ uuid }: { readonly uuid: string }) => {
     case "missing":
       return (
         <section class="entry-page">
-          <PageTitle id="entry-title" tab="Entry not found">
-            Entry not found
-          </PageTitle>
-          <p>{reading.message}</p>
+          <PageHeader
+            title="Entry not found"
+            parent={{ label: "All entries", href: addressOf({ view: "table" }) }}
+            description={reading.message}
+          />
           <OrphanedDraft key={uuid} uuid={uuid} />
           <h2 class="unseen">Conflicts</h2>
           <Conflicts conflicts={reading.conflicts} />
+          {isHistoryOn && <EntryHistory uuid={uuid} />}
         </section>
       );
     case "found":
@@ -61,37 +70,31 @@ interface FoundEntryProps {
 }
 
 const FoundEntry = ({ read, conflicts }: FoundEntryProps) => {
-  const { api, canWrite } = useData();
+  const { api, canWrite, areas, isHistoryOn } = useData();
   const { entry, version } = read;
   const { uuid, attributes, hiddenValues = {}, unread = {} } = entry;
   const [isEditing, setEditing] = useState(() => draftOf(uuid) !== undefined);
-  const kind = ownValue(attributes, KIND);
-  const schema = useSchemaFor(typeof kind === "string" ? kind : undefined);
+  const kind = kindIn(attributes);
+  const schema = useSchemaFor(kind);
+  useHeadingFocus(`${isEditing} ${conflicts.length}`);
   const label = labelOf(entry, schema);
-  const names = columnsOf(schema, [{ attributes: { ...hiddenValues, ...attributes } }]).map(({ name }) => name);
+  const names = nameFirst(columnsOf(schema, [{ attributes: { ...hiddenValues, ...attributes } }])).map(
+    ({ name }) => name,
+  );
   const values = [...Object.values(attributes), ...Object.values(hiddenValues)];
   const targets = useTargets(api, values.flatMap(linkedUuids), version);
   const ofAttribute = (name: string) => conflicts.filter(({ attribute }) => attribute === name);
   return (
     <article class="entry-page" aria-labelledby="entry-title">
-      <div class="heading">
-        <PageTitle
-          id="entry-title"
-          tab={typeof kind === "string" ? `${label} · ${kind}` : label}
-          part={`${isEditing} ${conflicts.length}`}
-        >
-          {label}
-        </PageTitle>
-        <p>
-          {typeof kind === "string" && (
-            <a href={addressOf({ view: "table", kind })}>
-              <bdi>{kind}</bdi>
-            </a>
-          )}{" "}
-          <code>{uuid}</code>
-        </p>
+      <PageHeader
+        id="entry-title"
+        title={label}
+        parent={{ label: kind ?? "All entries", href: addressOf({ view: "table", kind }) }}
+        description={<code>{uuid}</code>}
+      >
         {canWrite && !isEditing && <EntryActions read={read} onEdit={() => setEditing(true)} />}
-      </div>
+      </PageHeader>
+      {areas && !isEditing && <AreaReach areas={areas} area={areaIn(areas, attributes)} />}
       <h2 class="unseen">Attributes</h2>
       {isEditing ? (
         <EntryEditor entry={entry} onEnd={() => setEditing(false)} />
@@ -119,6 +122,7 @@ const FoundEntry = ({ read, conflicts }: FoundEntryProps) => {
         conflicts={conflicts.filter(({ attribute }) => attribute === undefined || !names.includes(attribute))}
       />
       <ReferrerList uuid={uuid} />
+      {isHistoryOn && <EntryHistory uuid={uuid} />}
     </article>
   );
 };
@@ -152,12 +156,12 @@ const Attribute = ({
         {value !== undefined && view(value)}
         {hidden !== undefined && (
           <p class="hidden-value">
-            <span class="kind">hidden</span> {view(hidden)}
+            <Badge>hidden</Badge> {view(hidden)}
           </p>
         )}
       </dd>
-      <dd class="history">{change && <WrittenBy {...change} />}</dd>
-      <dd class="conflicts">{children}</dd>
+      <dd class="written-at">{change && <WrittenBy {...change} />}</dd>
+      <dd class="attribute-conflicts">{children}</dd>
     </div>
   );
 };
@@ -173,36 +177,41 @@ const Conflicts = ({ conflicts }: { readonly conflicts: readonly ConflictJson[] 
   </>
 );
 
-const EntryActions = ({ read, onEdit }: { readonly read: ReadEntry; readonly onEdit: () => void }) => {
-  const { writer, acts, command, schema } = useData();
-  const { uuid, attributes } = read.entry;
-  const kind = ownValue(attributes, KIND);
-  const remove = async (): Promise<readonly string[]> => {
-    await acts.perform(() => writer.delete([read.entry]));
-    goTo({ view: "table", kind: typeof kind === "string" ? kind : undefined });
-    return [];
+const EntryActions = ({ read: { entry }, onEdit }: { readonly read: ReadEntry; readonly onEdit: () => void }) => {
+  const { writer, acts, command, areas } = useData();
+  const { uuid, attributes } = entry;
+  const kind = kindIn(attributes);
+  const schema = useSchemaFor(kind);
+  const isWritable = mayWrite(areas, attributes);
+  const remove = async (): Promise<void> => {
+    await acts.perform(() => writer.delete([entry]));
+    goTo({ view: "table", kind });
   };
   return (
-    <span class="entry-actions">
-      <button type="button" onClick={onEdit}>
-        Edit
-      </button>
-      <a
-        class="button"
-        href={addressOf({ view: "new", from: uuid, kind: typeof kind === "string" ? kind : undefined })}
-      >
-        Duplicate
-      </a>
-      <ActionButton
-        label="Delete"
-        title={`Delete ${labelOf(read.entry, schema)}?`}
-        command={commandOf({ act: "delete", uuid }, command)}
-        action="Delete"
-        run={remove}
-        onDone={() => undefined}
-      >
-        <DeleteQuestion uuids={[uuid]} />
-      </ActionButton>
-    </span>
+    <>
+      {isWritable && (
+        <Button icon={Pencil} onClick={onEdit}>
+          Edit
+        </Button>
+      )}
+      {mayCreate(areas, schema) && (
+        <LinkButton icon={Copy} href={addressOf({ view: "new", from: uuid, kind })}>
+          Duplicate
+        </LinkButton>
+      )}
+      {isWritable && (
+        <ActionButton
+          label="Delete"
+          icon={Trash2}
+          isDangerous
+          title={`Delete ${labelOf(entry, schema)}?`}
+          command={commandOf({ act: "delete", uuid }, command)}
+          action="Delete"
+          run={remove}
+        >
+          <DeleteQuestion uuids={[uuid]} />
+        </ActionButton>
+      )}
+    </>
   );
 };

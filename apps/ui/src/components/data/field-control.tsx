@@ -1,7 +1,11 @@
 import type { AttributeRulesJson } from "@concordat/http-api/json";
+import { CalendarDays } from "lucide-preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { Field } from "../../model/data/field.js";
 import { formatTime } from "../../model/quantity.js";
+import { Button } from "../button.js";
+import { AreaControl } from "./area-control.js";
+import { useData } from "./data-context.js";
 import { ReferenceControl } from "./reference-control.js";
 import { SetControl } from "./set-control.js";
 
@@ -12,6 +16,8 @@ export interface FieldControlProps {
   readonly problem: string | undefined;
   /** If set, the control takes focus, and either selects all of its text or leaves the caret at the end. */
   readonly focus?: "all" | "end" | undefined;
+  /** What the value is for. By default, it changes an existing entry. */
+  readonly use?: "new" | "filter" | undefined;
   readonly onText: (text: string) => void;
 }
 
@@ -20,22 +26,32 @@ const LINE_CHARACTERS = 70;
 
 /** Renders the input control for an attribute's type. */
 export const FieldControl = (props: FieldControlProps) => {
-  const { id, field, problem, focus, onText } = props;
+  const { id, field, problem, focus, use, onText } = props;
+  const { areas } = useData();
   const { type, text } = field;
   const hasFocus = focus !== undefined;
   const place = useRef<HTMLDivElement>(null);
   useEffect(() => {
     if (!hasFocus) return;
-    const input = place.current?.querySelector<HTMLInputElement | HTMLTextAreaElement>("input, textarea");
+    const input = place.current?.querySelector<HTMLInputElement | HTMLTextAreaElement>("input, textarea, select");
     input?.focus();
-    if (focus === "all" && input?.type !== "checkbox") input?.select();
+    if (focus === "all" && input?.matches("[type=text], textarea")) input.select();
   }, [hasFocus]);
   const common = { id, "aria-invalid": problem !== undefined, "aria-describedby": `${id}-problem` };
   const follow = ({ currentTarget }: { readonly currentTarget: { readonly value: string } }): void =>
     onText(currentTarget.value);
   return (
-    <div class={`control ${type}`} ref={place}>
-      {type === "boolean" ? (
+    <div class={`control of-${type}`} ref={place}>
+      {type === "text" && field.name === areas?.attribute && use !== "filter" ? (
+        <AreaControl {...common} areas={areas} isNew={use === "new"} text={text} onText={onText} />
+      ) : type === "boolean" && use === "filter" ? (
+        <select {...common} value={text} onChange={follow}>
+          <option value="true">yes</option>
+          <option value="false">no</option>
+        </select>
+      ) : type === "text" && use === "filter" ? (
+        <input {...common} type="text" autocomplete="off" value={text} onInput={follow} />
+      ) : type === "boolean" ? (
         <input
           {...common}
           type="checkbox"
@@ -73,9 +89,12 @@ const Calendar = ({ name, onTime }: { readonly name: string; readonly onTime: (t
   const input = useRef<HTMLInputElement>(null);
   return (
     <>
-      <button type="button" class="quiet" onClick={() => input.current?.showPicker()}>
-        Calendar<span class="unseen"> for {name}</span>
-      </button>
+      <Button
+        variant="quiet"
+        icon={CalendarDays}
+        aria-label={`Calendar for ${name}`}
+        onClick={() => input.current?.showPicker()}
+      />
       <input
         ref={input}
         class="calendar"

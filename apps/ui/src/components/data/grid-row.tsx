@@ -6,6 +6,7 @@ import type { TableMark } from "../../daemon/use-table.js";
 import { type Column, labelOf } from "../../model/data/columns.js";
 import { addressOf } from "../../model/data/route.js";
 import { ownValue } from "../../model/data/value.js";
+import { Badge } from "../badge.js";
 import { CellEditor } from "./cell-editor.js";
 import { useData } from "./data-context.js";
 import { ValueCell } from "./value-view.js";
@@ -17,6 +18,8 @@ export interface GridRowProps {
   readonly isGone: boolean;
   readonly naming: Column | undefined;
   readonly columns: readonly Column[];
+  /** The number of decimals of each numeric column, by name. */
+  readonly decimals: ReadonlyMap<string, number | undefined>;
   readonly mark: TableMark | undefined;
   readonly targets: Targets;
   readonly cells: Cells;
@@ -28,7 +31,7 @@ export interface GridRowProps {
 }
 
 export const GridRow = (props: GridRowProps) => {
-  const { entry, isGone, naming, columns, mark, targets, cells, active, isTicked, onTick, onOnly } = props;
+  const { entry, isGone, naming, columns, decimals, mark, targets, cells, active, isTicked, onTick, onOnly } = props;
   const { decisions, schema } = useData();
   const { uuid, attributes, hidden } = entry;
   const tabIndexOf = (name: string): number => (active === keyOf(entry, name) ? 0 : -1);
@@ -39,7 +42,9 @@ export const GridRow = (props: GridRowProps) => {
     return (
       <>
         <span class="covered">{value}</span>
-        <CellEditor entry={entry} column={column} draft={draft} cells={cells} onOnly={onOnly} />
+        <CellEditor entry={entry} column={column} draft={draft} cells={cells} onOnly={onOnly}>
+          {value}
+        </CellEditor>
       </>
     );
   };
@@ -79,7 +84,7 @@ export const GridRow = (props: GridRowProps) => {
           </a>,
         )}
         {decisions.uuids.has(uuid) && (
-          <a class="kind waiting" href={addressOf({ view: "conflicts" })} tabIndex={tabIndexOf(naming?.name ?? "")}>
+          <a class="badge warning" href={addressOf({ view: "conflicts" })} tabIndex={tabIndexOf(naming?.name ?? "")}>
             conflict
           </a>
         )}
@@ -91,7 +96,7 @@ export const GridRow = (props: GridRowProps) => {
           // biome-ignore lint/a11y/useKeyWithClickEvents: the table handles the keys
           <td
             key={name}
-            class={mark?.attributes.includes(name) ? "fresh" : ""}
+            class={`${mark?.attributes.includes(name) ? "fresh" : ""} ${decimals.get(name) === undefined ? "" : "number"}`}
             data-uuid={uuid}
             data-place={keyOf(entry, name)}
             data-name={name}
@@ -102,10 +107,16 @@ export const GridRow = (props: GridRowProps) => {
             {shownIn(
               column,
               value !== undefined && (
-                <ValueCell value={value} rules={rules} targets={targets} tabIndex={tabIndexOf(name)} />
+                <ValueCell
+                  value={value}
+                  rules={rules}
+                  targets={targets}
+                  tabIndex={tabIndexOf(name)}
+                  decimals={decimals.get(name)}
+                />
               ),
             )}
-            {hidden?.includes(name) && <span class="kind">hidden</span>}
+            {hidden?.includes(name) && <Badge>hidden</Badge>}
           </td>
         );
       })}

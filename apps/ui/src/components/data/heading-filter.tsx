@@ -1,35 +1,29 @@
 import type { Json } from "@concordat/http-api/json";
+import { ListFilter } from "lucide-preact";
 import { useEffect, useId, useRef, useState } from "preact/hooks";
-import { plainNumber } from "../../model/data/field.js";
-import { pathText } from "../../model/data/filter-completion.js";
+import { columnCondition, comparisonsFor, takesOperand } from "../../model/data/column-filter.js";
+import type { Column } from "../../model/data/columns.js";
+import { type FieldType, fieldOf } from "../../model/data/field.js";
+import { Button } from "../button.js";
+import { FieldControl } from "./field-control.js";
 
 export interface HeadingFilterProps {
-  readonly name: string;
-  /** A sample value from the column, which determines whether the filter is numeric. */
+  readonly column: Column;
+  /** A sample value from the column, which determines the type if the schema does not. */
   readonly example: Json | undefined;
   readonly onOnly: (condition: string) => void;
 }
 
-/** The width needed to display the open form. */
-const WIDTH_PX = 540;
+/** The width of the open form, with a margin. */
+const WIDTH_PX = 300;
 
 /** Renders the filter button in a column header, and the form that it opens. */
-export const HeadingFilter = ({ name, example, onOnly }: HeadingFilterProps) => {
+export const HeadingFilter = ({ column, example, onOnly }: HeadingFilterProps) => {
   const [place, setPlace] = useState<{ readonly top: string; readonly left: string } | undefined>();
-  const [text, setText] = useState("");
-  const id = useId();
   const button = useRef<HTMLButtonElement>(null);
-  const input = useRef<HTMLInputElement>(null);
-  useEffect(() => input.current?.focus(), [place]);
   const close = (): void => {
     button.current?.focus();
-    setText("");
     setPlace(undefined);
-  };
-  const isNumber = typeof example === "number";
-  const choose = (condition: string): void => {
-    close();
-    onOnly(`${pathText(name)} ${condition}`);
   };
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: Escape or losing focus closes the form
@@ -45,44 +39,95 @@ export const HeadingFilter = ({ name, example, onOnly }: HeadingFilterProps) => 
         type="button"
         class="quiet"
         aria-expanded={place !== undefined}
-        aria-label={`Filter by ${name}`}
+        aria-label={`Filter by ${column.name}`}
         onClick={({ currentTarget }) => {
           const { bottom, left } = currentTarget.getBoundingClientRect();
           const shownAt = Math.max(10, Math.min(left, innerWidth - WIDTH_PX));
-          setPlace(place ? undefined : { top: `${bottom}px`, left: `${shownAt}px` });
+          setPlace(place ? undefined : { top: `${bottom + 4}px`, left: `${shownAt}px` });
         }}
       >
-        ▾
+        <ListFilter />
       </button>
       {place && (
-        <form
-          style={place}
-          onSubmit={(event) => {
-            event.preventDefault();
-            const typed = text.trim();
-            const number = plainNumber(typed);
-            const isRead = isNumber && /^-?\d+(\.\d+)?$/.test(number);
-            if (typed !== "") choose(isRead ? `eq ${number}` : `co ${JSON.stringify(typed)}`);
+        <ComparisonForm
+          column={column}
+          example={example}
+          place={place}
+          onOnly={(condition) => {
+            close();
+            onOnly(condition);
           }}
-        >
-          <label for={id}>{isNumber ? "is" : "contains"}</label>
-          <input
-            id={id}
-            ref={input}
-            type="text"
-            autocomplete="off"
-            value={text}
-            onInput={({ currentTarget }) => setText(currentTarget.value)}
-          />
-          <button type="submit">Apply</button>
-          <button type="button" class="quiet" onClick={() => choose("pr")}>
-            Has a value
-          </button>
-          <button type="button" class="quiet" onClick={() => choose("eq null")}>
-            Has no value
-          </button>
-        </form>
+        />
       )}
     </span>
+  );
+};
+
+/** Returns the type of the value to compare with. A set or a list is compared element by element. */
+const operandType = ({ name, rules }: Column, example: Json | undefined): FieldType => {
+  const single = rules?.merge === "set" ? { ...rules, merge: "register" } : rules;
+  return fieldOf(name, undefined, single, Array.isArray(example) ? example[0] : example).type;
+};
+
+const ComparisonForm = ({ column, example, place, onOnly }: HeadingFilterProps & { readonly place: object }) => {
+  const [type] = useState(() => operandType(column, example));
+  const comparisons = comparisonsFor(type);
+  const [operator, setOperator] = useState(comparisons[0]?.operator ?? "pr");
+  const [text, setText] = useState(type === "boolean" ? "true" : "");
+  const [problem, setProblem] = useState<string | undefined>();
+  const form = useRef<HTMLFormElement>(null);
+  const id = useId();
+  useEffect(() => {
+    const operand = form.current?.querySelector<HTMLElement>(".control :is(input, select)");
+    (operand ?? form.current?.querySelector("select"))?.focus();
+  }, []);
+  const field = { name: column.name, type, text };
+  return (
+    <form
+      ref={form}
+      class="popup"
+      style={{ ...place }}
+      tabIndex={-1}
+      aria-label={`Filter by ${column.name}`}
+      onSubmit={(event) => {
+        event.preventDefault();
+        const reading = columnCondition(field, operator);
+        if ("problem" in reading) setProblem(reading.problem);
+        else onOnly(String(reading.value));
+      }}
+    >
+      <strong>
+        <bdi>{column.name}</bdi>
+      </strong>
+      <select
+        aria-label="Comparison"
+        value={operator}
+        onChange={({ currentTarget }) => {
+          // The input may disappear now. If it still had focus, the form would close.
+          currentTarget.focus();
+          setOperator(currentTarget.value);
+        }}
+      >
+        {comparisons.map(({ operator: value, words }) => (
+          <option key={value} value={value}>
+            {words}
+          </option>
+        ))}
+      </select>
+      {takesOperand(operator) && (
+        <>
+          <label class="unseen" for={id}>
+            Value
+          </label>
+          <FieldControl id={id} field={field} rules={column.rules} problem={problem} use="filter" onText={setText} />
+        </>
+      )}
+      <p id={`${id}-problem`} role="alert" class="problem">
+        {problem}
+      </p>
+      <Button type="submit" variant="primary">
+        Apply filter
+      </Button>
+    </form>
   );
 };

@@ -19,6 +19,7 @@ export const KindList = ({ kinds, total, route }: KindListProps) => {
   const shown = useKeptOrder(kinds?.kinds ?? [], ({ kind }) => kind, kinds?.isWhole !== true).slice(0, KINDS_SHOWN);
   return (
     <nav class="kinds" aria-label="Entry kinds">
+      <p class="kinds-title">Kinds</p>
       <ul>
         <KindLink name="All entries" count={total} to={{}} isCurrent={isAll} />
         {shown.map(({ kind, entries }) => (

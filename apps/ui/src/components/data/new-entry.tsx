@@ -1,21 +1,23 @@
-import type { JsonObject } from "@concordat/http-api/json";
+import type { EntryJson, JsonObject } from "@concordat/http-api/json";
 import { useEffect, useState } from "preact/hooks";
 import { draftOf, keepDraft, useDraft } from "../../daemon/use-draft.js";
 import { goTo } from "../../daemon/use-route.js";
-import { columnsOf, exampleIn, KIND, labelOf, rulesOf } from "../../model/data/columns.js";
+import { mayWrite, parentAttribute, proposedArea } from "../../model/data/areas.js";
+import { columnsOf, exampleIn, KIND, labelOf, nameFirst, rulesOf } from "../../model/data/columns.js";
+import { withValue } from "../../model/data/entry-change.js";
 import { type Field, fieldOf } from "../../model/data/field.js";
 import { addressOf, type NewRoute } from "../../model/data/route.js";
 import { ownValue } from "../../model/data/value.js";
+import { PageHeader } from "../page-header.js";
 import { useData, useSchemaFor } from "./data-context.js";
 import type { EntryDraft } from "./entry-editor.js";
 import { EntryForm } from "./entry-form.js";
-import { PageTitle } from "./page-title.js";
 
 /** The number of existing entries that are sampled to find the usual attributes of the kind. */
 const EXAMPLES = 20;
 
 export const NewEntry = ({ kind, from, uuid }: NewRoute) => {
-  const { api, writer, acts } = useData();
+  const { api, writer, acts, areas } = useData();
   const schema = useSchemaFor(kind);
   const [first, setFirst] = useState<readonly Field[] | undefined>();
   const form = addressOf({ view: "new", kind, from, uuid });
@@ -28,15 +30,22 @@ export const NewEntry = ({ kind, from, uuid }: NewRoute) => {
       setCopied(labelOf(entry, schema));
       return entry.attributes;
     };
+    const withArea = (values: JsonObject, examples: readonly EntryJson[]): JsonObject => {
+      if (areas === undefined) return values;
+      const own = mayWrite(areas, values) ? ownValue(values, areas.attribute) : undefined;
+      const area = parentAttribute(schema) === undefined ? (own ?? proposedArea(areas, schema, examples)) : undefined;
+      return withValue(values, areas.attribute, area ?? "");
+    };
     const begin = async (): Promise<readonly Field[]> => {
-      const values = from === undefined ? (kind === undefined ? {} : { [KIND]: kind }) : await copy(from);
+      const given = from === undefined ? (kind === undefined ? {} : { [KIND]: kind }) : await copy(from);
       const { entries } = await api.list({ kind, limit: EXAMPLES }, stopped.signal);
+      const values = withArea(given, kind === undefined ? [] : entries);
       const examples = from === undefined ? [...entries, { attributes: values }] : [{ attributes: values }];
       const columns = columnsOf(
         schema,
         entries.length === 0 ? [{ attributes: { ...schema.attributes, ...values } as never }] : examples,
       );
-      return columns.map(({ name }) =>
+      return nameFirst(columns).map(({ name }) =>
         fieldOf(name, ownValue(values, name), rulesOf(schema, name), exampleIn(entries, name)),
       );
     };
@@ -45,7 +54,7 @@ export const NewEntry = ({ kind, from, uuid }: NewRoute) => {
       () => !stopped.signal.aborted && setFirst([]),
     );
     return () => stopped.abort();
-  }, [api, schema, kind, from]);
+  }, [api, schema, kind, from, areas?.attribute]);
   const save = async (attributes: JsonObject): Promise<void> => {
     const base = { uuid: uuid ?? crypto.randomUUID(), attributes };
     await acts.perform(() => writer.create(attributes, base.uuid));
@@ -59,9 +68,7 @@ export const NewEntry = ({ kind, from, uuid }: NewRoute) => {
   const title = copied === undefined ? `New ${kind ?? "entry"}` : `Copy of ${copied}`;
   return (
     <section class="entry-page">
-      <PageTitle id="new-title" tab={title}>
-        {title}
-      </PageTitle>
+      <PageHeader title={title} parent={{ label: kind ?? "All entries", href: addressOf({ view: "table", kind }) }} />
       {fields && (
         <EntryForm
           fields={fields}

@@ -3,8 +3,9 @@ import { useReferrers } from "../../daemon/use-related.js";
 import { KIND, labelOf } from "../../model/data/columns.js";
 import { addressOf } from "../../model/data/route.js";
 import { ownValue } from "../../model/data/value.js";
-import { Section } from "../section.js";
+import { Panel } from "../panel.js";
 import { useData } from "./data-context.js";
+import { EntryLink } from "./entry-link.js";
 
 /** Lists the entries that refer to the given entry. */
 export const ReferrerList = ({ uuid }: { readonly uuid: string }) => {
@@ -12,7 +13,7 @@ export const ReferrerList = ({ uuid }: { readonly uuid: string }) => {
   const referrers = useReferrers(api, feed, schema, uuid);
   if (referrers === undefined || referrers.length === 0) return null;
   return (
-    <Section title="Referenced by">
+    <Panel title="Referenced by">
       <dl class="attributes">
         {referrers.map(({ attribute, kind, filter, entries, hasMore }) => (
           <div key={`${kind} ${attribute}`}>
@@ -22,16 +23,16 @@ export const ReferrerList = ({ uuid }: { readonly uuid: string }) => {
             </dt>
             <dd class="references">
               {entries.map((entry) => (
-                <a key={entry.uuid} href={addressOf({ view: "entry", uuid: entry.uuid })} title={entry.uuid}>
-                  <bdi>{labelOf(entry, schema)}</bdi>
-                </a>
+                <EntryLink key={entry.uuid} uuid={entry.uuid}>
+                  {labelOf(entry, schema)}
+                </EntryLink>
               ))}
               {hasMore && <a href={addressOf({ view: "table", kind, filter })}>Show all</a>}
             </dd>
           </div>
         ))}
       </dl>
-    </Section>
+    </Panel>
   );
 };
 

@@ -1,3 +1,4 @@
+import { Search } from "lucide-preact";
 import { useEffect, useId, useRef, useState } from "preact/hooks";
 import { isFilter, joined, mistakeIn } from "../../model/data/conditions.js";
 import { completionsOf, type FilterWords } from "../../model/data/filter-completion.js";
@@ -96,6 +97,7 @@ export const SearchBox = ({ search = "", filter, words, onFind, onUuid }: Search
       <label class="unseen" for={`${id}-input`}>
         {isAsFilter ? "Filter" : "Search"}
       </label>
+      <Search />
       <input
         id={`${id}-input`}
         ref={input}
@@ -123,7 +125,9 @@ export const SearchBox = ({ search = "", filter, words, onFind, onUuid }: Search
         onKeyUp={({ currentTarget }) => setCaret(currentTarget.selectionStart ?? 0)}
         onBlur={() => setOpen(false)}
       />
-      <button type="submit">{isAsFilter ? "Filter" : "Search"}</button>
+      <button type="submit" class="quiet">
+        {isAsFilter ? "Filter" : "Search"}
+      </button>
       <button
         type="button"
         class="quiet"
@@ -165,7 +169,7 @@ export const SearchBox = ({ search = "", filter, words, onFind, onUuid }: Search
             </div>
           ))}
       </div>
-      <p id={`${id}-mistake`} role="alert">
+      <p id={`${id}-mistake`} role="alert" class="problem">
         {mistake}
       </p>
     </form>

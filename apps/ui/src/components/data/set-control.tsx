@@ -1,4 +1,5 @@
 import type { AttributeRulesJson, Json } from "@concordat/http-api/json";
+import { X } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useTargets } from "../../daemon/use-related.js";
 import { labelOf } from "../../model/data/columns.js";
@@ -52,7 +53,7 @@ export const SetControl = ({ id, name, text, rules, onText }: SetControlProps) =
               aria-label={`Remove ${nameOf(element)}`}
               onClick={() => remove(element)}
             >
-              ×
+              <X />
             </button>
           </li>
         ))}

@@ -1,11 +1,13 @@
+import { Undo2, X } from "lucide-preact";
 import { useEffect, useRef } from "preact/hooks";
 import { goTo } from "../../daemon/use-route.js";
+import { Button } from "../button.js";
 import { CommandLine } from "../command-line.js";
 import { useData } from "./data-context.js";
 
 /** Shows the user's last action with the equivalent command and an Undo button. Ctrl+Z also undoes the action. */
 export const UndoBar = () => {
-  const { acts } = useData();
+  const { acts, command } = useData();
   const { last, note } = acts;
   const undo = async (): Promise<void> => {
     const [change, ...others] = (await acts.undo())?.changes ?? [];
@@ -19,8 +21,8 @@ export const UndoBar = () => {
     const onKey = (event: KeyboardEvent): void => {
       const isUndo =
         event.key.toLowerCase() === "z" && (event.ctrlKey || event.metaKey) && !event.shiftKey && !event.altKey;
-      // Text inputs have their own undo history.
-      if (!isUndo || (event.target as Element).matches("input[type=text], textarea")) return;
+      // Text inputs have their own undo history, and a dialog hides the bar that would report the undo.
+      if (!isUndo || (event.target as Element).matches("input[type=text], textarea, dialog *")) return;
       event.preventDefault();
       void latest.current();
     };
@@ -36,17 +38,13 @@ export const UndoBar = () => {
       </p>
       {last && (
         <>
-          {last.command !== undefined && <CommandLine command={last.command} />}
-          <button type="button" aria-keyshortcuts="Control+Z" onClick={() => void undo()}>
+          {last.command !== undefined && <CommandLine command={last.command} isValue={command.isProgram} />}
+          <Button icon={Undo2} isSmall aria-keyshortcuts="Control+Z" onClick={() => void undo()}>
             Undo
-          </button>
+          </Button>
         </>
       )}
-      {!isEmpty && (
-        <button type="button" class="quiet" onClick={acts.dismiss}>
-          Dismiss
-        </button>
-      )}
+      {!isEmpty && <Button variant="quiet" icon={X} title="Dismiss" aria-label="Dismiss" onClick={acts.dismiss} />}
     </aside>
   );
 };

@@ -1,6 +1,7 @@
 import type { AttributeRulesJson, Json } from "@concordat/http-api/json";
 import type { Targets } from "../../daemon/use-related.js";
-import { labelOf, shortened } from "../../model/data/columns.js";
+import { labelOf, shortened, shortUuid } from "../../model/data/columns.js";
+import { withDecimals } from "../../model/data/decimals.js";
 import { addressOf } from "../../model/data/route.js";
 import { isObject, isTagged, shownValue, UUID } from "../../model/data/value.js";
 import { formatCount } from "../../model/quantity.js";
@@ -18,13 +19,19 @@ const CELL_CHARACTERS = 80;
 const CELL_REFERENCES = 10;
 const WHOLE_REFERENCES = 1_000;
 
+export interface ValueCellProps extends ValueViewProps {
+  /** The number of decimals that aligns a number with the others in its column. */
+  readonly decimals?: number | undefined;
+}
+
 /** Renders a value on a single line for a table cell. */
-export const ValueCell = ({ value, rules, targets, tabIndex }: ValueViewProps) => {
+export const ValueCell = ({ value, rules, targets, tabIndex, decimals }: ValueCellProps) => {
   if (rules?.reference === true)
     return <References value={value} targets={targets} limit={CELL_REFERENCES} tabIndex={tabIndex} />;
   const { type, text } = shownValue(value, rules);
   if (type === "time") return <Time at={value as string} text={text} />;
-  return <bdi class={type}>{shortened(text.replace(/\s+/g, " "), CELL_CHARACTERS)}</bdi>;
+  if (type === "number") return <bdi>{withDecimals(text, decimals)}</bdi>;
+  return <bdi>{shortened(text.replace(/\s+/g, " "), CELL_CHARACTERS)}</bdi>;
 };
 
 /** Renders a value in full, for the entry page. */
@@ -61,7 +68,7 @@ export const WholeValue = ({ value, rules, targets }: ValueViewProps) => {
       </dl>
     );
   }
-  return <bdi class={`whole ${type}`}>{text === "" ? <span class="hint">(empty string)</span> : text}</bdi>;
+  return <bdi class={"whole"}>{text === "" ? <span class="hint">(empty string)</span> : text}</bdi>;
 };
 
 /** Returns the UUIDs in a single value or a list. */
@@ -99,7 +106,7 @@ const Reference = ({
   const target = targets.get(uuid);
   return (
     <a href={addressOf({ view: "entry", uuid })} title={uuid} tabIndex={tabIndex}>
-      <bdi>{target === undefined ? uuid.slice(0, 8) : labelOf(target)}</bdi>
+      <bdi>{target === undefined ? shortUuid(uuid) : labelOf(target)}</bdi>
     </a>
   );
 };

@@ -9,14 +9,21 @@ export interface Column {
 /** The name of the attribute that holds an entry's kind. */
 export const KIND = "kind";
 
+export const kindIn = (attributes: JsonObject): string | undefined => {
+  const kind = ownValue(attributes, KIND);
+  return typeof kind === "string" ? kind : undefined;
+};
+
 /**
  * Returns the schema for entries of a kind. If `kind` is undefined, combines the schemas of all kinds, without
- * `ordered` and `required`, which apply only within a kind.
+ * `ordered`, `required`, `initial` and `belongs`, which apply only within a kind.
  */
 export const schemaFor = ({ attributes, kinds = {} }: SchemaJson, kind: string | undefined): SchemaJson => {
   if (kind !== undefined) return { attributes: { ...attributes, ...(Object.hasOwn(kinds, kind) && kinds[kind]) } };
   const ofKinds = Object.values(kinds).flatMap((own) =>
-    Object.entries(own).map(([name, { ordered: _, required: __, ...rules }]) => [name, rules] as const),
+    Object.entries(own).map(
+      ([name, { ordered: _, required: __, initial: ___, belongs: ____, ...rules }]) => [name, rules] as const,
+    ),
   );
   return { attributes: { ...Object.fromEntries(ofKinds), ...attributes } };
 };
@@ -39,6 +46,13 @@ export const columnsOf = (schema: SchemaJson, entries: readonly Pick<EntryJson, 
 export const exampleIn = (entries: readonly Pick<EntryJson, "attributes">[], name: string): Json | undefined =>
   entries.map(({ attributes }) => ownValue(attributes, name)).find((value) => value !== undefined);
 
+/** Orders the attributes of one entry for its page and its form: its name first, and its kind last. */
+export const nameFirst = (columns: readonly Column[]): readonly Column[] => {
+  const naming = NAMES.find((name) => columns.some((column) => column.name === name));
+  const rank = ({ name }: Column): number => (name === naming ? -1 : name === KIND ? 1 : 0);
+  return columns.toSorted((one, other) => rank(one) - rank(other));
+};
+
 const NAMES = ["name", "title", "label", "subject", "number", "key", "email", "id"];
 
 /**
@@ -47,13 +61,15 @@ const NAMES = ["name", "title", "label", "subject", "number", "key", "email", "i
  */
 export const labelOf = ({ uuid, attributes }: Pick<EntryJson, "uuid" | "attributes">, schema?: SchemaJson): string => {
   const name = labelNameOf(attributes, schema);
-  return name === undefined ? uuid.slice(0, 8) : shortened(String(attributes[name]), 60);
+  return name === undefined ? shortUuid(uuid) : shortened(String(attributes[name]), 60);
 };
+
+export const shortUuid = (uuid: string): string => uuid.slice(0, 8);
 
 /** Returns the name of the attribute that `labelOf` displays. */
 export const labelNameOf = (attributes: JsonObject, schema?: SchemaJson): string | undefined => {
   const names = [...NAMES, ...Object.keys(schema?.attributes ?? {}), ...Object.keys(attributes)];
-  return names.find((one) => one !== KIND && isLabel(attributes, one));
+  return names.find((one) => one !== KIND && one !== "area" && isLabel(attributes, one));
 };
 
 const isLabel = (attributes: JsonObject, name: string): boolean => {

@@ -1,7 +1,8 @@
 import { type Filter, FilterError, parseFilter } from "@concordat/http-api/filter";
 import type { Json } from "@concordat/http-api/json";
+import { operatorWords } from "./column-filter.js";
 import { OPERATORS, pathText } from "./filter-completion.js";
-import { isObject } from "./value.js";
+import { isObject, shownValue } from "./value.js";
 
 /** One of the conditions that the listed entries must match. */
 export interface Condition {
@@ -78,8 +79,10 @@ export const conditionWords = ({ text, filter }: Condition, nameOf: (value: stri
   if (filter?.kind === "present") return `${filter.path} ${OPERATORS.pr}`;
   if (filter?.kind !== "compare") return text;
   const { path, operator, operand } = filter;
-  if (operand === null) return `${path} ${operator === "eq" ? "is missing" : OPERATORS.pr}`;
-  return `${path} ${OPERATORS[operator]} ${typeof operand === "string" ? (nameOf(operand) ?? operand) : operand}`;
+  if (operand === null) return `${path} ${operator === "eq" ? "has no value" : OPERATORS.pr}`;
+  if (typeof operand !== "string") return `${path} ${OPERATORS[operator]} ${operand}`;
+  const shown = shownValue(operand);
+  return `${path} ${operatorWords(operator, shown.type === "time")} ${nameOf(operand) ?? shown.text}`;
 };
 
 /** Returns the condition that an attribute equals or contains `value`, or `undefined` if a filter cannot express it. */

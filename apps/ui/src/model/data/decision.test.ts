@@ -1,6 +1,7 @@
 import type { ConflictJson, Json } from "@concordat/http-api/json";
 import { expect, it } from "vitest";
-import { choicesOf, type Decision, decisionsOf, decisionText, sideTexts } from "./decision.js";
+import { choicesOf } from "./conflict-choices.js";
+import { type Decision, decisionsOf, decisionText, type Entries, sideTexts } from "./decision.js";
 
 const side = { uuid: "u", writtenAt: "2026-11-27T12:00:00.000000Z", server: "s" };
 
@@ -15,7 +16,12 @@ const conflict = (more: Partial<ConflictJson>): ConflictJson => ({
   ...more,
 });
 
-const choices = (one: ConflictJson): ReturnType<typeof choicesOf> => choicesOf({ id: one.id, conflicts: [one] });
+const NO_SCHEMA = { attributes: {} };
+
+const choices = (one: ConflictJson, entries: Entries = new Map()): ReturnType<typeof choicesOf> =>
+  choicesOf({ id: one.id, conflicts: [one] }, entries, NO_SCHEMA);
+
+const labels = (one: ConflictJson, entries?: Entries) => choices(one, entries).map(({ label }) => label);
 
 it("groups conflicts with the same cause into one decision and resolves them together", () => {
   const reference = (uuid: string, target: string): ConflictJson =>
@@ -36,8 +42,8 @@ it("groups conflicts with the same cause into one decision and resolves them tog
   expect(decisionText(first, new Map())).toBe(
     "The referenced entry has been purged or has not been replicated yet, but 2 entries refer to it.",
   );
-  expect(choicesOf(first).map(({ label, twin }) => [label, twin("")])).toEqual([
-    ["Remove the reference", "concordat conflicts resolve reference.tea --keep winner"],
+  expect(choicesOf(first, new Map(), NO_SCHEMA).map(({ label, twin }) => [label, twin("")])).toEqual([
+    ["Remove the references", "concordat conflicts resolve reference.tea --keep winner"],
   ]);
 });
 
@@ -59,16 +65,8 @@ it.each([
 
 it("offers each conflict resolution with its request body and equivalent command", () => {
   expect(choices(conflict({})).map(({ body, label, twin }) => [body, label, twin(" -c /a.toml")])).toEqual([
-    [
-      { action: "keep-winner" },
-      "Keep the winner",
-      "concordat conflicts resolve overwrite.u.title --keep winner -c /a.toml",
-    ],
-    [
-      { action: "keep-loser" },
-      "Keep the loser",
-      "concordat conflicts resolve overwrite.u.title --keep loser -c /a.toml",
-    ],
+    [{ action: "keep-winner" }, "Keep won", "concordat conflicts resolve overwrite.u.title --keep winner -c /a.toml"],
+    [{ action: "keep-loser" }, "Use lost", "concordat conflicts resolve overwrite.u.title --keep loser -c /a.toml"],
     [{ action: "restore" }, "Keep both", "concordat conflicts resolve overwrite.u.title --restore -c /a.toml"],
   ]);
 });
@@ -79,21 +77,19 @@ it("offers a separate choice for each losing value", () => {
     { ...side, value: 2 },
   ];
   expect(
-    choices(conflict({ losers, resolutions: ["keep-winner", "keep-loser"] })).map(({ body, label, twin }) => [
-      body,
-      label,
-      twin(""),
-    ]),
+    choices(conflict({ winner: { ...side, value: 0 }, losers, resolutions: ["keep-winner", "keep-loser"] })).map(
+      ({ body, label, twin }) => [body, label, twin("")],
+    ),
   ).toEqual([
-    [{ action: "keep-winner" }, "Keep the winner", "concordat conflicts resolve overwrite.u.title --keep winner"],
+    [{ action: "keep-winner" }, "Keep 0", "concordat conflicts resolve overwrite.u.title --keep winner"],
     [
       { action: "keep-loser", loser: 0 },
-      "Keep the loser (1)",
+      "Use 1",
       "concordat conflicts resolve overwrite.u.title --keep loser --loser 0",
     ],
     [
       { action: "keep-loser", loser: 1 },
-      "Keep the loser (2)",
+      "Use 2",
       "concordat conflicts resolve overwrite.u.title --keep loser --loser 1",
     ],
   ]);
@@ -104,9 +100,38 @@ it("offers no choices if a conflict has no known resolution", () => {
   expect(choices(conflict({ resolutions: ["of-a-later-version"] }))).toEqual([]);
 });
 
-it("says that keeping the losing value restores a deleted entry", () => {
-  const [choice] = choices(conflict({ winner: { ...side, deleted: true }, resolutions: ["keep-loser"] }));
-  expect(choice?.meaning).toBe("restores the deleted entry");
+it("names a deleted entry by the values that it had", () => {
+  const losers = [{ ...side, attributes: { name: "Assam" } }];
+  expect(labels(conflict({ kind: "deletion", winner: { ...side, deleted: true }, losers }))).toEqual([
+    "Keep Assam deleted",
+    "Restore Assam",
+  ]);
+});
+
+it("names removals and long values without quoting them", () => {
+  const attribute = "note";
+  expect(labels(conflict({ attribute, losers: [{ ...side, removed: true }] }))[1]).toBe("Remove note");
+  expect(labels(conflict({ attribute, winner: { ...side, removed: true } }))[0]).toBe("Keep note removed");
+  expect(labels(conflict({ losers: [{ ...side, value: "long ".repeat(9) }] })).slice(0, 2)).toEqual([
+    "Keep the current value",
+    "Use the other value",
+  ]);
+});
+
+it("names both entries that have the same unique value", () => {
+  const [winner, loser] = ["first", "second"].map((uuid) => ({ ...side, uuid, value: "T-2" }));
+  const unique = conflict({ kind: "unique", attribute: "sku", ...(winner && loser && { winner, losers: [loser] }) });
+  const named = (...names: readonly string[]): Entries =>
+    new Map(["first", "second"].map((uuid, at) => [uuid, { attributes: { name: names[at] ?? "" } }]));
+  expect(labels(unique, named("Punch", "Box"))).toEqual(["Keep T-2 on Punch", "Move T-2 to Box"]);
+  expect(labels(unique, named("Box", "Box"))).toEqual(["Keep T-2 on first", "Move T-2 to second"]);
+});
+
+it("does not promise to remove a reference that the node keeps", () => {
+  const reference = conflict({ kind: "reference", attribute: "product", resolutions: ["keep-winner"] });
+  const referrer = (hidden: readonly string[]): Entries => new Map([["u", { attributes: {}, hidden }]]);
+  expect(labels(reference, referrer(["product"]))).toEqual(["Remove the reference"]);
+  expect(labels(reference, referrer([]))).toEqual(["Keep the broken reference"]);
 });
 
 it("quotes a conflict ID for the shell", () => {
@@ -114,15 +139,10 @@ it("quotes a conflict ID for the shell", () => {
   expect(choice?.twin("")).toBe("concordat conflicts resolve 'overwrite.u.it'\\''s $(x)' --keep winner");
 });
 
-it('formats conflicting values as plain strings, as JSON, or as "removed" or "deleted"', () => {
+it("formats conflicting values as JSON only if their types differ", () => {
   const texts = (...values: readonly Json[]): readonly string[] =>
     sideTexts(values.map((value) => ({ ...side, value })));
-  expect([texts("a", "b"), texts("5", 5), texts(false)]).toEqual([["a", "b"], ['"5"', "5"], ["false"]]);
-  expect(sideTexts([{ ...side, attributes: { title: "x" } }])[0]).toContain('"title": "x"');
-  expect(
-    sideTexts([
-      { ...side, removed: true },
-      { ...side, deleted: true },
-    ]),
-  ).toEqual(["removed", "deleted"]);
+  expect([texts("a", "b"), texts("5", 5), texts(false)]).toEqual([["a", "b"], ['"5"', "5"], ["no"]]);
+  expect(texts(14.95, 13.5)).toEqual(["14.95", "13.50"]);
+  expect(sideTexts([{ ...side, removed: true }])).toEqual(["no value"]);
 });

@@ -1,9 +1,10 @@
-import type { ConflictJson, ConflictSideJson, EntryJson } from "@concordat/http-api/json";
-import { type CommandTwin, TWINS } from "../command-twin.js";
+import type { ConflictJson, ConflictSideJson, EntryJson, JsonObject } from "@concordat/http-api/json";
 import { formatCount } from "../quantity.js";
 import { sentence, withStop } from "../sentence.js";
+import { siteName } from "./areas.js";
 import { KIND, labelOf } from "./columns.js";
-import { ownValue } from "./value.js";
+import { decimalsOf, withDecimals } from "./decimals.js";
+import { ownValue, shownValue } from "./value.js";
 
 /** A group of conflicts that have the same cause and are resolved together. */
 export interface Decision {
@@ -26,26 +27,88 @@ export const decisionsOf = (conflicts: readonly ConflictJson[]): readonly Decisi
 };
 
 /** The entries that have been loaded so far, by UUID. */
-type Entries = ReadonlyMap<string, Pick<EntryJson, "attributes"> | undefined>;
+export type Entries = ReadonlyMap<string, Pick<EntryJson, "attributes" | "hidden"> | undefined>;
 
-/** Returns a short description of a group of conflicts. */
-export const decisionText = ({ conflicts }: Decision, entries: Entries): string => {
-  const [{ kind, message, violations = [] }] = conflicts;
-  if (kind === "reference") return referenceText(conflicts, entries);
-  if (conflicts.length === 1) return sentence(message);
+export const sidesOf = ({ winner, losers }: ConflictJson): readonly ConflictSideJson[] => [
+  ...(winner ? [winner] : []),
+  ...losers,
+];
+
+/** Returns the UUIDs of the entries that a group of conflicts is about. A duplicate value is about all that have it. */
+export const uuidsOf = ({ conflicts }: Decision): readonly string[] => [
+  ...new Set(conflicts.flatMap((one) => (one.kind === "unique" ? sidesOf(one).map(({ uuid }) => uuid) : one.uuid))),
+];
+
+/** Returns the attributes of an entry in a conflict. Those of a deleted entry come from the conflict itself. */
+export const attributesIn = ({ conflicts }: Decision, uuid: string, entries: Entries): JsonObject | undefined =>
+  entries.get(uuid)?.attributes ??
+  conflicts.flatMap(sidesOf).find((side) => side.uuid === uuid && side.attributes)?.attributes;
+
+export const nameIn = (decision: Decision, uuid: string, entries: Entries): string =>
+  labelOf({ uuid, attributes: attributesIn(decision, uuid, entries) ?? {} });
+
+const TITLES: Readonly<Record<string, string>> = {
+  overwrite: "Concurrent edit",
+  deletion: "Edited and deleted",
+  unique: "Duplicate value",
+  reference: "Broken reference",
+  invalid: "Invalid entry",
+  waiting: "Waiting write",
+  creation: "Created twice",
+};
+
+/** Returns the name of a type of conflict. A type from a later version keeps its technical name. */
+export const conflictTitle = ({ kind }: ConflictJson): string => TITLES[kind] ?? kind;
+
+/** Returns the name of the site that sent a waiting write, which the conflict has only in its message. */
+export const senderOf = ({ message }: ConflictJson): string => {
+  const [, origin] = /^The site (\S+) sent/.exec(message) ?? [];
+  return origin === undefined ? "a site" : siteName(origin);
+};
+
+/** Returns a short description of a group of conflicts, which names entries by their labels. */
+export const decisionText = (decision: Decision, entries: Entries): string => {
+  const { conflicts } = decision;
+  const [first] = conflicts;
+  const { kind, uuid, message, violations = [] } = first;
+  const isOne = conflicts.length === 1;
   const count = formatCount(conflicts.length);
+  const subject = isOne ? nameIn(decision, uuid, entries) : `${count} entries`;
+  const named = sentence(message.replace(UUID_IN_MESSAGE, (_, one: string) => nameIn(decision, one, entries)));
   switch (kind) {
+    case "reference":
+      return referenceText(conflicts, entries);
     case "deletion":
-      return `${count} entries were deleted on one node while they were being changed on another.`;
+      return `${subject} ${isOne ? "was" : "were"} edited on one node and deleted on another. The deletion is in effect.`;
     case "waiting":
-      return `A site has sent changes to ${count} entries that are outside its rights.`;
+      return `The changes that ${senderOf(first)} made to ${subject} are outside its rights, so they have not been applied.`;
+    case "unique":
+      return uniqueText(decision, entries);
+    case "invalid": {
+      const reasons = violations.map(({ attribute, message }) => `${attribute} ${message}`).join(", ");
+      return `${subject} ${isOne ? "violates" : "violate"} the schema: ${withStop(reasons)}`;
+    }
     case "overwrite":
-      return `One write overwrote ${count} values that were written concurrently on other nodes.`;
-    case "invalid":
-      return `${count} entries violate the schema in the same way: ${withStop(violations.map(({ attribute, message }) => `${attribute} ${message}`).join(", "))}`;
+      return isOne ? named : `One write overwrote ${count} values that were written concurrently on other nodes.`;
     default:
-      return `${count} conflicts have the same cause. ${sentence(message)}`;
+      return isOne ? named : `${count} conflicts have the same cause. ${named}`;
   }
+};
+
+const UUID_IN_MESSAGE = /\b[Ee]ntry ([0-9a-f-]{36})/g;
+
+export const listed = (names: readonly string[]): string => new Intl.ListFormat("en-GB").format(names);
+
+const uniqueText = (decision: Decision, entries: Entries): string => {
+  const [{ attribute, winner, losers }] = decision.conflicts;
+  const uuids = uuidsOf(decision);
+  const subject =
+    uuids.length > 3
+      ? `${formatCount(uuids.length)} entries`
+      : listed(uuids.map((one) => nameIn(decision, one, entries)));
+  const value = shownValue(losers[0]?.value ?? "").text;
+  const first = winner ? ` ${nameIn(decision, winner.uuid, entries)} had it first.` : "";
+  return `${subject} have the same ${attribute}, ${value}, which must be unique.${first}`;
 };
 
 const referenceText = (conflicts: Decision["conflicts"], entries: Entries): string => {
@@ -67,83 +130,19 @@ const pluralOf = (noun: string): string => {
   return /[^aeiou]y$/.test(noun) ? `${noun.slice(0, -1)}ies` : noun.replace(/s?$/, "s");
 };
 
-export interface Choice {
-  readonly body: { readonly action: string; readonly loser?: number };
-  readonly label: string;
-  readonly meaning: string;
-  readonly twin: CommandTwin;
-}
-
-/** Returns the available resolutions. The list is empty if only a new write to the entries can resolve the conflict. */
-export const choicesOf = ({ id, conflicts }: Decision): readonly Choice[] => {
-  const [{ kind, winner, losers, target, resolutions }] = conflicts;
-  const several = conflicts.length === 1 && losers.length > 1;
-  return [...resolutions, ...(target ? ["bring-back"] : [])].flatMap((action) => {
-    const words = (ACTIONS_BY_KIND[kind] ?? ACTIONS)[action];
-    if (words === undefined) return [];
-    const { label, flags } = words;
-    const meaning = action === "keep-loser" && winner?.deleted ? COMES_BACK : words.meaning;
-    if (action === "keep-winner" || !several)
-      return [{ body: { action }, label, meaning, twin: TWINS.settle(id, ...flags) }];
-    return losers.map((_, loser) => ({
-      body: { action, loser },
-      label: `${label} (${loser + 1})`,
-      meaning,
-      twin: TWINS.settle(id, ...flags, "--loser", String(loser)),
-    }));
-  });
-};
-
-interface ActionWords {
-  readonly label: string;
-  readonly meaning: string;
-  readonly flags: readonly string[];
-}
-
-const ACTIONS: Readonly<Record<string, ActionWords>> = {
-  "keep-winner": { label: "Keep the winner", meaning: "discards the losing version", flags: ["--keep", "winner"] },
-  "keep-loser": { label: "Keep the loser", meaning: "replaces the winning version", flags: ["--keep", "loser"] },
-  restore: { label: "Keep both", meaning: "saves the losing version as a new entry", flags: ["--restore"] },
-};
-
-const REFERENCE: Readonly<Record<string, ActionWords>> = {
-  "keep-winner": {
-    label: "Remove the reference",
-    meaning: "a required reference is kept, but points to nothing",
-    flags: ["--keep", "winner"],
-  },
-  "bring-back": {
-    label: "Restore the entry",
-    meaning: "restores its values, and existing references point to it again",
-    flags: ["--bring-back"],
-  },
-};
-
-const WAITING: Readonly<Record<string, ActionWords>> = {
-  "keep-winner": { label: "Reject", meaning: "undoes the site's changes on every node", flags: ["--keep", "winner"] },
-  "keep-loser": { label: "Accept", meaning: "applies the site's changes", flags: ["--keep", "loser"] },
-};
-
-const ACTIONS_BY_KIND: Readonly<Record<string, typeof ACTIONS>> = { reference: REFERENCE, waiting: WAITING };
-
-/** Returns the heading of one version in a conflict. `loser` is its position among the losers, if it is one. */
-export const sideTitle = ({ kind, losers }: ConflictJson, loser: number | undefined): string => {
-  if (kind === "waiting") return loser === undefined ? "Current" : "With the site's changes";
-  if (loser === undefined) return "Winner";
-  return losers.length > 1 ? `Loser (${loser + 1})` : "Loser";
-};
-
-const COMES_BACK = "restores the deleted entry";
-
 /**
- * Formats the versions in a conflict for display. Values are shown as JSON unless they are all strings. A missing value
- * is shown as "removed" or "deleted".
+ * Formats the competing values of one attribute. Values are shown as JSON if their display would hide a difference in
+ * type, as between 5 and "5".
+ *
+ * @param entries the entries that the values may refer to
  */
-export const sideTexts = (sides: readonly ConflictSideJson[]): readonly string[] => {
-  const arePlain = sides.every(({ value }) => value === undefined || typeof value === "string");
-  return sides.map(({ value, attributes, removed, deleted }) => {
-    if (deleted) return "deleted";
-    if (removed) return "removed";
-    return arePlain && typeof value === "string" ? value : JSON.stringify(value ?? attributes, undefined, 2);
+export const sideTexts = (sides: readonly ConflictSideJson[], entries: Entries = new Map()): readonly string[] => {
+  const types = new Set(sides.flatMap(({ value }) => (value === undefined ? [] : typeof value)));
+  const decimals = decimalsOf(sides.map(({ value }) => value));
+  return sides.map(({ value }) => {
+    if (value === undefined) return "no value";
+    if (types.size > 1 || types.has("object")) return JSON.stringify(value, undefined, 2);
+    const target = typeof value === "string" ? entries.get(value) : undefined;
+    return target ? labelOf({ uuid: String(value), ...target }) : withDecimals(shownValue(value).text, decimals);
   });
 };

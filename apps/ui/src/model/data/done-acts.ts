@@ -6,13 +6,41 @@ export interface DoneAct {
   /** A description of the action for the user. */
   readonly words: string;
   /** The equivalent command, if a single command can do the same. */
-  readonly command: string | undefined;
+  readonly command?: string | undefined;
+  /** The changes, as far as this page knows them. They update the displayed entries before those are read again. */
   readonly changes: readonly EntryChange[];
-  /** Returns whether the entries still have the values that the action wrote. */
-  readonly holds: (entries: ReadonlyMap<string, EntryJson>) => boolean;
-  /** Undoes the action. Rejects if someone else has overwritten it. */
-  readonly undo: () => Promise<void>;
+  readonly undoing: Revert | WriteBack;
 }
+
+/** Undoes an action that the history has recorded. */
+export interface Revert {
+  readonly kind: "revert";
+  readonly transactions: readonly string[];
+}
+
+/** Undoes an action that has no record in the history, by writing the earlier values again. */
+export interface WriteBack {
+  readonly kind: "write-back";
+  /** Returns whether an entry still has the values that the action wrote. */
+  readonly holds: (change: EntryChange, now: EntryJson | undefined) => boolean;
+  /** Rejects if someone else has overwritten the action. */
+  readonly write: () => Promise<void>;
+}
+
+/** The error of an action that needed several transactions and failed after some of them. */
+export class PartlyDone extends Error {
+  constructor(
+    message: string,
+    /** The part that was written. */
+    readonly act: DoneAct,
+  ) {
+    super(message);
+  }
+}
+
+/** Returns the action for a write that can be undone only by a revert, or `undefined` if it was not recorded. */
+export const recordedAct = (words: string, id: string | undefined): DoneAct | undefined =>
+  id === undefined ? undefined : { words, changes: [], undoing: { kind: "revert", transactions: [id] } };
 
 const KEPT_MAX = 50;
 
@@ -20,3 +48,11 @@ const KEPT_MAX = 50;
 export type DoneActs = readonly DoneAct[];
 
 export const withAct = (acts: DoneActs, act: DoneAct): DoneActs => [...acts, act].slice(-KEPT_MAX);
+
+/** Serializes the actions that can still be undone after a reload. It omits the values of the entries. */
+export const storedActs = (acts: DoneActs): string =>
+  JSON.stringify(
+    acts
+      .slice(acts.findLastIndex(({ undoing }) => undoing.kind !== "revert") + 1)
+      .map(({ words, undoing }): DoneAct => ({ words, changes: [], undoing })),
+  );

@@ -1,10 +1,25 @@
 /** A view of the sections Data, Conflicts and History, as encoded in the URL fragment. */
 export type Route =
-  | { readonly view: "history" }
+  | ({ readonly view: "history" } & HistoryRoute)
+  | { readonly view: "import"; readonly kind?: string | undefined }
   | { readonly view: "conflicts" }
   | ({ readonly view: "table" } & TableRoute)
   | { readonly view: "entry"; readonly uuid: string }
   | ({ readonly view: "new" } & NewRoute);
+
+export interface HistoryRoute {
+  /** Whether to list the deleted entries instead of the transactions. */
+  readonly isDeleted?: boolean;
+  /** The ID of the one transaction to show. */
+  readonly transaction?: string | undefined;
+  /** The UUID of the entry whose transactions to list. */
+  readonly entry?: string | undefined;
+  /** The first words of the actor. */
+  readonly by?: string | undefined;
+  /** The earliest time, in ISO 8601. */
+  readonly since?: string | undefined;
+  readonly cursor?: string | undefined;
+}
 
 export interface NewRoute {
   readonly kind?: string | undefined;
@@ -31,7 +46,11 @@ export const parseRoute = (hash: string): Route | undefined => {
   const [path = "", query = ""] = hash.replace(/^#/, "").split(/\?(.*)/s);
   const parameters = new URLSearchParams(query);
   const get = (name: string): string | undefined => parameters.get(name) ?? undefined;
-  if (path === "/history") return { view: "history" };
+  if (path === "/history" || path === "/history/deleted") {
+    const [transaction, entry, by, since, cursor] = ["transaction", "entry", "by", "since", "cursor"].map(get);
+    return { view: "history", isDeleted: path !== "/history", transaction, entry, by, since, cursor };
+  }
+  if (path === "/import") return { view: "import", kind: get("kind") };
   if (path === "/conflicts") return { view: "conflicts" };
   if (path === "/data") {
     const page = Number(get("page") ?? 1);
@@ -47,9 +66,14 @@ export const parseRoute = (hash: string): Route | undefined => {
 
 export const addressOf = (route: Route): string => {
   switch (route.view) {
-    case "history":
+    case "history": {
+      const { isDeleted, transaction, entry, by, since, cursor } = route;
+      return `#/history${isDeleted ? "/deleted" : ""}${queryOf({ transaction, entry, by, since, cursor })}`;
+    }
+    case "import":
+      return `#/import${queryOf({ kind: route.kind })}`;
     case "conflicts":
-      return `#/${route.view}`;
+      return "#/conflicts";
     case "entry":
       return `#/entry/${route.uuid}`;
     case "new":

@@ -1,0 +1,70 @@
+import { Store, TriangleAlert } from "lucide-preact";
+import { useState } from "preact/hooks";
+import { type Areas, areaChoices, reachOf } from "../../model/data/areas.js";
+import type { FieldProblem } from "./entry-finder.js";
+
+export interface AreaControlProps extends Partial<FieldProblem> {
+  readonly id: string;
+  readonly areas: Areas;
+  /** Whether the area is for a new entry. A site can create entries in fewer areas than it can move them to. */
+  readonly isNew: boolean;
+  /** The label of the empty choice. If it is set, that choice is always offered. */
+  readonly none?: string;
+  readonly text: string;
+  readonly onText: (text: string) => void;
+}
+
+/** The value of the option that reveals a text field. No area can be typed with a line break. */
+const OTHER = "\n";
+
+/** Renders the list of the known areas. A user who may name another area can type its name. */
+export const AreaControl = ({ areas, isNew, none, text, onText, ...names }: AreaControlProps) => {
+  const { known, allowsNone, allowsOthers } = areaChoices(areas, isNew);
+  const [isOther, setOther] = useState(false);
+  const offered = text === "" || isOther || known.includes(text) ? known : [text, ...known];
+  return (
+    <>
+      <select
+        {...names}
+        value={isOther ? OTHER : text}
+        onChange={({ currentTarget: { value } }) => {
+          setOther(value === OTHER);
+          onText(value === OTHER ? "" : value);
+        }}
+      >
+        {(allowsNone || none !== undefined || (text === "" && !isOther)) && (
+          <option value="" disabled={!allowsNone && none === undefined}>
+            {none ?? "No area"}
+          </option>
+        )}
+        {offered.map((area) => (
+          <option key={area} value={area}>
+            {area}
+          </option>
+        ))}
+        {allowsOthers && <option value={OTHER}>Another area…</option>}
+      </select>
+      {isOther && (
+        <input
+          type="text"
+          class="other-area"
+          aria-label="Name of the other area"
+          autocomplete="off"
+          value={text}
+          onInput={({ currentTarget }) => onText(currentTarget.value)}
+        />
+      )}
+    </>
+  );
+};
+
+/** Says which sites hold the entries of an area. */
+export const AreaReach = ({ areas, area }: { readonly areas: Areas; readonly area: string | undefined }) => {
+  const { text, isWarning } = reachOf(areas, area);
+  return (
+    <span class={isWarning ? "reach warning" : "reach"}>
+      {isWarning ? <TriangleAlert /> : <Store />}
+      {text}
+    </span>
+  );
+};

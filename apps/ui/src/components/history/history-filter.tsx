@@ -1,0 +1,65 @@
+import { useEffect, useState } from "preact/hooks";
+import { useTargets } from "../../daemon/use-related.js";
+import { goTo } from "../../daemon/use-route.js";
+import { labelOf } from "../../model/data/columns.js";
+import { readField, textOf } from "../../model/data/field.js";
+import { addressOf, type HistoryRoute } from "../../model/data/route.js";
+import { Button, LinkButton } from "../button.js";
+import { useData } from "../data/data-context.js";
+import { EntryLink } from "../data/entry-link.js";
+import { TextField } from "../form-field.js";
+import { RevertButton } from "./revert-button.js";
+
+/** Renders the form that narrows the history to an actor and a time, and the button that reverts all matches. */
+export const HistoryFilter = ({ route }: { readonly route: HistoryRoute }) => {
+  const { api, nowMs } = useData();
+  const { isDeleted = false, entry, by, since } = route;
+  const shown = { by: by ?? "", since: since === undefined ? "" : textOf(since, "time") };
+  const [typed, setTyped] = useState(shown);
+  const [problem, setProblem] = useState<string | undefined>();
+  useEffect(() => setTyped(shown), [by, since]);
+  const attributes = useTargets(api, entry === undefined ? [] : [entry], "").get(entry ?? "")?.attributes ?? {};
+  const submit = (event: Event): void => {
+    event.preventDefault();
+    const time = typed.since.trim() === "" ? undefined : readField({ type: "time", text: typed.since });
+    setProblem(time && "problem" in time ? time.problem : undefined);
+    if (time && "problem" in time) return;
+    goTo({ view: "history", isDeleted, entry, by: typed.by.trim() || undefined, since: time && String(time.value) });
+  };
+  const isFiltered = (by ?? since ?? entry) !== undefined;
+  return (
+    <div class="history-filter">
+      <form aria-label="Filter the history" onSubmit={submit}>
+        <TextField
+          label="Made by"
+          placeholder="token price-job"
+          value={typed.by}
+          onValue={(text) => setTyped({ ...typed, by: text })}
+        />
+        <TextField
+          label="Since"
+          placeholder={`${textOf(new Date(nowMs).toISOString(), "time").slice(0, 10)} 09:00`}
+          value={typed.since}
+          onValue={(text) => setTyped({ ...typed, since: text })}
+        />
+        <Button type="submit">Filter</Button>
+        {isFiltered && (
+          <LinkButton variant="quiet" href={addressOf({ view: "history", isDeleted })}>
+            Clear
+          </LinkButton>
+        )}
+      </form>
+      {isFiltered && entry === undefined && !isDeleted && (
+        <RevertButton label="Revert all matches…" name="all matching transactions" filter={{ by, since }} />
+      )}
+      <p role="alert" class="problem">
+        {problem}
+      </p>
+      {entry !== undefined && (
+        <p class="soft">
+          Only the changes to <EntryLink uuid={entry}>{labelOf({ uuid: entry, attributes })}</EntryLink> are listed.
+        </p>
+      )}
+    </div>
+  );
+};

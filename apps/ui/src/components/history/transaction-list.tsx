@@ -1,0 +1,121 @@
+import type { RecordedTransactionJson } from "@concordat/http-api/json";
+import { History } from "lucide-preact";
+import { useReading } from "../../daemon/use-reading.js";
+import { type Targets, useTargets } from "../../daemon/use-related.js";
+import { addressOf, type HistoryRoute } from "../../model/data/route.js";
+import {
+  capitalized,
+  entriesIn,
+  recordedValues,
+  revertTarget,
+  summaryText,
+} from "../../model/data/transaction-text.js";
+import { formatCount } from "../../model/quantity.js";
+import { Badge } from "../badge.js";
+import { ChangeList } from "../data/change-list.js";
+import { useData } from "../data/data-context.js";
+import { useHeadingFocus } from "../data/use-heading-focus.js";
+import { WrittenBy } from "../data/written-by.js";
+import { EmptyState } from "../empty-state.js";
+import { type Column, Table } from "../table.js";
+import { ActorLink } from "./actor-link.js";
+import { ChangedEntry } from "./change-table.js";
+import { HistoryPages, NotLoaded } from "./history-pages.js";
+import { RevertButton } from "./revert-button.js";
+
+const PAGE_TRANSACTIONS = 50;
+
+/** Lists the transactions that match the route, newest first. */
+export const TransactionList = ({ route }: { readonly route: HistoryRoute }) => {
+  const { api, feed } = useData();
+  const { entry, by, since, cursor } = route;
+  const query = { entry, by, since, cursor, limit: PAGE_TRANSACTIONS };
+  const reading = useReading(feed, JSON.stringify(query), (signal) => api.history(query, signal));
+  useHeadingFocus(reading.value === undefined);
+  if (reading.value === undefined) return <NotLoaded {...reading} />;
+  const { transactions, next } = reading.value;
+  const isFiltered = (entry ?? by ?? since ?? cursor) !== undefined;
+  return (
+    <>
+      {transactions.length > 0 ? (
+        <TransactionTable transactions={transactions} isOfEntry={entry !== undefined} />
+      ) : isFiltered ? (
+        <EmptyState icon={History} title="No matching transactions">
+          “Made by” matches whole words from the start of the name. Records expire together with deletions.
+        </EmptyState>
+      ) : (
+        <EmptyState icon={History} title="No changes yet">
+          Every write appears here, with who made it and the values that it replaced.
+        </EmptyState>
+      )}
+      <HistoryPages route={route} next={next} />
+    </>
+  );
+};
+
+export interface TransactionTableProps {
+  readonly transactions: readonly RecordedTransactionJson[];
+  /** Whether each transaction lists only its change to one and the same entry. */
+  readonly isOfEntry: boolean;
+}
+
+export const TransactionTable = ({ transactions, isOfEntry }: TransactionTableProps) => {
+  const { api } = useData();
+  const uuids = transactions.flatMap(({ entries }) => entries.map(({ uuid }) => uuid));
+  const targets = useTargets(api, uuids, transactions[0]?.id ?? "");
+  const columns: readonly Column<RecordedTransactionJson>[] = [
+    { label: "Change", cell: (one) => <Change transaction={one} isOfEntry={isOfEntry} targets={targets} /> },
+    { label: "Made by", cell: (one) => <ActorLink {...one} /> },
+    { label: "When", cell: ({ at, server }) => <WrittenBy at={at} server={server} isStacked /> },
+    {
+      label: "Transaction",
+      cell: ({ id, shortId }) => (
+        <a href={addressOf({ view: "history", transaction: id })}>
+          <code>{shortId}</code>
+        </a>
+      ),
+    },
+    {
+      label: "Actions",
+      type: "actions",
+      cell: (one) => <RevertButton label="Revert…" isSmall {...revertTarget(one)} />,
+    },
+  ];
+  return (
+    <div class="transactions">
+      <Table label="Transactions" columns={columns} rows={transactions} keyOf={({ id }) => id} />
+    </div>
+  );
+};
+
+interface ChangeProps extends Pick<TransactionTableProps, "isOfEntry"> {
+  readonly transaction: RecordedTransactionJson;
+  readonly targets: Targets;
+}
+
+const Change = ({ transaction, isOfEntry, targets }: ChangeProps) => {
+  const [first] = transaction.entries;
+  const others = entriesIn(transaction) - 1;
+  const shown = isOfEntry || others === 0 ? first : undefined;
+  return (
+    <>
+      {shown ? (
+        <>
+          {capitalized(shown.action)} {!isOfEntry && <ChangedEntry change={shown} targets={targets} />}
+          {others > 0 && <span class="soft">together with {formatCount(others)} more</span>}
+        </>
+      ) : (
+        <a href={addressOf({ view: "history", transaction: transaction.id })}>{summaryText(transaction)}</a>
+      )}{" "}
+      <TransactionBadges {...transaction} />
+      {shown && (isOfEntry || shown.action === "changed") && <ChangeList changes={recordedValues(shown)} />}
+    </>
+  );
+};
+
+export const TransactionBadges = ({ revert, resolvesConflict, isReverted }: RecordedTransactionJson) => (
+  <>
+    {revert && <Badge tone="under-way">Revert</Badge>} {resolvesConflict && <Badge>Resolved a conflict</Badge>}{" "}
+    {isReverted && <Badge tone="warning">Reverted</Badge>}
+  </>
+);

@@ -1,0 +1,72 @@
+import type { ImportSummary } from "@concordat/import/write";
+import { Undo2 } from "lucide-preact";
+import { listImports, undoImport } from "../../daemon/import-api.js";
+import { useReading } from "../../daemon/use-reading.js";
+import { fileName } from "../../model/data/transaction-text.js";
+import { formatCount, formatEntries, formatTime } from "../../model/quantity.js";
+import { ActionButton } from "../action-button.js";
+import { Badge } from "../badge.js";
+import { useData } from "../data/data-context.js";
+import { useHeadingFocus } from "../data/use-heading-focus.js";
+import { Panel } from "../panel.js";
+import { type Column, Table } from "../table.js";
+
+const IMPORTS_SHOWN = 20;
+
+/** Lists the recent imports on this node, including those made with `concordat import`, and lets the user undo them. */
+export const ImportList = ({ onUndone }: { readonly onUndone: (text: string) => void }) => {
+  const { feed, canWrite, command } = useData();
+  const imports = useReading(feed, "imports", listImports).value?.slice(0, IMPORTS_SHOWN) ?? [];
+  useHeadingFocus(imports.filter(({ undoneAt }) => undoneAt !== undefined).length);
+  if (imports.length === 0) return null;
+  const undo = async ({ id, file }: ImportSummary): Promise<void> => {
+    const { removed, restored, left } = await undoImport(id);
+    const counts = `deleted ${formatEntries(removed)} and restored values in ${formatCount(restored)}`;
+    const rest = left === 0 ? "" : ` Some values in ${formatEntries(left)} were kept, because they have changed since.`;
+    onUndone(`Undid the import of ${fileName(file)}: ${counts}.${rest}`);
+    feed.tell(undefined);
+  };
+  const columns: readonly Column<ImportSummary>[] = [
+    { label: "File", cell: ({ file }) => <bdi title={file}>{fileName(file)}</bdi> },
+    { label: "When", cell: ({ startedAt }) => <time dateTime={startedAt}>{formatTime(startedAt)}</time> },
+    { label: "State", cell: stateOf },
+    {
+      label: "Actions",
+      type: "actions",
+      cell: (one) =>
+        canWrite &&
+        one.undoneAt === undefined && (
+          <ActionButton
+            label="Undo…"
+            about={`the import of ${fileName(one.file)}`}
+            icon={Undo2}
+            isSmall
+            isDangerous
+            title={`Undo the import of ${fileName(one.file)}?`}
+            command={command.isProgram ? undefined : `concordat import --undo ${one.id.slice(0, 8)}${command.suffix}`}
+            action="Undo and replace the imported values"
+            run={() => undo(one)}
+          >
+            <p>
+              This deletes the entries that the import created, and gives the other entries their previous values again.
+              Changes that were made after the import are kept.
+            </p>
+          </ActionButton>
+        ),
+    },
+  ];
+  return (
+    <Panel title="Recent imports">
+      <Table label="Recent imports" columns={columns} rows={imports} keyOf={({ id }) => id} />
+    </Panel>
+  );
+};
+
+const stateOf = ({ undoneAt, isComplete, line }: ImportSummary) => {
+  if (undoneAt !== undefined) return <Badge>Undone</Badge>;
+  return isComplete ? (
+    <Badge tone="well">Imported</Badge>
+  ) : (
+    <Badge tone="warning">Stopped at line {formatCount(line)}</Badge>
+  );
+};

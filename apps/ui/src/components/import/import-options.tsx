@@ -1,0 +1,114 @@
+import type { UploadFormat } from "@concordat/import";
+import { useId, useRef } from "preact/hooks";
+import { choiceOf, type ImportChoices, withChoice } from "../../model/data/import-choices.js";
+import { AreaControl } from "../data/area-control.js";
+import { useData } from "../data/data-context.js";
+import { CheckField, SelectField, TextField } from "../form-field.js";
+
+export interface ImportOptionsProps {
+  readonly choices: ImportChoices;
+  /** How the file was read for the latest plan. */
+  readonly format: UploadFormat | undefined;
+  readonly onChoices: (choices: ImportChoices) => void;
+}
+
+/** Renders the options of an import. Each names its flag, because the messages of a rejection use those names. */
+export const ImportOptions = ({ choices, format: latest, onChoices }: ImportOptionsProps) => {
+  const { areas } = useData();
+  const id = useId();
+  // A half-typed option can make the file unreadable for a moment, which must not replace the controls.
+  const known = useRef(latest);
+  known.current = latest ?? known.current;
+  const format = known.current;
+  const bind = (flag: string) => ({
+    value: choiceOf(choices, flag) ?? "",
+    onValue: (value: string) => onChoices(withChoice(choices, flag, value)),
+  });
+  const toggle = (flag: string) => ({
+    value: choiceOf(choices, flag) !== undefined,
+    onValue: (isOn: boolean) => onChoices(withChoice(choices, flag, isOn ? "true" : "")),
+  });
+  const columns = format?.columns.map(({ name }) => name) ?? [];
+  const [matchFlag, matchValue] = choices.find(([flag]) => ["key", "no-key", "restart"].includes(flag)) ?? [];
+  const texts = choices.flatMap(([flag, value]) => (flag === "text" ? value : []));
+  return (
+    <section class="import-options" aria-labelledby={id}>
+      <h2 id={id}>Options</h2>
+      <TextField label="Kind" placeholder="As in the file" {...bind("kind")} />
+      {areas && (
+        <div class="form-field">
+          <label for={`${id}-area`}>Area</label>
+          <AreaControl
+            id={`${id}-area`}
+            areas={areas}
+            isNew
+            none="As in the file"
+            text={bind("area").value}
+            onText={bind("area").onValue}
+          />
+        </div>
+      )}
+      {format === undefined || format.type === "CSV" ? (
+        <SelectField
+          label="Match rows to entries by"
+          value={matchFlag === undefined ? "" : `${matchFlag} ${matchValue}`}
+          choices={[
+            { value: "", label: "Detect automatically" },
+            ...columns.map((name) => ({ value: `key ${name}`, label: name })),
+            { value: "no-key true", label: "Nothing: add new rows" },
+            { value: "restart true", label: "Nothing: add all rows again" },
+          ]}
+          onValue={(chosen) => {
+            const [flag, value = ""] = chosen.split(/ (.*)/s);
+            onChoices(withChoice(choices, flag || "key", value));
+          }}
+        />
+      ) : (
+        <TextField label="Match rows to entries by" placeholder="Detect automatically" {...bind("key")} />
+      )}
+      <CheckField
+        label="Overwrite later changes"
+        hint="Use the file's values even for entries that were changed or deleted since the last import."
+        {...toggle("replace")}
+      />
+      <details class="equivalents">
+        <summary>File format</summary>
+        <TextField label="Encoding (--encoding)" placeholder={format?.encoding ?? "utf-8"} {...bind("encoding")} />
+        {format?.type !== "JSON" && (
+          <>
+            <TextField
+              label="Column separator (--separator)"
+              placeholder="Detect automatically"
+              {...bind("separator")}
+            />
+            <SelectField
+              label="Decimal separator (--decimal)"
+              choices={[
+                { value: "", label: "Detect automatically" },
+                { value: "point", label: "Point, as in 1.5" },
+                { value: "comma", label: "Comma, as in 1,5" },
+              ]}
+              {...bind("decimal")}
+            />
+            <TextField label="Column names (--columns)" placeholder="From the header row" {...bind("columns")} />
+            <TextField
+              label="Columns of strings (--text)"
+              hint="Separate names with commas."
+              value={texts.join()}
+              onValue={(names) => onChoices([...withChoice(choices, "text"), ...namesIn(names)])}
+            />
+          </>
+        )}
+        {format?.type !== "CSV" && (
+          <>
+            <TextField label="Path of the JSON rows (--rows)" placeholder="data.users" {...bind("rows")} />
+            <CheckField label="Each JSON object holds attributes directly (--bare)" {...toggle("bare")} />
+          </>
+        )}
+      </details>
+    </section>
+  );
+};
+
+/** An empty name stays in the list, so that the user can type the comma before the next name. */
+const namesIn = (names: string): ImportChoices => (names === "" ? [] : names.split(",").map((name) => ["text", name]));

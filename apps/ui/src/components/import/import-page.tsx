@@ -1,0 +1,157 @@
+import type { UploadReport } from "@concordat/import";
+import { FileUp, Lock } from "lucide-preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { planImport, runImport, UPLOAD_BYTES_MAX, type Upload } from "../../daemon/import-api.js";
+import { choiceOf, type ImportChoices, withChoice } from "../../model/data/import-choices.js";
+import { addressOf } from "../../model/data/route.js";
+import { formatBytes, formatCount, formatEntries } from "../../model/quantity.js";
+import { Callout } from "../callout.js";
+import { useData } from "../data/data-context.js";
+import { EmptyState } from "../empty-state.js";
+import { PageHeader } from "../page-header.js";
+import { ImportList } from "./import-list.js";
+import { ImportOptions } from "./import-options.js";
+import { ImportPlan } from "./import-plan.js";
+
+/** Renders the steps of an import: choosing a file, reviewing its plan, confirming it, and undoing it. */
+export const ImportPage = ({ kind }: { readonly kind: string | undefined }) => {
+  const { canWrite, feed } = useData();
+  const first = withChoice([], "kind", kind ?? "");
+  const [upload, setUpload] = useState<Upload | undefined>();
+  const [choices, setChoices] = useState(first);
+  const [isRunning, setRunning] = useState(false);
+  const [result, setResult] = useState<Result | undefined>();
+  const plan = usePlan(upload, choices);
+  const told = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    if (result && document.activeElement === document.body) told.current?.focus();
+  }, [result]);
+  const choose = async (file: File): Promise<void> => {
+    setResult(undefined);
+    setUpload(undefined);
+    // Options such as "replace" were chosen for the previous file.
+    setChoices(first);
+    if (file.size > UPLOAD_BYTES_MAX) {
+      const text = `${file.name} is larger than ${formatBytes(UPLOAD_BYTES_MAX)}. Import it with “concordat import” instead.`;
+      return setResult({ isFailure: true, text });
+    }
+    await file.arrayBuffer().then(
+      (bytes) => setUpload({ name: file.name, bytes: new Blob([bytes]) }),
+      (error: Error) => setResult({ isFailure: true, text: `Could not read ${file.name}. ${error.message}` }),
+    );
+  };
+  /** Shows the result of a write. A plan that is still displayed is out of date, so it is requested again. */
+  const report = (written: Result): void => {
+    setResult(written);
+    setChoices((same) => [...same]);
+  };
+  const confirm = async (confirmed: ImportChoices): Promise<void> => {
+    if (upload === undefined) return;
+    setRunning(true);
+    const { outcome, rejection } = await runImport(upload, confirmed).catch(rejectionOf);
+    setRunning(false);
+    feed.tell(undefined);
+    if (outcome === undefined) return report({ isFailure: true, text: rejection?.message ?? "" });
+    const counts = `created ${formatEntries(outcome.created)} and updated ${formatCount(outcome.updated)}`;
+    const href = addressOf({ view: "table", kind: choiceOf(confirmed, "kind") });
+    setResult({ isFailure: false, text: `Imported ${upload.name}: ${counts}.`, href });
+    setUpload(undefined);
+  };
+  return (
+    <main class="page import-page">
+      <PageHeader
+        title="Import"
+        parent={{ label: kind ?? "Data", href: addressOf({ view: "table", kind }) }}
+        description="Nothing is written until you confirm the plan, and you can undo an import."
+      />
+      {canWrite ? (
+        <FileChooser upload={upload} isDisabled={isRunning} onFile={(file) => void choose(file)} />
+      ) : (
+        <EmptyState icon={Lock} title="This web UI cannot write entries" />
+      )}
+      <div ref={told} role="status" class="import-result" tabIndex={-1}>
+        {result && (
+          <Callout tone={result.isFailure ? "trouble" : "well"}>
+            {result.text} {result.href !== undefined && <a href={result.href}>View the entries</a>}
+          </Callout>
+        )}
+      </div>
+      {upload && (
+        <div class="import-steps">
+          <ImportOptions choices={choices} format={plan.report?.format} onChoices={setChoices} />
+          <ImportPlan
+            file={upload.name}
+            choices={choices}
+            {...plan}
+            isRunning={isRunning}
+            onChoices={setChoices}
+            onConfirm={(confirmed) => void confirm(confirmed)}
+          />
+        </div>
+      )}
+      <ImportList onUndone={(text) => report({ isFailure: false, text })} />
+    </main>
+  );
+};
+
+interface Result {
+  readonly isFailure: boolean;
+  readonly text: string;
+  readonly href?: string;
+}
+
+const rejectionOf = ({ message }: Error): UploadReport => ({ rejection: { message, remedy: undefined } });
+
+/** The delay before a new plan, because the user may still be typing an option. */
+const TYPING_MS = 250;
+
+/** Requests a plan whenever the file or an option changes. The previous plan of the same file stays until then. */
+const usePlan = (upload: Upload | undefined, choices: ImportChoices) => {
+  const [planned, setPlanned] = useState<{ upload: Upload; choices: ImportChoices; report: UploadReport }>();
+  useEffect(() => {
+    if (upload === undefined) return;
+    const stopped = new AbortController();
+    const timer = setTimeout(async () => {
+      const report = await planImport(upload, choices, stopped.signal).catch(rejectionOf);
+      if (!stopped.signal.aborted) setPlanned({ upload, choices, report });
+    }, TYPING_MS);
+    return () => {
+      clearTimeout(timer);
+      stopped.abort();
+    };
+  }, [upload, choices]);
+  const ofFile = planned?.upload === upload ? planned : undefined;
+  return { report: ofFile?.report, isStale: ofFile?.choices !== choices };
+};
+
+interface FileChooserProps {
+  readonly upload: Upload | undefined;
+  readonly isDisabled: boolean;
+  readonly onFile: (file: File) => void;
+}
+
+/** Renders the file input. It covers the whole area, so that the browser also accepts a file that is dropped there. */
+const FileChooser = ({ upload, isDisabled, onFile }: FileChooserProps) => (
+  <div class={upload ? "file-chooser chosen" : "file-chooser"}>
+    <span class="empty-icon">
+      <FileUp />
+    </span>
+    <strong>{upload?.name ?? "Choose a file, or drop it here"}</strong>
+    <span class="soft">
+      {upload
+        ? `${formatBytes(upload.bytes.size)} · Choose another file`
+        : "CSV, JSON, NDJSON or LDIF, optionally compressed with gzip"}
+    </span>
+    <input
+      type="file"
+      aria-label="File to import"
+      disabled={isDisabled}
+      onChange={({ currentTarget }) => {
+        const [file] = currentTarget.files ?? [];
+        if (file) onFile(file);
+        // The browser then also reports a corrected file that has the same name.
+        currentTarget.value = "";
+      }}
+    />
+  </div>
+);

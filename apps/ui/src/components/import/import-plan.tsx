@@ -1,0 +1,175 @@
+import type { UploadedValue, UploadFormat, UploadOutcome, UploadReport } from "@concordat/import";
+import { useEffect, useId, useRef } from "preact/hooks";
+import { useTargets } from "../../daemon/use-related.js";
+import { parentAttribute } from "../../model/data/areas.js";
+import { labelOf, rulesOf, shortened } from "../../model/data/columns.js";
+import {
+  choiceOf,
+  type ImportChoices,
+  importAction,
+  importCommand,
+  outcomeNotes,
+  remediesIn,
+  withChoice,
+  withRemedy,
+} from "../../model/data/import-choices.js";
+import { formatCount } from "../../model/quantity.js";
+import { Button } from "../button.js";
+import { Callout } from "../callout.js";
+import { CommandLine } from "../command-line.js";
+import { AreaReach } from "../data/area-control.js";
+import { ChangeList } from "../data/change-list.js";
+import { useData, useSchemaFor } from "../data/data-context.js";
+import { EntryLink } from "../data/entry-link.js";
+import { Figures } from "../data/figures.js";
+import { type Column, Table } from "../table.js";
+
+export interface ImportPlanProps {
+  readonly file: string;
+  readonly choices: ImportChoices;
+  readonly report: UploadReport | undefined;
+  /** Whether the report was made with other options than the current ones. */
+  readonly isStale: boolean;
+  readonly isRunning: boolean;
+  readonly onChoices: (choices: ImportChoices) => void;
+  readonly onConfirm: (choices: ImportChoices) => void;
+}
+
+/** Renders what an import would do, and the button that confirms it. */
+export const ImportPlan = ({ file, choices, report, isStale, isRunning, onChoices, onConfirm }: ImportPlanProps) => {
+  const { command } = useData();
+  const id = useId();
+  const heading = useRef<HTMLHeadingElement>(null);
+  // The button of a remedy disappears with its rejection.
+  useEffect(() => {
+    if (document.activeElement === document.body) heading.current?.focus();
+  }, [report]);
+  const { format, outcome, rejection } = report ?? {};
+  const confirmed = outcome?.needsReplace ? withChoice(choices, "replace", "true") : choices;
+  const action = outcome && importAction(outcome);
+  const isBusy = isStale || isRunning;
+  return (
+    <section class="import-plan" aria-labelledby={id}>
+      <h2 id={id} ref={heading} tabIndex={-1}>
+        Plan {isBusy && <span class="hint">{isRunning ? "Importing…" : "Checking the file…"}</span>}
+      </h2>
+      <div role="status" aria-busy={isStale}>
+        {rejection && <Callout tone="trouble">{rejection.message}</Callout>}
+        {outcome && <Summary outcome={outcome} format={format} choices={choices} />}
+      </div>
+      {rejection?.remedy !== undefined && (
+        <ul class="import-remedies">
+          {remediesIn(rejection.remedy).map(({ words, choices: more }) => (
+            <li key={words}>
+              {more ? <Button onClick={() => onChoices(withRemedy(choices, more))}>{words}</Button> : words}
+            </li>
+          ))}
+        </ul>
+      )}
+      {outcome && <Values title="Values that are replaced" values={outcome.edits} isKept={false} />}
+      {outcome && <Values title="Values that are kept" values={outcome.kept} isKept />}
+      {format && <Format format={format} isOpen={rejection !== undefined || outcome?.edits.length === 0} />}
+      {action !== undefined && (
+        <div class="import-confirm">
+          <Button variant="primary" aria-disabled={isBusy} onClick={() => isBusy || onConfirm(confirmed)}>
+            {action}
+          </Button>
+          {!command.isProgram && <CommandLine command={importCommand(file, confirmed, command.suffix)} />}
+        </div>
+      )}
+    </section>
+  );
+};
+
+interface SummaryProps {
+  readonly outcome: UploadOutcome;
+  readonly format: UploadFormat | undefined;
+  readonly choices: ImportChoices;
+}
+
+const Summary = ({ outcome, format, choices }: SummaryProps) => {
+  const { areas } = useData();
+  const schema = useSchemaFor(choiceOf(choices, "kind"));
+  const { created, updated, unchanged, skipped } = outcome;
+  const area = areas && (choiceOf(choices, "area") ?? rulesOf(schema, areas.attribute)?.initial);
+  const rowsHaveAreas =
+    format?.type !== "CSV" ||
+    parentAttribute(schema) !== undefined ||
+    format.columns.some(({ name }) => name === areas?.attribute || name === "kind");
+  const knowsArea = choiceOf(choices, "area") !== undefined || !rowsHaveAreas;
+  return (
+    <>
+      <Figures
+        counts={{ New: created, Updated: updated, Unchanged: unchanged, Skipped: skipped.changed + skipped.deleted }}
+      />
+      {outcome.needsReplace && (
+        <Callout tone="warning">
+          This export has not been edited, so importing it reverts the changes that were made since the export.
+        </Callout>
+      )}
+      {[...outcomeNotes(outcome), ...(format?.notes ?? [])].map((note) => (
+        <p key={note} class="soft">
+          {note}
+        </p>
+      ))}
+      {areas && areas.own === undefined && created > 0 && knowsArea && <AreaReach areas={areas} area={area} />}
+    </>
+  );
+};
+
+interface ValuesProps {
+  readonly title: string;
+  readonly values: readonly UploadedValue[];
+  readonly isKept: boolean;
+}
+
+const Values = ({ title, values, isKept }: ValuesProps) => {
+  const { api } = useData();
+  const uuids = values.map(({ uuid }) => uuid);
+  const targets = useTargets(api, uuids, "");
+  if (values.length === 0) return null;
+  const columns: readonly Column<UploadedValue>[] = [
+    {
+      label: "Entry",
+      cell: ({ uuid }) => <EntryLink uuid={uuid}>{labelOf(targets.get(uuid) ?? { uuid, attributes: {} })}</EntryLink>,
+    },
+    {
+      label: isKept ? "Change that is skipped" : "Change",
+      cell: ({ name, here, file }) => (
+        <ChangeList changes={[{ name, before: here ?? undefined, after: file ?? undefined }]} />
+      ),
+    },
+    { label: "Line", type: "number", cell: ({ line }) => formatCount(line) },
+  ];
+  return (
+    <>
+      <h3>
+        {title} {values.length >= EXAMPLES_MAX && <span class="hint">the first {values.length}</span>}
+      </h3>
+      <Table label={title} columns={columns} rows={values} keyOf={({ line, name }) => `${line} ${name}`} />
+    </>
+  );
+};
+
+/** The server lists at most this many values. */
+const EXAMPLES_MAX = 10;
+
+const COLUMNS: readonly Column<UploadFormat["columns"][number]>[] = [
+  { label: "Column", cell: ({ name }) => <bdi>{name}</bdi> },
+  { label: "Read as", cell: ({ type }) => type },
+  { label: "Example", cell: ({ sample }) => <bdi>{shortened(sample, 60)}</bdi> },
+];
+
+const Format = ({ format, isOpen }: { readonly format: UploadFormat; readonly isOpen: boolean }) => {
+  const { type, encoding, columns } = format;
+  const words = `Read as ${type} in ${encoding.toUpperCase()}`;
+  if (columns.length === 0) return <p class="hint">{words}.</p>;
+  return (
+    <details class="equivalents" open={isOpen}>
+      <summary>
+        {words}, with {columns.length === 1 ? "1 column" : `${columns.length} columns`}
+      </summary>
+      <Table label="Columns of the file" columns={COLUMNS} rows={columns} keyOf={({ name }) => name} />
+    </details>
+  );
+};

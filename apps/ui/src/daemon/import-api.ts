@@ -1,0 +1,27 @@
+import type { UploadReport } from "@concordat/import";
+import type { ImportSummary, UndoAnswer } from "@concordat/import/write";
+import { givenChoices, type ImportChoices } from "../model/data/import-choices.js";
+import { json, post } from "./request.js";
+
+/** A file that has been read into memory, so that the import gets the same bytes as its plan. */
+export interface Upload {
+  readonly name: string;
+  readonly bytes: Blob;
+}
+
+/** The size limit of the server. */
+export const UPLOAD_BYTES_MAX = 64 * 1024 * 1024;
+
+export const planImport = (upload: Upload, choices: ImportChoices, signal: AbortSignal): Promise<UploadReport> =>
+  send(upload, [...choices, ["dry-run", "true"]], signal);
+
+export const runImport = (upload: Upload, choices: ImportChoices): Promise<UploadReport> => send(upload, choices, null);
+
+export const listImports = (signal: AbortSignal): Promise<readonly ImportSummary[]> => json("api/imports", { signal });
+
+export const undoImport = (id: string): Promise<UndoAnswer> => json(`api/imports/${id}/undo`, post());
+
+const send = ({ name, bytes }: Upload, choices: ImportChoices, signal: AbortSignal | null): Promise<UploadReport> => {
+  const query = new URLSearchParams([["name", name], ...givenChoices(choices).map((choice) => [...choice])]);
+  return json(`api/imports?${query}`, { method: "POST", body: bytes, signal });
+};

@@ -1,0 +1,37 @@
+import { expect, it } from "vitest";
+import { PartlyDone } from "../model/data/done-acts.js";
+import type { DataApi } from "./data-api.js";
+import { EntryWriter } from "./write-entries.js";
+
+const entries = Array.from({ length: 25_000 }, (_, at) => ({ uuid: `u${at}`, attributes: { price: 1 } }));
+
+/** Creates a writer whose node rejects the transactions with the given numbers, and records the sizes of the others. */
+const writerWith = (isRecorded: boolean, ...rejected: readonly number[]) => {
+  const sizes: number[] = [];
+  let asked = 0;
+  const transact: DataApi["transact"] = async ({ length }) => {
+    asked += 1;
+    if (rejected.includes(asked)) throw new Error("The disk is full.");
+    sizes.push(length);
+    return isRecorded ? `t${asked}` : undefined;
+  };
+  const writer = new EntryWriter({ transact } as DataApi, { attributes: {} }, { suffix: "", isProgram: false });
+  return { sizes, changeAll: () => writer.changeAll(entries.map((entry) => [entry, { price: 2 }])) };
+};
+
+it("splits a large action into transactions, and undoes all of them together", async () => {
+  const { sizes, changeAll } = writerWith(true);
+  expect((await changeAll()).undoing).toEqual({ kind: "revert", transactions: ["t1", "t2", "t3"] });
+  expect(sizes).toEqual([10_000, 10_000, 5_000]);
+});
+
+it("says how far a failed action got, and resumes an interrupted undo of that part", async () => {
+  const { sizes, changeAll } = writerWith(false, 3, 5);
+  const failure: unknown = await changeAll().catch((error: unknown) => error);
+  if (!(failure instanceof PartlyDone) || failure.act.undoing.kind !== "write-back") throw failure;
+  expect(failure.message).toContain("20,000 of 25,000");
+  expect(failure.act.words).toBe("Changed price of 20,000 entries");
+  await expect(failure.act.undoing.write()).rejects.toThrow("The disk is full.");
+  await failure.act.undoing.write();
+  expect(sizes).toEqual([10_000, 10_000, 10_000, 10_000]);
+});

@@ -1,0 +1,51 @@
+import { type Field, type FieldType, type Reading, readField } from "./field.js";
+import { OPERATORS, pathText } from "./filter-completion.js";
+import { isObject } from "./value.js";
+
+/** A comparison that a column's filter offers. `missing` stands for `eq null`. */
+export interface Comparison {
+  readonly operator: string;
+  readonly words: string;
+}
+
+const COMPARISONS: Readonly<Record<FieldType, readonly string[]>> = {
+  text: ["co", "eq", "ne", "sw", "ew", "gt", "lt"],
+  number: ["eq", "ne", "gt", "ge", "lt", "le"],
+  time: ["ge", "lt", "eq"],
+  boolean: ["eq"],
+  reference: ["eq", "ne"],
+  set: ["eq", "ne"],
+  json: [],
+};
+
+const TIME_WORDS: Readonly<Record<string, string>> = {
+  gt: "is after",
+  ge: "is at or after",
+  lt: "is before",
+  le: "is at or before",
+};
+
+export const operatorWords = (operator: string, isTime: boolean): string =>
+  (isTime ? TIME_WORDS[operator] : undefined) ?? OPERATORS[operator] ?? "has no value";
+
+/** Returns the comparisons for a column's type, with the most common one first. */
+export const comparisonsFor = (type: FieldType): readonly Comparison[] =>
+  [...COMPARISONS[type], "pr", "missing"].map((operator) => ({
+    operator,
+    words: operatorWords(operator, type === "time"),
+  }));
+
+export const takesOperand = (operator: string): boolean => operator !== "pr" && operator !== "missing";
+
+/** Returns the condition in filter syntax, or the problem with the typed value. */
+export const columnCondition = (field: Pick<Field, "name" | "type" | "text">, operator: string): Reading => {
+  const path = pathText(field.name);
+  if (!takesOperand(operator)) return { value: `${path} ${operator === "pr" ? "pr" : "eq null"}` };
+  if (field.text === "" && field.type === "text") return { problem: "Enter a value." };
+  const reading = readField(field);
+  if ("problem" in reading) return reading;
+  const { value } = reading;
+  return {
+    value: `${path} ${operator} ${isObject(value) ? (value.$integer ?? value.$double) : JSON.stringify(value)}`,
+  };
+};

@@ -1,0 +1,166 @@
+import type { ConflictJson, SchemaJson } from "@concordat/http-api/json";
+import { type CommandTwin, TWINS } from "../command-twin.js";
+import { formatCount, formatEntries } from "../quantity.js";
+import { kindIn, labelOf, rulesOf, schemaFor } from "./columns.js";
+import { type Decision, type Entries, listed, nameIn, senderOf, sidesOf, sideTexts, uuidsOf } from "./decision.js";
+
+/** One way to resolve a conflict. */
+export interface Choice extends Outcome {
+  readonly body: { readonly action: string; readonly loser?: number };
+  readonly twin: CommandTwin;
+}
+
+interface Outcome {
+  /** Names the result, as in "Keep 14.9" or "Use 13.5". */
+  readonly label: string;
+  /** Says what is lost or replaced. */
+  readonly meaning: string;
+}
+
+const FLAGS: Readonly<Record<string, readonly string[]>> = {
+  "keep-winner": ["--keep", "winner"],
+  "keep-loser": ["--keep", "loser"],
+  restore: ["--restore"],
+  "bring-back": ["--bring-back"],
+};
+
+/** Returns the available resolutions. The list is empty if only a new write to the entries can resolve the conflict. */
+export const choicesOf = (decision: Decision, entries: Entries, schema: SchemaJson): readonly Choice[] => {
+  const { id, conflicts } = decision;
+  const [{ kind, losers, target, resolutions }] = conflicts;
+  const hasSeveral = conflicts.length === 1 && losers.length > 1;
+  return [...resolutions, ...(target ? ["bring-back"] : [])].flatMap((action) => {
+    const places = hasSeveral && action !== "keep-winner" ? [...losers.keys()] : [undefined];
+    return places.flatMap((loser) => {
+      const outcome = (OUTCOMES[kind] ?? unknownOutcomes)({ decision, entries, schema, loser: loser ?? 0 })[action];
+      if (outcome === undefined) return [];
+      const flags = [...(FLAGS[action] ?? []), ...(loser === undefined ? [] : ["--loser", String(loser)])];
+      return { ...outcome, body: { action, ...(loser !== undefined && { loser }) }, twin: TWINS.settle(id, ...flags) };
+    });
+  });
+};
+
+interface Situation {
+  readonly decision: Decision;
+  readonly entries: Entries;
+  readonly schema: SchemaJson;
+  /** The index of the loser that `keep-loser` and `restore` would use. */
+  readonly loser: number;
+}
+
+/** Describes the outcome of each action for one type of conflict. An action that it omits is not offered. */
+type Outcomes = (situation: Situation) => Readonly<Record<string, Outcome | undefined>>;
+
+/** Longer values are not quoted in a label, because the card shows them in full. */
+const LABEL_CHARACTERS = 32;
+
+/** Returns a short name for the value of each side, the winner first. */
+const valueNames = (conflict: ConflictJson, entries: Entries): readonly string[] => {
+  const texts = sideTexts(sidesOf(conflict), entries);
+  const areShort = texts.every((text) => text.trim() !== "" && text.length <= LABEL_CHARACTERS && !text.includes("\n"));
+  if (areShort && new Set(texts).size === texts.length) return texts;
+  return texts.map((_, at) =>
+    at === 0 ? "the current value" : texts.length > 2 ? `other value ${at}` : "the other value",
+  );
+};
+
+const overwriteOutcomes: Outcomes = ({ decision: { conflicts }, entries, loser }) => {
+  const [conflict] = conflicts;
+  if (conflicts.length > 1) {
+    const count = formatCount(conflicts.length);
+    return {
+      "keep-winner": { label: `Keep the ${count} current values`, meaning: "Discards the other values." },
+      "keep-loser": { label: `Use the ${count} other values`, meaning: "Replaces the current values." },
+      restore: { label: "Keep both", meaning: "Saves a copy of each entry with the other value." },
+    };
+  }
+  const { attribute, key = attribute, winner, losers } = conflict;
+  const [current = "", ...others] = valueNames(conflict, entries);
+  const other = others[loser] ?? "";
+  const discarded = losers.every(({ removed }) => removed) ? "the removal" : listed(others);
+  const isRemoval = losers[loser]?.removed === true;
+  return {
+    "keep-winner": {
+      label: winner?.removed ? `Keep ${key} removed` : `Keep ${current}`,
+      meaning: `Discards ${discarded}.`,
+    },
+    "keep-loser": {
+      label: isRemoval ? `Remove ${key}` : `Use ${other}`,
+      meaning: winner?.removed ? `Restores ${key}.` : `Replaces ${current}.`,
+    },
+    restore: {
+      label: losers.length > 1 ? `Keep ${current} and ${other}` : "Keep both",
+      meaning: `Saves a copy of the entry ${isRemoval ? `without ${key}` : `with ${other}`}.`,
+    },
+  };
+};
+
+// For a deletion, `restore` does the same as `keep-loser`.
+const deletionOutcomes: Outcomes = ({ decision, entries }) => {
+  const [uuid = "", ...others] = uuidsOf(decision);
+  const what = others.length === 0 ? nameIn(decision, uuid, entries) : formatEntries(others.length + 1);
+  return {
+    "keep-winner": { label: `Keep ${what} deleted`, meaning: "Discards the edit." },
+    "keep-loser": { label: `Restore ${what}`, meaning: "Undoes the deletion, and keeps the edit." },
+  };
+};
+
+const uniqueOutcomes: Outcomes = ({ decision, entries, loser }) => {
+  const [{ attribute, winner, losers }] = decision.conflicts;
+  const [text = ""] = sideTexts(losers, entries);
+  const value = text.length <= LABEL_CHARACTERS ? text : `the ${attribute}`;
+  const uuids = uuidsOf(decision);
+  const names = uuids.map((uuid) => nameIn(decision, uuid, entries));
+  // The unique value is often the name itself, and then the UUID tells the entries apart.
+  const nameOf = (uuid: string): string =>
+    new Set(names).size < names.length ? labelOf({ uuid, attributes: {} }) : nameIn(decision, uuid, entries);
+  const givenTo = (verb: string, uuid: string | undefined): Outcome | undefined =>
+    uuid === undefined
+      ? undefined
+      : {
+          label: `${verb} ${nameOf(uuid)}`,
+          meaning: `Removes it from ${listed(uuids.filter((other) => other !== uuid).map(nameOf))}.`,
+        };
+  return {
+    "keep-winner": givenTo(`Keep ${value} on`, winner?.uuid),
+    "keep-loser": givenTo(`Move ${value} to`, losers[loser]?.uuid),
+  };
+};
+
+const referenceOutcomes: Outcomes = ({ decision: { conflicts }, entries, schema }) => {
+  const [{ uuid, attribute = "", target }] = conflicts;
+  const referrer = entries.get(uuid);
+  const isRequired = rulesOf(schemaFor(schema, referrer && kindIn(referrer.attributes)), attribute)?.required;
+  // The node removes only a reference that is hidden and optional.
+  const stays = isRequired || (referrer !== undefined && !referrer.hidden?.includes(attribute));
+  const references = conflicts.length === 1 ? "reference" : "references";
+  const name = target && labelOf({ attributes: {}, ...target });
+  return {
+    "keep-winner": {
+      label: stays ? `Keep the broken ${references}` : `Remove the ${references}`,
+      meaning: name === undefined ? "The entry stays missing." : `${name} stays deleted.`,
+    },
+    "bring-back": { label: `Restore ${name}`, meaning: `Undoes the deletion, which repairs the ${references}.` },
+  };
+};
+
+const waitingOutcomes: Outcomes = ({ decision: { conflicts } }) => {
+  const changes = `the changes from ${senderOf(conflicts[0])}`;
+  return {
+    "keep-winner": { label: `Discard ${changes}`, meaning: "Undoes them on every node, including the site." },
+    "keep-loser": { label: `Apply ${changes}`, meaning: "Replaces the current values on every node." },
+  };
+};
+
+const unknownOutcomes: Outcomes = () => ({
+  "keep-winner": { label: "Keep the current version", meaning: "Discards the other version." },
+  "keep-loser": { label: "Use the other version", meaning: "Replaces the current version." },
+});
+
+const OUTCOMES: Readonly<Record<string, Outcomes>> = {
+  overwrite: overwriteOutcomes,
+  deletion: deletionOutcomes,
+  unique: uniqueOutcomes,
+  reference: referenceOutcomes,
+  waiting: waitingOutcomes,
+};

@@ -1,0 +1,21 @@
+import type { Json } from "@concordat/http-api/json";
+import { shownValue } from "./value.js";
+
+const DECIMALS_MAX = 4;
+
+/**
+ * Returns the number of decimals that aligns the values, or `undefined` unless they are all numbers. A number with very
+ * many decimals does not count, and is shown as it is.
+ */
+export const decimalsOf = (values: readonly (Json | undefined)[]): number | undefined => {
+  const shown = values.filter((value) => value !== undefined).map((value) => shownValue(value));
+  if (shown.length === 0 || shown.some(({ type }) => type !== "number")) return undefined;
+  const counts = shown.map(({ text }) => /\.(\d+)$/.exec(text)?.[1]?.length ?? 0);
+  return Math.max(0, ...counts.filter((count) => count <= DECIMALS_MAX));
+};
+
+/** Appends zeros to a number until it has `decimals` decimals. It never rounds, and leaves other text unchanged. */
+export const withDecimals = (text: string, decimals = 0): string => {
+  const [, whole, fraction = ""] = /^(-?\d+)(?:\.(\d+))?$/.exec(text) ?? [];
+  return whole === undefined || fraction.length >= decimals ? text : `${whole}.${fraction.padEnd(decimals, "0")}`;
+};

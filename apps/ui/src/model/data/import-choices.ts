@@ -1,0 +1,86 @@
+import type { UploadOutcome } from "@concordat/import";
+import { shellWord } from "../command-twin.js";
+import { formatCount, formatEntries } from "../quantity.js";
+
+/** The options of an import, as the flags of `concordat import` without their dashes. A switch has the value "true". */
+export type ImportChoices = readonly (readonly [flag: string, value: string])[];
+
+const SWITCHES = ["no-key", "no-kind", "no-area", "restart", "replace", "bare"];
+
+/** The groups of flags that exclude each other. */
+const ALTERNATIVES = [
+  ["key", "no-key", "restart"],
+  ["kind", "no-kind"],
+  ["area", "no-area"],
+];
+
+export const choiceOf = (choices: ImportChoices, flag: string): string | undefined =>
+  choices.find(([one]) => one === flag)?.[1];
+
+/** Sets a flag, and removes the flags that it excludes. Without values, it only removes them. */
+export const withChoice = (choices: ImportChoices, flag: string, ...values: readonly string[]): ImportChoices => {
+  const replaced = ALTERNATIVES.find((group) => group.includes(flag)) ?? [flag];
+  const added = values.filter((value) => value !== "").map((value) => [flag, value] as const);
+  return [...choices.filter(([one]) => !replaced.includes(one)), ...added];
+};
+
+/** Returns the choices without the spaces and the empty names that a half-typed list of columns has. */
+export const givenChoices = (choices: ImportChoices): ImportChoices =>
+  choices
+    .map(([flag, value]) => [flag, flag === "separator" ? value : value.trim()] as const)
+    .filter(([, value]) => value);
+
+/** Returns the command that imports the file with the same options. */
+export const importCommand = (file: string, choices: ImportChoices, suffix: string): string => {
+  const flags = givenChoices(choices).flatMap(([flag, value]) =>
+    SWITCHES.includes(flag) ? [`--${flag}`] : [`--${flag}`, value],
+  );
+  return `concordat import ${[file, ...flags].map(shellWord).join(" ")}${suffix}`;
+};
+
+/** A way to get past a rejection. If it has `choices`, a button can apply it. */
+export interface ImportRemedy {
+  readonly words: string;
+  readonly choices?: ImportChoices;
+}
+
+const FLAG = /--([a-z-]+)(?: ("(?:[^"\\]|\\.)*"|(?!--)\S+))?/g;
+
+/** Splits the remedy of a rejection into its lines. A line such as `To update the entries:  --key sku` gets choices. */
+export const remediesIn = (remedy: string | undefined): readonly ImportRemedy[] =>
+  (remedy?.split("\n") ?? []).map((line) => {
+    const [, words, flags] = /^(?:.*\. )?To ([^.]*): {2}(--.*)$/.exec(line) ?? [];
+    if (words === undefined || flags === undefined) return { words: line };
+    const choices = [...flags.matchAll(FLAG)].map(
+      ([, flag = "", value = "true"]) => [flag, value.startsWith('"') ? (JSON.parse(value) as string) : value] as const,
+    );
+    return { words: words.charAt(0).toUpperCase() + words.slice(1), choices };
+  });
+
+/** Adds the choices of a remedy. Further `text` columns are added to the ones that were chosen before. */
+export const withRemedy = (choices: ImportChoices, remedy: ImportChoices): ImportChoices => {
+  const others = remedy.filter(([flag]) => flag !== "text");
+  const replaced = others.reduce((all, [flag, value]) => withChoice(all, flag, value), choices);
+  return [...replaced, ...remedy.filter(([flag]) => flag === "text")];
+};
+
+/** Returns the label of the button that confirms an import, or `undefined` if the import would write nothing. */
+export const importAction = ({ created, updated }: Pick<UploadOutcome, "created" | "updated">): string | undefined => {
+  if (updated === 0) return created === 0 ? undefined : `Create ${formatEntries(created)}`;
+  const replaces = `values in ${formatEntries(updated)}`;
+  return created === 0 ? `Replace ${replaces}` : `Create ${formatCount(created)} and replace ${replaces}`;
+};
+
+/** Explains the numbers of a plan, with one sentence or two per topic. */
+export const outcomeNotes = (outcome: UploadOutcome): readonly string[] => {
+  const { key, created, updated, unchanged, skipped, missing } = outcome;
+  const were = (count: number): string => `${formatEntries(count)} ${count === 1 ? "was" : "were"}`;
+  const overwrite = "Choose “Overwrite later changes” to use the file's values.";
+  return [
+    created + updated === 0 && "The import would not change anything.",
+    key !== undefined && updated + unchanged > 0 && `Rows are matched to entries by ${key}.`,
+    skipped.changed > 0 && `${were(skipped.changed)} changed in the database in the meantime. ${overwrite}`,
+    skipped.deleted > 0 && `${were(skipped.deleted)} deleted in the meantime. ${overwrite}`,
+    missing > 0 && `${were(missing)} in an earlier import, but not in this file. An import never deletes entries.`,
+  ].filter((note) => note !== false);
+};

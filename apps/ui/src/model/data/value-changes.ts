@@ -1,0 +1,20 @@
+import type { Json, JsonObject } from "@concordat/http-api/json";
+import { KIND } from "./columns.js";
+import { isEqual, ownValue } from "./value.js";
+
+/** One attribute's value before and after a change. A side is `undefined` if the attribute has no value. */
+export interface ValueChange {
+  readonly name: string;
+  readonly before: Json | undefined;
+  readonly after: Json | undefined;
+  /** Whether the sides are only the removed and the added elements of a set. */
+  readonly isPartial?: boolean;
+}
+
+/** Returns the attributes that differ between two versions of an entry. */
+export const changesBetween = (before: JsonObject, after: JsonObject): readonly ValueChange[] =>
+  [...new Set([...Object.keys(before), ...Object.keys(after)])]
+    .map((name) => ({ name, before: ownValue(before, name), after: ownValue(after, name) }))
+    .filter((change) => !isEqual(change.before, change.after))
+    // The kind of a new or a deleted entry is shown next to its name.
+    .filter((change) => change.name !== KIND || (change.before !== undefined && change.after !== undefined));
