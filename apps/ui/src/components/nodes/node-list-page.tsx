@@ -1,17 +1,15 @@
-import { Network, Plus } from "lucide-preact";
-import { useState } from "preact/hooks";
+import { Network } from "lucide-preact";
 import { type ClusterRoute, hrefOf } from "../../model/app-route.js";
 import { openInvitations } from "../../model/invitation.js";
 import { isOutboundOnly, labelOf, type NodeRow } from "../../model/node-rows.js";
 import { formatCount } from "../../model/quantity.js";
-import { Button } from "../button.js";
 import { EmptyState } from "../empty-state.js";
 import { PageHeader } from "../page-header.js";
 import { useShell } from "../shell-context.js";
 import { Tabs } from "../tabs.js";
 import { Approvals } from "./approvals.js";
 import { InvitationTable } from "./invitation-table.js";
-import { InviteDialog } from "./invite-dialog.js";
+import { InviteButton } from "./invite-button.js";
 import { NodeTable } from "./node-table.js";
 
 export interface NodeListPageProps {
@@ -21,7 +19,6 @@ export interface NodeListPageProps {
 
 export const NodeListPage = ({ rows, route }: NodeListPageProps) => {
   const { overview, can } = useShell();
-  const [isInviting, setInviting] = useState(false);
   const invitations = openInvitations(overview.invitations, overview.members);
   const tab = (view: typeof route.view, name: string, count: number) => ({
     label: `${name} (${formatCount(count)})`,
@@ -31,11 +28,7 @@ export const NodeListPage = ({ rows, route }: NodeListPageProps) => {
   return (
     <>
       <PageHeader title="Nodes" description={useDescription(rows)}>
-        {can.invite && (
-          <Button variant="primary" icon={Plus} onClick={() => setInviting(true)}>
-            Invite a node…
-          </Button>
-        )}
+        <InviteButton rows={rows} />
       </PageHeader>
       <Approvals />
       <div class="stack">
@@ -52,7 +45,6 @@ export const NodeListPage = ({ rows, route }: NodeListPageProps) => {
         )}
         {route.view === "nodes" && rows.length === 1 && <NoOtherNodes />}
       </div>
-      {isInviting && <InviteDialog rows={rows} onClose={() => setInviting(false)} />}
     </>
   );
 };

@@ -1,9 +1,7 @@
 import { Network } from "lucide-preact";
 import type { Activity } from "../../model/activity.js";
-import { hrefOf } from "../../model/app-route.js";
 import { formatBytes, formatCount, formatDuration, formatEntries, latestOf } from "../../model/quantity.js";
 import { Age } from "../age.js";
-import { LinkButton } from "../button.js";
 import { EmptyState } from "../empty-state.js";
 import { Fact, Facts } from "../facts.js";
 import { Panel } from "../panel.js";
@@ -12,16 +10,12 @@ import { TimeChart } from "../time-chart.js";
 
 /** Renders what this node has exchanged with its partners. */
 export const ActivityPanel = ({ activity }: { readonly activity: Activity }) => {
-  const { overview, can } = useShell();
+  const { overview } = useShell();
   const { partners, startedAt } = overview.status;
   if (partners.length === 0) {
     return (
       <Panel title="Replication activity">
-        <EmptyState
-          icon={Network}
-          title="This node does not replicate yet"
-          action={can.invite && <LinkButton href={hrefOf({ view: "nodes" })}>Add a node</LinkButton>}
-        >
+        <EmptyState icon={Network} title="This node does not replicate yet">
           Once another node has joined, the changes that arrive from it are charted here.
         </EmptyState>
       </Panel>

@@ -2,6 +2,7 @@ import type { Decisions } from "../../daemon/use-decisions.js";
 import type { Activity } from "../../model/activity.js";
 import type { NodeRow } from "../../model/node-rows.js";
 import { Approvals } from "../nodes/approvals.js";
+import { InviteButton } from "../nodes/invite-button.js";
 import { PageHeader } from "../page-header.js";
 import { Panel } from "../panel.js";
 import { useShell } from "../shell-context.js";
@@ -20,7 +21,9 @@ export const OverviewPage = ({ rows, activity, decisions }: OverviewPageProps) =
   const { status, findings } = useShell().overview;
   return (
     <>
-      <PageHeader title="Overview" />
+      <PageHeader title="Overview">
+        <InviteButton rows={rows} />
+      </PageHeader>
       <div class="stack">
         <Verdict status={status} hasOfflineNodes={rows.some(({ isOnline }) => isOnline === false)} />
         <Approvals />

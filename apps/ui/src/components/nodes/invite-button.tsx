@@ -1,4 +1,5 @@
 import type { InviteAnswer } from "@concordat/daemon";
+import { Plus } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { durationChoices, EXPECT_CHOICES, NEVER } from "../../model/durations.js";
 import {
@@ -15,11 +16,12 @@ import { formatEntries, formatTime } from "../../model/quantity.js";
 import { ActionDialog } from "../action-dialog.js";
 import { Callout } from "../callout.js";
 import { CommandLine } from "../command-line.js";
+import { DialogButton } from "../dialog-button.js";
 import { CheckField, type Choice, ChoiceCards, SelectField, TextField } from "../form-field.js";
 import { useShell } from "../shell-context.js";
 import { AreaFields, GivesField } from "./area-fields.js";
 
-export interface InviteDialogProps {
+interface InviteDialogProps {
   readonly rows: readonly NodeRow[];
   readonly onClose: () => void;
 }
@@ -32,8 +34,16 @@ const TYPES: readonly Choice<InvitedType>[] = [
 
 const TTL_CHOICES = durationChoices("15m", "1h", "1d", "7d");
 
+/** Renders the button that opens the invitation form, if this node may invite others. */
+export const InviteButton = ({ rows }: Pick<InviteDialogProps, "rows">) =>
+  useShell().can.invite && (
+    <DialogButton variant="primary" icon={Plus} label="Invite a node…">
+      {(close) => <InviteDialog rows={rows} onClose={close} />}
+    </DialogButton>
+  );
+
 /** Renders the form that invites a node of any type, and then the command to run on the new machine. */
-export const InviteDialog = ({ rows, onClose }: InviteDialogProps) => {
+const InviteDialog = ({ rows, onClose }: InviteDialogProps) => {
   const { daemon, can, suffix } = useShell();
   const sites = rows.flatMap(({ areas }) => areas ?? []);
   const [typed, setTyped] = useState<Partial<InvitationForm>>({});
