@@ -4,10 +4,10 @@ import type { Where } from "./api/query.js";
 import type { Replica } from "./api/replica.js";
 import { ReplicaError } from "./api/replica-error.js";
 import type { Schema } from "./api/schema.js";
-import { type Period, periodNamer } from "./content/query/calendar-period.js";
 import { compareGroups, type Group, GroupTotals } from "./content/query/group-totals.js";
 import type { ParsedQuery } from "./content/query/parsed-query.js";
 import type { Queries } from "./content/query/queries.js";
+import { type GroupingOptions, groupingOf } from "./content/query/totals-query.js";
 import type { ReplicaHandle } from "./replica-handle.js";
 import { isOfKind } from "./schema/view/kind-view.js";
 import { attributesByKind } from "./tool-calls.js";
@@ -18,8 +18,7 @@ export interface EntryTotalsOptions {
   readonly kind?: string | undefined;
   /** The attribute to aggregate. */
   readonly of?: string | undefined;
-  /** The attributes to group by. With `per`, the dates of an attribute are grouped by calendar period. */
-  readonly by: readonly { readonly attribute: string; readonly per?: Period; readonly timeZone?: string }[];
+  readonly by: readonly GroupingOptions[];
   /** Selects the entries. By default, all entries count. */
   readonly filter?:
     | {
@@ -46,10 +45,7 @@ export const totalsOfEntries = async (replica: Replica, options: EntryTotalsOpti
   const { kinds = {}, queries } = replica as Partial<ReplicaHandle>;
   const { filter, groupsMax, of } = options;
   const kind = options.kind === undefined ? undefined : kinds[options.kind]?.kind;
-  const by = options.by.map(({ attribute, per, timeZone = "UTC" }) => ({
-    attribute,
-    periodOf: per && periodNamer(per, timeZone),
-  }));
+  const by = options.by.map(groupingOf);
   const createTotals = (): GroupTotals => new GroupTotals(of, by, groupsMax);
 
   const names = namesRead(options);

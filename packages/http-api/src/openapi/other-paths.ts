@@ -1,4 +1,3 @@
-import { PERIODS } from "../entry/totals-json.js";
 import { HTTP_LIMITS } from "../request/http-limits.js";
 import { answer, BY, inHeader, inPath, inQuery, operation, WRITE_HEADERS } from "./operation.js";
 
@@ -66,7 +65,7 @@ export const schemaPaths = {
           "Groups the dates of the last grouping attribute by calendar period. A week is named by its Monday.",
           {
             type: "string",
-            enum: PERIODS,
+            enum: ["day", "week", "month"],
           },
         ),
         inQuery("timeZone", "The IANA time zone of the periods, such as `Europe/Zurich`. The default is UTC."),

@@ -2,10 +2,10 @@ import type { Hono } from "hono";
 import { entryLines } from "../entry/entry-lines.js";
 import { kindPage } from "../entry/kind-page.js";
 import { schemaToJson } from "../entry/schema-json.js";
-import { totalsToJson } from "../entry/totals-json.js";
 import { filterOf } from "../filter/filter-parameter.js";
 import { invalidParameter, queryOf, queryWithList } from "../request/query-parameters.js";
 import type { ApiContext } from "./api-context.js";
+import { totalsToJson } from "./totals-json.js";
 
 /** Registers the routes that describe the whole database: the schema, kinds, totals and the export. */
 export const registerSchemaRoutes = (app: Hono, { replica }: ApiContext): void => {

@@ -82,13 +82,26 @@ const parseGrouping = (given: GivenGrouping, kind: EntryKind): Grouping => {
   if (!isRecord(given) || typeof given.attribute !== "string")
     throw invalid('"by" takes attribute names, and periods such as { attribute: "placedAt", per: "day" }.');
   expectOnlyOptions(given, { attribute: true, per: true, timeZone: true });
-  const { attribute, per, timeZone = "UTC" } = given;
+  const { attribute, per } = given;
   expectAttributes(kind, [attribute]);
   if (!PERIODS.includes(per)) throw invalid(`"per" must be "day", "week" or "month", but got ${JSON.stringify(per)}.`);
   const { type, merge } = kind.schema[attribute] ?? {};
   if (type !== "date" || merge === "map")
     throw invalid(`Cannot group by the ${per} of ${JSON.stringify(attribute)}. Only dates have a calendar period.`);
-  return { attribute, periodOf: periodNamer(per, timeZone) };
+  return groupingOf(given);
 };
+
+/** An attribute to group by. With `per`, its dates are grouped by calendar period, by default in UTC. */
+export interface GroupingOptions {
+  readonly attribute: string;
+  readonly per?: Period;
+  readonly timeZone?: string;
+}
+
+/** @throws ReplicaError `invalid_argument` for an unknown time zone. */
+export const groupingOf = ({ attribute, per, timeZone = "UTC" }: GroupingOptions): Grouping => ({
+  attribute,
+  periodOf: per && periodNamer(per, timeZone),
+});
 
 const invalid = (message: string): ReplicaError => new ReplicaError("invalid_argument", message);

@@ -7,18 +7,18 @@ import {
   totalsOfEntries,
 } from "@concordat/replica";
 import type * as v from "valibot";
+import { ofKind } from "../entry/kind-page.js";
+import type { totalsShape } from "../entry/schema-shape.js";
 import type { Filter } from "../filter/filter.js";
 import { attributesOfFilter } from "../filter/filter-plan.js";
 import { filterPredicate } from "../filter/filter-predicate.js";
 import { filterWhere } from "../filter/filter-where.js";
 import { HTTP_LIMITS } from "../request/http-limits.js";
 import { invalidParameter } from "../request/query-parameters.js";
-import { ofKind } from "./kind-page.js";
-import type { totalsShape } from "./schema-shape.js";
 
 type TotalsJson = v.InferOutput<typeof totalsShape>;
 
-export const PERIODS = ["day", "week", "month"] as const;
+const PERIODS = ["day", "week", "month"] as const;
 
 /** The parameters of `GET /v1/totals`. */
 export interface TotalsParameters {
