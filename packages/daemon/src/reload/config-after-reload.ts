@@ -13,7 +13,7 @@ export const configAfterReload = (running: Config, file: Config): Config => {
     bindAddress,
     storage,
     // Renewed certificate files apply immediately. Turning TLS on or off needs a restart.
-    api: running.api.tls && file.api.tls ? file.api : running.api,
+    api: { ...file.api, tls: running.api.tls && (file.api.tls ?? running.api.tls) },
     replication: running.replication && replicationAfterReload(running.replication, file.replication),
   };
 };

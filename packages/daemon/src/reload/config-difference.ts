@@ -62,7 +62,7 @@ export const changedNames = (
   return { now: [...now], restart: [...restart] };
 };
 
-type Readings<T> = Readonly<Record<string, (of: T) => SettingValue | undefined>>;
+type Readings<T, Key extends string = string> = Readonly<Record<Key, (of: T) => SettingValue | undefined>>;
 
 const SETTINGS: Readings<Config> = {
   log_level: ({ logLevel }) => logLevel,
@@ -101,9 +101,11 @@ const PARTNER: Readings<PartnerConfig> = {
   automatic_refresh: (partner) => partner.type !== "allow-pull" && partner.automaticRefresh,
 };
 
-const ATTRIBUTE: Readings<AttributeConfig> = {
+/** The type requires a reading for every option, so that a new option cannot be forgotten here. */
+const ATTRIBUTE: Readings<AttributeConfig, keyof AttributeConfig> = {
   merge: ({ merge }) => merge,
   index: ({ index }) => index,
+  ordered: ({ ordered = false }) => ordered,
   unique: ({ unique }) => unique,
   reference: ({ reference }) => reference,
   required: ({ required }) => required,
