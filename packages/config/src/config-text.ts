@@ -1,6 +1,7 @@
-import { shellWord, wholeText } from "./foreign-text.js";
+import { wholeText } from "./foreign-text.js";
 import type { Fault } from "./issue-log.js";
 import { lostLetter } from "./plain-text.js";
+import type { Repair } from "./repair.js";
 import { shownEncoding, strictText } from "./strict-text.js";
 
 /** The decoded text of a file, with an error if its encoding could not be determined. */
@@ -13,20 +14,20 @@ export interface ConfigText {
  * Decodes a configuration file as UTF-8, or as UTF-16 if it has a byte order mark.
  *
  * Bytes in another encoding are ignored in comments. Anywhere else they are an error, because a misread path would
- * point to a different directory. `file` is used in the suggested command that converts the file.
+ * point to a different directory.
  */
-export const decodeConfigText = (bytes: Uint8Array, file: string): ConfigText => {
+export const decodeConfigText = (bytes: Uint8Array, repair: Repair): ConfigText => {
   try {
     return { text: withNewlines(strictText(bytes)) };
   } catch {
     // The checks below give more specific errors, and tolerate invalid bytes in comments.
   }
-  const damage = damageOf(bytes, shellWord(file));
+  const damage = damageOf(bytes, repair);
   if (damage !== undefined) return { text: "", fault: wholeText(...damage) };
   const text = withNewlines(new TextDecoder(shownEncoding(bytes)).decode(bytes));
   const at = lostLetter(text);
   if (at === undefined) return { text };
-  const help = `save the file as UTF-8; if it is in WINDOWS-1252, ${converted("WINDOWS-1252", shellWord(file))}`;
+  const help = `the file is probably in WINDOWS-1252; if so, ${converted("WINDOWS-1252", repair)}`;
   const message = "this character is not valid UTF-8, which TOML requires";
   return { text, fault: { span: { start: at, end: at + 1 }, code: "toml_syntax", message, remedy: { help } } };
 };
@@ -35,16 +36,16 @@ export const decodeConfigText = (bytes: Uint8Array, file: string): ConfigText =>
 const withNewlines = (text: string): string =>
   text.includes("\n") ? text : text.replace(/[\r\u0085\u2028\u2029]/g, "\n");
 
-const converted = (encoding: string, file: string): string =>
-  `convert it with: iconv -f ${encoding} -t UTF-8 ${file} > utf8.toml`;
+const converted = (encoding: string, repair: Repair): string =>
+  repair("save it as UTF-8", (file) => `iconv -f ${encoding} -t UTF-8 ${file} > utf8.toml`);
 
 /** Detects a file that is compressed, corrupt or in an unsupported encoding, and returns a message and a remedy. */
-const damageOf = (bytes: Uint8Array, file: string): readonly [message: string, help: string] | undefined => {
+const damageOf = (bytes: Uint8Array, repair: Repair): readonly [message: string, help: string] | undefined => {
   const [first, second, third, fourth] = bytes;
   if (first === 0x1f && second === 0x8b)
-    return ["this file is compressed with gzip", `decompress it with: gzip -dc ${file} > plain.toml`];
+    return ["this file is compressed with gzip", repair("decompress it", (file) => `gzip -dc ${file} > plain.toml`)];
   if (first === 0xff && second === 0xfe && third === 0 && fourth === 0)
-    return ["this file is encoded in UTF-32, but TOML requires UTF-8", converted("UTF-32", file)];
+    return ["this file is encoded in UTF-32, but TOML requires UTF-8", converted("UTF-32", repair)];
   const end = bytes.findLastIndex((byte) => byte !== 0) + 1;
   const left = "NUL bytes, possibly because of a crash or a full disk";
   if (end === 0 && bytes.length > 0)
@@ -54,9 +55,12 @@ const damageOf = (bytes: Uint8Array, file: string): readonly [message: string, h
   if (isText && bytes.length - end > 1)
     return [
       `this file ends with ${bytes.length - end} ${left}`,
-      `check that no settings are missing, then remove the NUL bytes with: tr -d '\\000' < ${file} > fixed.toml`,
+      repair(
+        "check that no settings are missing, then remove the NUL bytes",
+        (file) => `tr -d '\\000' < ${file} > fixed.toml`,
+      ),
     ];
   if (shownEncoding(bytes) !== "utf-8" || !bytes.includes(0)) return undefined;
   const encoding = first === 0 ? "UTF-16BE" : "UTF-16LE";
-  return [`this file appears to be encoded in ${encoding}, but TOML requires UTF-8`, converted(encoding, file)];
+  return [`this file appears to be encoded in ${encoding}, but TOML requires UTF-8`, converted(encoding, repair)];
 };

@@ -1,11 +1,9 @@
 import type { Fault } from "./issue-log.js";
+import type { Repair } from "./repair.js";
 
-/**
- * Detects a file that is not TOML at all, and returns a single error instead of one per line. `file` is used in the
- * suggested command that repairs the file.
- */
-export const recogniseForeignText = (text: string, file: string): Fault | undefined =>
-  linesBehindPrefix(text, file) ?? otherFormat(text) ?? lostLineEnds(text);
+/** Detects a file that is not TOML at all, and returns a single error instead of one per line. */
+export const recogniseForeignText = (text: string, repair: Repair): Fault | undefined =>
+  linesBehindPrefix(text, repair) ?? otherFormat(text) ?? lostLineEnds(text, repair);
 
 /** The prefixes that emails, diffs and editors add to each line, with the `sed` expression that removes them. */
 const PREFIXES: readonly (readonly [what: string, pattern: RegExp, expression: string])[] = [
@@ -14,7 +12,7 @@ const PREFIXES: readonly (readonly [what: string, pattern: RegExp, expression: s
   ["a line number", /^ *\d+(?:[:|\t] ?| +|$)/, "s/^ *[0-9]*[:|[:space:]]\\{0,1\\} \\{0,1\\}//"],
 ];
 
-const linesBehindPrefix = (text: string, file: string): Fault | undefined => {
+const linesBehindPrefix = (text: string, repair: Repair): Fault | undefined => {
   const lines = text.split("\n").filter((line) => line.trim() !== "");
   const found =
     lines.length < 2 ? undefined : PREFIXES.find(([, pattern]) => lines.every((line) => pattern.test(line)));
@@ -22,7 +20,7 @@ const linesBehindPrefix = (text: string, file: string): Fault | undefined => {
   const [what, , expression] = found;
   return wholeText(
     `every line begins with ${what}`,
-    `remove the prefix with: sed '${expression}' ${shellWord(file)} > fixed.toml`,
+    repair("remove the prefix", (file) => `sed '${expression}' ${file} > fixed.toml`),
   );
 };
 
@@ -40,13 +38,13 @@ const otherFormat = (text: string): Fault | undefined => {
 };
 
 /** Detects a file whose line breaks were lost, so that the first `#` turns all later settings into a comment. */
-const lostLineEnds = (text: string): Fault | undefined => {
+const lostLineEnds = (text: string, repair: Repair): Fault | undefined => {
   const line = text.trim().replace(/\{[^}]*\}/g, "");
   const settings = line.match(/(?:^|\s)(?:\[[\w."':/-]+\](?=\s)|[a-z_]+ *= *["'\dtf])/g) ?? [];
   if (line.includes("\n") || settings.length < 2) return undefined;
   return wholeText(
     "the whole file is on one line, so its line breaks were probably lost",
-    'write the file again; in a shell, quote the variable to keep its line breaks: printf "%s\\n" "$CONFIG" > server.toml',
+    repair("write the file again, keeping its line breaks", () => 'printf "%s\\n" "$CONFIG" > server.toml'),
   );
 };
 
@@ -56,6 +54,3 @@ export const wholeText = (message: string, help: string): Fault => ({
   message,
   remedy: { help },
 });
-
-/** Quotes `text` as one word of a shell command. */
-export const shellWord = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;

@@ -1,13 +1,14 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
+import { isWindows } from "../../../scripts/platform-limits.js";
 import { formatIssue } from "./format-issue.js";
 import { parseConfig } from "./parse-config.js";
 
-const options = { file: "server.toml", directory: "/srv/a", home: "/home/ada" };
+const options = { file: "server.toml", directory: resolve("/srv/a"), home: resolve("/home/ada") };
 const text = 'db_path = "./données" # où\nlog_level = "warn"\n';
 const meant = parseConfig(text, options);
 
@@ -25,7 +26,7 @@ describe("encodings and spacing", () => {
     ["UTF-16, big-endian", bigEndian(`\ufeff${text}`)],
     ["Windows line endings", Buffer.from(text.replaceAll("\n", "\r\n"))],
   ])("parses a file saved with %s", (_, bytes) => {
-    expect(meant).toMatchObject({ ok: true, config: { dbPath: "/srv/a/données", logLevel: "warn" } });
+    expect(meant).toMatchObject({ ok: true, config: { dbPath: resolve("/srv/a/données"), logLevel: "warn" } });
     expect(parseConfig(bytes, options)).toEqual(meant);
   });
 
@@ -39,7 +40,9 @@ describe("encodings and spacing", () => {
   });
 
   test("preserves special spaces inside a string", () => {
-    expect(parseConfig('db_path\u00a0= "a\u00a0b"', options)).toMatchObject({ config: { dbPath: "/srv/a/a\u00a0b" } });
+    expect(parseConfig('db_path\u00a0= "a\u00a0b"', options)).toMatchObject({
+      config: { dbPath: resolve("/srv/a/a\u00a0b") },
+    });
   });
 });
 
@@ -83,7 +86,8 @@ describe("a file that is not TOML", () => {
     expect(outcomeOf(written)).toMatch(new RegExp(`^server\\.toml:1:1: ${message}[^\\n]*, not TOML\\n`));
   });
 
-  const hasTools = spawnSync("sh", ["-c", "command -v iconv && command -v gzip"]).status === 0;
+  // Git for Windows has these tools too, but the commands are meant for POSIX systems.
+  const hasTools = !isWindows && spawnSync("sh", ["-c", "command -v iconv && command -v gzip"]).status === 0;
 
   test.runIf(hasTools)("suggests commands that repair a damaged configuration file", async () => {
     const directory = await mkdtemp(join(tmpdir(), "concordat-config-"));
@@ -109,6 +113,18 @@ describe("a file that is not TOML", () => {
   });
 });
 
+test.each([
+  ["save it as UTF-8", Buffer.from(text, "latin1")],
+  ["save it as UTF-8", Buffer.from(text, "utf16le")],
+  ["decompress it", gzipSync(text)],
+  ["remove the NUL bytes", Buffer.from(`${text}\0\0\0`)],
+  ["remove the prefix", "> a = 1\n> b = 2\n"],
+  ["keeping its line breaks", 'db_path = "a" log_level = "warn"'],
+])("says '%s' without a POSIX command if the shell is PowerShell", (action, written) => {
+  const help = expect.stringMatching(new RegExp(`${action}$`));
+  expect(parseConfig(written, { ...options, shell: "powershell" })).toMatchObject({ errors: [{ help }] });
+});
+
 test("rejects a Windows path whose backslashes were read as escape sequences", () => {
   expect(outcomeOf('db_path = "C:\\temp"')).toContain("\\t is a tab");
 });
@@ -119,7 +135,7 @@ test.each([
   ["./~/data", "/srv/a/~/data"],
   ["~ada", "/srv/a/~ada"],
 ])("resolves db_path = %j to %s", (written, dbPath) => {
-  expect(parseConfig(`db_path = "${written}"`, options)).toMatchObject({ config: { dbPath } });
+  expect(parseConfig(`db_path = "${written}"`, options)).toMatchObject({ config: { dbPath: resolve(dbPath) } });
 });
 
 test("reports every one of 1,000 duplicate tables", () => {

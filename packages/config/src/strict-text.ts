@@ -137,7 +137,11 @@ const zeroByte = (line: number, bytes: Uint8Array): TextError => {
     ? new TextError(`is probably ${encoding} without a byte order mark`, line, "Save the text as UTF-8.", [
         [encoding, ""],
       ])
-    : new TextError("contains a NUL byte", line, "Remove the NUL bytes with: tr -d '\\000' < FILE > NEW");
+    : new TextError(
+        "contains a NUL byte",
+        line,
+        "Remove the NUL bytes. On Linux or macOS, run: tr -d '\\000' < FILE > NEW",
+      );
 };
 
 interface ForeignLine {

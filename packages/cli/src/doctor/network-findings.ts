@@ -2,7 +2,7 @@ import { lookup } from "node:dns/promises";
 import { createServer } from "node:net";
 import { isCaller, type ReplicationConfig } from "@concordat/config";
 import { doing, oneWay } from "@concordat/http-api/json";
-import { codeOf, formatAddress } from "@concordat/system";
+import { codeOf, formatAddress, forShell } from "@concordat/system";
 import { type Found, found, RESTART } from "./finding.js";
 
 export const originFindings = async ({ origin }: ReplicationConfig): Promise<Found[]> => {
@@ -28,10 +28,15 @@ export const listenFindings = async ({ bindAddress }: ReplicationConfig): Promis
     const remedy = oneWay(doing("edit-configuration", words));
     return [found("bind-unavailable", address, `Cannot listen on ${address} on this machine (${code}).`, remedy)];
   }
+  const { port } = bindAddress;
+  const search = forShell({
+    posix: `ss -ltnp sport = :${port}`,
+    powershell: `Get-NetTCPConnection -LocalPort ${port}`,
+  });
   const remedy = [
     {
       when: "if the other process is not needed",
-      steps: [doing("replace-program", `stop it (find it with ss -ltnp sport = :${bindAddress.port})`)],
+      steps: [doing("replace-program", `stop it (find it with ${search})`)],
     },
     { when: "otherwise", steps: [doing("edit-configuration", `${words}, and change origin to match`)] },
   ];

@@ -2,8 +2,14 @@ import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { type Config, formatIssue, type ParseConfigResult, parseConfig } from "@concordat/config";
-import { systemAbilities } from "@concordat/storage/operating-system";
+import {
+  type Config,
+  formatIssue,
+  type ParseConfigOptions,
+  type ParseConfigResult,
+  parseConfig,
+} from "@concordat/config";
+import { systemAbilities, systemShell } from "@concordat/storage/operating-system";
 import { CommandError, codeOf, EXIT_CODE, systemReason } from "@concordat/system";
 
 /** Reads and parses a configuration file. Throws a `CommandError` if the file cannot be read. */
@@ -16,8 +22,11 @@ export const readConfigFile = async (file: string): Promise<ParseConfigResult> =
 };
 
 /** Returns the options of `parseConfig` that depend on this machine, for a configuration file in `directory`. */
-export const machineOptions = (directory: string): { readonly home?: string; readonly socketPathBytesMax: number } => ({
+export const machineOptions = (
+  directory: string,
+): Pick<ParseConfigOptions, "home" | "shell" | "socketPathBytesMax"> => ({
   ...homeFor(directory),
+  shell: systemShell(),
   socketPathBytesMax: systemAbilities().socketPathBytesMax,
 });
 

@@ -1,4 +1,4 @@
-import { CommandError } from "@concordat/system";
+import { CommandError, forShell } from "@concordat/system";
 import { UnclearFile } from "./import-options.js";
 
 /** A file format: its description, how its files start, and what the user should do with such a file. */
@@ -35,9 +35,20 @@ const ZIP = "PK\x03\x04";
 const WRITE_JSON = 'Convert it to UTF-8 JSON with one entry per line, such as {"attributes": {"title": "hello"}}.';
 const WRITE_TABLE = "Export it as CSV from the application that created it.";
 
+/** Words a remedy that converts a file. Without a usable pipe, the user needs an intermediate file. */
+const converted = (command: string, piped: string, toFile: string): string =>
+  forShell({
+    posix: `Run: ${piped} | concordat ${command} -`,
+    powershell: `Run: ${toFile}\nThen pass the resulting file to: concordat ${command}`,
+  });
+
 const packed = (subject: string, command: string): readonly Format[] =>
   Object.entries({ zstd: "\x28\xb5\x2f\xfd", bzip2: "BZh", xz: "\xfd7zXZ", lz4: "\x04\x22\x4d\x18" }).map(
-    ([tool, magic]) => [`${subject}compressed with ${tool}`, magic, `Run: ${tool} -dc FILE | concordat ${command} -`],
+    ([tool, magic]) => [
+      `${subject}compressed with ${tool}`,
+      magic,
+      converted(command, `${tool} -dc FILE`, `${tool} -dk FILE`),
+    ],
   );
 
 const BINARY: readonly Format[] = [
@@ -45,10 +56,18 @@ const BINARY: readonly Format[] = [
   ["a zip archive or a spreadsheet", ZIP, "Save the sheet as CSV, or extract the file from the archive."],
   ["a spreadsheet in a legacy format", "\xd0\xcf\x11\xe0", "Save it as CSV."],
   ...packed("", "import"),
-  ["an SQLite database", "SQLite format 3", "Run: sqlite3 -csv -header FILE 'SELECT * FROM …' | concordat import -"],
+  [
+    "an SQLite database",
+    "SQLite format 3",
+    converted(
+      "import",
+      "sqlite3 -csv -header FILE 'SELECT * FROM …'",
+      "sqlite3 -csv -header FILE '.once rows.csv' 'SELECT * FROM …'",
+    ),
+  ],
   ["Parquet", "PAR1", "Convert it to CSV."],
 ];
-const BSON: Format = ["BSON", "", "Run: bsondump FILE | concordat import --bare -"];
+const BSON: Format = ["BSON", "", converted("import --bare", "bsondump FILE", "bsondump --outFile rows.json FILE")];
 
 /** The unsupported text formats. The order matters, because a pattern may also match later formats. */
 const TEXTS: readonly Format[] = [
@@ -73,9 +92,13 @@ const NO_BACKUPS: readonly Format[] = [
     "Copy it again in binary mode. In PowerShell, use `concordat backup FILE` rather than `concordat backup - > FILE`.",
   ],
   ...packed("This backup is ", "restore").map(([name, ...rest]): Format => [`${name}.`, ...rest]),
-  ["This file is a zip archive.", ZIP, "Run: unzip -p FILE | concordat restore -"],
-  ["This file is a tar archive.", /^.{257}ustar/s, "Run: tar -xOf FILE | concordat restore -"],
-  ["This backup is base64-encoded.", "Y29uY29yZGF0LWJhY2t1c", "Run: base64 -d FILE | concordat restore -"],
+  ["This file is a zip archive.", ZIP, converted("restore", "unzip -p FILE", "tar -xf FILE")],
+  ["This file is a tar archive.", /^.{257}ustar/s, converted("restore", "tar -xOf FILE", "tar -xf FILE")],
+  [
+    "This backup is base64-encoded.",
+    "Y29uY29yZGF0LWJhY2t1c",
+    converted("restore", "base64 -d FILE", "certutil -decode FILE decoded.concordat"),
+  ],
   ["This file is an export, not a backup.", /^\{"(?:uuid|attributes)"/, "Run: concordat import FILE"],
   [
     "This file is a database file, not a backup.",

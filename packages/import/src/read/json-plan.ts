@@ -1,5 +1,6 @@
 import { TextError } from "@concordat/config";
 import { isJsonObject, isTagged, type Json } from "@concordat/json";
+import { forShell } from "@concordat/system";
 import { jsonIn } from "./cell.js";
 import { plainValues } from "./foreign-values.js";
 import { type ImportOptions, UnclearFile } from "./import-options.js";
@@ -50,7 +51,7 @@ export const planJson = (head: string, isWhole: boolean, { bare = false, rows }:
     throw oneObject(`an array in ${JSON.stringify(list)}`, remedy);
   }
   if (table) {
-    const remedy = `Convert it to CSV: jq -r '.${table}[] | @csv' FILE | concordat import -`;
+    const remedy = `Convert it to CSV${withJq("-r", `.${table}[] | @csv`, "import")}`;
     throw oneObject(`an array of arrays in ${JSON.stringify(table)}`, remedy);
   }
   expectNoKeyedRows(jsonIn(beginning));
@@ -63,9 +64,16 @@ const expectNoKeyedRows = (json: Json | undefined, path = ""): void => {
   // MongoDB and DynamoDB wrap each plain value in an object.
   const keyed = keyedRows(plainValues(json), path);
   if (keyed === undefined) return;
-  const command = `jq -c '.${keyed} | to_entries[] | {key} + .value' FILE | concordat import --bare -`;
-  throw oneObject("one property per entry", `Convert it to one entry per line: ${command}\n${AS_ONE_ENTRY}`);
+  const how = withJq("-c", `.${keyed} | to_entries[] | {key} + .value`, "import --bare");
+  throw oneObject("one property per entry", `Convert it to one entry per line${how}\n${AS_ONE_ENTRY}`);
 };
+
+/** Returns the end of a remedy that converts a file with a jq filter, and passes the result to a command. */
+const withJq = (option: string, filter: string, command: string): string =>
+  forShell({
+    posix: `: jq ${option} '${filter}' FILE | concordat ${command} -`,
+    powershell: `, for example with jq ${option} and the filter '${filter}'. Then pass the resulting file to: concordat ${command}`,
+  });
 
 const AS_ONE_ENTRY = "To import the whole object as one entry, wrap it in [ ].";
 

@@ -126,7 +126,7 @@ const unknownProperty = (json: JsonObject, name: string): UnclearFile => {
 /** Recognises syntax that other formats allow but JSON does not, and returns a hint. */
 const slipIn = (text: string): string | undefined => {
   if (/^\s*(?:#|\/\/|\/\*)/.test(text)) return "JSON does not allow comments";
-  if (/\r(?!\n|$)/.test(text)) return "the file has classic Mac line endings (convert them with tr '\\r' '\\n')";
+  if (/\r(?!\n|$)/.test(text)) return "the file has classic Mac line endings (save it with LF or CRLF line endings)";
   if (/[:[,]\s*-?(?:NaN|Infinity)\b/.test(text)) return "JSON does not allow NaN or Infinity (use null instead)";
   return /,\s*[}\]]/.test(text) ? "JSON does not allow a trailing comma" : undefined;
 };

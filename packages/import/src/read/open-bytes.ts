@@ -70,7 +70,7 @@ export async function* unpacked(chunks: AsyncIterable<Uint8Array>): AsyncGenerat
     yield* unpacked(gunzip);
   } catch (cause) {
     if (!codeOf(cause)?.startsWith("Z_")) throw cause;
-    const remedy = "Check it with gzip -t FILE, and copy it again from its source.";
+    const remedy = "Copy it again from its source.";
     throw new CommandError("The gzip file is corrupt or truncated.", { code: "unreadable", remedy, cause });
   }
 }

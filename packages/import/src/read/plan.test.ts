@@ -104,7 +104,7 @@ it.each<[string, string | RegExp, Partial<ImportOptions>?]>([
   ["name^town\nAnna^Lund\nBo^Oslo\n", "--separator"],
   ["a,b,c\n1,1,x\n#N/A,-,y\n", 'column "a" has "#N/A", but earlier lines have numbers; column "b" has "-"'],
   ['{"u1":{"name":"Anna"},"u2":{"name":"Bo"}}', "one property per entry", { bare: true }],
-  ['{"users":{"u1":{"name":"Anna"},"u2":{"name":"Bo"}}}', `jq -c '.["users"] |`, { rows: "users" }],
+  ['{"users":{"u1":{"name":"Anna"},"u2":{"name":"Bo"}}}', `'.["users"] |`, { rows: "users" }],
   ["--\n-- PostgreSQL database dump\n--\nSET a = 0;\nCOPY people (id, name) FROM stdin;\n", "an SQL dump"],
   ["INSERT INTO `people` VALUES (1,'Anna');\nINSERT INTO `people` VALUES (2,'Bo');\n", "an SQL dump"],
   ["BEGIN:VCARD\r\nVERSION:3.0\r\nN:Ek;Anna;;;\r\n", "an address book"],
@@ -137,9 +137,9 @@ it.each<[string, string | RegExp, Partial<ImportOptions>?]>([
   ['{"data":{"users":[{"name":"Anna"}]}}', "--rows data.users"],
   [`{"data":{"users":[${'{"name":"Anna"},'.repeat(9)}{"name":"Bo"}]}}`, "--rows data.users", { bare: true }],
   ['{"schema":{"fields":[{"name":"a"}]},"data":[{"a":"Anna"},{"a":"Bo"}]}', "--rows data\n"],
-  ['{"users":{"u1":{"name":"Anna"},"u2":{"name":"Bo"}},"groups":{"g":{"name":"x"}}}', `jq -c '.["users"] |`],
+  ['{"users":{"u1":{"name":"Anna"},"u2":{"name":"Bo"}},"groups":{"g":{"name":"x"}}}', `'.["users"] |`],
   ['{"meta":{"tags":["x"]},"data":{"users":[{"name":"Anna"}]}}', "--rows data.users"],
-  ['{"values":[["name"],["Anna"]]}', "jq -r '.values[] | @csv' FILE"],
+  ['{"values":[["name"],["Anna"]]}', "'.values[] | @csv'"],
   ['{"name":{"0":"Anna"},"age":{"0":41}}', 'orient="records"'],
 ])("asks for clarification instead of guessing how to read %j", async (text, expected, options) => {
   expect(await read(text, options)).toEqual(expect.stringContaining(expected as string));

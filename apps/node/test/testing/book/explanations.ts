@@ -356,7 +356,7 @@ const CONFIGURATION = {
   "port-taken": {
     cause: "Another process is listening on the `bindaddress` of `[replication]`.",
     remedy:
-      "Find the process with `ss -ltnp`, and stop it. Alternatively, choose another port in both `bindaddress` " +
+      "Find the process with `ss -ltnp`, or with `Get-NetTCPConnection` on Windows, and stop it. Alternatively, choose another port in both `bindaddress` " +
       "and `origin`.",
   },
   "bind-unavailable": {
