@@ -1,3 +1,4 @@
+import { resolve } from "node:path";
 import { expect, test } from "vitest";
 import { parseConfig } from "./parse-config.js";
 
@@ -85,7 +86,11 @@ test.each([
     const read = parseConfig(`[backup]\n${settings.replaceAll(", ", "\n")}\n`, { file: "", directory: "/srv/a" });
     expect(read).toMatchObject({
       config: {
-        backup: { everyMs: HOURS[every as keyof typeof HOURS] * 3_600_000, directory: "/data/backups", keepCount: 5 },
+        backup: {
+          everyMs: HOURS[every as keyof typeof HOURS] * 3_600_000,
+          directory: resolve("/data/backups"),
+          keepCount: 5,
+        },
       },
     });
   }

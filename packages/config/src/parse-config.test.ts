@@ -1,9 +1,10 @@
+import { resolve } from "node:path";
 import { expect, test } from "vitest";
 import { certificateA, certificateB } from "../test/certificates.js";
 import { parseConfig } from "./parse-config.js";
 
 const parse = (text: string, environment: Record<string, string> = {}) =>
-  parseConfig(text, { file: "server.toml", directory: "/srv/node", environment });
+  parseConfig(text, { file: "server.toml", directory: resolve("/srv/node"), environment });
 
 const configOf = (text: string, environment: Record<string, string> = {}) => {
   const result = parse(text, environment);
@@ -65,13 +66,13 @@ hits.merge = "counter"
 
 test("reads every configuration key", () => {
   expect(configOf(everyKey)).toEqual({
-    dbPath: "/srv/node/db",
-    adminBindPath: "/srv/node/run/c.sock",
+    dbPath: resolve("/srv/node/db"),
+    adminBindPath: resolve("/srv/node/run/c.sock"),
     bindAddress: { host: "::1", port: 8443 },
     logLevel: "warn",
     readOnly: true,
     storage: { type: "postgres", url: "postgres://me@host/db", sqlEntries: true },
-    api: { tls: { certificateFile: "/srv/node/tls/cert.pem", keyFile: "/etc/key.pem" } },
+    api: { tls: { certificateFile: resolve("/srv/node/tls/cert.pem"), keyFile: resolve("/etc/key.pem") } },
     replication: {
       origin: { text: "repl://localhost:8444", host: "localhost", port: 8444 },
       bindAddress: { host: "127.0.0.1", port: 8444 },
@@ -113,8 +114,8 @@ test("reads every configuration key", () => {
 
 test("parses an empty file as a node without replication", () => {
   expect(configOf("")).toEqual({
-    dbPath: "/srv/node/data",
-    adminBindPath: "/srv/node/data/concordat.sock",
+    dbPath: resolve("/srv/node/data"),
+    adminBindPath: resolve("/srv/node/data/concordat.sock"),
     bindAddress: undefined,
     logLevel: "info",
     readOnly: false,
@@ -141,10 +142,10 @@ bindaddress = "0.0.0.0:1"`;
 });
 
 test("puts the admin socket in db_path by default, and leaves absolute paths unchanged", () => {
-  expect(configOf('db_path = "/var/lib/concordat"').adminBindPath).toBe("/var/lib/concordat/concordat.sock");
+  expect(configOf('db_path = "/var/lib/concordat"').adminBindPath).toBe(resolve("/var/lib/concordat/concordat.sock"));
   expect(configOf('db_path = "../x"\nadminbindpath = "/run/c"')).toMatchObject({
-    dbPath: "/srv/x",
-    adminBindPath: "/run/c",
+    dbPath: resolve("/srv/x"),
+    adminBindPath: resolve("/run/c"),
   });
 });
 
@@ -167,9 +168,9 @@ test("environment variables override top-level keys only", () => {
     CONCORDAT_STORAGE: "memory",
   });
   expect(config).toMatchObject({
-    dbPath: "/srv/node/db",
+    dbPath: resolve("/srv/node/db"),
     bindAddress: { host: "localhost", port: 0 },
-    adminBindPath: "/run/c.sock",
+    adminBindPath: resolve("/run/c.sock"),
     logLevel: "debug",
     readOnly: true,
     storage: { type: "lmdb" },
@@ -195,6 +196,6 @@ test("treats __proto__ as an ordinary attribute name", () => {
 });
 
 test("reports wrong_type for a table where a boolean is expected", () => {
-  const result = parseConfig("read_only = {}\n", { file: "server.toml", directory: "/srv" });
+  const result = parseConfig("read_only = {}\n", { file: "server.toml", directory: resolve("/srv") });
   expect(result.ok ? [] : result.errors.map(({ code }) => code)).toEqual(["wrong_type"]);
 });

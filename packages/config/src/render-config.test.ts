@@ -1,3 +1,4 @@
+import { resolve } from "node:path";
 import { expect, test } from "vitest";
 import { certificateA } from "../test/certificates.js";
 import { ConfigError } from "./config-error.js";
@@ -5,7 +6,7 @@ import { parseConfig } from "./parse-config.js";
 import { type RenderConfigOptions, renderConfig } from "./render-config.js";
 
 const rendered = (options: RenderConfigOptions, edit = (text: string) => text) => {
-  const result = parseConfig(edit(renderConfig(options)), { file: "server.toml", directory: "/srv" });
+  const result = parseConfig(edit(renderConfig(options)), { file: "server.toml", directory: resolve("/srv") });
   if (!result.ok) throw new Error(JSON.stringify(result.errors));
   return result.config;
 };
@@ -19,7 +20,7 @@ test.each([
   ["repl://[2001:db8::1]:8444", "::"],
 ])("binds a node with the origin %s to %s", (origin, host) => {
   expect(rendered({ origin })).toMatchObject({
-    dbPath: "/srv/data",
+    dbPath: resolve("/srv/data"),
     bindAddress: undefined,
     logLevel: "info",
     replication: { origin: { text: origin }, bindAddress: { host, port: 8444 }, partners: [] },
@@ -37,7 +38,7 @@ test("writes a name instead of origin and bindaddress for an outbound-only node"
 test("writes every option to the generated configuration", () => {
   const dbPath = 'a "b" \\ \u007f\u0001é';
   expect(rendered({ origin: "repl://a:1", bindAddress: "[::1]:8443", dbPath, logLevel: "debug" })).toMatchObject({
-    dbPath: `/srv/${dbPath}`,
+    dbPath: resolve("/srv", dbPath),
     bindAddress: { host: "::1", port: 8443 },
     logLevel: "debug",
   });

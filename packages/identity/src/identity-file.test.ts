@@ -17,7 +17,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
+import { systemAbilities } from "@concordat/storage/operating-system";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { hasFileModes, hasSymbolicLinks, isWindows } from "../../../scripts/platform-limits.js";
 import { identityOf, NOW_MS, seededBytes } from "../test/fixture.js";
 import { encodeIdentity } from "./identity.js";
 import {
@@ -31,6 +33,8 @@ import {
   saveIdentity,
   successorFilePath,
 } from "./identity-file.js";
+
+const { renamesOpenFiles, syncsDirectories } = systemAbilities();
 
 let root: string;
 let directory: string;
@@ -78,8 +82,10 @@ test("saves an identity in a single file that only its owner can read, and loads
   const identity = identityOf("a");
   await saveIdentity(directory, identity);
   expect(await loadIdentity(directory)).toEqual(identity);
-  expect(statSync(identityFilePath(directory)).mode & 0o777).toBe(0o600);
-  expect(statSync(directory).mode & 0o777).toBe(0o700);
+  if (hasFileModes) {
+    expect(statSync(identityFilePath(directory)).mode & 0o777).toBe(0o600);
+    expect(statSync(directory).mode & 0o777).toBe(0o700);
+  }
   expect(readdirSync(directory)).toEqual(["identity.pem"]);
 });
 
@@ -102,7 +108,7 @@ test("creates an identity on the first call to loadOrCreateIdentity and reuses i
   expect(await loadOrCreateIdentity(join(directory, "deep", "er"), options("b"))).toEqual(created);
 });
 
-test.each([0o604, 0o602, 0o601, 0o644])(
+test.runIf(hasFileModes).each([0o604, 0o602, 0o601, 0o644])(
   "rejects an identity file with mode %o and suggests the chmod command",
   async (mode) => {
     directory = join(root, "it's here");
@@ -116,12 +122,15 @@ test.each([0o604, 0o602, 0o601, 0o644])(
   },
 );
 
-test.each([0o777, 0o702])("rejects a directory with mode %o, because any user could replace the key", async (mode) => {
-  write(encodeIdentity(identityOf("a")));
-  chmodSync(directory, mode);
-  await expect(loadIdentity(directory)).rejects.toMatchObject({ code: "key_file_permissions", blame: "operator" });
-  await expect(loadIdentity(directory)).rejects.toThrow(`chmod o-w ${directory}`);
-});
+test.runIf(hasFileModes).each([0o777, 0o702])(
+  "rejects a directory with mode %o, because any user could replace the key",
+  async (mode) => {
+    write(encodeIdentity(identityOf("a")));
+    chmodSync(directory, mode);
+    await expect(loadIdentity(directory)).rejects.toMatchObject({ code: "key_file_permissions", blame: "operator" });
+    await expect(loadIdentity(directory)).rejects.toThrow(`chmod o-w ${directory}`);
+  },
+);
 
 test.each([0o1777, 0o775, 0o755, 0o700])("accepts an identity directory with mode %o", async (mode) => {
   write(encodeIdentity(identityOf("a")));
@@ -160,63 +169,70 @@ test("does not save a key and certificate that do not match", async () => {
 
 test("wraps operating system errors in identity_file_io and keeps the cause", async () => {
   writeFileSync(directory, "a file where the directory should be");
-  for (const action of [() => loadIdentity(directory), () => saveIdentity(directory, identityOf("a"))]) {
-    await expect(action()).rejects.toMatchObject({ code: "identity_file_io", cause: { code: expect.any(String) } });
-  }
+  const error = { code: "identity_file_io", cause: { code: expect.any(String) } };
+  // Windows reports a path below a file as missing, which is not an error when loading.
+  if (!isWindows) await expect(loadIdentity(directory)).rejects.toMatchObject(error);
+  await expect(saveIdentity(directory, identityOf("a"))).rejects.toMatchObject(error);
   const other = join(root, "other");
   mkdirSync(join(identityFilePath(other), "occupied"), { recursive: true });
   await expect(saveIdentity(other, identityOf("a"))).rejects.toMatchObject({ code: "identity_file_io" });
   expect(readdirSync(other)).toEqual(["identity.pem"]);
 });
 
-test("does not overwrite a dangling symbolic link at the identity path", async () => {
+test.runIf(hasSymbolicLinks)("does not overwrite a dangling symbolic link at the identity path", async () => {
   mkdirSync(directory);
   symlinkSync("nowhere", identityFilePath(directory));
   await expect(loadOrCreateIdentity(directory, options("a"))).rejects.toMatchObject({ code: "identity_file_io" });
 });
 
-test("syncs the identity file before renaming it, and syncs the directory before resolving", async () => {
-  mkdirSync(directory);
-  const { fsync } = fs;
-  const synced: string[] = [];
-  vi.spyOn(fs, "fsync").mockImplementation((file, done) => {
-    const status = fs.fstatSync(file);
-    const named = existsSync(identityFilePath(directory));
-    synced.push(`${status.isDirectory() ? "directory" : `file of ${status.size}`}, ${named ? "named" : "unnamed"}`);
-    fsync(file, done);
-  });
-  syncBuiltinESMExports();
-  const identity = identityOf("a");
-  const bytes = encodeIdentity(identity).length;
-  for (const keep of [
-    () => saveIdentity(directory, identity),
-    () => loadOrCreateIdentity(directory, options("a")).then(() => {}),
-  ]) {
-    await keep();
-    expect(synced.splice(0)).toEqual([`file of ${bytes}, unnamed`, "directory, named"]);
-    rmSync(identityFilePath(directory));
-  }
-  // The parent of each newly created directory must be synced too.
-  await saveIdentity(join(directory, "x", "y"), identity);
-  expect(synced.filter((line) => line.startsWith("directory")).length).toBe(3);
-});
+test.runIf(syncsDirectories)(
+  "syncs the identity file before renaming it, and syncs the directory before resolving",
+  async () => {
+    mkdirSync(directory);
+    const { fsync } = fs;
+    const synced: string[] = [];
+    vi.spyOn(fs, "fsync").mockImplementation((file, done) => {
+      const status = fs.fstatSync(file);
+      const named = existsSync(identityFilePath(directory));
+      synced.push(`${status.isDirectory() ? "directory" : `file of ${status.size}`}, ${named ? "named" : "unnamed"}`);
+      fsync(file, done);
+    });
+    syncBuiltinESMExports();
+    const identity = identityOf("a");
+    const bytes = encodeIdentity(identity).length;
+    for (const keep of [
+      () => saveIdentity(directory, identity),
+      () => loadOrCreateIdentity(directory, options("a")).then(() => {}),
+    ]) {
+      await keep();
+      expect(synced.splice(0)).toEqual([`file of ${bytes}, unnamed`, "directory, named"]);
+      rmSync(identityFilePath(directory));
+    }
+    // The parent of each newly created directory must be synced too.
+    await saveIdentity(join(directory, "x", "y"), identity);
+    expect(synced.filter((line) => line.startsWith("directory")).length).toBe(3);
+  },
+);
 
-test("lets a concurrent reader see either the complete old identity or the complete new one", async () => {
-  const identities = [identityOf("a"), identityOf("b")];
-  await saveIdentity(directory, identityOf("a"));
-  let saving = true;
-  const writer = (async () => {
-    for (let round = 0; round < 60; round++) await saveIdentity(directory, identities[round % 2] ?? identityOf("a"));
-    saving = false;
-  })();
-  let reads = 0;
-  while (saving) {
-    expect(identities).toContainEqual(await loadIdentity(directory));
-    reads++;
-  }
-  await writer;
-  expect(reads).toBeGreaterThan(3);
-});
+test.runIf(renamesOpenFiles)(
+  "lets a concurrent reader see either the complete old identity or the complete new one",
+  async () => {
+    const identities = [identityOf("a"), identityOf("b")];
+    await saveIdentity(directory, identityOf("a"));
+    let saving = true;
+    const writer = (async () => {
+      for (let round = 0; round < 60; round++) await saveIdentity(directory, identities[round % 2] ?? identityOf("a"));
+      saving = false;
+    })();
+    let reads = 0;
+    while (saving) {
+      expect(identities).toContainEqual(await loadIdentity(directory));
+      reads++;
+    }
+    await writer;
+    expect(reads).toBeGreaterThan(3);
+  },
+);
 
 test("concurrent calls to loadOrCreateIdentity return the same identity", async () => {
   const all = await Promise.all(
@@ -277,10 +293,12 @@ test("stores a successor next to the current identity, with the same file mode, 
   expect(successor.privateKeyPem).not.toBe(identity.privateKeyPem);
   expect(await loadOrCreateSuccessor(directory, identity, options("another"))).toEqual(successor);
   expect(await loadIdentity(directory)).toEqual(identity);
-  expect(statSync(successorFilePath(directory)).mode & 0o777).toBe(0o600);
-  chmodSync(successorFilePath(directory), 0o644);
-  await expect(loadSuccessor(directory)).rejects.toMatchObject({ code: "key_file_permissions" });
-  chmodSync(successorFilePath(directory), 0o600);
+  if (hasFileModes) {
+    expect(statSync(successorFilePath(directory)).mode & 0o777).toBe(0o600);
+    chmodSync(successorFilePath(directory), 0o644);
+    await expect(loadSuccessor(directory)).rejects.toMatchObject({ code: "key_file_permissions" });
+    chmodSync(successorFilePath(directory), 0o600);
+  }
 
   await adoptSuccessor(directory);
   await discardSuccessor(directory);

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import type { Operation, Storage, Store } from "@concordat/storage";
+import { systemAbilities } from "@concordat/storage/operating-system";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { lmdbStorage } from "./lmdb-storage.js";
 
@@ -39,13 +40,19 @@ const fill = async (): Promise<number> => {
   }
 };
 
+/** Without sparse files, LMDB may extend the file to the size of its map, so the size does not show the space in use. */
+const expectSmallFile = async (): Promise<void> => {
+  if (systemAbilities().hasSparseFiles)
+    expect((await stat(join(directory, "main.mdb"))).size).toBeLessThan(2 * MAP_BYTES_MAX);
+};
+
 describe("mapBytesMax", () => {
   it("rejects a commit that could exceed mapBytesMax without applying any of it, and still serves reads", async () => {
     const rows = await fill();
     expect(rows).toBeGreaterThan(400);
     const found = await store.getMany(Array.from({ length: rows + 10 }, (_, n) => key(n)));
     expect(found.filter((value) => value !== undefined).length).toBe(rows);
-    expect((await stat(join(directory, "main.mdb"))).size).toBeLessThan(2 * MAP_BYTES_MAX);
+    await expectSmallFile();
   });
 
   it("accepts deletions when the database is full, and then accepts new rows again", async () => {
@@ -69,7 +76,7 @@ describe("mapBytesMax", () => {
   it("reuses freed pages when rows are overwritten", async () => {
     for (let round = 0; round < 100; round++)
       await store.commit({ operations: Array.from({ length: 100 }, (_, n) => put(n, 900 + round)) });
-    expect((await stat(join(directory, "main.mdb"))).size).toBeLessThan(2 * MAP_BYTES_MAX);
+    await expectSmallFile();
   });
 });
 

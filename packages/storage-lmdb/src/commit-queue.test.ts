@@ -2,6 +2,7 @@ import { mkdtemp, readdir, rename, rm, writeFile } from "node:fs/promises";
 import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { deletesOpenFiles, isWindows } from "../../../scripts/platform-limits.js";
 import { CommitQueue } from "./commit-queue.js";
 import { type Environment, lastTransactionOf, openEnvironment } from "./environment.js";
 import { packBatch } from "./packed-batch.js";
@@ -9,6 +10,8 @@ import { WriteAheadLog } from "./write-ahead-log.js";
 
 const LARGE_BYTES = 100_000;
 const SMALL_BYTES = 60_000;
+/** LMDB reports the operating system's own number for a full disk. */
+const DISK_FULL = isWindows ? 112 : constants.errno.ENOSPC;
 
 let directory: string;
 let environment: Environment;
@@ -225,11 +228,11 @@ describe("during a checkpoint", () => {
     await queue.close();
     expect(inFile("key 000")).toBe(1);
     expect(inFile("key 009")).toBe(SMALL_BYTES);
-    expect(await readdir(directory)).toEqual(["main.mdb", "main.mdb-lock"]);
+    if (deletesOpenFiles) expect(await readdir(directory)).toEqual(["main.mdb", "main.mdb-lock"]);
     openGate();
   });
 
-  it("rejects a log whose older file is missing", async () => {
+  it.runIf(deletesOpenFiles)("rejects a log whose older file is missing", async () => {
     await fill(0, 20);
     const [older, newer] = [join(directory, "main.journal"), join(directory, "main.2.journal")];
     await rm(older);
@@ -280,7 +283,7 @@ describe("during a checkpoint", () => {
   });
 
   it("accepts commits while there is no disk space for the checkpoint, until the log is full too", async () => {
-    const full = Object.assign(new Error("No space left on device"), { code: constants.errno.ENOSPC });
+    const full = Object.assign(new Error("No space left on device"), { code: DISK_FULL });
     queue = await openQueue(failingTimes(Number.POSITIVE_INFINITY, full));
     await expect(fill(0, 200)).rejects.toMatchObject({ code: "store_full", isFinal: false });
     const written = logged().length;

@@ -10,18 +10,19 @@ import {
 } from "node:fs";
 import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import type { Storage, Store } from "@concordat/storage";
 import { open } from "lmdb";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { lmdbStorage } from "./lmdb-storage.js";
 
 // Avoid the system's temporary directory, which is often in memory, where syncing has no effect.
-const scratch = new URL("../node_modules/.cache/", import.meta.url).pathname;
+const scratch = fileURLToPath(new URL("../node_modules/.cache/", import.meta.url));
 const TMPFS = 0x01021994;
 const ROUNDS = 20;
 
 const canSeeDirtyPages = (): boolean =>
-  existsSync("/proc/self/smaps") && statfsSync(new URL(".", import.meta.url)).type !== TMPFS;
+  process.platform === "linux" && statfsSync(new URL(".", import.meta.url)).type !== TMPFS;
 
 /** Returns how many KiB of `file` this process has mapped that the kernel counts as dirty. A sync leaves none. */
 const dirtyKibibytes = (file: string): number => {
@@ -70,7 +71,7 @@ describe("durability of resolved commits", () => {
     }
   });
 
-  it.runIf(existsSync("/proc/self/fdinfo"))(
+  it.runIf(process.platform === "linux")(
     "writes a small commit to a preallocated log that is opened with O_DSYNC",
     async () => {
       for (const round of [0, 1])

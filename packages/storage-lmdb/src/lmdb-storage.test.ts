@@ -2,7 +2,9 @@ import { chmod, copyFile, mkdir, mkdtemp, readdir, readFile, rename, rm, stat, w
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isDatabaseName } from "@concordat/storage";
+import { systemAbilities } from "@concordat/storage/operating-system";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { hasFileModes } from "../../../scripts/platform-limits.js";
 import { lmdbStorage } from "./lmdb-storage.js";
 
 let parent: string;
@@ -20,7 +22,7 @@ const operations = [{ key: Buffer.from("key"), value: Buffer.from("value") }];
 const rights = async (path: string): Promise<string> => ((await stat(path)).mode & 0o777).toString(8);
 
 describe("files", () => {
-  it("creates files that only their owner can read", async () => {
+  it.runIf(hasFileModes)("creates files that only their owner can read", async () => {
     const storage = lmdbStorage(directory);
     await storage.open();
     await (await storage.openStore("main")).commit({ operations });
@@ -32,7 +34,7 @@ describe("files", () => {
     await storage.close();
   });
 
-  it("uses an existing directory without changing its mode", async () => {
+  it.runIf(hasFileModes)("uses an existing directory without changing its mode", async () => {
     await mkdir(directory, { recursive: true });
     await chmod(directory, 0o750);
     const storage = lmdbStorage(directory);
@@ -161,7 +163,7 @@ describe("a database written by a newer version", () => {
     const actions = [() => storage.openStore("main"), () => storage.makeCurrent("main"), () => storage.drop("main")];
     for (const action of actions) await expect(action()).rejects.toThrow(join(directory, "main.set-aside"));
     await storage.close();
-    expect(await readFile(join(directory, "main.mdb"))).toEqual(content);
+    expect(content.equals(await readFile(join(directory, "main.mdb")))).toBe(true);
 
     await rename(join(directory, "main.set-aside"), join(directory, "CURRENT"));
     expect(await readFile(join(directory, "CURRENT"), "utf8")).toBe(`main${LATER}`);
@@ -221,26 +223,33 @@ describe("unusable storage", () => {
     await storage.close();
   });
 
-  it("reports store_corrupt with the remaining size if a database is truncated", async () => {
-    const storage = lmdbStorage(directory);
-    await storage.open();
-    const file = join(directory, "main.mdb");
-    const store = await storage.openStore("main");
-    const rows = Array.from({ length: 200 }, (_, n) => ({ key: Buffer.from(`key ${n}`), value: Buffer.alloc(1_000) }));
-    await store.commit({ operations: rows });
-    await store.close();
-    const whole = await readFile(file);
-    for (const part of [0.1, 0.5, 0.9]) {
-      const bytes = Math.floor(whole.length * part);
-      await writeFile(file, whole.subarray(0, bytes));
-      const opening = storage.openStore("main");
-      await expect(opening).rejects.toMatchObject({ code: "store_corrupt" });
-      await expect(opening).rejects.toThrow(`${bytes} bytes`);
-    }
-    await writeFile(file, whole);
-    await (await storage.openStore("main")).close();
-    await storage.close();
-  });
+  // Without sparse files, most of the file may be unused space, which can be cut off without harm.
+  it.runIf(systemAbilities().hasSparseFiles)(
+    "reports store_corrupt with the remaining size if a database is truncated",
+    async () => {
+      const storage = lmdbStorage(directory);
+      await storage.open();
+      const file = join(directory, "main.mdb");
+      const store = await storage.openStore("main");
+      const rows = Array.from({ length: 200 }, (_, n) => ({
+        key: Buffer.from(`key ${n}`),
+        value: Buffer.alloc(1_000),
+      }));
+      await store.commit({ operations: rows });
+      await store.close();
+      const whole = await readFile(file);
+      for (const part of [0.1, 0.5, 0.9]) {
+        const bytes = Math.floor(whole.length * part);
+        await writeFile(file, whole.subarray(0, bytes));
+        const opening = storage.openStore("main");
+        await expect(opening).rejects.toMatchObject({ code: "store_corrupt" });
+        await expect(opening).rejects.toThrow(`${bytes} bytes`);
+      }
+      await writeFile(file, whole);
+      await (await storage.openStore("main")).close();
+      await storage.close();
+    },
+  );
 
   it("reports store_corrupt and names the file if the log is corrupt in the middle", async () => {
     const storage = lmdbStorage(directory);

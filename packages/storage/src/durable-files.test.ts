@@ -2,7 +2,9 @@ import { mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promise
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
+import { hasFileModes } from "../../../scripts/platform-limits.js";
 import { ensureDirectory, replaceFile, syncDirectory, writeSynced } from "./durable-files.js";
+import { systemAbilities } from "./operating-system.js";
 
 let directory: string;
 
@@ -14,19 +16,22 @@ afterEach(() => rm(directory, { recursive: true }));
 
 const rightsOf = async (path: string): Promise<number> => (await stat(path)).mode & 0o777;
 
-it("creates a directory and its parents with mode 0700, and keeps the mode of an existing one", async () => {
-  await ensureDirectory(join(directory, "a/b"));
-  expect([await rightsOf(join(directory, "a")), await rightsOf(join(directory, "a/b"))]).toEqual([0o700, 0o700]);
-  await ensureDirectory(tmpdir());
-  expect(await rightsOf(tmpdir())).not.toBe(0o700);
-});
+it.runIf(hasFileModes)(
+  "creates a directory and its parents with mode 0700, and keeps the mode of an existing one",
+  async () => {
+    await ensureDirectory(join(directory, "a/b"));
+    expect([await rightsOf(join(directory, "a")), await rightsOf(join(directory, "a/b"))]).toEqual([0o700, 0o700]);
+    await ensureDirectory(tmpdir());
+    expect(await rightsOf(tmpdir())).not.toBe(0o700);
+  },
+);
 
 it("replaces a file atomically, and leaves no temporary file", async () => {
   const file = join(directory, "CURRENT");
   await writeFile(file, "a longer one");
   await replaceFile(file, "new");
   expect(await readFile(file, "utf8")).toBe("new");
-  expect(await rightsOf(file)).toBe(0o600);
+  if (hasFileModes) expect(await rightsOf(file)).toBe(0o600);
   expect(await readdir(directory)).toEqual(["CURRENT"]);
 });
 
@@ -37,5 +42,6 @@ it("does not overwrite a file with the flag wx", async () => {
   expect(await readFile(file, "utf8")).toBe("first");
 });
 
-it("fails with ENOENT when syncing a missing directory", () =>
-  expect(syncDirectory(join(directory, "absent"))).rejects.toMatchObject({ code: "ENOENT" }));
+it.runIf(systemAbilities().syncsDirectories)("fails with ENOENT when syncing a missing directory", () =>
+  expect(syncDirectory(join(directory, "absent"))).rejects.toMatchObject({ code: "ENOENT" }),
+);

@@ -1,5 +1,6 @@
 import { constants } from "node:os";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { isWindows } from "../../../scripts/platform-limits.js";
 import { effectiveMode, isDiskFull, shellWord } from "./operating-system.js";
 
 const pretend = (platform: NodeJS.Platform): void => {
@@ -30,7 +31,6 @@ describe("isDiskFull", () => {
   it.each<[NodeJS.Platform, object, boolean]>([
     ["linux", { code: "ENOSPC" }, true],
     ["linux", { code: constants.errno.ENOSPC }, true],
-    ["linux", { code: "UNKNOWN", errno: -constants.errno.EDQUOT }, true],
     ["linux", { code: 112 }, false],
     ["win32", { code: "ENOSPC", errno: -4055 }, true],
     ["win32", { code: 112 }, true],
@@ -38,6 +38,11 @@ describe("isDiskFull", () => {
   ])("on %s, classifies %o as %s", (platform, error, isFull) => {
     pretend(platform);
     expect(isDiskFull(error)).toBe(isFull);
+  });
+
+  // Node.js on Windows has no number for EDQUOT.
+  it.skipIf(isWindows)("recognizes an exceeded quota by its number alone", () => {
+    expect(isDiskFull({ code: "UNKNOWN", errno: -constants.errno.EDQUOT })).toBe(true);
   });
 });
 

@@ -1,11 +1,15 @@
 import { once } from "node:events";
+import { rmSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
-import { createServer, type RequestListener, type Server } from "node:http";
+import { createServer, type RequestListener } from "node:http";
+import { createServer as createTlsServer } from "node:https";
 import type { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import type { Config } from "@concordat/config";
+import { systemAbilities } from "@concordat/storage/operating-system";
+import { newAdminPipe, pipeServerOptions, writePipeFile } from "@concordat/system/sockets";
 import { afterEach, describe, expect, it } from "vitest";
 import { type DaemonClient, withDaemon } from "./daemon-client.js";
 
@@ -14,14 +18,24 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
 });
 
-/** Runs `work` against a server on a Unix socket. If `listener` is undefined, no server is started. */
+/** Makes the current server refuse new connections. */
+let stopListening: () => void;
+
+/** Runs `work` against a server on an admin socket. If `listener` is undefined, no server is started. */
 const against = async <T>(listener: RequestListener | undefined, work: (daemon: DaemonClient) => Promise<T>) => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-client-"));
   cleanups.push(() => rm(directory, { recursive: true }));
   const adminBindPath = join(directory, "concordat.sock");
   if (listener !== undefined) {
-    const server = createServer(listener).listen(adminBindPath);
-    await once(server, "listening");
+    const pipe = systemAbilities().hasUnixSockets ? undefined : newAdminPipe();
+    const server = pipe ? createTlsServer(pipeServerOptions(pipe), listener) : createServer(listener);
+    await once(server.listen(pipe?.name ?? adminBindPath), "listening");
+    if (pipe) await writePipeFile(adminBindPath, pipe);
+    stopListening = () => {
+      server.close();
+      // Like the daemon, remove the file that names the pipe.
+      if (pipe) rmSync(adminBindPath);
+    };
     cleanups.push(() => server.close());
   }
   return withDaemon({ config: { adminBindPath } as Config, file: "server.toml" }, work);
@@ -155,8 +169,8 @@ describe("requests in quick succession", () => {
   it("reports daemon_not_running when the daemon stops between two requests", async () => {
     const answers: RequestListener[] = [
       (_, response) => void response.end("1"),
-      ({ socket }, response) => {
-        (socket as Socket & { readonly server: Server }).server.close();
+      (_, response) => {
+        stopListening();
         response.writeHead(503).end();
       },
     ];

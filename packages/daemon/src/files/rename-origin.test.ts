@@ -2,6 +2,7 @@ import { chmod, lstat, mkdtemp, readFile, rm, stat, symlink, writeFile } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
+import { hasFileModes, hasSymbolicLinks } from "../../../../scripts/platform-limits.js";
 import { renameOrigin, withOrigin } from "./rename-origin.js";
 
 const FILE = `bindaddress = "127.0.0.1:8444" # of clients
@@ -41,15 +42,18 @@ it.each([
   expect(await readFile(file)).toEqual(encode(text.replace("a.example:1", "b.example:2")));
 });
 
-it("preserves the configuration file's permissions and a symbolic link to it", async () => {
-  const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
-  onTestFinished(() => rm(directory, { recursive: true }));
-  const [file, link] = [join(directory, "managed.toml"), join(directory, "server.toml")];
-  await writeFile(file, '[replication]\norigin = "repl://a.example:1"\n');
-  await chmod(file, 0o640);
-  await symlink(file, link);
-  await renameOrigin(link, "repl://a.example:1", "repl://b.example:2");
-  expect(await readFile(file, "utf8")).toContain("b.example");
-  expect((await stat(file)).mode & 0o777).toBe(0o640);
-  expect((await lstat(link)).isSymbolicLink()).toBe(true);
-});
+it.runIf(hasFileModes && hasSymbolicLinks)(
+  "preserves the configuration file's permissions and a symbolic link to it",
+  async () => {
+    const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
+    onTestFinished(() => rm(directory, { recursive: true }));
+    const [file, link] = [join(directory, "managed.toml"), join(directory, "server.toml")];
+    await writeFile(file, '[replication]\norigin = "repl://a.example:1"\n');
+    await chmod(file, 0o640);
+    await symlink(file, link);
+    await renameOrigin(link, "repl://a.example:1", "repl://b.example:2");
+    expect(await readFile(file, "utf8")).toContain("b.example");
+    expect((await stat(file)).mode & 0o777).toBe(0o640);
+    expect((await lstat(link)).isSymbolicLink()).toBe(true);
+  },
+);

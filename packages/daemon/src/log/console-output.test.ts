@@ -1,4 +1,4 @@
-import { execFileSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { expect, it } from "vitest";
 
 const SCRIPT = `
@@ -12,9 +12,8 @@ const SCRIPT = `
 
 it("logs libraries' stderr output as JSON, and leaves stdout unchanged", () => {
   const script = `(async () => { ${SCRIPT.replace(/import (\{.*\}) from (".*");/, "const $1 = await import($2);")} })()`;
-  const line = `"$0" -e "$1" 2>&1 >/dev/null`;
-  const printed = execFileSync("sh", ["-c", line, process.execPath, script], { encoding: "utf8" });
-  const lines = printed
+  const { stdout, stderr } = spawnSync(process.execPath, ["-e", script], { encoding: "utf8" });
+  const lines = stderr
     .trimEnd()
     .split("\n")
     .map((text) => JSON.parse(text));
@@ -24,9 +23,5 @@ it("logs libraries' stderr output as JSON, and leaves stdout unchanged", () => {
     "4 pages",
     "DeprecationWarning: old",
   ]);
-  const data = execFileSync(process.execPath, ["-e", script], {
-    encoding: "utf8",
-    stdio: ["ignore", "pipe", "ignore"],
-  });
-  expect(data).toBe("data\n");
+  expect(stdout).toBe("data\n");
 });

@@ -1,8 +1,9 @@
 import { mkdir, mkdtemp, open, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { createConnection } from "node:net";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, sep } from "node:path";
 import { expect, test } from "vitest";
+import { isWindows } from "../../../../scripts/platform-limits.js";
 import { describeFailure } from "./describe-failure.js";
 
 const failureOf = async (attempt: Promise<unknown>) =>
@@ -27,13 +28,19 @@ test("describes operating system errors in words, with their code", async () => 
       failureOf(readFile(join(directory, "nothing"))),
       failureOf(connecting),
     ]);
-    expect(failures.map(({ code, message }) => [code, message.replaceAll(directory, "")])).toEqual([
-      ["EISDIR", "Cannot read: it is a directory (EISDIR)."],
-      ["EISDIR", "Cannot rename /file: it is a directory (EISDIR)."],
-      ["ENOTDIR", "Cannot open /file/below: part of the path is not a directory (ENOTDIR)."],
-      ["ENOENT", "Cannot open /nothing: no such file or directory (ENOENT)."],
-      ["ENOENT", "Cannot connect /socket: no such file or directory (ENOENT)."],
-    ]);
+    expect(failures.map(({ code, message }) => [code, message.replaceAll(directory, "").replaceAll(sep, "/")])).toEqual(
+      [
+        ["EISDIR", "Cannot read: it is a directory (EISDIR)."],
+        isWindows
+          ? ["EPERM", "Cannot rename /file: operation not permitted (EPERM)."]
+          : ["EISDIR", "Cannot rename /file: it is a directory (EISDIR)."],
+        isWindows
+          ? ["ENOENT", "Cannot open /file/below: no such file or directory (ENOENT)."]
+          : ["ENOTDIR", "Cannot open /file/below: part of the path is not a directory (ENOTDIR)."],
+        ["ENOENT", "Cannot open /nothing: no such file or directory (ENOENT)."],
+        ["ENOENT", "Cannot connect /socket: no such file or directory (ENOENT)."],
+      ],
+    );
   } finally {
     await rm(directory, { recursive: true });
   }

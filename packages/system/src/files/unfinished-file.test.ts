@@ -20,7 +20,7 @@ const nameOf = (directory: string, pid: number, target = "night.backup"): string
 
 test("finds the temporary files of dead processes, but not files that are being written", async () => {
   const directory = await emptyDirectory();
-  const { pid: gone } = spawnSync("true");
+  const { pid: gone } = spawnSync(process.execPath, ["--version"]);
   const [dead, alive] = [nameOf(directory, gone), nameOf(directory, process.ppid)];
   const own = beginUnfinished(join(directory, "night.backup"));
   for (const path of [dead, alive, own, join(directory, "night.backup"), join(directory, ".hidden")])

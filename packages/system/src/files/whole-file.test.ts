@@ -2,6 +2,7 @@ import { mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promise
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { hasFileModes } from "../../../../scripts/platform-limits.js";
 import { writeWholeFile } from "./whole-file.js";
 
 let directory: string;
@@ -27,7 +28,7 @@ test("creates the complete file, readable only by its owner", async () => {
   expect(result).toBe(7);
   expect(during[0]).not.toContain("whole");
   expect(await readFile(file, "utf8")).toBe("one two");
-  expect((await stat(file)).mode & 0o777).toBe(0o600);
+  if (hasFileModes) expect((await stat(file)).mode & 0o777).toBe(0o600);
   expect(await readdir(directory)).toEqual(["whole"]);
 });
 
