@@ -5,7 +5,7 @@ import { parseBytea } from "./bytea.js";
 import { sqlState } from "./medium-error.js";
 import { type ServerAddress, unusableAddress } from "./server-address.js";
 import { type Encryption, encryptionsToTry } from "./ssl-mode.js";
-import { socketFolders, socketTo, userName, variable } from "./this-machine.js";
+import { socketFolders, userName, variable } from "./this-machine.js";
 
 const CONNECT_TIMEOUT_MS = 10_000;
 /** The longest delay that a timer accepts. */
@@ -126,8 +126,6 @@ export class Connector {
       host,
       port,
       ssl,
-      // The driver still uses `host` to verify the certificate and to look up the password.
-      ...(hostaddr && { stream: () => socketTo(hostaddr) }),
       ...(user && { user }),
       ...(password && { password }),
       ...(options && { options }),
@@ -139,9 +137,21 @@ export class Connector {
       keepAlive: true,
       types: TYPES as pg.CustomTypesConfig,
     };
-    return new pg.Client(config as pg.ClientConfig);
+    const client = new pg.Client(config as pg.ClientConfig);
+    if (hostaddr !== undefined) redirect(client, hostaddr);
+    return client;
   }
 }
+
+/**
+ * Makes a client connect to an IP address. The driver has no option for this, and it must still use the host name to
+ * verify the certificate and to look up the password.
+ */
+const redirect = ({ connection }: pg.Client, ip: string): void => {
+  const socket = connection.stream as unknown as { connect(port: number, host: string): unknown };
+  const connect = socket.connect.bind(socket);
+  socket.connect = (port) => connect(port, ip);
+};
 
 /** Reads `connect_timeout`. Unlike in libpq, 0 selects the default, because waiting forever would prevent a failover. */
 const connectTimeoutMs = ({ parameters }: ServerAddress): number => {

@@ -1,5 +1,4 @@
 import { existsSync, readFileSync } from "node:fs";
-import { Socket } from "node:net";
 import { userInfo } from "node:os";
 import { emitWarning, env } from "node:process";
 
@@ -21,12 +20,5 @@ export const readText = (path: string): string => readFileSync(path, "utf8");
 /** Returns the standard directories that contain a local server's Unix socket for `port`. */
 export const socketFolders = (port: number): readonly string[] =>
   ["/var/run/postgresql", "/tmp"].filter((folder) => existsSync(`${folder}/.s.PGSQL.${port}`));
-
-/** Returns an unconnected socket that connects to `ip`, whichever host name its user passes to `connect`. */
-export const socketTo = (ip: string): Socket => {
-  const socket = new Socket();
-  const connect = socket.connect.bind(socket);
-  return Object.assign(socket, { connect: (port: number) => connect(port, ip) });
-};
 
 export const warn = (message: string): void => emitWarning(message);
