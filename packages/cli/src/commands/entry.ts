@@ -57,9 +57,8 @@ const addGet = (entry: Command): void => {
 };
 
 const pastEntryAnswer = async (daemon: DaemonClient, uuid: string, at: string): Promise<Answer> => {
-  // An older daemon would ignore `at`, and return the current entry.
   await statusWithHistory(daemon);
-  const path = `${pathOf(uuid)}?${new URLSearchParams({ at })}`;
+  const path = `/v1/history/entries/${encodeURIComponent(uuid)}?${new URLSearchParams({ at })}`;
   const entry = await daemon.json<PastEntryJson>({ method: "GET", path });
   return {
     json: [entry],

@@ -32,7 +32,7 @@ export type HistoryPageJson = v.InferOutput<typeof historyPageShape>;
 export type DeletedEntryJson = v.InferOutput<typeof deletedEntryShape>;
 /** The response of `GET /v1/history/deleted`. */
 export type DeletedPageJson = v.InferOutput<typeof deletedPageShape>;
-/** The response of `GET /v1/entries/{uuid}?at=TIME`. */
+/** The response of `GET /v1/history/entries/{uuid}?at=TIME`. */
 export type PastEntryJson = v.InferOutput<typeof pastEntryShape>;
 /** The response of `POST /v1/reverts`. */
 export type RevertOutcomeJson = v.InferOutput<typeof revertOutcomeShape>;

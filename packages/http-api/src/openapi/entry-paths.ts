@@ -1,5 +1,5 @@
 import { HTTP_LIMITS } from "../request/http-limits.js";
-import { answer, BY, inHeader, inPath, inQuery, operation, ref, WRITE_HEADERS } from "./operation.js";
+import { answer, BY, inHeader, inPath, inQuery, operation, WRITE_HEADERS } from "./operation.js";
 
 const ONE_ENTRY = [
   inPath("uuid", { type: "string", format: "uuid" }),
@@ -21,9 +21,6 @@ const SEARCH =
 
 const LATE =
   "For clients that read the entry on another node. If the entry has not arrived here yet, this node keeps the deletion pending for at least 30 days.";
-
-const AT =
-  "Return the entry with all recorded changes up to and including this time, even if it has been deleted since.";
 
 const written = (description: string) => answer(description, "Entry", { headers: ["ETag", ...WRITE_HEADERS] });
 const created = (description: string) =>
@@ -87,14 +84,10 @@ export const entryPaths = {
   "/v1/entries/{uuid}": {
     get: operation({
       operationId: "readEntry",
-      summary: "Read an entry, now or as of an earlier time",
-      parameters: [...ONE_ENTRY, inQuery("at", AT, { type: "string", format: "date-time" })],
+      summary: "Read an entry",
+      parameters: ONE_ENTRY,
       answers: {
-        "200": answer(
-          "The entry. With `at`, it is a `PastEntry`.",
-          { anyOf: [ref("Entry"), ref("PastEntry")] },
-          { headers: ["ETag"] },
-        ),
+        "200": answer("The entry.", "Entry", { headers: ["ETag"] }),
         "304": answer("The entry is at a version listed in `If-None-Match`."),
       },
       problems: OF_A_CHANGE,

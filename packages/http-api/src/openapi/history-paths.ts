@@ -1,5 +1,5 @@
 import { HTTP_LIMITS } from "../request/http-limits.js";
-import { answer, BY, inQuery, operation, WRITE_HEADERS } from "./operation.js";
+import { answer, BY, inPath, inQuery, operation, WRITE_HEADERS } from "./operation.js";
 
 const TIME = { type: "string", format: "date-time" };
 
@@ -59,6 +59,18 @@ export const historyPaths = {
       parameters: [...FILTER, inQuery("kind", "Return only entries of this kind."), ...PAGE],
       answers: { "200": answer("A page of entries, the latest deletion first.", "DeletedPage") },
       problems: ["invalid_parameter", "transaction_not_found"],
+    }),
+  },
+  "/v1/history/entries/{uuid}": {
+    get: operation({
+      operationId: "readPastEntry",
+      summary: "Read an entry as of an earlier time, even if it has been deleted since",
+      parameters: [
+        inPath("uuid", { type: "string", format: "uuid" }),
+        { ...inQuery("at", "Include all changes up to and including this time.", TIME), required: true },
+      ],
+      answers: { "200": answer("The entry as of that time.", "PastEntry") },
+      problems: ["invalid_parameter", "invalid_uuid", "entry_not_found"],
     }),
   },
   "/v1/history/feed": {

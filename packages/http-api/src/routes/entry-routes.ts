@@ -13,10 +13,8 @@ import {
 } from "../entry/entity-tag.js";
 import { LateDeletions } from "../entry/late-deletions.js";
 import { entryResponse, writeEntry } from "../entry/write-entry.js";
-import { pastEntryToJson } from "../history/history-json.js";
-import { invalidParameter, queryOf } from "../request/query-parameters.js";
+import { invalidParameter } from "../request/query-parameters.js";
 import { parseShape, readJsonBody } from "../request/request-body.js";
-import { timeParameter } from "../request/time-parameter.js";
 import { uuidParameter } from "../request/uuid-parameter.js";
 import type { ApiContext } from "./api-context.js";
 import { Replacement, readEntryBody, SeenShape, seenFromJson } from "./entry-body.js";
@@ -30,7 +28,8 @@ const EntryChanges = v.strictObject({ attributes: attributesOf("Change"), seen: 
 
 export const registerEntryRoutes = (app: Hono, { replica, bodyBytesMax }: ApiContext): void => {
   app.get(PATH, async (context) => {
-    if (context.req.query("at") !== undefined) return pastEntryResponse(replica, context);
+    if (context.req.query("at") !== undefined)
+      throw invalidParameter("To read an entry as of an earlier time, use GET /v1/history/entries/{uuid}?at=TIME.");
     const entry = await liveEntry(replica, uuidOf(context));
     const precondition = preconditionOfRequest(context);
     if (precondition === undefined) return entryResponse(entry);
@@ -102,17 +101,4 @@ const liveEntry = async (replica: Replica, uuid: Uuid): Promise<Entry> => {
   if (found.kind === "absent") throw new ReplicaError("entry_not_found", `Entry ${uuid} does not exist on this node.`);
   const deletedAt = isoMicros(found.deletedAt.ts);
   throw new Problem("entry_deleted", `Entry ${uuid} was deleted at ${deletedAt}.`, { members: { deletedAt } });
-};
-
-const pastEntryResponse = async (replica: Replica, context: Context): Promise<Response> => {
-  if (preconditionOfRequest(context)) throw invalidParameter("at cannot be combined with If-Match or If-None-Match.");
-  const uuid = uuidOf(context);
-  const at = timeParameter("at", queryOf(context, "at").at ?? "");
-  const found = await replica.lookup(uuid, { at });
-  if (found.kind === "live") return Response.json(pastEntryToJson(found.entry, at.ts));
-  const { isComplete } = found;
-  const detail = isComplete
-    ? `Entry ${uuid} did not exist at ${isoMicros(at.ts)}.`
-    : `The history does not show entry ${uuid} at ${isoMicros(at.ts)}, but some records are missing. The entry may have existed then.`;
-  throw new Problem("entry_not_found", detail, { members: { isComplete } });
 };

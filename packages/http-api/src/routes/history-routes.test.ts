@@ -103,7 +103,9 @@ describe("reading the history", () => {
       { action: "changed", before: { price: 480 }, after: { price: 0 } },
       { action: "created", after: { price: 480 } },
     ]);
-    const past = await Promise.all(transactions.map(({ at }) => jsonOf(api.send("GET", `${path}?at=${at}`))));
+    const past = await Promise.all(
+      transactions.map(({ at }) => jsonOf(api.send("GET", `/v1/history/entries/${uuid}?at=${at}`))),
+    );
     expect(past).toMatchObject([
       { status: 404, isComplete: true },
       { attributes: { price: 0 }, isComplete: true },
@@ -141,7 +143,8 @@ describe("reading the history", () => {
     "/v1/history?actor=ann",
     "/v1/history/deleted?cursor=nonsense",
     "/v1/history/feed?until=2026-01-31T10:00:00Z",
-    "/v1/entries/0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f?at=",
+    "/v1/history/entries/0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f",
+    "/v1/entries/0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f?at=2026-01-31T10:00:00Z",
   ])("rejects %s", async (path) => {
     const { send } = await openWithHistory();
     expect(await problemOf(await send("GET", path))).toMatchObject({ code: "invalid_parameter" });

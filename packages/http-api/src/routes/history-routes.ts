@@ -1,7 +1,7 @@
-import { Problem } from "@concordat/json";
+import { isoMicros, Problem } from "@concordat/json";
 import { type HistoryFilter, type RecordedTransaction, ReplicaError } from "@concordat/replica";
 import type { Hono } from "hono";
-import { deletedEntryToJson, transactionToJson } from "../history/history-json.js";
+import { deletedEntryToJson, pastEntryToJson, transactionToJson } from "../history/history-json.js";
 import { EVENT_STREAM_HEADERS, eventStream } from "../request/event-stream.js";
 import { HTTP_LIMITS } from "../request/http-limits.js";
 import { invalidParameter, limitOf, queryOf } from "../request/query-parameters.js";
@@ -12,7 +12,7 @@ import type { ApiContext } from "./api-context.js";
 const PATH = "/v1/history";
 const FILTER = ["transactions", "by", "since", "until"] as const;
 
-/** Registers the routes that read the history: its transactions, a feed of them, and the deleted entries. */
+/** Registers the routes that read the history: its transactions, a feed of them, and past and deleted entries. */
 export const registerHistoryRoutes = (app: Hono, { replica, heartbeatIntervalMs }: ApiContext): void => {
   app.get(PATH, async (context) => {
     const query = queryOf(context, ...FILTER, "entry", "order", "entries", "limit", "cursor");
@@ -43,6 +43,18 @@ export const registerHistoryRoutes = (app: Hono, { replica, heartbeatIntervalMs 
       })
       .catch(rejectAs("invalid_parameter"));
     return Response.json({ entries: entries.map(deletedEntryToJson), ...(next !== undefined && { next }) });
+  });
+
+  app.get(`${PATH}/entries/:uuid`, async (context) => {
+    const uuid = uuidParameter(context.req.param("uuid"));
+    const at = timeParameter("at", queryOf(context, "at").at ?? "");
+    const found = await replica.lookup(uuid, { at });
+    if (found.kind === "live") return Response.json(pastEntryToJson(found.entry, at.ts));
+    const { isComplete } = found;
+    const detail = isComplete
+      ? `Entry ${uuid} did not exist at ${isoMicros(at.ts)}.`
+      : `The history does not show entry ${uuid} at ${isoMicros(at.ts)}, but some records are missing. The entry may have existed then.`;
+    throw new Problem("entry_not_found", detail, { members: { isComplete } });
   });
 
   app.get(`${PATH}/feed`, (context) => {

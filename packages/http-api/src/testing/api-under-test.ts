@@ -49,7 +49,7 @@ export const openApi = async (
 /** The responses that every test validates against their declared schemas. */
 const ANSWERS: readonly (readonly [RegExp, v.GenericSchema])[] = [
   [/^GET \/v1\/entries(\?|$)/, entryPageShape],
-  [/^GET \/v1\/entries\/.*\?at=/, pastEntryShape],
+  [/^GET \/v1\/history\/entries/, pastEntryShape],
   [/^GET \/v1\/history(\?|$)/, historyPageShape],
   [/^GET \/v1\/history\/deleted/, deletedPageShape],
   [/^POST \/v1\/reverts/, revertOutcomeShape],
