@@ -79,7 +79,7 @@ describe("the view of the fleet", () => {
     await c.service.join((await a.service.invite()).token);
     a.clockOffMs = -200_000;
     a.siteLinks.set("shop", IN_SYNC);
-    await after(10_000, b);
+    await after(HOUR_MS, b);
     network.nodes.delete(a.origin);
     await after(10_000, c);
     expect(contactAt(c)).toMatchObject({ isOnline: true, follows: a.origin });
