@@ -5,7 +5,7 @@ export { isCaller } from "./caller.js";
 export { describeMember, type Whereabouts } from "./describe-member.js";
 export { announcedStatements, lackingStatements, takeStatements } from "./exchange.js";
 export type { SiteLink } from "./fleet/observe-sites.js";
-export { type ClusterToken, type Setting, settingCodec } from "./fleet/setting.js";
+export { type ClusterToken, isExpectation, type Setting, settingCodec } from "./fleet/setting.js";
 export { Settings } from "./fleet/settings.js";
 export type { Heartbeat, Sighting, SightingList } from "./fleet/sightings.js";
 export type { SiteContact } from "./fleet/site-contact.js";

@@ -9,7 +9,7 @@ import { fetchOnce } from "../testing/http.js";
 import type { TestNode } from "../testing/node.js";
 import { createCaller, createNode, createPair, createSyncedPair } from "../testing/nodes.js";
 import { commandLineOf, unpackProgram } from "../testing/released-program.js";
-import { holdsItsPart, joinShop, startHeadquarters, startShop } from "../testing/sites.js";
+import { holdsItsPart, joinShop, siteIs, startHeadquarters, startShop } from "../testing/sites.js";
 import { throttleTo } from "../testing/throttle.js";
 import { CERTIFICATE_SITUATIONS } from "./certificate-situations.js";
 import type { Situation } from "./follow-remedy.js";
@@ -388,5 +388,6 @@ const withWaitingWrite = async () => {
   await eventually(() => shop.has(parcel), Boolean);
   await a.stop();
   await shop.patch(parcel, { title: "signed for" });
+  await siteIs(b, "shop-1", ({ follows, writesWaitingAt }) => follows === b.origin && writesWaitingAt[0] === b.origin);
   return { a, b, parcel, shop };
 };

@@ -37,22 +37,28 @@ const SITES_FILE = v.object({ statements: v.array(base64Bytes) });
  * `CommandError` if a file cannot be read.
  */
 export const readMembership = async (directory: string): Promise<MembershipState | undefined> => {
-  const code = "membership_unreadable";
   const ofSites = await readKeptFile(
     sitesPath(directory),
     "sites",
     (content) => v.parse(SITES_FILE, content).statements.map(readStatement),
     {
-      code,
+      code: "membership_unreadable",
       remedy:
         "Move the file aside. A full node learns about the sites again from the other members, and a site must rejoin with a new token.",
     },
   );
-  return readKeptFile(membershipPath(directory), "membership", (content) => stateOf(content, ofSites), {
-    code,
+  return readMembershipWith(directory, ofSites);
+};
+
+/** Reads the membership file alone, and adds the given statements about sites. Without them, it has only full nodes. */
+export const readMembershipWith = (
+  directory: string,
+  ofSites: readonly Statement[] | undefined,
+): Promise<MembershipState | undefined> =>
+  readKeptFile(membershipPath(directory), "membership", (content) => stateOf(content, ofSites), {
+    code: "membership_unreadable",
     remedy: "Restore the file from a backup, or move it aside and rejoin with a new token. No data is lost.",
   });
-};
 
 const stateOf = (content: unknown, ofSites: readonly Statement[] = []): MembershipState => {
   const { secret, founder, statements, formerOrigins = {}, recognized = [], joinedWith } = v.parse(FILE, content);

@@ -1,20 +1,30 @@
-import { type ClusterToken, membersOf, type Setting, Settings, settingCodec } from "@concordat/membership";
+import {
+  type ClusterToken,
+  isExpectation,
+  membersOf,
+  type Setting,
+  Settings,
+  settingCodec,
+} from "@concordat/membership";
 import { base64Bytes, readKeptFile, toBase64, writeKeptFile } from "@concordat/system/files";
 import * as v from "valibot";
 import { clusterSettingsPath } from "../files/membership-path.js";
-import { readMembership } from "./membership-file.js";
+import { readMembershipWith } from "./membership-file.js";
 
 const ABOUT =
   "The hashes of the cluster's API tokens, and how often its sites are expected, signed by the administrators. The node maintains this file.";
 
 const FILE = v.object({ statements: v.array(base64Bytes) });
 
-/** Reads the cluster's settings. Throws a `CommandError` if the file exists and cannot be read. */
-export const readSettings = async (directory: string): Promise<readonly Setting[]> =>
+/** Reads the cluster's settings that `isWanted` selects. Throws a `CommandError` if the file exists and cannot be read. */
+export const readSettings = async (
+  directory: string,
+  isWanted: (encoded: Uint8Array) => boolean = () => true,
+): Promise<readonly Setting[]> =>
   (await readKeptFile(
     clusterSettingsPath(directory),
     "clusterSettings",
-    (content) => v.parse(FILE, content).statements.map(settingCodec.read),
+    (content) => v.parse(FILE, content).statements.filter(isWanted).map(settingCodec.read),
     {
       code: "membership_unreadable",
       remedy: "Move the file aside. The node learns the settings again from the other full nodes.",
@@ -30,10 +40,11 @@ export const writeSettings = (directory: string, settings: readonly Setting[]): 
 
 /** Returns the cluster tokens that the node in `directory` accepts according to its files. */
 export const readClusterTokens = async (directory: string): Promise<readonly ClusterToken[]> => {
-  const stored = await readSettings(directory);
-  const state = stored.length > 0 ? await readMembership(directory) : undefined;
+  // Skip everything about sites, because verifying the signatures of thousands of them takes seconds.
+  const stored = await readSettings(directory, (encoded) => !isExpectation(encoded));
+  const state = stored.length > 0 ? await readMembershipWith(directory, []) : undefined;
   if (state === undefined) return [];
   const { membership, secret } = state;
-  if (!membersOf(membership).members.some(({ key, site }) => key === secret.key && !site)) return [];
+  if (!membersOf(membership).members.some(({ key }) => key === secret.key)) return [];
   return [...Settings.of(stored).under(membership, secret).tokens.values()];
 };

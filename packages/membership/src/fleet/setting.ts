@@ -1,4 +1,5 @@
 import { Buffer } from "node:buffer";
+import { decodeValue } from "@concordat/protocol";
 import { bytes, type Field, integer, memberKey, oneKindOf, oneOf, optional, record, text } from "../fields.js";
 import type { MemberKey } from "../member-key.js";
 import { type Signed, signedCodec } from "../signed-codec.js";
@@ -68,3 +69,9 @@ export const settingCodec = signedCodec(
     expectation: record({ author: memberKey, subject: memberKey, serial: integer, everyMs: integer }),
   }),
 );
+
+/** Returns whether an encoded setting is an expectation, without the cost of verifying its signature. */
+export const isExpectation = (encoded: Uint8Array): boolean => {
+  const signed = decodeValue(encoded);
+  return Array.isArray(signed) && Array.isArray(signed[0]) && signed[0][0] === "expectation";
+};

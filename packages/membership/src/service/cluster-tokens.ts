@@ -1,9 +1,8 @@
-import { type ClusterToken, type Setting, settingCodec } from "../fleet/setting.js";
-import { SETTINGS_MAX, type Settings } from "../fleet/settings.js";
+import { type ClusterToken, settingCodec } from "../fleet/setting.js";
+import { SETTINGS_MAX } from "../fleet/settings.js";
 import { MembershipError } from "../membership-error.js";
 import type { FleetExchange, Uninformed } from "./fleet-exchange.js";
-import type { KeptSettings } from "./kept-settings.js";
-import type { MembershipState } from "./membership-host.js";
+import type { Decision, KeptSettings } from "./kept-settings.js";
 
 /** The maximum number of cluster tokens that have not been revoked. */
 export const CLUSTER_TOKENS_MAX = 1_000;
@@ -14,7 +13,7 @@ interface ClusterTokensParts {
   /** Whether this node is a full member, and so would learn of a revocation. */
   readonly isInformed: () => boolean;
   /** Signs settings as an administrator, and sends them to the other full nodes. */
-  readonly publish: (decide: (state: MembershipState, settings: Settings) => readonly Setting[]) => Promise<void>;
+  readonly publish: (decide: Decision) => Promise<void>;
 }
 
 /** Manages the API tokens that every full node accepts. Only their hashes are stored and sent. */

@@ -1,5 +1,6 @@
 import { Buffer } from "node:buffer";
 import { sameBytes } from "@concordat/crdt";
+import { batchesOf } from "../fleet/batches.js";
 import type { Setting } from "../fleet/setting.js";
 import type { Settings } from "../fleet/settings.js";
 import type { MemberKey } from "../member-key.js";
@@ -121,9 +122,9 @@ export class FleetExchange {
     // Read these together, because a heartbeat vouches for the sightings as they are at this moment.
     const { heartbeats: known, sequence } = view.shared;
     const changed = view.shared.since(sameBytes(cursor.process, process) ? cursor.sequence : 0);
-    for (const batch of batchesOf(settings))
+    for (const batch of batchesOf(settings, BATCH_MAX))
       await sendMessage(meeting, { kind: "settings", settings: batch.map(({ bytes }) => bytes) });
-    for (const sightings of batchesOf(changed)) await sendMessage(meeting, { kind: "sightings", sightings });
+    for (const sightings of batchesOf(changed, BATCH_MAX)) await sendMessage(meeting, { kind: "sightings", sightings });
     const nowMs = host.nowMs();
     const heartbeats = known.map(({ hub, atMs, localAtMs }) => ({ hub, atMs, ageMs: Math.abs(nowMs - localAtMs) }));
     await sendMessage(meeting, { kind: "heartbeats", heartbeats, process, sequence });
@@ -162,6 +163,3 @@ const receiveLacking = async (meeting: Meeting, { all }: Settings): Promise<read
   const known = new Set(Buffer.from(message.ids).toString("hex").match(/.{32}/g));
   return all.filter(({ id }) => !known.has(id));
 };
-
-const batchesOf = <T>(all: readonly T[]): readonly (readonly T[])[] =>
-  Array.from({ length: Math.ceil(all.length / BATCH_MAX) }, (_, at) => all.slice(at * BATCH_MAX, (at + 1) * BATCH_MAX));

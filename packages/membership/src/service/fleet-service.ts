@@ -1,3 +1,4 @@
+import { batchesOf } from "../fleet/batches.js";
 import { type Setting, settingCodec } from "../fleet/setting.js";
 import type { Settings } from "../fleet/settings.js";
 import type { MemberKey, MemberSecret } from "../member-key.js";
@@ -6,10 +7,10 @@ import { ClusterTokens } from "./cluster-tokens.js";
 import { FleetExchange } from "./fleet-exchange.js";
 import { FleetView, type StoredSightings } from "./fleet-view.js";
 import type { KeptMembership } from "./kept-membership.js";
-import { KeptSettings } from "./kept-settings.js";
+import { type Decision, KeptSettings } from "./kept-settings.js";
 import type { MemberMeetings } from "./member-meetings.js";
 import type { MemberNames } from "./member-names.js";
-import type { MembershipHost, MembershipState } from "./membership-host.js";
+import type { MembershipHost } from "./membership-host.js";
 import type { OwnStatements } from "./own-statements.js";
 
 interface FleetParts {
@@ -30,6 +31,9 @@ export interface StoredFleet {
 /** The shortest and the longest time for which a site can be expected to stay offline. */
 const EXPECTED_MS_MIN = 1_000;
 const EXPECTED_MS_MAX = 366 * 86_400_000;
+
+/** A signature takes about 2 ms. The node serves other requests between two batches, while it stores the first. */
+const SIGNED_AT_ONCE = 100;
 
 const WITHOUT_CLUSTER_TOKENS =
   "Omit --everywhere to use a token of this node. For partners that are configured manually, copy its file in db_path/tokens to each of them.";
@@ -59,7 +63,7 @@ export class FleetService {
       settings,
       exchange: this.exchange,
       isInformed: () => kept.self !== undefined && !kept.self.site && meetings.removalElsewhere === undefined,
-      publish: (decide) => this.#publish(WITHOUT_CLUSTER_TOKENS, decide),
+      publish: (decide) => this.#publish(WITHOUT_CLUSTER_TOKENS, [decide]),
     });
   }
 
@@ -73,9 +77,12 @@ export class FleetService {
       const message = `${known.nameOf(fullNode.key)} is a full node, and only a site can be expected at an interval. Nothing was changed.`;
       throw new MembershipError("expectation_invalid", message);
     }
-    await this.#publish("Run this on an administrator of the cluster that has the sites.", ({ secret }, settings) =>
-      sites.flatMap(({ key }) => this.#expectation(secret, settings, key, everyMs)),
+    const batches = batchesOf(sites, SIGNED_AT_ONCE).map(
+      (batch): Decision =>
+        ({ secret }, settings) =>
+          batch.flatMap(({ key }) => this.#expectation(secret, settings, key, everyMs)),
     );
+    await this.#publish("Run this on an administrator of the cluster that has the sites.", batches);
   }
 
   /** Sets the expectation of a site that has just been admitted. The next meetings pass it on. */
@@ -92,18 +99,17 @@ export class FleetService {
   }
 
   /** Signs settings and sends them to the other full nodes. `otherwise` is the advice for a node that is no member. */
-  async #publish(
-    otherwise: string,
-    decide: (state: MembershipState, settings: Settings) => readonly Setting[],
-  ): Promise<void> {
+  async #publish(otherwise: string, decisions: readonly Decision[]): Promise<void> {
     const { kept, meetings, own } = this.#parts;
-    if (kept.role === undefined) {
+    if (kept.role === undefined)
       throw new MembershipError("not_a_member", `This node is not a member of a cluster. ${otherwise}`);
-    }
-    await this.#settings.sign((state, settings) => {
-      own.assertAdministrator();
-      return decide(state, settings);
-    });
+    own.assertAdministrator();
+    for (const decide of decisions)
+      await this.#settings.sign((state, settings) => {
+        // This node may have been removed while the decision waited for its turn.
+        own.assertAdministrator();
+        return decide(state, settings);
+      });
     await meetings.meetAll(kept.others);
   }
 }

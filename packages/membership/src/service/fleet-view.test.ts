@@ -131,9 +131,9 @@ describe("the view of the fleet", () => {
     expect(b.service.sightings.shared.sightings).toHaveLength(1);
     await a.service.remove("shop");
     await after(10_000, a, b);
-    await a.service.expectEvery("all", HOUR_MS);
+    await openShop("next", { expectEveryMs: 2 * HOUR_MS });
     for (const node of [a, b]) expect(node.service.sightings.shared.sightings).toEqual([]);
-    expect(a.settings).toEqual([]);
+    expect(a.settings).toMatchObject([{ content: { everyMs: 2 * HOUR_MS } }]);
   });
 });
 

@@ -5,6 +5,9 @@ import { statementId } from "../signed-codec.js";
 import type { KeptMembership } from "./kept-membership.js";
 import type { MembershipHost, MembershipState } from "./membership-host.js";
 
+/** Returns the settings to add, given the current membership and settings. */
+export type Decision = (state: MembershipState, settings: Settings) => readonly Setting[];
+
 /** Stores a full node's settings. A new setting is durable before it takes effect. */
 export class KeptSettings {
   readonly #host: Pick<MembershipHost, "keepSettings">;
@@ -37,7 +40,7 @@ export class KeptSettings {
   }
 
   /** Adds the settings that `decide` signs. Calls are serialized, so `decide` sees all earlier decisions. */
-  sign(decide: (state: MembershipState, settings: Settings) => readonly Setting[]): Promise<void> {
+  sign(decide: Decision): Promise<void> {
     const next = this.#last.then(async () => {
       const { state } = this.#kept;
       if (state === undefined) return;

@@ -69,10 +69,13 @@ export class MemberNames {
   }
 }
 
-export const notAMember = (name: string, known: readonly string[]): MembershipError =>
-  new MembershipError(
-    "not_a_member",
-    known.length === 0
-      ? `No node is named ${JSON.stringify(name)}.`
-      : `No node is named ${JSON.stringify(name)}. Choose one of: ${known.join(", ")}`,
-  );
+/** The maximum number of names that an error offers as choices. */
+const CHOICES_MAX = 20;
+
+export const notAMember = (name: string, known: readonly string[]): MembershipError => {
+  const unknown = `No node is named ${JSON.stringify(name)}.`;
+  if (known.length === 0) return new MembershipError("not_a_member", unknown);
+  const more = known.length > CHOICES_MAX ? `, or one of ${known.length - CHOICES_MAX} more` : "";
+  const choices = known.slice(0, CHOICES_MAX).join(", ");
+  return new MembershipError("not_a_member", `${unknown} Choose one of: ${choices}${more}`);
+};
