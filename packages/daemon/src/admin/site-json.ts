@@ -1,7 +1,11 @@
 import type { SiteContactJson, SiteJson } from "@concordat/http-api/json";
 import type { FleetSite, SiteContact } from "@concordat/membership";
 
-export const siteJson = ({ name, areas, contact }: FleetSite): SiteJson => ({ name, areas, ...contactJson(contact) });
+export const siteJson = ({ name, areas: { gives, ...areas }, contact }: FleetSite): SiteJson => ({
+  name,
+  areas: { ...areas, ...(gives && { gives }) },
+  ...contactJson(contact),
+});
 
 export const contactJson = (contact: SiteContact): SiteContactJson => {
   const { isOnline, lastSeenAtMs, writesArrivedUntilMs, follows, version, writesWaitingAt, expectEveryMs } = contact;

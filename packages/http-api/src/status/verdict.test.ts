@@ -83,6 +83,11 @@ describe("the verdict of a full node with sites", () => {
   });
 });
 
+it("the verdict names the only site when it is offline", () => {
+  const { verdict } = statusJson(status([shop("zug", "away")]), "1", nodeWith([site("zug")]));
+  expect(verdict).toBe("No partner is connected at the moment (zug is offline), holding 1,234 entries.");
+});
+
 it("the verdict of a site does not count the full nodes that it does not follow", () => {
   const partners = [partner("in-sync", { origin: HQ }), partner("away")];
   const { verdict } = statusJson({ ...status(partners), site: { ...AREAS, follows: HQ } }, "1");

@@ -36,7 +36,9 @@ const linksText = (partners: readonly PartnerStatus[], node: NodeFacts | undefin
   const missing = partners.filter((partner) => isAbsent(partner) && !elsewhere.has(partner.origin));
   const elsewhereCount = partners.length - present.length - missing.length;
   const remarks = [
-    ...(missing.length > 0 && present.length + elsewhereCount > 0 ? [missingText(missing, node)] : []),
+    ...(missing.length > 0 && (present.length > 0 || missing.every(({ site }) => site))
+      ? [missingText(missing, node)]
+      : []),
     ...(elsewhereCount > 0 ? [counted(elsewhereCount, "site follows another node", "sites follow other nodes")] : []),
   ];
   const remark = remarks.length === 0 ? "" : ` (${remarks.join("; ")})`;
