@@ -69,22 +69,35 @@ test.each([
 ])(
   "all guarantees hold for seed %i",
   async (seed) => {
-    expect(await simulate({ seed, sites: false, memorySnapshots: true })).toMatchObject({ kind: "converged" });
+    expect(await simulate({ seed, sites: false, memorySnapshots: true, history: false })).toMatchObject({
+      kind: "converged",
+    });
   },
   60_000,
 );
 
 // In these seeds, an import wrote to the entry of another area, or the copy of a site hid a write from the original.
 test.each([4, 39, 216])("imports and copied sites keep all guarantees, for seed %i", async (seed) => {
-  expect(await simulate({ seed, sites: true })).toMatchObject({ kind: "converged" });
+  expect(await simulate({ seed, sites: true, history: false })).toMatchObject({ kind: "converged" });
 });
 
 // In these seeds, a full node or a site was rolled back, and the two nodes then diverged or lost a write.
 test.each([979, 9_529, 11_369, 14_019])("all guarantees hold for a cluster with sites, for seed %i", async (seed) => {
-  expect(await simulate({ seed, memorySnapshots: true })).toMatchObject({
+  expect(await simulate({ seed, memorySnapshots: true, history: false })).toMatchObject({
     kind: "converged",
     plan: { sites: expect.any(Array) },
   });
+});
+
+// The copy's write and its record arrive in two chunks. A stream to the original once skipped the first chunk.
+test("a site receives the write of its copy, even if its stream begins in the middle of that write", async () => {
+  const actions: Action[] = [
+    { atMs: 9_000, kind: "clone", node: 1 },
+    { atMs: 9_010, kind: "write", node: 0, seed: 888_776_403 },
+    { atMs: 10_200, kind: "write", node: 1, seed: 3_990_885_651 },
+    { atMs: 11_100, kind: "pull-now", node: 2 },
+  ];
+  expect(await simulate({ seed: 68, sites: true, history: true, actions })).toMatchObject({ kind: "converged" });
 });
 
 // The following tests repeat a few fault classes often. Few seeds with the default options reach such states.
@@ -153,6 +166,22 @@ holds(
     steps: 300,
     faults: { imported: 0.3, partition: 0.03, "crash-unsynced-lost": 0.02 },
   }),
+  2,
+);
+
+holds(
+  "a revert repairs every mistake once, and keeps the work of others, wherever and however often it runs",
+  (seed) => ({
+    nodes: 2 + (seed % 2),
+    steps: 400,
+    faults: { reverted: 0.3, partition: 0.05, "connection-cut": 0.05, "crash-unsynced-lost": 0.02 },
+  }),
+  3,
+);
+
+holds(
+  "sites revert their own mistakes, and receive no history from other areas",
+  () => ({ sites: true, alsoFaults: ["reverted"] }),
   2,
 );
 

@@ -4,12 +4,14 @@ import { SiteWrites } from "./model/site-writes.js";
 import { boot } from "./run/boot.js";
 import { checkAll } from "./run/final-checks.js";
 import { heal } from "./run/heal.js";
+import { checkHistory } from "./run/history-checks.js";
 import { perform } from "./run/perform.js";
 import { checkSites } from "./run/site-checks.js";
 import { World } from "./run/world.js";
 import type { Action } from "./schedule/action.js";
 import { drawActions, drawLastActions } from "./schedule/draw-actions.js";
 import type { FaultKind, FaultProbabilities } from "./schedule/fault-profile.js";
+import { withHistory } from "./schedule/history-plan.js";
 import { drawPlan, type Plan } from "./schedule/plan.js";
 import { withSites } from "./schedule/site-plan.js";
 import { SeededRandom } from "./seeded-random.js";
@@ -52,6 +54,11 @@ export interface SimulationOptions {
    * allow for what healing cannot repair. By default, a fifth of the seeds have such snapshots.
    */
   readonly memorySnapshots?: boolean | undefined;
+  /**
+   * Whether the nodes record history. By default, two fifths of the seeds do, unless other options specify what to run.
+   * The fault class `reverted` turns history on.
+   */
+  readonly history?: boolean | undefined;
   /** A check that is called at the end, when all replicas have converged. If it throws, the outcome is a violation. */
   readonly check?: (replicas: readonly Replica[]) => void | Promise<void>;
   /** The exact actions to perform, instead of drawing them from the seed. */
@@ -114,8 +121,7 @@ const STEPS_DEFAULT = 1_000;
  * ```
  */
 export const simulate = async (options: SimulationOptions): Promise<SimulationOutcome> => {
-  const drawn = drawPlan(options, SeededRandom.of(options.seed, 1));
-  const plan = hasSites(options) ? withSites(drawn, SeededRandom.of(options.seed, 16)) : drawn;
+  const plan = planOf(options);
   const siteWrites = plan.sites && plan.siteFeatures && new SiteWrites(plan.sites, plan.siteFeatures);
   const world = new World({
     plan,
@@ -133,6 +139,7 @@ export const simulate = async (options: SimulationOptions): Promise<SimulationOu
     const { held, ...healed } = await heal(world);
     await (siteWrites ? checkSites(world, siteWrites) : checkAll(world, held));
     await world.until(Promise.resolve(options.check?.(world.running)), "the `check` callback").catch(asViolation);
+    if (plan.history) await checkHistory(world);
     return { kind: "converged", ...healed, ...report() };
   } catch (error) {
     const violation =
@@ -142,10 +149,13 @@ export const simulate = async (options: SimulationOptions): Promise<SimulationOu
   }
 };
 
-const hasSites = ({ seed, sites, alsoFaults = [], ...others }: SimulationOptions): boolean => {
-  const { check, faults, kinds, nodes, schema, workload } = others;
+const planOf = (options: SimulationOptions): Plan => {
+  const { seed, sites, history, alsoFaults = [], check, faults, kinds, nodes, schema, workload } = options;
   const isPlain = alsoFaults.length === 0 && (check ?? faults ?? kinds ?? nodes ?? schema ?? workload) === undefined;
-  return sites ?? (isPlain && seed % 10 === 9);
+  const drawn = drawPlan(options, SeededRandom.of(seed, 1));
+  const plan = (sites ?? (isPlain && seed % 10 === 9)) ? withSites(drawn, SeededRandom.of(seed, 16)) : drawn;
+  const askedProbability = drawn.faults.reverted ?? 0;
+  return withHistory(plan, { history, isPlain, askedProbability }, SeededRandom.of(seed, 22));
 };
 
 const asViolation = (error: unknown): never => {

@@ -6,6 +6,7 @@ export type Checker =
   | "states"
   | "domain"
   | "feed"
+  | "history"
   | "vector-falls"
   | "change-ids-rise"
   | "crash-recovery"

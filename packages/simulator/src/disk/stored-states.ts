@@ -13,16 +13,37 @@ const VECTOR_ROW = "r".charCodeAt(0);
  */
 const NUMBER_BYTES = 8;
 
-/** Returns all entry states that this replica could send to a partner, including tombstones. */
+/** History records are stored as tombstones whose UUIDs begin with `ffffffff`, so they follow all entries. */
+const FIRST_RECORD = Uint8Array.of(ENTRY, 0xff, 0xff, 0xff, 0xff);
+
+/** Returns all entry states that this replica could send to a partner, including tombstones but not history records. */
 export const storedStates = (disk: Disk): EntryState[] => {
   const tree = currentTree(disk);
   const servers = serversIn(tree);
   const states: EntryState[] = [];
-  tree.scan(spaceOf(ENTRY), (_key, value) => {
+  tree.scan({ ...spaceOf(ENTRY), to: FIRST_RECORD }, (_key, value) => {
     states.push(readEntry(value.subarray(NUMBER_BYTES), servers));
     return true;
   });
   return states;
+};
+
+/** A history record, both decoded and as it is stored. */
+export interface StoredRecord {
+  readonly state: EntryState;
+  readonly bytes: Uint8Array;
+}
+
+export const storedRecords = (disk: Disk): StoredRecord[] => {
+  const tree = currentTree(disk);
+  const servers = serversIn(tree);
+  const records: StoredRecord[] = [];
+  tree.scan({ ...spaceOf(ENTRY), from: FIRST_RECORD }, (_key, value) => {
+    const bytes = value.subarray(NUMBER_BYTES);
+    records.push({ state: readEntry(bytes, servers), bytes });
+    return true;
+  });
+  return records;
 };
 
 /**

@@ -141,6 +141,14 @@ export class History {
   /** The entries whose content depends on how somebody resolved a conflict. Resolutions are not recorded. */
   readonly settled = new Set<string>();
 
+  /** The entries that a revert may have written or deleted. Reverts are not recorded either. */
+  readonly reverted = new Set<string>();
+
+  noteReverted(uuid: string): void {
+    this.reverted.add(uuid);
+    this.settled.add(uuid);
+  }
+
   get hasForks(): boolean {
     return this.#forked.size > 0;
   }

@@ -1,7 +1,8 @@
-import { type EntryState, elementBytes, type Uuid } from "@concordat/crdt";
+import { type EntryState, elementBytes, type Uuid, uuidToBytes } from "@concordat/crdt";
 import { readValue } from "@concordat/protocol";
 import type { Entry } from "@concordat/replica";
-import type { SiteRights } from "./site-rights.js";
+import type { StoredRecord } from "../disk/stored-states.js";
+import { areaOfSite, type SiteRights } from "./site-rights.js";
 
 /** How often a kind of write was begun, and how often it was acknowledged. A crash leaves the difference open. */
 export interface Tally {
@@ -143,12 +144,34 @@ export class SiteLedger {
       const item = this.#items.get(uuid);
       const isRead = (area: unknown): boolean => this.rights.hasEverRead(site, area);
       const label = state.attributes.get("label")?.register?.value;
-      const isAllowed = item
-        ? this.#withAncestors(item).some(({ areas }) => [...areas].some(isRead))
-        : label === undefined || isRead(areaOfLabel(readValue(label)));
+      const isAllowed = item ? this.#wasIn(item, isRead) : label === undefined || isRead(areaOfLabel(readValue(label)));
       if (!isAllowed) return `Site ${site} holds ${uuid}, which was never in its areas.`;
     }
     return undefined;
+  }
+
+  /** Describes a history record at a site that belongs to another area, or that tells of an entry there. */
+  leakInRecords(site: number, records: readonly StoredRecord[]): string | undefined {
+    const isRead = (area: unknown): boolean => this.rights.hasEverRead(site, area);
+    const foreignItems = [...this.#items].filter(([, item]) => !this.#wasIn(item, isRead)).map(([uuid]) => uuid);
+    const foreignAreas = this.rights.sites.map(areaOfSite).filter((area) => !isRead(area));
+    for (const { state, bytes } of records) {
+      // After a change of its rights, a site keeps an empty tombstone for each record of its former areas.
+      if (state.attributes.size === 0 && this.rights.hasLostArea(site)) continue;
+      const area = state.attributes.get("area")?.register?.value;
+      if (area === undefined || !isRead(readValue(area)))
+        return `Site ${site} holds the record ${state.uuid}, which is not in its areas.`;
+      const text = binaryText(bytes);
+      const leaked =
+        foreignItems.find((uuid) => text.includes(binaryText(uuidToBytes(uuid)))) ??
+        foreignAreas.find((other) => text.includes(labelFor(other, 0).slice(0, -1)));
+      if (leaked) return `Site ${site} holds the record ${state.uuid}, which tells of ${leaked}.`;
+    }
+    return undefined;
+  }
+
+  #wasIn(item: WrittenItem, isArea: (area: unknown) => boolean): boolean {
+    return this.#withAncestors(item).some(({ areas }) => [...areas].some(isArea));
   }
 
   #withAncestors(item: WrittenItem): WrittenItem[] {
@@ -162,6 +185,8 @@ export class SiteLedger {
 export const labelFor = (area: string, number: number): string => `${area}: ${number}`;
 
 export const areaOfLabel = (label: unknown): string | undefined => String(label).split(":")[0];
+
+const binaryText = (bytes: Uint8Array): string => Array.from(bytes, (byte) => String.fromCharCode(byte)).join("");
 
 const tagsIn = ({ attributes }: EntryState): unknown[] =>
   [...(attributes.get("tags")?.set?.elements.keys() ?? [])].map((key) => readValue(elementBytes(key)));

@@ -28,6 +28,10 @@ export class SiteRights {
     this.#everRead.set(site, new Set([...(this.#everRead.get(site) ?? []), ...reads]));
   }
 
+  hasLostArea(site: number): boolean {
+    return (this.#everRead.get(site)?.size ?? 0) > this.of(site).reads.length;
+  }
+
   hasEverRead(site: number, area: unknown): boolean {
     return this.#everRead.get(site)?.has(area) === true;
   }

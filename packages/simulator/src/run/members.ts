@@ -1,4 +1,5 @@
 import type { Entry, Replica } from "@concordat/replica";
+import { isProduct } from "../model/product-ledger.js";
 import type { SimulatedNode } from "../node/simulated-node.js";
 import { Violation } from "../violation.js";
 import type { World } from "./world.js";
@@ -17,6 +18,10 @@ export const entriesOf = async (replica: Replica): Promise<Entry[]> => {
   for await (const entry of replica.entries()) entries.push(entry);
   return entries;
 };
+
+/** Returns the entries that the workload and its acts may write, which are all except the products. */
+export const workloadEntriesOf = async (replica: Replica): Promise<Entry[]> =>
+  (await entriesOf(replica)).filter(({ uuid }) => !isProduct(uuid));
 
 /** Returns the UUID under which an entry was created. */
 export const rootUuid = ({ uuid, conflictOf }: Entry): string => conflictOf ?? uuid;

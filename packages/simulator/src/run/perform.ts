@@ -16,6 +16,7 @@ import {
   writeBack,
 } from "./actions/people.js";
 import { recover } from "./actions/recoveries.js";
+import { editProduct, makeMistake, revert } from "./actions/reverts.js";
 import { settle } from "./actions/settlements.js";
 import {
   changeRights,
@@ -88,6 +89,9 @@ const ACTIONS: { readonly [Kind in ActionKind["kind"]]: Perform<Kind> } = {
   "import-list": importList,
   "import-export": importExport,
   "undo-import": undoRandomImport,
+  "edit-product": editProduct,
+  mistake: makeMistake,
+  revert,
   follow,
   "leave-feed": leaveFeed,
   "write-back": writeBack,

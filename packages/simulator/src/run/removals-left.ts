@@ -1,5 +1,5 @@
 import { type AttributeState, type EntryState, type RegisterState, withoutMarks } from "@concordat/crdt";
-import { storedStates } from "../disk/stored-states.js";
+import { storedRecords, storedStates } from "../disk/stored-states.js";
 import type { SimulatedNode } from "../node/simulated-node.js";
 
 /**
@@ -9,7 +9,7 @@ import type { SimulatedNode } from "../node/simulated-node.js";
  */
 export const lastingText = ({ disk }: SimulatedNode): string =>
   textOf(
-    storedStates(disk).flatMap(
+    [...storedStates(disk), ...storedRecords(disk).map(({ state }) => state)].flatMap(
       (state) => withoutMarks({ ...state, attributes: mapValues(state.attributes, withoutLostRemovals) }) ?? [],
     ),
   );

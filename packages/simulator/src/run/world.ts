@@ -8,6 +8,7 @@ import { historyOf } from "../model/content-check.js";
 import { CounterLedger } from "../model/counter-ledger.js";
 import { forgottenRemovals } from "../model/forgotten-removals.js";
 import { History } from "../model/history.js";
+import { ProductLedger } from "../model/product-ledger.js";
 import type { SiteWrites } from "../model/site-writes.js";
 import { Network } from "../network/network.js";
 import { messageOf, type NodeContext, type NodeProcess, SimulatedNode } from "../node/simulated-node.js";
@@ -17,7 +18,7 @@ import type { Edge } from "../schedule/topology.js";
 import { SeededRandom } from "../seeded-random.js";
 import { quiescence } from "../system/event-loop.js";
 import { type Checker, Violation } from "../violation.js";
-import { NEXT_SCHEMA, type Workload } from "../workload.js";
+import { DEFAULT_SCHEMA, defaultWorkload, NEXT_SCHEMA, type Workload } from "../workload.js";
 import { Trace } from "../world/trace.js";
 import { VirtualTime } from "../world/virtual-time.js";
 import type { FeedFollower } from "./feed-follower.js";
@@ -62,6 +63,7 @@ export class World {
   readonly trace = new Trace();
   readonly history = new History();
   readonly counters = new CounterLedger();
+  readonly products = new ProductLedger();
   /** The running copies of sites, by original. They are not among `nodes`, because they do not last. */
   readonly siteCopies = new Map<SimulatedNode, SimulatedNode>();
   readonly network: Network;
@@ -162,8 +164,16 @@ export class World {
 
   /** Returns the content of each disk from which changes can still reach the other nodes. */
   survivingStates(): EntryState[][] {
-    const sources = this.nodes.filter((node) => node.index !== this.plan.pullOnly && this.isInDomain(node));
-    return sources.map(({ disk }) => storedStates(disk));
+    return this.#sources.map(({ disk }) => storedStates(disk));
+  }
+
+  get #sources(): readonly SimulatedNode[] {
+    return this.nodes.filter((node) => node.index !== this.plan.pullOnly && this.isInDomain(node));
+  }
+
+  /** Whether the run has one of the simulator's own schemas and workloads, instead of those of an application. */
+  get hasOwnWorkload(): boolean {
+    return this.siteWrites !== undefined || (this.workload === defaultWorkload && this.schema === DEFAULT_SCHEMA);
   }
 
   #nodeContext(): NodeContext {
@@ -181,6 +191,7 @@ export class World {
         pollIntervalMs: SETTINGS.pollIntervalMs,
         switchAfterMs: SETTINGS.switchAfterMs,
         area: this.plan.sites && "area",
+        history: this.plan.history,
         clockSkewMaxMs: this.clockSkewMaxMs,
         changelogMaxAgeMs: this.plan.changelogMaxAgeMs,
         limits: { ...DEFAULT_LIMITS, entryBytesMax: this.plan.entryBytesMax ?? DEFAULT_LIMITS.entryBytesMax },
@@ -254,6 +265,7 @@ export class World {
     if (this.#hasLoss) {
       const disks = this.survivingStates();
       this.counters.recount(disks);
+      this.products.noteLoss(this.#sources.filter(({ index }) => !this.isSite(index)).map(({ ruv }) => ruv));
       if (this.mayLoseWrites) this.siteWrites?.ledger.noteLoss(disks);
     }
     this.#hasLoss = false;

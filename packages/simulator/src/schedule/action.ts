@@ -130,6 +130,17 @@ export type ActionKind =
   | { readonly kind: "import-export"; readonly node: number; readonly seed: number }
   /** An operator undoes one of the node's imports. */
   | { readonly kind: "undo-import"; readonly node: number; readonly seed: number }
+  /** A clerk creates or changes a product. Products are separate from the entries of the workload. */
+  | { readonly kind: "edit-product"; readonly node: number; readonly seed: number }
+  /** A faulty job damages or deletes several products in one transaction. */
+  | { readonly kind: "mistake"; readonly node: number; readonly seed: number }
+  /** An operator reverts all of the job's mistakes, one such repair, or any recent transaction of the workload. */
+  | {
+      readonly kind: "revert";
+      readonly node: number;
+      readonly seed: number;
+      readonly target: "mistakes" | "repair" | "any";
+    }
   /** A new node starts from a copy of this node's disk. */
   | { readonly kind: "clone"; readonly node: number; readonly memory?: "restored" }
   | { readonly kind: "partner-removed"; readonly edge: number; readonly ms: number }

@@ -46,6 +46,8 @@ export const drawAct = (kind: ActKind, plan: Plan, random: SeededRandom): readon
       return drawBroughtBack(node, plan, random);
     case "imported":
       return drawImports(node, plan, random);
+    case "reverted":
+      return drawReverted(node, plan, random);
     case "written-back":
       return [{ afterMs: 0, action: { kind: "write-back", node, seed: random.word() } }];
     case "conflicts-settled":
@@ -249,6 +251,27 @@ const drawSettled = (node: number, { nodes }: Plan, random: SeededRandom): reado
     { afterMs: 0, action: { kind: "settle", node, seed } },
     { afterMs: 1, action: { kind: "settle", node: random.below(nodes), seed: random.chance(0.5) ? seed : other } },
   ];
+};
+
+/**
+ * Draws an act in which a job makes mistakes while clerks continue to work. The mistakes are then reverted, often on two
+ * nodes at once, and sometimes a revert or a transaction of the workload is reverted too.
+ */
+const drawReverted = (node: number, { nodes }: Plan, random: SeededRandom): readonly LaterAction[] => {
+  const actions: LaterAction[] = [];
+  const somewhere = () => ({ node: random.chance(0.5) ? node : random.below(nodes), seed: random.word() });
+  const add = (gapMs: number, action: ActionKind): void => {
+    actions.push({ afterMs: (actions.at(-1)?.afterMs ?? 0) + gapMs, action });
+  };
+  add(0, { kind: "edit-product", ...somewhere(), node });
+  for (let left = random.between(2, 5); left > 0; left -= 1)
+    add(random.between(25, 300), { kind: random.chance(0.5) ? "mistake" : "edit-product", ...somewhere() });
+  add(random.between(1, 500), { kind: "revert", target: "mistakes", ...somewhere() });
+  if (random.chance(0.6)) add(1, { kind: "revert", target: "mistakes", ...somewhere(), node: random.below(nodes) });
+  if (random.chance(0.5)) add(random.between(1, 100), { kind: "edit-product", ...somewhere() });
+  if (random.chance(0.3)) add(random.between(25, 500), { kind: "revert", target: "repair", ...somewhere() });
+  if (random.chance(0.5)) add(random.between(1, 100), { kind: "revert", target: "any", ...somewhere() });
+  return actions;
 };
 
 /** Draws an act in which a node loses its disk, and accepts writes before its operator notices. */

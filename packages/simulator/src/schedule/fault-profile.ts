@@ -62,6 +62,9 @@ const LATER_ACTS = [
 /** The import act, which is drawn from a separate random generator. */
 const IMPORTED = ["imported", 0.15, 0.02] as const;
 
+/** The act that needs history. `history-plan.ts` gives it its probability. */
+const REVERTED = "reverted";
+
 type KindsOf<Table extends readonly (readonly [string, ...number[]])[]> = {
   readonly [Row in keyof Table]: Table[Row][0];
 };
@@ -70,12 +73,20 @@ export const FAULT_KINDS = FAULTS.map(([kind]) => kind) as unknown as KindsOf<ty
 export const ACT_KINDS = ACTS.map(([kind]) => kind) as unknown as KindsOf<typeof ACTS>;
 
 export type TroubleKind = (typeof FAULT_KINDS)[number];
-export type ActKind = (typeof ACT_KINDS)[number] | (typeof LATER_ACTS)[number][0] | (typeof IMPORTED)[0];
+export type ActKind =
+  | (typeof ACT_KINDS)[number]
+  | (typeof LATER_ACTS)[number][0]
+  | (typeof IMPORTED)[0]
+  | typeof REVERTED;
 
 /** The name of a fault class. Each class has its own probability. */
 export type FaultKind = TroubleKind | ActKind;
 
-export const ALL_ACTS: readonly ActKind[] = [...ACT_KINDS, ...[...LATER_ACTS, IMPORTED].map(([kind]) => kind)];
+export const ALL_ACTS: readonly ActKind[] = [
+  ...ACT_KINDS,
+  ...[...LATER_ACTS, IMPORTED].map(([kind]) => kind),
+  REVERTED,
+];
 export const ALL_KINDS: readonly FaultKind[] = [...FAULT_KINDS, ...ALL_ACTS];
 
 /**
@@ -98,7 +109,7 @@ export const drawProbabilities = (random: SeededRandom, ofImports: SeededRandom)
   const scale = total === 0 ? 0 : faulty / total;
   const acts = [...ACTS, ...LATER_ACTS].map(([, seeds, probability]) => (random.chance(seeds) ? probability : 0));
   const all = [...weights.map((weight) => weight * scale), ...acts, ofImports.chance(IMPORTED[1]) ? IMPORTED[2] : 0];
-  return probabilitiesOf((_kind, index) => all[index] as number);
+  return probabilitiesOf((_kind, index) => all[index] ?? 0);
 };
 
 export const probabilitiesOf = (of: (kind: FaultKind, index: number) => number): FaultProbabilities =>

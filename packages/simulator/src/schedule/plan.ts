@@ -31,6 +31,8 @@ export interface Plan {
   readonly entryBytesMax?: number;
   /** Whether snapshots of disks include the machine's memory, so that restoring or copying one forks a history. */
   readonly memorySnapshots?: boolean;
+  /** Whether the nodes record history. */
+  readonly history?: boolean;
 }
 
 /** The features of partial replication that a run with sites uses. */

@@ -19,7 +19,7 @@ import type { SimulatedNode } from "../../node/simulated-node.js";
 import type { ActionOf } from "../../schedule/action.js";
 import { SeededRandom } from "../../seeded-random.js";
 import { defaultWorkload, isNothingToDo, WORKLOAD_UUIDS } from "../../workload.js";
-import { entriesOf } from "../members.js";
+import { workloadEntriesOf } from "../members.js";
 import { isOfDisk, type World } from "../world.js";
 
 /** The state of the simulated import files in one run. */
@@ -81,7 +81,7 @@ export const importList = (world: World, node: SimulatedNode, { seed }: ActionOf
 export const importExport = (world: World, node: SimulatedNode, { seed }: ActionOf<"import-export">): boolean =>
   atDesk(world, node, seed, async (desk) => {
     const { files, random, replica } = desk;
-    const entries = await entriesOf(replica);
+    const entries = await workloadEntriesOf(replica);
     if (entries.length === 0) return;
     const edited = random.pick(entries);
     const rows = entries.map(({ uuid, attributes }): ImportRow => {

@@ -4,7 +4,7 @@ import type { KeptBackup, SimulatedNode } from "../../node/simulated-node.js";
 import type { ActionOf } from "../../schedule/action.js";
 import { SeededRandom } from "../../seeded-random.js";
 import { bringBack, isNothingToDo, NEXT_SCHEMA, WORKLOAD_UUIDS } from "../../workload.js";
-import { entriesOf } from "../members.js";
+import { workloadEntriesOf } from "../members.js";
 import { joinDomain, restoreBackup } from "../replace-content.js";
 import type { World } from "../world.js";
 import { watched } from "./nodes.js";
@@ -148,7 +148,7 @@ export const written = (
   if (replica === undefined || process === undefined || index === world.plan.pullOnly) return false;
   process.writes += 1;
   const writing = async (): Promise<void> => {
-    const intended = await decide(await entriesOf(replica));
+    const intended = await decide(await workloadEntriesOf(replica));
     if (intended) await recordingWriter(replica, node, world.history, intended.entry).transact(intended.write);
   };
   const done = writing().finally(() => {

@@ -2,6 +2,7 @@ import type { ChangeId } from "@concordat/crdt";
 import { type DiscardedEntry, type Replica, recoverDiscarded } from "@concordat/replica";
 import { storedStates } from "../../disk/stored-states.js";
 import { possibleCopy, possibleRecovery } from "../../model/possible-recovery.js";
+import { isProduct } from "../../model/product-ledger.js";
 import type { SimulatedNode } from "../../node/simulated-node.js";
 import type { ActionOf } from "../../schedule/action.js";
 import { isNothingToDo } from "../../workload.js";
@@ -14,7 +15,9 @@ const RECOVERED_MAX = 12;
 export const recover = (world: World, node: SimulatedNode, { times }: ActionOf<"recover">): boolean => {
   const { replica, process, index } = node;
   const isPlain = index !== world.plan.pullOnly && world.isInDomain(node) && !world.history.hasForks;
-  const discarded = world.nodes.flatMap((other) => [...(other.process?.exported.values() ?? [])].flat());
+  const discarded = world.nodes
+    .flatMap((other) => [...(other.process?.exported.values() ?? [])].flat())
+    .filter(({ uuid, conflictOf }) => !isProduct(conflictOf ?? uuid));
   if (replica === undefined || process === undefined || !isPlain || discarded.length === 0) return false;
   process.writes += 1;
   const recovering = async (): Promise<void> => {

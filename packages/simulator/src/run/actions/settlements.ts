@@ -1,4 +1,5 @@
 import { storedStates } from "../../disk/stored-states.js";
+import { isProduct } from "../../model/product-ledger.js";
 import type { SimulatedNode } from "../../node/simulated-node.js";
 import type { ActionOf } from "../../schedule/action.js";
 import { SeededRandom } from "../../seeded-random.js";
@@ -17,7 +18,9 @@ export const settle = (world: World, node: SimulatedNode, { seed }: ActionOf<"se
   process.writes += 1;
   const settling = async (): Promise<void> => {
     const { conflicts } = await replica.conflicts({ limit: 1_000 });
-    const offering = conflicts.filter(({ resolutions, target }) => resolutions.length > 0 || target);
+    const offering = conflicts.filter(
+      ({ resolutions, target, uuid }) => (resolutions.length > 0 || target) && !isProduct(uuid),
+    );
     if (offering.length === 0) return;
     const { id, cause = id, losers, resolutions, target } = random.pick(offering);
     const asked = random.chance(0.3) ? cause : id;

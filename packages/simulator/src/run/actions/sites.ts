@@ -2,7 +2,8 @@
 import { randomUuid } from "@concordat/crdt";
 import { type ImportRow, importRows, listImports, RowSearch, undoImport } from "@concordat/import/write";
 import type { Replica } from "@concordat/replica";
-import { storedStates } from "../../disk/stored-states.js";
+import { storedRecords, storedStates } from "../../disk/stored-states.js";
+import { isProduct } from "../../model/product-ledger.js";
 import { labelFor } from "../../model/site-ledger.js";
 import { areaOfSite } from "../../model/site-rights.js";
 import { NEXT_SITE_SCHEMA, SITE_SCHEMA } from "../../model/site-schema.js";
@@ -55,7 +56,9 @@ export const deleteItem = (world: World, node: SimulatedNode, { entry }: ActionO
 export const resolveAtSites = (world: World, node: SimulatedNode, { seed }: ActionOf<"settle">): boolean =>
   writing(world, node, "resolving a conflict", async (replica, { ledger }) => {
     const random = SeededRandom.of(seed);
-    const open = (await replica.conflicts()).conflicts.filter(({ resolutions }) => resolutions.length > 0);
+    const open = (await replica.conflicts()).conflicts.filter(
+      ({ kind, resolutions, uuid }) => resolutions.length > 0 && (kind === "waiting" || !isProduct(uuid)),
+    );
     if (open.length === 0) return;
     const { id, kind, losers, resolutions, uuid } = open.find((one) => one.kind === "waiting") ?? random.pick(open);
     // `restore` would create an entry that the ledger does not know.
@@ -101,13 +104,15 @@ export const undoStockImport = (world: World, node: SimulatedNode, { seed }: Act
     world.count("import-taken-back");
   });
 
-/** Checks that no site stores an entry of an area that it was never allowed to read. */
+/** Checks that no site stores an entry or a record of an area that it was never allowed to read. */
 export const expectNoLeak = (world: World): void => {
   for (const site of world.nodes.filter(({ index }) => world.isSite(index))) {
     // Until its first copy, a site is a full node.
     if (site.replica?.status().site === undefined) continue;
     const leak = world.siteWrites?.ledger.leakIn(site.index, storedStates(site.disk));
     if (leak) world.violate("content", leak);
+    const leakedRecord = world.siteWrites?.ledger.leakInRecords(site.index, storedRecords(site.disk));
+    if (leakedRecord) world.violate("history", leakedRecord);
   }
 };
 

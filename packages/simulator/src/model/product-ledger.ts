@@ -1,0 +1,140 @@
+import type { ChangeId, Ruv, Uuid } from "@concordat/crdt";
+import type { Entry } from "@concordat/replica";
+import { claims } from "./content-check.js";
+import { isLater } from "./expected-content.js";
+
+const UUID_PREFIX = "00000000-0000-4000-9000-";
+
+/** Returns whether an entry is a product. Only clerks, the faulty job and reverts write to products. */
+export const isProduct = (uuid: string): boolean => uuid.startsWith(UUID_PREFIX);
+
+/** One write to a product. It adds a tag and sets a price that no other write has, and increments `hits`. */
+export interface ProductWrite {
+  readonly tag: string;
+  readonly price: number;
+  readonly amount: number;
+  changeId?: ChangeId;
+  /** Set once the write has been acknowledged. */
+  transactionId?: string | undefined;
+}
+
+export interface Product {
+  readonly uuid: Uuid;
+  /** Whether the job may delete it. Increments can lose to a deletion, so `hits` is not checked then. */
+  readonly isDeletable: boolean;
+  /** The correct writes. The first one is the creation. */
+  readonly edits: ProductWrite[];
+  readonly mistakes: ProductWrite[];
+}
+
+/**
+ * Each correct write counts 1, and the mistakes of a product count 1,000, 10,000 and so on. The digits of `hits`
+ * therefore say how often each mistake counts.
+ */
+const FIRST_MISTAKE_AMOUNT = 1_000;
+const MISTAKES_MAX = 10;
+
+/** Records the writes to the products, and judges their state after all mistakes have been reverted. */
+export class ProductLedger {
+  readonly #products = new Map<string, Product>();
+  /** The number of writes and reverts without a result. After a crash, it never returns to zero. */
+  #unfinished = 0;
+  /** For each write and revert that has finished, the version vector of its node afterwards. */
+  readonly #vectors: Ruv[] = [];
+  /** Whether a lost disk or an operator may have discarded a write, a revert or a part of one. */
+  hasLoss = false;
+
+  product(uuid: string): Product | undefined {
+    return this.#products.get(uuid);
+  }
+
+  addProduct(turn: number, isDeletable: boolean): Product {
+    const uuid = `${UUID_PREFIX}${String(turn).padStart(12, "0")}` as Uuid;
+    const product = { uuid, isDeletable, edits: [], mistakes: [] };
+    this.#products.set(uuid, product);
+    return product;
+  }
+
+  addEdit({ edits }: Product, turn: number): ProductWrite {
+    const edit = { tag: `right ${turn}`, price: turn, amount: 1 };
+    edits.push(edit);
+    return edit;
+  }
+
+  /** Returns `undefined` if the product has had too many mistakes for its counter. */
+  addMistake({ mistakes }: Product, turn: number): ProductWrite | undefined {
+    if (mistakes.length === MISTAKES_MAX) return undefined;
+    const mistake = { tag: `wrong ${turn}`, price: -turn, amount: FIRST_MISTAKE_AMOUNT * 10 ** mistakes.length };
+    mistakes.push(mistake);
+    return mistake;
+  }
+
+  /** Runs a write or a revert, and remembers what has to survive for it not to be lost. */
+  async track<T>(replica: { ruv(): Ruv }, work: () => Promise<T>): Promise<T> {
+    this.#unfinished += 1;
+    const result = await work();
+    this.#vectors.push(replica.ruv());
+    this.#unfinished -= 1;
+    return result;
+  }
+
+  /** Records that a disk has lost changes. `surviving` are the version vectors of the full nodes afterwards. */
+  noteLoss(surviving: readonly Ruv[]): void {
+    const isKept = (vector: Ruv): boolean =>
+      surviving.some((ruv) => [...vector].every(([server, { seen }]) => claims(ruv, { server, ts: seen })));
+    this.hasLoss ||= this.#unfinished > 0 || !this.#vectors.every(isKept);
+  }
+
+  /**
+   * Describes the first product that is wrong.
+   *
+   * @param reverted the IDs of the mistakes that the last revert found.
+   * @param mayHaveExpired whether records may have been purged, so that some mistakes stay.
+   */
+  problemIn(entries: readonly Entry[], reverted: ReadonlySet<unknown>, mayHaveExpired: boolean): string | undefined {
+    const isWhole = !this.hasLoss && !mayHaveExpired;
+    for (const product of this.#products.values()) {
+      const attributes = entries.find(({ uuid }) => uuid === product.uuid)?.attributes;
+      const isDue = product.edits[0]?.transactionId !== undefined && (product.isDeletable ? isWhole : !this.hasLoss);
+      if (attributes === undefined && isDue) return `The product ${product.uuid} is missing.`;
+      if (attributes === undefined) continue;
+      const { price, tags = [], hits = 0 } = attributes as Partial<Values>;
+      const isReverted = ({ transactionId }: ProductWrite): boolean => isWhole || reverted.has(transactionId);
+      const wrong = product.mistakes.find((one) => isReverted(one) && (tags.includes(one.tag) || price === one.price));
+      const why = wrong
+        ? `still has the mistake "${wrong.tag}"`
+        : !product.isDeletable && !this.hasLoss && whyWrong(product, { price, tags, hits }, isReverted, isWhole);
+      if (why) return `After the revert, the product ${product.uuid} ${why}: ${JSON.stringify(attributes)}.`;
+    }
+    return undefined;
+  }
+}
+
+interface Values {
+  readonly price: number | undefined;
+  readonly tags: readonly string[];
+  readonly hits: number;
+}
+
+/** Checks that the correct writes are all there, and that each mistake counts once, or never if it was reverted. */
+const whyWrong = (
+  { edits, mistakes }: Product,
+  { price, tags, hits }: Values,
+  isReverted: (mistake: ProductWrite) => boolean,
+  isWhole: boolean,
+): string | undefined => {
+  const certain = edits.filter(({ transactionId }) => transactionId !== undefined);
+  // The job removes the tag of the creation, which stays removed if the record has expired.
+  const lost = certain.slice(isWhole ? 0 : 1).find(({ tag }) => !tags.includes(tag));
+  if (lost) return `lacks the tag "${lost.tag}"`;
+
+  const counted = hits % FIRST_MISTAKE_AMOUNT;
+  if (hits < 0 || counted < certain.length || counted > edits.length) return `miscounts ${certain.length} increments`;
+  const miscounted = mistakes.find((one) => Math.floor(hits / one.amount) % 10 > (isReverted(one) ? 0 : 1));
+  if (miscounted) return `miscounts the increment of the mistake "${miscounted.tag}"`;
+
+  const shown = edits.find((edit) => edit.price === price)?.changeId;
+  if (shown === undefined) return isWhole ? "has a price that no clerk wrote" : undefined;
+  const newer = certain.find(({ changeId }) => changeId && isLater(changeId, shown));
+  return newer && isWhole ? `lacks the newer price ${newer.price}` : undefined;
+};

@@ -1,0 +1,144 @@
+import type { Uuid } from "@concordat/crdt";
+import type { AttributeChanges, RecordedTransaction, Replica, Transaction } from "@concordat/replica";
+import type { Product, ProductWrite } from "../../model/product-ledger.js";
+import { labelFor } from "../../model/site-ledger.js";
+import type { SimulatedNode } from "../../node/simulated-node.js";
+import type { ActionOf } from "../../schedule/action.js";
+import { SeededRandom } from "../../seeded-random.js";
+import { isNothingToDo } from "../../workload.js";
+import { entriesOf } from "../members.js";
+import type { World } from "../world.js";
+
+/** The actor of the faulty job. */
+export const JOB = "app job";
+
+/** The context of a person or a job that works on one node. */
+interface Desk {
+  readonly world: World;
+  readonly node: SimulatedNode;
+  readonly replica: Replica;
+  readonly random: SeededRandom;
+  readonly turn: number;
+}
+
+/** A clerk creates a product, or changes one. */
+export const editProduct = (world: World, node: SimulatedNode, { seed }: ActionOf<"edit-product">): boolean =>
+  atDesk(world, node, seed, async (desk) => {
+    const { random, turn } = desk;
+    const products = await writableProducts(desk);
+    if (products.length === 0 || (products.length < 4 && random.chance(0.25))) return createProduct(desk);
+    const product = random.pick(products);
+    const edit = world.products.addEdit(product, turn);
+    await write(desk, "clerk", [edit], (transaction) => transaction.modify(product.uuid, changesOf(edit)));
+  });
+
+const createProduct = async (desk: Desk): Promise<void> => {
+  const { world, node, replica, random, turn } = desk;
+  const area = world.siteWrites?.drawOwnArea(replica, node.index, random);
+  if (world.siteWrites && area === undefined) return;
+  const product = world.products.addProduct(turn, random.chance(0.35));
+  world.history.noteReverted(product.uuid);
+  const edit = world.products.addEdit(product, turn);
+  const attributes = {
+    price: edit.price,
+    tags: [edit.tag],
+    hits: 1,
+    ...(area && { area, label: labelFor(area, turn) }),
+  };
+  await write(desk, "clerk", [edit], (transaction) => transaction.create(attributes, { uuid: product.uuid }));
+};
+
+/** The job damages or deletes several products in one transaction. */
+export const makeMistake = (world: World, node: SimulatedNode, { seed }: ActionOf<"mistake">): boolean =>
+  atDesk(world, node, seed, async (desk) => {
+    const { random, turn } = desk;
+    const damaged = (await writableProducts(desk)).flatMap((product) => {
+      const mistake = random.chance(0.7) ? world.products.addMistake(product, turn) : undefined;
+      return mistake ? [{ product, mistake, deletes: product.isDeletable && random.chance(0.5) }] : [];
+    });
+    const mistakes = damaged.map(({ mistake }) => mistake);
+    await write(desk, "job", mistakes, async (transaction) => {
+      for (const { product, mistake, deletes } of damaged) {
+        const firstTag = product.edits.slice(0, 1).map(({ tag }) => tag);
+        await (deletes
+          ? transaction.delete(product.uuid)
+          : transaction.modify(product.uuid, changesOf(mistake, firstTag)));
+      }
+    });
+  });
+
+/** Reverts the mistakes of the job, an earlier revert of them, or any transaction of the workload. */
+export const revert = (world: World, node: SimulatedNode, { seed, target }: ActionOf<"revert">): boolean =>
+  atDesk(world, node, seed, async ({ replica, random }) => {
+    if (target === "mistakes") {
+      const outcome = await world.products.track(replica, () => replica.revert({ by: JOB }, { by: "repair" }));
+      if (outcome.revert) world.count("reverted");
+      return;
+    }
+    const { transactions } = await replica.history({ limit: 20, entriesMax: 1_000 });
+    const actors = target === "repair" ? ["app repair"] : ["app", "app undo"];
+    const candidates = transactions.filter(({ by }) => actors.includes(by));
+    if (candidates.length === 0) return;
+    const chosen = random.pick(candidates);
+    const reverting = (by: string) => replica.revert({ transactions: [chosen.id] }, { by });
+    if (target === "any") excuseEntries(world, chosen);
+    const outcome = await (target === "any"
+      ? reverting("undo")
+      : world.products.track(replica, () => reverting("repair")));
+    if (outcome.revert) world.count(chosen.revert ? "revert-reverted" : "workload-reverted");
+  });
+
+/** The models do not know what a revert writes, so the nodes are only compared with each other for these entries. */
+const excuseEntries = ({ history, siteWrites }: World, { entries }: RecordedTransaction): void => {
+  for (const { uuid } of entries) {
+    history.noteReverted(uuid);
+    const item = siteWrites?.ledger.item(uuid);
+    if (item) item.isOverruled = true;
+    else if (siteWrites) siteWrites.ledger.mayLackStock = true;
+  }
+};
+
+const changesOf = ({ tag, price, amount }: ProductWrite, remove: readonly string[] = []): AttributeChanges => ({
+  price,
+  tags: { add: [tag], remove },
+  hits: { increment: amount },
+});
+
+const writableProducts = async ({ world, replica }: Desk): Promise<Product[]> => {
+  const writes = replica.status().site?.writes;
+  const entries = await entriesOf(replica);
+  return entries.flatMap(({ uuid, attributes }) =>
+    (writes?.includes(attributes.area as string) ?? true) ? (world.products.product(uuid) ?? []) : [],
+  );
+};
+
+const write = async (
+  { world, replica }: Desk,
+  by: "clerk" | "job",
+  writes: readonly ProductWrite[],
+  work: (transaction: Transaction) => Promise<Uuid> | Promise<void>,
+): Promise<void> => {
+  const noting = async (transaction: Transaction): Promise<void> => {
+    for (const one of writes) one.changeId = transaction.changeId;
+    await work(transaction);
+  };
+  const { changeId, transactionId } = await world.products.track(replica, () => replica.transact(noting, { by }));
+  if (changeId !== undefined && transactionId === undefined)
+    world.violate("history", `A write of the ${by} was acknowledged without a record, although history is on.`);
+  for (const one of writes) one.transactionId = transactionId;
+};
+
+const atDesk = (world: World, node: SimulatedNode, seed: number, work: (desk: Desk) => Promise<void>): boolean => {
+  const { replica, process, index } = node;
+  if (replica === undefined || process === undefined || index === world.plan.pullOnly) return false;
+  if (!world.plan.history || !world.hasOwnWorkload || replica.domainUuid !== world.domain) return false;
+  // A site starts as a full node, and stays one until it has taken its first copy.
+  if (world.isSite(index) && replica.status().site === undefined) return false;
+  world.turns += 1;
+  process.writes += 1;
+  const done = work({ world, node, replica, random: SeededRandom.of(seed), turn: world.turns }).finally(() => {
+    process.writes -= 1;
+  });
+  world.watch(`a write or a revert at node ${index}`, done, isNothingToDo);
+  return true;
+};
