@@ -29,7 +29,7 @@ describe.runIf(hasChromium)("the history in the web UI", () => {
     await replica.transact((tx) => tx.delete(mate), { by });
     await replica.transact((tx) => tx.modify(sencha, { price: 13 }), { by: "ann" });
     const page = await open(replica, "/history");
-    await page.getByRole("row", { name: /Changed Sencha .*price from 0 to 13 app ann/ }).waitFor();
+    await page.getByRole("row", { name: /Changed tea Sencha price from 0 to 13 app ann/ }).waitFor();
     expect(await barriersOnAnyScreen(page)).toEqual([]);
 
     await tabAndEnter(page.getByRole("link", { name: "app price-job" }).first());

@@ -58,13 +58,20 @@ export const AreaControl = ({ areas, isNew, none, text, onText, ...names }: Area
   );
 };
 
+export interface AreaReachProps {
+  readonly areas: Areas;
+  readonly area: string | undefined;
+  /** Names the entries, if the context does not. */
+  readonly about?: string;
+}
+
 /** Says which sites hold the entries of an area. */
-export const AreaReach = ({ areas, area }: { readonly areas: Areas; readonly area: string | undefined }) => {
+export const AreaReach = ({ areas, area, about }: AreaReachProps) => {
   const { text, isWarning } = reachOf(areas, area);
   return (
     <span class={isWarning ? "reach warning" : "reach"}>
       {isWarning ? <TriangleAlert /> : <Store />}
-      {text}
+      {about === undefined ? text : `${about}: ${text}`}
     </span>
   );
 };

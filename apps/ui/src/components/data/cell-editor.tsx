@@ -1,5 +1,5 @@
 import type { EntryJson } from "@concordat/http-api/json";
-import { ListFilter } from "lucide-preact";
+import { ListFilter, Lock } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { type Cells, keyOf } from "../../daemon/use-cells.js";
@@ -66,7 +66,8 @@ export const CellEditor = ({ entry, column: { name, rules }, draft, cells, onOnl
           {draft.problem}
         </p>
         {lock !== undefined && (
-          <p id={`${id}-lock`} class="hint">
+          <p id={`${id}-lock`} class="reach">
+            <Lock />
             {lock}
           </p>
         )}

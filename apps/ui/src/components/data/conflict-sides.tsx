@@ -97,7 +97,7 @@ const ConflictTable = ({ decision, entries }: ConflictSidesProps) => {
       ? [entry, { label: "The site's change", type: "wide", cell: (one) => <WaitingChange conflict={one} /> }]
       : [
           entry,
-          { label: "Attribute", cell: ({ attribute, key }) => [attribute, key ?? []].flat().join(".") },
+          ...(new Set(conflicts.map(placeOf)).size > 1 ? [{ label: "Attribute", cell: placeOf }] : []),
           { label: "Current value", cell: valueAt(0) },
           { label: "Other value", cell: valueAt(1) },
         ];
@@ -114,6 +114,8 @@ const ConflictTable = ({ decision, entries }: ConflictSidesProps) => {
     </>
   );
 };
+
+const placeOf = ({ attribute, key }: ConflictJson): string => [attribute, key ?? []].flat().join(".");
 
 const WaitingChange = ({ conflict: { winner, losers } }: { readonly conflict: ConflictJson }) => {
   const after = losers[0]?.attributes;

@@ -34,20 +34,16 @@ export const ChangeTable = ({ changes, total, isPlan }: ChangeTableProps) => {
   if (changes.length === 0) return null;
   return (
     <>
-      <Table label="Changed entries" columns={columns} rows={changes} keyOf={({ uuid }) => uuid} />
+      <div class="change-table">
+        <Table label="Changed entries" columns={columns} rows={changes} keyOf={({ uuid }) => uuid} />
+      </div>
       {total > changes.length && <p class="hint">The list omits {formatEntries(total - changes.length)}.</p>}
     </>
   );
 };
 
 /** Links to the entry of a change. An entry that no longer exists is named by the values in the change. */
-export const ChangedEntry = ({
-  change,
-  targets,
-}: {
-  readonly change: RecordedChangeJson;
-  readonly targets: Targets;
-}) => {
+const ChangedEntry = ({ change, targets }: { readonly change: RecordedChangeJson; readonly targets: Targets }) => {
   const { uuid, kind, action, before, after } = change;
   const whole = action === "changed" ? undefined : { ...before, ...after };
   return (

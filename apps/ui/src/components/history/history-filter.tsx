@@ -32,13 +32,13 @@ export const HistoryFilter = ({ route }: { readonly route: HistoryRoute }) => {
       <form aria-label="Filter the history" onSubmit={submit}>
         <TextField
           label="Made by"
-          placeholder="token price-job"
+          placeholder="e.g. token price-job"
           value={typed.by}
           onValue={(text) => setTyped({ ...typed, by: text })}
         />
         <TextField
           label="Since"
-          placeholder={`${textOf(new Date(nowMs).toISOString(), "time").slice(0, 10)} 09:00`}
+          placeholder={`e.g. ${textOf(new Date(nowMs).toISOString(), "time").slice(0, 10)} 09:00`}
           value={typed.since}
           onValue={(text) => setTyped({ ...typed, since: text })}
         />

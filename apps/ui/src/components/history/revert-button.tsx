@@ -22,15 +22,19 @@ export interface RevertButtonProps {
   /** The object of the revert, such as "the import of prices.csv". */
   readonly name: string;
   readonly filter: RevertFilter;
+  /** The areas in which a site made the transaction. */
+  readonly areas?: readonly string[] | undefined;
   readonly isSmall?: boolean;
 }
 
 /** Renders a button that previews a revert, and runs it once the user has confirmed the preview. */
-export const RevertButton = ({ label, name, filter, isSmall }: RevertButtonProps) => {
-  const { api, acts, canWrite, isHistoryOn, command } = useData();
+export const RevertButton = ({ label, name, filter, areas: written, isSmall }: RevertButtonProps) => {
+  const { api, acts, canWrite, isHistoryOn, areas, command } = useData();
   const [preview, setPreview] = useState<{ readonly plan?: RevertOutcomeJson; readonly problem?: string }>({});
   const openings = useRef(0);
-  if (!canWrite || !isHistoryOn) return null;
+  const writes = areas?.own?.writes;
+  const isForeign = writes !== undefined && written?.every((area) => !writes.includes(area)) === true;
+  if (!canWrite || !isHistoryOn || isForeign) return null;
   const { plan } = preview;
   const open = async (): Promise<void> => {
     const opening = ++openings.current;
@@ -80,10 +84,10 @@ const PlanSummary = ({ plan }: { readonly plan: RevertOutcomeJson }) => {
       <p>This undoes {count} on every node. Later changes are kept, and you can undo the revert.</p>
       <Figures
         counts={{
-          "Get earlier values": changed,
-          "Are restored": returned,
-          "Are deleted": deleted,
-          "Are skipped": skipped,
+          "Entries to change": changed,
+          "To restore": returned,
+          "To delete": deleted,
+          Skipped: skipped,
         }}
       />
     </>

@@ -1,7 +1,8 @@
 import type { RecordedTransactionJson } from "@concordat/http-api/json";
 import { History } from "lucide-preact";
 import { useReading } from "../../daemon/use-reading.js";
-import { type Targets, useTargets } from "../../daemon/use-related.js";
+import { useTargets } from "../../daemon/use-related.js";
+import { labelOf } from "../../model/data/columns.js";
 import { addressOf, type HistoryRoute } from "../../model/data/route.js";
 import {
   capitalized,
@@ -14,12 +15,12 @@ import { formatCount } from "../../model/quantity.js";
 import { Badge } from "../badge.js";
 import { ChangeList } from "../data/change-list.js";
 import { useData } from "../data/data-context.js";
+import { EntryLink } from "../data/entry-link.js";
 import { useHeadingFocus } from "../data/use-heading-focus.js";
 import { WrittenBy } from "../data/written-by.js";
 import { EmptyState } from "../empty-state.js";
 import { type Column, Table } from "../table.js";
 import { ActorLink } from "./actor-link.js";
-import { ChangedEntry } from "./change-table.js";
 import { HistoryPages, NotLoaded } from "./history-pages.js";
 import { RevertButton } from "./revert-button.js";
 
@@ -61,10 +62,16 @@ export interface TransactionTableProps {
 
 export const TransactionTable = ({ transactions, isOfEntry }: TransactionTableProps) => {
   const { api } = useData();
-  const uuids = transactions.flatMap(({ entries }) => entries.map(({ uuid }) => uuid));
+  const changes = transactions.flatMap(({ entries }) => entries);
+  const uuids = changes.map(({ uuid }) => uuid);
   const targets = useTargets(api, uuids, transactions[0]?.id ?? "");
+  const nameOf = (uuid: string): string => {
+    // A deleted entry is named by the values in its deletion or its creation.
+    const whole = changes.find((change) => change.uuid === uuid && change.action !== "changed");
+    return labelOf(targets.get(uuid) ?? { uuid, attributes: { ...whole?.before, ...whole?.after } });
+  };
   const columns: readonly Column<RecordedTransactionJson>[] = [
-    { label: "Change", cell: (one) => <Change transaction={one} isOfEntry={isOfEntry} targets={targets} /> },
+    { label: "Change", cell: (one) => <Change transaction={one} isOfEntry={isOfEntry} nameOf={nameOf} /> },
     { label: "Made by", cell: (one) => <ActorLink {...one} /> },
     { label: "When", cell: ({ at, server }) => <WrittenBy at={at} server={server} isStacked /> },
     {
@@ -78,7 +85,7 @@ export const TransactionTable = ({ transactions, isOfEntry }: TransactionTablePr
     {
       label: "Actions",
       type: "actions",
-      cell: (one) => <RevertButton label="Revert…" isSmall {...revertTarget(one)} />,
+      cell: (one) => <RevertButton label="Revert…" isSmall areas={one.areas} {...revertTarget(one)} />,
     },
   ];
   return (
@@ -90,10 +97,10 @@ export const TransactionTable = ({ transactions, isOfEntry }: TransactionTablePr
 
 interface ChangeProps extends Pick<TransactionTableProps, "isOfEntry"> {
   readonly transaction: RecordedTransactionJson;
-  readonly targets: Targets;
+  readonly nameOf: (uuid: string) => string;
 }
 
-const Change = ({ transaction, isOfEntry, targets }: ChangeProps) => {
+const Change = ({ transaction, isOfEntry, nameOf }: ChangeProps) => {
   const [first] = transaction.entries;
   const others = entriesIn(transaction) - 1;
   const shown = isOfEntry || others === 0 ? first : undefined;
@@ -101,7 +108,12 @@ const Change = ({ transaction, isOfEntry, targets }: ChangeProps) => {
     <>
       {shown ? (
         <>
-          {capitalized(shown.action)} {!isOfEntry && <ChangedEntry change={shown} targets={targets} />}
+          {capitalized(shown.action)}{" "}
+          {!isOfEntry && (
+            <>
+              <bdi>{shown.kind}</bdi> <EntryLink uuid={shown.uuid}>{nameOf(shown.uuid)}</EntryLink>
+            </>
+          )}
           {others > 0 && <span class="soft">together with {formatCount(others)} more</span>}
         </>
       ) : (

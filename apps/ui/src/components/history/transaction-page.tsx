@@ -24,7 +24,7 @@ export const TransactionPage = ({ id }: { readonly id: string }) => {
       {transaction ? (
         <>
           <PageHeader title={summaryText(transaction)} parent={PARENT} badges={<TransactionBadges {...transaction} />}>
-            <RevertButton label="Revert…" {...revertTarget(transaction)} />
+            <RevertButton label="Revert…" areas={transaction.areas} {...revertTarget(transaction)} />
           </PageHeader>
           <Facts>
             <Fact name="Made by">

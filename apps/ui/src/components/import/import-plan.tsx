@@ -47,6 +47,7 @@ export const ImportPlan = ({ file, choices, report, isStale, isRunning, onChoice
   const { format, outcome, rejection } = report ?? {};
   const confirmed = outcome?.needsReplace ? withChoice(choices, "replace", "true") : choices;
   const action = outcome && importAction(outcome);
+  const remedies = remediesIn(rejection?.remedy);
   const isBusy = isStale || isRunning;
   return (
     <section class="import-plan" aria-labelledby={id}>
@@ -54,12 +55,16 @@ export const ImportPlan = ({ file, choices, report, isStale, isRunning, onChoice
         Plan {isBusy && <span class="hint">{isRunning ? "Importing…" : "Checking the file…"}</span>}
       </h2>
       <div role="status" aria-busy={isStale}>
-        {rejection && <Callout tone="trouble">{rejection.message}</Callout>}
+        {rejection && (
+          <Callout tone={remedies.some((one) => one.choices) ? "warning" : "trouble"}>
+            {rejection.message.replace(" Nothing was imported.", "")}
+          </Callout>
+        )}
         {outcome && <Summary outcome={outcome} format={format} choices={choices} />}
       </div>
-      {rejection?.remedy !== undefined && (
+      {remedies.length > 0 && (
         <ul class="import-remedies">
-          {remediesIn(rejection.remedy).map(({ words, choices: more }) => (
+          {remedies.map(({ words, choices: more }) => (
             <li key={words}>
               {more ? <Button onClick={() => onChoices(withRemedy(choices, more))}>{words}</Button> : words}
             </li>
@@ -112,7 +117,9 @@ const Summary = ({ outcome, format, choices }: SummaryProps) => {
           {note}
         </p>
       ))}
-      {areas && areas.own === undefined && created > 0 && knowsArea && <AreaReach areas={areas} area={area} />}
+      {areas && areas.own === undefined && created > 0 && knowsArea && (
+        <AreaReach areas={areas} area={area} about="New entries" />
+      )}
     </>
   );
 };
