@@ -98,7 +98,7 @@ describe.runIf(hasChromium)("areas and sites in the data browser", () => {
 
     const page = await open(hq, "/conflicts");
     const card = page.getByRole("article");
-    await card.getByRole("row", { name: /Assam.*price from 9.5 to 8.0/ }).waitFor();
+    await card.getByRole("row", { name: /Assam.*price from 9.5 to 8/ }).waitFor();
     expect(await barriersOnAnyScreen(page)).toEqual([]);
     await tabAndEnter(card.getByRole("button", { name: "Apply the changes from basel" }));
     await page.getByText("There are no conflicts").waitFor();

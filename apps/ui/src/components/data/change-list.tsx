@@ -2,7 +2,6 @@ import type { Json } from "@concordat/http-api/json";
 import { ArrowRight } from "lucide-preact";
 import { useTargets } from "../../daemon/use-related.js";
 import { labelOf, shortened } from "../../model/data/columns.js";
-import { decimalsOf, withDecimals } from "../../model/data/decimals.js";
 import { shownValue } from "../../model/data/value.js";
 import type { ValueChange } from "../../model/data/value-changes.js";
 import { formatCount } from "../../model/quantity.js";
@@ -18,10 +17,10 @@ export const ChangeList = ({ changes }: { readonly changes: readonly ValueChange
   const shown = changes.slice(0, CHANGES_SHOWN);
   const referred = shown.flatMap(({ before, after }) => [...linkedInCell(before), ...linkedInCell(after)]);
   const targets = useTargets(api, referred, "");
-  const textOf = (value: Json, other: Json | undefined): string => {
+  const textOf = (value: Json): string => {
     const texts = (Array.isArray(value) ? (value as readonly Json[]) : [value]).map((one) => {
       const target = typeof one === "string" ? targets.get(one) : undefined;
-      return target ? labelOf(target) : withDecimals(shownValue(one).text, decimalsOf([value, other]));
+      return target ? labelOf(target) : shownValue(one).text;
     });
     return shortened(texts.join(", "), VALUE_CHARACTERS) || "(empty)";
   };
@@ -33,14 +32,14 @@ export const ChangeList = ({ changes }: { readonly changes: readonly ValueChange
           {before !== undefined && (
             <del>
               <span class="unseen">{after === undefined || isPartial ? "removed " : "from "}</span>
-              <bdi>{textOf(before, after)}</bdi>
+              <bdi>{textOf(before)}</bdi>
             </del>
           )}
           {before !== undefined && after !== undefined && !isPartial && <ArrowRight />}{" "}
           {after !== undefined && (
             <ins>
               {isPartial ? "+ " : <span class="unseen">to </span>}
-              <bdi>{textOf(after, before)}</bdi>
+              <bdi>{textOf(after)}</bdi>
             </ins>
           )}
         </li>
