@@ -190,7 +190,7 @@ describe.runIf(hasChromium)("the data browser", () => {
     await b.patch(uuid, { name: "by b" });
     await b.resume(a);
     const card = page.getByRole("article", { name: "overwrite conflict on name" });
-    await card.getByText("by a").waitFor();
+    await card.getByText("by a", { exact: true }).waitFor();
     expect(await barriersOn(page)).toEqual([]);
     await card.getByRole("button", { name: "Use by a" }).click();
     await card.waitFor({ state: "detached" });
