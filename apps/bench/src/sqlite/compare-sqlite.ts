@@ -45,7 +45,8 @@ export const compareReports = async (sizes: readonly number[]): Promise<string> 
     `${goal} ×`,
     ...figures.map((ofSize) => {
       const { ours = 0, sqlite = 1, unit = "" } = ofSize[at] ?? {};
-      return `${(ours / sqlite).toFixed(1)} × (${Number(ours.toPrecision(3)).toLocaleString("en-US")} ${unit})`;
+      const ratio = ours / sqlite < 0.1 ? "under 0.1" : (ours / sqlite).toFixed(1);
+      return `${ratio} × (${Number(ours.toPrecision(3)).toLocaleString("en-US")} ${unit})`;
     }),
   ]);
   return [header, header.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
