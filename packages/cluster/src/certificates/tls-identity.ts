@@ -1,8 +1,14 @@
 import type { Identity } from "@concordat/identity";
 import type { TlsIdentity } from "@concordat/protocol/tls";
 
-/** Converts a node's identity to the form that the TLS transport expects. */
-export const tlsIdentity = ({ certificate, privateKeyPem }: Identity): TlsIdentity => ({
-  certificatePem: certificate.pem,
-  privateKeyPem,
-});
+const converted = new WeakMap<Identity, TlsIdentity>();
+
+/** Converts an identity to the form that TLS needs. The result is always the same object, which is parsed only once. */
+export const tlsIdentity = (identity: Identity): TlsIdentity => {
+  const tls = converted.get(identity) ?? {
+    certificatePem: identity.certificate.pem,
+    privateKeyPem: identity.privateKeyPem,
+  };
+  converted.set(identity, tls);
+  return tls;
+};

@@ -4,6 +4,7 @@ import { type Channel, keepCalling } from "@concordat/protocol";
 import type { TlsListener } from "@concordat/protocol/tls";
 import type { NodeCertificates } from "../renewal/node-certificates.js";
 import { connectTo } from "./dial-partner.js";
+import type { SpreadDialling } from "./spread-dialling.js";
 
 interface Call {
   readonly pins: readonly Uint8Array[];
@@ -20,13 +21,11 @@ const PAUSE_MS_MAX = 10_000;
  * connections. Nothing is dialled after `close`.
  *
  * @param serve supplies changes over a connection, and resolves when the connection closes
- * @param isSite returns whether this node is a site. A full node pulls from a site over one connection only, so a site
- * keeps no spare one.
  */
 export const callPartners = (
   certificates: NodeCertificates,
   serve: (channel: Channel) => Promise<void>,
-  isSite: () => boolean = () => false,
+  dialling: SpreadDialling,
 ): TlsListener => {
   let isClosed = false;
   const calls = new Map<string, Call>();
@@ -36,14 +35,16 @@ export const callPartners = (
     const stop = new AbortController();
     const { signal } = stop;
     const ended = keepCalling({
-      connect: () => connectTo(parsed.origin, { certificates, pins, signal, supplies: true }),
+      connect: () =>
+        dialling.dial(partner, signal, () => connectTo(parsed.origin, { certificates, pins, signal, supplies: true })),
       onChannel: (channel) => {
         const close = (): void => void channel.close();
         signal.addEventListener("abort", close);
         if (signal.aborted) close();
         return serve(channel).finally(() => signal.removeEventListener("abort", close));
       },
-      keepsSpare: () => !isSite(),
+      // A full node pulls from a site over one connection only.
+      keepsSpare: () => !dialling.isSite,
       pause: (failures) => {
         const mostMs = Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** Math.min(failures, 10));
         return wait(mostMs * (0.5 + Math.random() / 2), undefined, { signal }).catch(() => undefined);

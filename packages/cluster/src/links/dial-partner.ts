@@ -5,20 +5,23 @@ import { memberLinksOf, type Replica } from "@concordat/replica";
 import { tlsIdentity } from "../certificates/tls-identity.js";
 import type { NodeCertificates } from "../renewal/node-certificates.js";
 import type { Dial } from "./partner-set.js";
+import type { SpreadDialling } from "./spread-dialling.js";
 
 /**
  * Returns a dialler that uses the current certificates for each connection. For an outbound-only partner, it waits for
  * an incoming connection from `calls` instead.
  */
 export const dialWith =
-  (certificates: NodeCertificates, calls: Calls): Dial =>
+  (certificates: NodeCertificates, calls: Calls, dialling: SpreadDialling): Dial =>
   ({ origin }, signal) => {
     if (isCaller(origin)) {
       const deadline = AbortSignal.timeout(DEFAULT_LIMITS.handshakeTimeoutMs);
       return calls.next(origin.text, AbortSignal.any([signal, deadline]));
     }
-    const pins = [...certificates.partners.accepted(origin.text).values()];
-    return connectTo(origin, { certificates, pins, signal, supplies: false });
+    return dialling.dial(origin.text, signal, () => {
+      const pins = [...certificates.partners.accepted(origin.text).values()];
+      return connectTo(origin, { certificates, pins, signal, supplies: false });
+    });
   };
 
 /** Creates the holder of the connections from outbound-only partners. `replica` returns the replica once it is open. */

@@ -15,6 +15,7 @@ import { memberLinksOf, type Replica } from "@concordat/replica";
 import { CommandError, EXIT_CODE } from "@concordat/system";
 import { tlsIdentity } from "../certificates/tls-identity.js";
 import type { PartnerSet } from "../links/partner-set.js";
+import { SpreadDialling } from "../links/spread-dialling.js";
 import type { Logger } from "../log/logger.js";
 import type { NodeCertificates } from "../renewal/node-certificates.js";
 import type { MemberOrigins } from "../renewal/partner-certificates.js";
@@ -58,6 +59,8 @@ const JOIN_LIMITS = { ...DEFAULT_LIMITS, handshakeTimeoutMs: 20_000, frameTimeou
 /** Manages the membership of a running node, and adds the members to the partners from `server.toml`. */
 export class NodeMembership {
   readonly service: MembershipService;
+  /** All connections that this node opens to other members go through this. */
+  readonly dialling: SpreadDialling;
   readonly #logger: Logger;
   readonly #log: MembershipLog;
   readonly #sightings: SightingsFile;
@@ -87,6 +90,7 @@ export class NodeMembership {
     this.#logger = logger;
     this.service = new MembershipService(this.#host(directory), state, extras);
     this.#sightings = new SightingsFile(directory, this.service);
+    this.dialling = new SpreadDialling(this.service);
     this.#log = new MembershipLog(this.service, logger);
   }
 
@@ -285,14 +289,18 @@ export class NodeMembership {
   async #connect(text: string, signal = this.#stopping.signal, isPatient = false): Promise<Meeting> {
     const parsed = parseOrigin(text);
     if (!parsed.ok) throw new TypeError(`${text} is not a valid origin: ${parsed.reason}.`);
-    return meetTls({
-      host: parsed.origin.host,
-      port: parsed.origin.port,
-      partner: text,
-      identity: tlsIdentity(this.#node.certificates.identity),
-      limits: isPatient ? JOIN_LIMITS : MEETING_LIMITS,
-      signal: AbortSignal.any([signal, this.#stopping.signal]),
-    });
+    const stop = AbortSignal.any([signal, this.#stopping.signal]);
+    const meet = (): Promise<Meeting> =>
+      meetTls({
+        host: parsed.origin.host,
+        port: parsed.origin.port,
+        partner: text,
+        identity: tlsIdentity(this.#node.certificates.identity),
+        limits: isPatient ? JOIN_LIMITS : MEETING_LIMITS,
+        signal: stop,
+      });
+    // A patient connection belongs to a join, for which an operator is waiting.
+    return isPatient ? meet() : this.dialling.dial(text, stop, meet);
   }
 
   async #rename(text: string): Promise<Renaming> {

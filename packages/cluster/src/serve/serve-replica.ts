@@ -93,9 +93,10 @@ export const serve = async (replica: Replica, options: ServeOptions): Promise<Se
     membership.origins,
   );
   const calls = callsOf(() => replica);
-  const links = new PartnerSet(dialWith(certificates, calls), (one) => membership.service.formerOriginsOf(one));
+  const links = new PartnerSet(dialWith(certificates, calls, membership.dialling), (one) =>
+    membership.service.formerOriginsOf(one),
+  );
   const onChannel = supplyWith(replica, links, membership.service);
-  const isSite = (): boolean => membership.service.site !== undefined;
   const listen = (): Promise<TlsListener> =>
     listenTls({
       ...bindAddress,
@@ -109,7 +110,7 @@ export const serve = async (replica: Replica, options: ServeOptions): Promise<Se
         logger.warn({ event: "connection_refused", code: error.code, from, partner }, error.message),
     });
   const listener = await (isCaller(origin)
-    ? Promise.resolve(callPartners(certificates, onChannel, isSite))
+    ? Promise.resolve(callPartners(certificates, onChannel, membership.dialling))
     : listen()
   ).catch((cause: unknown) => {
     const { message } = cannotListen(formatAddress(bindAddress), "bindAddress", cause);

@@ -3,7 +3,7 @@ import { Audience, statementsForSite } from "../audience.js";
 import { announcedIds, announcedStatements, lackingStatements } from "../exchange.js";
 import { answerIntroduction, introduce } from "../introduction.js";
 import type { MemberKey } from "../member-key.js";
-import { certificateFingerprint, type Members, membersOf } from "../members.js";
+import { certificateFingerprint, type Member, type Members, membersOf } from "../members.js";
 import type { Membership } from "../membership.js";
 import type { Statement } from "../statement.js";
 import { readStatement } from "../statement-bytes.js";
@@ -40,16 +40,30 @@ export interface AskedNotes extends Notes {
   readonly isCopied: (key: MemberKey, process: Uint8Array) => boolean;
 }
 
-/** What a full node tells a site about itself as a hub. Both are false for versions up to 0.4.0. */
+/** What a full node tells a site about itself as a hub. Versions up to 0.4.0 tell it nothing. */
 export interface HubTerms {
   /** Whether the full node sends a site only what concerns it. */
   readonly letsSitesRest: boolean;
-  /** Whether the cluster has so many sites that they should spread over the full nodes. */
-  readonly spreadsSites: boolean;
+  /**
+   * Set if the cluster has so many sites that they should spread over the full nodes. They should then also spread their
+   * attempts to reconnect over this time.
+   */
+  readonly spreadMs: number | undefined;
 }
 
 /** Up to this many sites stay with the full node that they have joined through. */
 export const UNSPREAD_SITES_MAX = 50;
+
+/** A hub needs about this long for the three connections with which a site returns. */
+const SPREAD_MS_PER_SITE = 30;
+/** The time is rounded up to a multiple of this, so that it does not tell a site how many others there are. */
+const SPREAD_STEP_MS = 5_000;
+
+const spreadMsFor = (members: readonly Member[]): number | undefined => {
+  const sites = members.filter(({ site }) => site !== undefined).length;
+  if (sites <= UNSPREAD_SITES_MAX) return undefined;
+  return Math.ceil((sites * SPREAD_MS_PER_SITE) / SPREAD_STEP_MS) * SPREAD_STEP_MS;
+};
 
 export type MeetingOutcome =
   /**
@@ -91,8 +105,8 @@ export const meetMember = async (
       await sendMessage(meeting, { kind: "reports", reports: notes.reportsFor(member?.key, audience) });
       await receiveReports(meeting, notes, audience);
       if (member && !member.site) await notes.continueWith(meeting, member.key, reply.continues ? "initiator" : "none");
-      const { change, letsSitesRest = false, spreadsSites = false, takesCalls = false } = reply;
-      return { kind: "equal", change, takesCalls, letsSitesRest, spreadsSites };
+      const { change, letsSitesRest = false, spreadMs, takesCalls = false } = reply;
+      return { kind: "equal", change, takesCalls, letsSitesRest, spreadMs };
     }
     case "copied":
       return { kind: "copied" };
@@ -158,7 +172,7 @@ export const answerMeeting = async (
         knowsSites,
         continues,
         letsSitesRest: isSite,
-        spreadsSites: isSite && members.filter(({ site }) => site).length > UNSPREAD_SITES_MAX,
+        spreadMs: isSite ? spreadMsFor(members) : undefined,
       });
       await sendStatements(meeting, answer.statements);
       await notes.take(await receiveStatements(meeting));

@@ -17,6 +17,9 @@ import { RelayedReports } from "./relayed-reports.js";
 
 const MEETINGS_AT_ONCE = 8;
 
+/** The time that the largest cluster needs. No full node can make a site wait longer. */
+const SPREAD_MS_MAX = 60_000;
+
 /** Building a report takes time in proportion to the number of sites, so sites are sent the same one for this long. */
 const REPORT_REUSE_MS = 1_000;
 
@@ -60,6 +63,11 @@ export class MemberMeetings {
   /** Returns what a full node has told this site about itself, or `undefined` before their first exchange. */
   hubTermsOf(key: MemberKey): HubTerms | undefined {
     return this.#hubTerms.get(key);
+  }
+
+  /** The longest time over which a full node has asked this site to spread its attempts to reconnect, or 0. */
+  get spreadMs(): number {
+    return Math.min(SPREAD_MS_MAX, Math.max(0, ...Array.from(this.#hubTerms.values(), ({ spreadMs = 0 }) => spreadMs)));
   }
 
   /** Returns the ID of the process that has last met this node as the given member, in hexadecimal. */

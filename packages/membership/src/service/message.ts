@@ -102,8 +102,8 @@ export type Reply =
       readonly continues?: boolean | undefined;
       /** Tells a site that the responder sends it only what concerns it, which makes the responder a better hub. */
       readonly letsSitesRest?: boolean | undefined;
-      /** Tells a site that the cluster has so many sites that they should spread over the full nodes. */
-      readonly spreadsSites?: boolean | undefined;
+      /** For a site in a large fleet, the `spreadMs` of `HubTerms`. */
+      readonly spreadMs?: number | undefined;
     }
   /** Two machines are connecting under the outbound-only sender's name. */
   | { readonly kind: "copied" }
@@ -204,7 +204,7 @@ const answer = record<Omit<Extract<Reply, { readonly kind: "member" }>, "kind" |
     knowsSites: orFalse,
     continues: orFalse,
     letsSitesRest: orFalse,
-    spreadsSites: orFalse,
+    spreadMs: later(integer),
   },
   1,
 );

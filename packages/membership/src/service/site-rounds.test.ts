@@ -152,6 +152,7 @@ test.each([
   await rounds(site, 3 * PAST_VISIT);
   const hub = given.moves ? b : a;
   expect(site.follows).toBe(hub.origin);
+  expect(site.service.spreadMs).toBe(given.sites === 0 ? 0 : 5_000);
   expect(site.applied).toMatchObject([{ origin: hub.origin }]);
 });
 

@@ -93,7 +93,7 @@ export class SiteRounds {
     if (!isCurrent) return false;
     if (!meetings.hubTermsOf(hub.key)?.letsSitesRest) return true;
     const order = hubsOf(kept.members.members, site).map(({ key }) => key);
-    return terms.spreadsSites && order.indexOf(visited.key) < order.indexOf(hub.key);
+    return terms.spreadMs !== undefined && order.indexOf(visited.key) < order.indexOf(hub.key);
   }
 
   /** Starts a move in the background, because the copy may take longer than a round. */

@@ -74,7 +74,7 @@ export class ServiceNetwork {
 const asReleased = (payload: Uint8Array): readonly Uint8Array[] | undefined => {
   const message = decodeMessage(payload);
   if (message.kind === "summary") return undefined;
-  const later = { continues: false, letsSitesRest: false, spreadsSites: false, takesLargeClusters: false };
+  const later = { continues: false, letsSitesRest: false, spreadMs: undefined, takesLargeClusters: false };
   return [encodeMessage({ ...message, ...later })];
 };
 

@@ -37,6 +37,9 @@ export interface ConnectTlsOptions {
   readonly nowMs?: () => number;
 }
 
+/** A node that cannot reach its partner tries again and again, and need not parse the same pins each time. */
+let lastPins: PinSet | undefined;
+
 /**
  * Connects to a partner as its consumer or supplier. Resolves once the partner has authenticated with a pinned
  * certificate.
@@ -51,7 +54,8 @@ export interface ConnectTlsOptions {
  * @throws TypeError if a pin is not a certificate. An invalid identity causes an error from OpenSSL.
  */
 export const connectTls = async (options: ConnectTlsOptions): Promise<Channel> => {
-  const pins = parsePins(new Map([[options.partner, options.pins]]));
+  const pins = parsePins(new Map([[options.partner, options.pins]]), lastPins);
+  lastPins = pins;
   const { supplies = false, limits } = options;
   return connectPeer(options, {
     protocol: supplies ? SUPPLY_PROTOCOL : APPLICATION_PROTOCOL,

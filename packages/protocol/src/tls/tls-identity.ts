@@ -41,19 +41,24 @@ export interface ReadIdentity {
   readonly validToMs: number;
 }
 
-let last: (ReadIdentity & { readonly identity: TlsIdentity }) | undefined;
+const read = new WeakMap<TlsIdentity, ReadIdentity & TlsIdentity>();
+let last: (ReadIdentity & TlsIdentity) | undefined;
 
 /**
- * Parses an identity. The last result is cached, because a node has one identity and parsing its key blocks for
- * milliseconds.
+ * Parses an identity, which blocks for milliseconds. The result is cached for the object, because a process may run
+ * several nodes. The last result is also reused for an equal object.
  *
  * @throws An error from OpenSSL if the certificate or key is invalid, or if they do not match.
  */
 export const readIdentity = (identity: TlsIdentity): ReadIdentity => {
-  if (last === undefined || !isSame(last.identity, identity)) {
-    const secureContext = createSecureContext(secureContextOptions(identity));
-    last = { identity, secureContext, validToMs: parseCertificate(identity.certificatePem).notAfterMs };
-  }
+  const { certificatePem, privateKeyPem } = identity;
+  last = [read.get(identity), last].find((known) => known && isSame(known, identity)) ?? {
+    certificatePem,
+    privateKeyPem,
+    secureContext: createSecureContext(secureContextOptions(identity)),
+    validToMs: parseCertificate(certificatePem).notAfterMs,
+  };
+  read.set(identity, last);
   return last;
 };
 
