@@ -114,6 +114,9 @@ importers:
       '@automerge/automerge':
         specifier: 3.5.0
         version: 3.5.0
+      '@concordat/cluster':
+        specifier: workspace:*
+        version: link:../../packages/cluster
       '@concordat/crdt':
         specifier: workspace:*
         version: link:../../packages/crdt

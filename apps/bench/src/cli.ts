@@ -1,6 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { Command, Option } from "commander";
 import { checkAgainstBaseline, takeBaseline } from "./check.js";
+import { measureFleet } from "./fleet/measure-fleet.js";
 import { measureGrowth } from "./growth/measure-growth.js";
 import type { Measurement } from "./report/measurement.js";
 import { tableHead } from "./report/table.js";
@@ -86,6 +87,15 @@ bench
   .option("--entries <number>", "The total number of entries across all sites.", Number, 100_000)
   .action(async ({ entries }: { readonly entries: number }) => {
     process.stdout.write(`${await compareSites(entries)}\n`);
+  });
+
+bench
+  .command("fleet")
+  .description("Measure what live sites cost their hub, over TLS. With 1,000 sites, this takes about ten minutes.")
+  .option("--sites <numbers>", "The numbers of sites, in ascending order.", "20,100,1000")
+  .option("--rows <number>", "Add this many former writers to the version vector.", Number, 0)
+  .action(async ({ sites, rows }: { readonly sites: string; readonly rows: number }) => {
+    process.stdout.write(`${await measureFleet(sites.split(",").map(Number), rows)}\n`);
   });
 
 bench

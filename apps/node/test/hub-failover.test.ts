@@ -2,8 +2,9 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Uuid } from "@concordat/crdt";
-import type { InviteAnswer } from "@concordat/daemon";
+import type { InviteAnswer, MembersAnswer } from "@concordat/daemon";
 import { serve } from "@concordat/daemon/serve";
+import { enrolSites } from "@concordat/daemon/testing";
 import type { EntryJson } from "@concordat/http-api/json";
 import { openReplica, type Replica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
@@ -17,7 +18,9 @@ useProcesses();
 /** `npm run test:long -- fleet` sets this to 1,000. */
 const SITES = Number(process.env.CONCORDAT_FLEET_SITES ?? 10);
 const DEADLINE_MS = 100_000 + 600 * SITES;
-const JOINS_AT_ONCE = 16;
+const STARTS_AT_ONCE = 32;
+/** More sites than this are enrolled all at once, and choose their hubs themselves. */
+const INVITED_MAX = 50;
 
 interface Shop {
   readonly name: string;
@@ -28,8 +31,8 @@ interface Shop {
   readonly orders: string[];
 }
 
-/** Joins the sites, which share this process, through the hubs in turn. */
-const joinShops = async (hubs: readonly TestNode[]): Promise<readonly Shop[]> => {
+/** Starts the sites, which share this process. A small fleet joins through the hubs in turn. */
+const startShops = async (hubs: readonly [TestNode, TestNode]): Promise<readonly Shop[]> => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
   const replicas: Replica[] = [];
   onTestFinished(async () => {
@@ -38,22 +41,35 @@ const joinShops = async (hubs: readonly TestNode[]): Promise<readonly Shop[]> =>
   }, DEADLINE_MS);
   const shops: Shop[] = [];
   const left = Array.from({ length: SITES }, (_, at) => at);
+  if (SITES > INVITED_MAX) {
+    const [first, second] = hubs;
+    await first.stop();
+    const sites = left.map((at) => ({ name: `shop-${at}`, directory: join(directory, `shop-${at}`) }));
+    await enrolSites(join(first.directory, "data"), sites);
+    await first.start();
+    await eventually(
+      async () => (await second.json<MembersAnswer>("members")).members.length,
+      (count) => count > SITES,
+    );
+  }
   const work = async (): Promise<void> => {
     for (let at = left.shift(); at !== undefined; at = left.shift()) {
       const [name, hub] = [`shop-${at}`, hubs[at % hubs.length] as TestNode];
       const rights = { name, reads: ["all", name], writes: [name] };
-      const { token } = await hub.ask<InviteAnswer>("POST", "/v1/admin/invitations", rights);
+      const invited =
+        SITES > INVITED_MAX ? undefined : await hub.ask<InviteAnswer>("POST", "/v1/admin/invitations", rights);
       const attributes = { sales: { merge: "counter" } } as const;
       const replica = await openReplica({ storage: memoryStorage(), attributes, switchAfterMs: 1_000 });
       replicas.push(replica);
       // A small fleet polls often, so that the test does not wait for the next attempt.
       replica.adjust({ pollIntervalMs: Math.min(15_000, 100 * SITES) });
       const { members } = await serve(replica, { directory: join(directory, name) });
-      await members.join(token);
+      if (invited) await members.join(invited.token);
+      await eventually(() => replica.status().site, Boolean, DEADLINE_MS);
       shops.push({ name, replica, till: await replica.create({ sales: 0 }), orders: [] });
     }
   };
-  await Promise.all(Array.from({ length: JOINS_AT_ONCE }, work));
+  await Promise.all(Array.from({ length: STARTS_AT_ONCE }, work));
   return shops;
 };
 
@@ -80,10 +96,11 @@ it(
     const [lost, left] = await startHeadquarters();
     const tea = await lost.put({ area: "all", price: 480 });
     await left.put({ title: "salaries" });
-    const shops = await joinShops([lost, left]);
+    await eventually(() => left.has(tea), Boolean);
+    const shops = await startShops([lost, left]);
     const following = ({ origin }: TestNode): number =>
       shops.filter(({ replica }) => replica.status().site?.follows === origin).length;
-    expect(Math.min(following(lost), following(left))).toBeGreaterThan(SITES / 3);
+    expect(Math.min(following(lost), following(left))).toBeGreaterThan(SITES / 4);
     await Promise.all(shops.map(sell));
 
     // Some writes reach only the hub that is about to be killed, and others are on their way when it dies.

@@ -16,12 +16,14 @@ export interface Reply {
  */
 const SUBJECTS = {
   concordat: () => import("./concordat.js"),
+  hub: () => import("../fleet/hub.js"),
   "merge-alone": () => import("./merge-alone.js"),
   orders: () => import("../sqlite/measure-orders.js"),
   peer: () => import("../peer/peer-replica.js"),
   "raw-lmdb": () => import("./raw-lmdb.js"),
   "raw-tls": () => import("./raw-tls.js"),
   reports: () => import("../sqlite/measure-reports.js"),
+  shops: () => import("../fleet/shops.js"),
 };
 
 export type Subjects = { readonly [Kind in keyof typeof SUBJECTS]: Awaited<ReturnType<(typeof SUBJECTS)[Kind]>> };

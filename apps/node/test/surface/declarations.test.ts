@@ -21,7 +21,7 @@ const releasedPackages = (release: string): PackageDeclarations[] => {
 };
 
 /** Entry points that only this project's tests import, and a private package that was never published. */
-const OWN = /\/(?:cli|daemon)\/testing$|^@concordat\/durable-files$/;
+const OWN = /\/(?:cli|cluster|daemon)\/testing$|^@concordat\/durable-files$/;
 
 const withoutOwn = (packages: readonly PackageDeclarations[]): PackageDeclarations[] =>
   packages.map((one) => ({

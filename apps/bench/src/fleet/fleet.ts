@@ -1,0 +1,114 @@
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
+import { join } from "node:path";
+import { setTimeout as wait } from "node:timers/promises";
+import { enrolSites } from "@concordat/cluster/testing";
+import type { Uuid } from "@concordat/crdt";
+import { type Remote, startSubject } from "../subject/start-subject.js";
+import type { Subjects } from "../subject/subject-process.js";
+import { temporaryDirectory } from "../subject/temporary-directory.js";
+import { standingBytes } from "./traffic.js";
+
+/** One process could not complete the handshakes of a thousand sites in time, so the sites are divided among several. */
+const PROCESSES = 4;
+const STARTS_AT_ONCE = 32;
+
+/** Drives one hub and its sites, which run in other processes. */
+export class Fleet {
+  readonly names: string[] = [];
+  hub = startSubject("hub");
+  readonly #processes = Array.from({ length: PROCESSES }, () => startSubject("shops"));
+  readonly #directory = temporaryDirectory("fleet");
+  #origin = "";
+  #product = "" as Uuid;
+  #price = 0;
+
+  static async start(formerWriters: number): Promise<Fleet> {
+    const fleet = new Fleet();
+    fleet.#origin = `repl://127.0.0.1:${await freePort()}`;
+    await fleet.hub.open(fleet.#directoryOf("hub"), fleet.#origin);
+    fleet.#product = await fleet.hub.seed(formerWriters);
+    return fleet;
+  }
+
+  /** Adds sites until there are `count`, without the time that an invitation for each would take. */
+  async growTo(count: number): Promise<void> {
+    const added = Array.from({ length: count - this.names.length }, () => this.#nextName());
+    const sites = added.map((name) => ({ name, directory: this.#directoryOf(name) }));
+    await this.#restartHub(() => enrolSites(this.#directoryOf("hub"), sites));
+    const work = async (): Promise<void> => {
+      for (let site = sites.shift(); site !== undefined; site = sites.shift())
+        await this.#processOf(site.name).startShop(site.name, site.directory);
+    };
+    await Promise.all(Array.from({ length: STARTS_AT_ONCE }, work));
+    await this.#untilInSync();
+  }
+
+  /** Invites one more site, and lets it join. */
+  async joinOne(): Promise<void> {
+    const name = this.#nextName();
+    await this.#processOf(name).startShop(name, this.#directoryOf(name), await this.hub.invite(name));
+  }
+
+  /** Kills the hub and starts it again. Resolves when it is in sync with all sites. */
+  async restart(): Promise<void> {
+    await this.#restartHub(async () => undefined);
+    await this.changePrice();
+    await this.#untilInSync();
+  }
+
+  /** Creates an order in each of the named shops, and resolves when the hub has them all. */
+  async sell(names: readonly string[]): Promise<void> {
+    await Promise.all(this.#processes.map((one) => one.sell(names.filter((name) => this.#processOf(name) === one))));
+  }
+
+  /** Changes an entry that every site reads, and resolves when all sites have the change. */
+  async changePrice(): Promise<void> {
+    this.#price += 1;
+    await this.hub.setPrice(this.#product, this.#price);
+    await Promise.all(this.#processes.map((one) => one.showPrice(this.#product, this.#price)));
+  }
+
+  /** Resolves when the hub sends little more than heartbeats, which have 28 to 150 bytes. */
+  async calm(): Promise<void> {
+    for (;;) {
+      const before = await this.hub.sample();
+      await wait(1_500);
+      if (standingBytes(before, await this.hub.sample()).sent < 200 + 60 * this.names.length) return;
+    }
+  }
+
+  async #restartHub(meanwhile: () => Promise<void>): Promise<void> {
+    // The call fails because the process ends.
+    await this.hub.crash().catch(() => undefined);
+    await meanwhile();
+    this.hub = startSubject("hub");
+    await this.hub.open(this.#directoryOf("hub"), this.#origin);
+  }
+
+  async #untilInSync(): Promise<void> {
+    while ((await this.hub.sitesInSync()) < this.names.length) await wait(500);
+  }
+
+  #nextName(): string {
+    const name = `shop-${this.names.length}`;
+    this.names.push(name);
+    return name;
+  }
+
+  #processOf(name: string): Remote<Subjects["shops"]> {
+    return this.#processes[this.names.indexOf(name) % PROCESSES] as Remote<Subjects["shops"]>;
+  }
+
+  #directoryOf(name: string): string {
+    return join(this.#directory, name);
+  }
+}
+
+const freePort = async (): Promise<number> => {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), "close");
+  return port;
+};

@@ -1,0 +1,62 @@
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
+import { type ReplicaMembers, serve } from "@concordat/cluster";
+import type { Uuid } from "@concordat/crdt";
+import { openReplica, type Replica, SILENT_LOG } from "@concordat/replica";
+import { lmdbStorage } from "@concordat/storage-lmdb";
+import { addFormerWriters } from "./former-writers.js";
+import { type TrafficSample, watchTraffic } from "./traffic.js";
+
+/* The hub of the fleet benchmark: a full node on LMDB, in a process of its own. */
+
+const PRODUCTS = 100;
+
+const sampleTraffic = watchTraffic();
+let replica: Replica;
+let members: ReplicaMembers;
+let refused = 0;
+
+export const open = async (directory: string, origin: string): Promise<void> => {
+  const warn = (event: string): void => {
+    if (event === "connection_refused") refused += 1;
+  };
+  replica = await openReplica({ storage: lmdbStorage(directory) });
+  ({ members } = await serve(replica, { directory, origin, log: { ...SILENT_LOG, warn } }));
+};
+
+/** Creates the shared catalogue, and returns the UUID of one product. */
+export const seed = async (formerWriters: number): Promise<Uuid> => {
+  await replica.transact(async (transaction) => {
+    for (let at = 1; at < PRODUCTS; at += 1)
+      await transaction.create({ area: "all", title: `Product ${at}`, price: at });
+  });
+  // The first invitation founds the cluster.
+  await members.invite();
+  if (formerWriters > 0) await addFormerWriters(replica, formerWriters);
+  return replica.create({ area: "all", title: "Tea", price: 0 });
+};
+
+export const invite = (name: string): Promise<string> => members.invite({ name, reads: ["all", name], writes: [name] });
+
+export const setPrice = async (product: Uuid, price: number): Promise<void> => {
+  await replica.modify(product, { price });
+};
+
+/** Returns the number of sites that this hub pulls from, and is in sync with. */
+export const sitesInSync = (): number =>
+  replica.status().partners.filter(({ connected, state }) => connected && state === "in-sync").length;
+
+export const sample = (): TrafficSample & { readonly processorMs: number; readonly refused: number } => {
+  const { system, user } = process.cpuUsage();
+  return { ...sampleTraffic(), processorMs: (system + user) / 1_000, refused };
+};
+
+/** Returns the resident memory after a garbage collection, in bytes. */
+export const memoryBytes = (): number => {
+  setFlagsFromString("--expose-gc");
+  (runInNewContext("gc") as () => void)();
+  return process.memoryUsage.rss();
+};
+
+/** Ends the process without closing anything, as a crash would. */
+export const crash = (): void => process.exit();

@@ -1,0 +1,50 @@
+import { setTimeout as wait } from "node:timers/promises";
+import { serve } from "@concordat/cluster";
+import type { Uuid } from "@concordat/crdt";
+import { openReplica, type Replica } from "@concordat/replica";
+import { memoryStorage } from "@concordat/storage";
+
+/* The sites of the fleet benchmark. Up to a few hundred share one process. They keep their data in memory, but each has its own keys and connections. */
+
+const PATIENCE = { timeoutMs: 300_000 };
+
+const shops = new Map<string, Replica>();
+
+/** Starts a shop. Without a token, its directory must have been prepared by `enrolSites`. */
+export const startShop = async (name: string, directory: string, token?: string): Promise<void> => {
+  const replica = await openReplica({ storage: memoryStorage() });
+  shops.set(name, replica);
+  const { members } = await serve(replica, { directory });
+  if (token !== undefined) await members.join(token);
+  await until(replica, `${name} has no copy.`, async () => replica.status().site !== undefined);
+};
+
+/** Creates an order in each of the named shops, and resolves when the hub has them all. */
+export const sell = async (names: readonly string[]): Promise<void> => {
+  await Promise.all(
+    names.map(async (name) => {
+      const replica = shops.get(name) as Replica;
+      await replica.create({ product: "Tea", quantity: 1 });
+      const { kind } = await replica.waitUntilSent(PATIENCE);
+      if (kind !== "sent") throw new Error(`The order of ${name} has not reached the hub.`);
+    }),
+  );
+};
+
+/** Resolves when every shop shows the price. It polls, because `waitFor` would end the shops' rest. */
+export const showPrice = async (product: Uuid, price: number): Promise<void> => {
+  for (const [name, replica] of shops)
+    await until(
+      replica,
+      `The new price has not reached ${name}.`,
+      async () => (await replica.get(product))?.attributes.price === price,
+    );
+};
+
+const until = async (replica: Replica, problem: string, isSo: () => Promise<boolean>): Promise<void> => {
+  const deadline = Date.now() + PATIENCE.timeoutMs;
+  while (!(await isSo())) {
+    if (Date.now() > deadline) throw new Error(`${problem} ${JSON.stringify(replica.status().partners)}`);
+    await wait(20);
+  }
+};
