@@ -6,7 +6,7 @@ import type { ReplicaHandle } from "./replica-handle.js";
  * server can make one for each request. Code that has only the view can append to the actor, with the option `by` or
  * with another `actingAs`, but cannot replace it.
  *
- * @throws ReplicaError `invalid_argument` unless `actor` has 1 to 200 characters and no control characters.
+ * @throws ReplicaError `invalid_argument` unless `actor` has 1 to 500 characters and no control characters.
  *
  * @example
  * ```ts

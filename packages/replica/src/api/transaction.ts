@@ -113,7 +113,7 @@ export interface ModifyOptions extends WriteOptions {
 export interface TransactOptions {
   /**
    * Says who makes the transaction, for the history. It is appended to the actor, so `by: "ann"` is recorded as
-   * `app ann`. It may have up to 200 characters, and no control characters.
+   * `app ann`. It may have up to 500 characters, and no control characters.
    */
   readonly by?: string | undefined;
 }

@@ -1,12 +1,5 @@
 import { type EntryState, UUID_BYTES, uuidToBytes } from "@concordat/crdt";
-import {
-  compareKeys,
-  type KeyRange,
-  type Operation,
-  type Page,
-  type PageLimits,
-  type Snapshot,
-} from "@concordat/storage";
+import { compareKeys, type KeyRange, type Operation, type Snapshot } from "@concordat/storage";
 import type { Totals } from "../api/replica-status.js";
 import { isHistoryRecord, parseHistoryRecord } from "./history-record.js";
 import { entryKey, MENTIONS, mentionKey, numberBytes, numbersOf } from "./key-space.js";
@@ -79,25 +72,33 @@ export const readHistoryTotals = async (
  * Wraps `snapshot` so that scans of the entries jump over the records. It returns `snapshot` itself if there are no
  * records, or if ordinary entries lie among them.
  */
-export const withoutRecords = (history: HistoryTotals | undefined, snapshot: Snapshot): Snapshot =>
-  history && history.records > 0 && history.others === 0
-    ? {
-        getMany: (keys) => snapshot.getMany(keys),
-        scan: (range, limits) => pageAroundRecords(snapshot, range, limits),
-        close: () => snapshot.close(),
-      }
-    : snapshot;
+export const withoutRecords = (history: HistoryTotals | undefined, snapshot: Snapshot): Snapshot => {
+  if (history === undefined || history.records === 0 || history.others > 0) return snapshot;
+  const visit = snapshot.visit?.bind(snapshot);
+  return {
+    getMany: (keys) => snapshot.getMany(keys),
+    scan: async (range, limits) => {
+      const [first, second] = aroundRecords(range);
+      const page = await snapshot.scan(first, limits);
+      if (second === undefined || page.more) return page;
+      if (page.rows.length === 0) return snapshot.scan(second, limits);
+      return { rows: page.rows, more: (await firstRowOf(snapshot, second)) !== undefined };
+    },
+    ...(visit && {
+      visit: async (range, options, use) => {
+        const [first, second] = aroundRecords(range);
+        return (await visit(first, options, use)) ?? (second && visit(second, options, use));
+      },
+    }),
+    close: () => snapshot.close(),
+  };
+};
 
-const pageAroundRecords = async (snapshot: Snapshot, range: KeyRange, limits: PageLimits): Promise<Page> => {
+/** Splits a range into its parts before and after the records, in the order in which a scan reads them. */
+const aroundRecords = (range: KeyRange): readonly [KeyRange, KeyRange?] => {
   const { from, to } = range;
-  const isApart = compareKeys(from, RECORD_RANGE.to) >= 0 || (to && compareKeys(to, RECORD_RANGE.from) <= 0);
-  if (isApart) return snapshot.scan(range, limits);
-  const [below, above] = [
-    { ...range, to: RECORD_RANGE.from },
-    { ...range, from: RECORD_RANGE.to },
-  ];
-  const [first, second] = range.reverse ? [above, below] : [below, above];
-  const page = await snapshot.scan(first, limits);
-  if (page.rows.length === 0) return snapshot.scan(second, limits);
-  return page.more ? page : { rows: page.rows, more: (await firstRowOf(snapshot, second)) !== undefined };
+  if (compareKeys(from, RECORD_RANGE.to) >= 0 || (to && compareKeys(to, RECORD_RANGE.from) <= 0)) return [range];
+  const below = { ...range, to: RECORD_RANGE.from };
+  const above = { ...range, from: RECORD_RANGE.to };
+  return range.reverse ? [above, below] : [below, above];
 };

@@ -3,6 +3,7 @@ import {
   type ChangeId,
   causalChangesOf,
   compareChangeIds,
+  deletedAtOf,
   type EntryState,
   isKnownTo,
   isUnseen,
@@ -52,7 +53,7 @@ export const countedChanges = (changes: readonly LoggedChange[], entry: Held, se
       ? content === undefined || wasInArea(record, record.area, content.shown, isAmbiguous ? [] : ofFullNodes)
       : !isAmbiguous,
   );
-  const isLost = lostTest(entry);
+  const isLost = lostTest(entry, counted);
   return withCorrectedTimes(counted).map((change) =>
     isLost(change.record.changeId) ? { ...change, counts: [] } : change,
   );
@@ -92,13 +93,20 @@ const wasInArea = (
   );
 };
 
-/** Returns a test for the changes that lost to an earlier deletion, and that the entry did not get when it returned. */
-const lostTest = ({ creations, content }: Held): ((changeId: ChangeId) => boolean) => {
-  const former = creations.flatMap((one) =>
-    one.kind === "tombstone" && !content?.creations.includes(one) && lostUpdates(one)
-      ? [{ deletions: versionsOf(one.deletion), newest: newestChangesByServer(one) }]
-      : [],
-  );
+/**
+ * Returns a test for the changes that lost to an earlier deletion, and that the entry did not get when it returned. A
+ * revert or a conflict resolution repeats the deletion over the updates that it brings back, so only the others are left.
+ */
+const lostTest = (
+  { creations, content }: Held,
+  changes: readonly LoggedChange[],
+): ((changeId: ChangeId) => boolean) => {
+  const former = creations.flatMap((one) => {
+    if (one.kind !== "tombstone" || content?.creations.includes(one) || !lostUpdates(one)) return [];
+    const next = changes.find((change) => change.action === "returned" && microsOf(change) >= deletedAtOf(one).ts);
+    const isCopied = next !== undefined && (isRevert(next) || next.record.resolvesConflict);
+    return isCopied ? [{ deletions: versionsOf(one.deletion), newest: newestChangesByServer(one) }] : [];
+  });
   return (changeId) =>
     former.some(
       ({ deletions, newest }) =>

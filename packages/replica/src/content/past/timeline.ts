@@ -127,12 +127,14 @@ const knownValues = <C extends LoggedChange>(
   const last = writes.at(-1);
   // The value has been removed without a record, and the purge has dropped the trace of that removal.
   if (held.length === 0 && last?.row.after) add({ micros: microsOf(last.change) + 1, value: undefined });
-  const reverts = writes.filter(({ change }) => isRevert(change));
-  for (const { row } of reverts) add({ micros: row.originMicros, value: row.after });
-  for (const { beforeMicros: micros, before: value } of writes.map(({ row }) => row)) {
-    const isPassedOver = micros < oldestMicros && reverts.some(({ row }) => row.originMicros < micros);
-    add({ micros, value, isPermanentlyUndone: isPassedOver });
-  }
+  const reverts = writes.filter(({ change }) => isRevert(change)).map(({ row }) => row);
+  // The last revert that went back beyond the oldest record shows which of the values from that time were undone.
+  const restoredMicros =
+    reverts.findLast(({ originMicros }) => originMicros < oldestMicros)?.originMicros ?? oldestMicros;
+  const addEarlier = (micros: number, value: ValueBytes | undefined): void =>
+    add({ micros, value, isPermanentlyUndone: restoredMicros < micros && micros < oldestMicros });
+  for (const { originMicros, after } of reverts) addEarlier(originMicros, after);
+  for (const { row } of writes) addEarlier(row.beforeMicros, row.before);
   return [...values.values()].flat();
 };
 

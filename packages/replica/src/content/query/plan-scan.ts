@@ -47,7 +47,7 @@ export const planScan = async (
   if (first === undefined) return { way: undefined, isCovered: false };
   const members = query.of && membersKey(index, query.of);
   const inKind = members ? await countIn(snapshot, [members]) : Number.POSITIVE_INFINITY;
-  const fullCost = Math.min(COST.scanned * database.storedEntries, COST.fetched * inKind);
+  const fullCost = Math.min(COST.scanned * database.scannedEntries, COST.fetched * inKind);
   return (await cheapestOf(snapshot, plans, Math.max(fullCost, FIRST_BUDGET))) ?? { way: undefined, isCovered: false };
 };
 

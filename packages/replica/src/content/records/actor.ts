@@ -3,7 +3,7 @@ import { ReplicaError } from "../../api/replica-error.js";
 /** The actor of the writes that an application makes without naming one. */
 export const APPLICATION = "app";
 
-const CHARACTERS_MAX = 200;
+const CHARACTERS_MAX = 500;
 
 /** Matches control characters, which could forge lines in a terminal, and unpaired surrogates. */
 const UNPRINTABLE = /[\p{Cc}\p{Cs}]/u;
@@ -32,4 +32,4 @@ export const isActedBy = (actor: string, by: string): boolean => actor === by ||
 
 /** Returns an actor from a record in a form that is safe to print, because a site may have written anything. */
 export const printableActor = (actor: string): string =>
-  actor.slice(0, 10 * CHARACTERS_MAX).replace(new RegExp(UNPRINTABLE, "gu"), "\uFFFD");
+  actor.slice(0, 4 * CHARACTERS_MAX).replace(new RegExp(UNPRINTABLE, "gu"), "\uFFFD");

@@ -1,33 +1,18 @@
-import {
-  APART,
-  causalChangesOf,
-  type EntryState,
-  type NamedKind,
-  sameValue,
-  type ValueBytes,
-  versionsOf,
-} from "@concordat/crdt";
+import { sameValue, type ValueBytes } from "@concordat/crdt";
 import type { ClientCount } from "../../api/entry.js";
 import type { SkippedEntry } from "../../api/history.js";
 import { recordUuidAt } from "../../database/record-uuid.js";
-import { FOLLOWS } from "../../schema/constraint/retimed-value.js";
 import { countedRowsOf } from "../../schema/kind/client-counts.js";
-import { isRevert, type LoggedChange, microsOf } from "../past/counted-changes.js";
+import { isRevert, microsOf } from "../past/counted-changes.js";
 import type { EntryLog } from "../past/entry-log.js";
 import { type CounterTimeline, type KnownCount, type Timeline, timelineOf, typeOfRow } from "../past/timeline.js";
 import type { AttributeType, EntryContent, Place } from "../records/places.js";
+import { existenceOf, type JudgedChange, recreatedMicros } from "./existence.js";
 
 /*
  * This file decides what a revert does to one entry. It is pure. A revert marks transactions as undone, and gives each
  * place that they wrote its newest value that is not undone. See section 11 of the data model.
  */
-
-/** A recorded change, with the state of its transaction once the revert has marked it. */
-export interface JudgedChange extends LoggedChange {
-  /** Whether this revert undoes the transaction, or puts it in force again. */
-  readonly isSelected: boolean;
-  readonly isUndone: boolean;
-}
 
 /** The value that a place is to have, and when that value was originally written. */
 export interface PlannedPlace extends Place {
@@ -54,32 +39,31 @@ const NOTHING: EntryPlan = { action: "keep", places: [], counts: new Map(), type
 /** @param ignored an attribute to leave alone, such as the area of a child, which follows its parent. */
 export const planEntry = (entry: EntryLog<JudgedChange>, ignored?: string): EntryPlan => {
   const { content } = entry;
-  const own = entry.changes.filter((change) => !isRevert(change));
-  const selected = own.filter(({ isSelected }) => isSelected);
   if (content === undefined) return { ...NOTHING, skip: whole("deleted-since") };
+  const selected = entry.changes.filter((change) => change.isSelected && !isRevert(change));
+  // The records do not count for this entry, for example because it is in another area than the site that wrote them.
   if (selected.length === 0) return entry.rules.isExcluded ? NOTHING : { ...NOTHING, skip: whole("changed-since") };
-  const isLive = content.shown.kind === "live";
-  // Whether the entry exists changes only through a selected creation or deletion, and only in that direction.
-  const ending = selected.findLast((change) => change.action !== "changed" && !bringsEntry(change));
-  const isBroughtBack = selected.some((change) => change.action !== "changed" && bringsEntry(change));
-  const shouldExist = existsInForce(own);
-  if (isLive && ending && !shouldExist && !isWrittenSince(entry, content, ending))
-    return { ...NOTHING, action: "delete" };
-  if (!isLive && !(isBroughtBack && shouldExist && isDeletionRecorded(entry, content)))
-    return ending ? NOTHING : { ...NOTHING, skip: whole("deleted-since") };
+  const existence = existenceOf(entry, content);
+  if (existence === "is deleted") return { ...NOTHING, action: "delete" };
+  if (existence === "stays deleted") return NOTHING;
+  if (existence === "is kept deleted") return { ...NOTHING, skip: whole("deleted-since") };
 
+  const returns = existence === "returns";
+  const floorMicros = recreatedMicros(entry);
   const timeline = timelineOf(entry, content, ({ isSelected }) => isSelected);
-  const { places, superseded } = plannedPlaces(timeline, own, !isLive, ignored);
+  const { places, superseded } = plannedPlaces(timeline, { floorMicros, returns, ignored });
   const counts = new Map<string, readonly ClientCount[]>();
   for (const counter of timeline.counters) {
-    const { totals, isSuperseded } = plannedCounts(counter, content);
+    const { totals, isSuperseded } = plannedCounts(counter, content, floorMicros);
     if (totals.length > 0) counts.set(counter.attribute, totals);
     if (isSuperseded) superseded.add(counter.attribute);
   }
-  const stays = isLive && ending !== undefined && !(isBroughtBack && shouldExist);
-  const skip = stays ? whole("changed-since") : (some("changed-since", superseded) ?? unrevertible(timeline, selected));
+  const skip =
+    existence === "is kept live"
+      ? whole("changed-since")
+      : (some("changed-since", superseded) ?? unrevertible(timeline, selected));
   const isChanged = counts.size > 0 || places.some(({ isDifferent }) => isDifferent);
-  return { action: isLive ? (isChanged ? "change" : "keep") : "return", places, counts, types: timeline.types, skip };
+  return { action: returns ? "return" : isChanged ? "change" : "keep", places, counts, types: timeline.types, skip };
 };
 
 const whole = (reason: Skip["reason"]): Skip => ({ reason, attributes: [] });
@@ -87,70 +71,25 @@ const whole = (reason: Skip["reason"]): Skip => ({ reason, attributes: [] });
 const some = (reason: Skip["reason"], attributes: ReadonlySet<string>): Skip | undefined =>
   attributes.size === 0 ? undefined : { reason, attributes: [...attributes].sort() };
 
-/** A creation that is in force brings the entry, and so does a deletion that is undone. */
-const bringsEntry = ({ action, isUndone }: JudgedChange): boolean => (action === "deleted") === isUndone;
+interface PlaceScope {
+  /** Values from before this time do not count. */
+  readonly floorMicros: number;
+  readonly returns: boolean;
+  readonly ignored: string | undefined;
+}
 
-/** Returns whether the entry exists after the creations and deletions that are in force. */
-const existsInForce = (own: readonly JudgedChange[]): boolean => {
-  const events = own.filter(({ action }) => action !== "changed");
-  const last = events.findLast(({ isUndone }) => !isUndone);
-  return last ? last.action !== "deleted" : events[0]?.action === "deleted";
-};
-
-/** A deletion without a record is never undone. */
-const isDeletionRecorded = ({ changes }: EntryLog, { shown }: EntryContent): boolean => {
-  const recorded = new Set(changes.map(microsOf));
-  return shown.kind === "tombstone" && versionsOf(shown.deletion).every(({ changeId }) => recorded.has(changeId.ts));
-};
-
-/** Returns whether deleting the entry would lose a write that came after its creation, or after its last return. */
-const isWrittenSince = (
-  { changes }: EntryLog<JudgedChange>,
-  { creations, shown }: EntryContent,
-  ending: JudgedChange,
-) => {
-  const sinceMicros = ending.action === "deleted" ? shown.createdAt.ts : microsOf(ending);
-  if (changes.some((change) => !isRevert(change) && !change.isUndone && microsOf(change) > sinceMicros)) return true;
-  const recorded = new Set(changes.map(microsOf));
-  return creations.some((creation) => {
-    const automatic = automaticMoves(creation);
-    const isUnrecorded = (ts: number): boolean => ts > sinceMicros && !recorded.has(ts) && !automatic.has(ts);
-    return (
-      !recorded.has(creation.createdAt.ts) ||
-      [...causalChangesOf(creation)].some(({ changeId }) => isUnrecorded(changeId.ts))
-    );
-  });
-};
-
-const AREA_NOTES: readonly NamedKind[] = [FOLLOWS, APART];
-
-/** Returns the times at which a full node has written the area on its own. Those writes are nobody's work. */
-const automaticMoves = ({ attributes }: EntryState): ReadonlySet<number> => {
-  const notes = [...attributes.values()].flatMap(({ named }) => AREA_NOTES.flatMap((kind) => named?.get(kind) ?? []));
-  return new Set(notes.flatMap(versionsOf).map(({ changeId }) => changeId.ts));
-};
-
-const plannedPlaces = (
-  timeline: Timeline<JudgedChange>,
-  own: readonly JudgedChange[],
-  returns: boolean,
-  ignored: string | undefined,
-) => {
-  // Whoever creates an entry again gives all of its values, so older values must not come back.
-  const recreation = own.findLast(({ action, isUndone }) => action === "returned" && !isUndone);
-  const floorMicros = recreation ? microsOf(recreation) : 0;
+const plannedPlaces = (timeline: Timeline<JudgedChange>, { floorMicros, returns, ignored }: PlaceScope) => {
   const places: PlannedPlace[] = [];
   const superseded = new Set<string>();
   for (const { attribute, type, part, current, values } of timeline.places) {
     const newestSelected = values.find(({ change }) => change?.isSelected && !isRevert(change));
-    if (attribute === ignored || (!returns && newestSelected === undefined)) continue;
+    if (attribute === ignored || type === "custom" || (!returns && newestSelected === undefined)) continue;
     // What a revert wrote is no value of its own, because it only repeats an earlier one.
     const { micros: originMicros = floorMicros, value = undefined } =
       values.find(
         ({ change, isPermanentlyUndone, micros }) =>
           micros >= floorMicros && !isPermanentlyUndone && !(change && (change.isUndone || isRevert(change))),
       ) ?? {};
-    if (type === "custom") continue;
     if (newestSelected && originMicros > newestSelected.micros) superseded.add(attribute);
     places.push({ attribute, type, part, value, originMicros, isDifferent: !sameValue(current, value) });
   }
@@ -161,7 +100,11 @@ const plannedPlaces = (
  * Takes counts back, or adds them again. Each such step is sent as the total of a client whose name consists of the
  * count and the number of the step, so it counts once however many nodes send it.
  */
-const plannedCounts = ({ attribute, counts }: CounterTimeline<JudgedChange>, { attributes }: EntryContent) => {
+const plannedCounts = (
+  { attribute, counts }: CounterTimeline<JudgedChange>,
+  { attributes }: EntryContent,
+  floorMicros: number,
+) => {
   const ofReverts = new Set(
     counts.flatMap(({ changes, client }) => (client && changes.some(isRevert) ? client.by : [])),
   );
@@ -170,7 +113,7 @@ const plannedCounts = ({ attribute, counts }: CounterTimeline<JudgedChange>, { a
   const assignedMicros = own.reduce(
     (latest, { changes: [change], isAssignment }) =>
       isAssignment && !change.isUndone ? Math.max(latest, microsOf(change)) : latest,
-    0,
+    floorMicros,
   );
   const totals: ClientCount[] = [];
   let isSuperseded = false;

@@ -12,7 +12,8 @@ import { currentIn } from "../write/family-writes.js";
 import { parentOf } from "../write/parents.js";
 import { rejectedEntries } from "../write/stage-transaction.js";
 import { plannedState } from "./apply-plan.js";
-import { type EntryPlan, type JudgedChange, planEntry, type Skip } from "./plan-entry.js";
+import type { JudgedChange } from "./existence.js";
+import { type EntryPlan, planEntry, type Skip } from "./plan-entry.js";
 
 export interface StepOutcome {
   /** The entries that were left alone, completely or in part, because of what others have written. */

@@ -1,0 +1,95 @@
+import { APART, causalChangesOfAttribute, deletedAtOf, type NamedKind, versionsOf } from "@concordat/crdt";
+import { FOLLOWS } from "../../schema/constraint/retimed-value.js";
+import { isRevert, type LoggedChange, microsOf } from "../past/counted-changes.js";
+import type { EntryLog } from "../past/entry-log.js";
+import type { EntryContent } from "../records/places.js";
+
+/** A recorded change, with the state of its transaction once the revert has marked it. */
+export interface JudgedChange extends LoggedChange {
+  /** Whether this revert undoes the transaction, or puts it in force again. */
+  readonly isSelected: boolean;
+  readonly isUndone: boolean;
+}
+
+/** What a revert does about the existence of an entry. */
+export type Existence =
+  | "stays live"
+  | "stays deleted"
+  | "is deleted"
+  | "returns"
+  /** The revert would delete the entry, but somebody else has written to it since. */
+  | "is kept live"
+  /** The revert would change the entry or bring it back, but somebody else has deleted it. */
+  | "is kept deleted";
+
+/**
+ * Decides whether an entry exists after a revert. That changes only through a selected creation or deletion, and only in
+ * the direction of that change. The function is pure.
+ */
+export const existenceOf = (entry: EntryLog<JudgedChange>, content: EntryContent): Existence => {
+  const { shown } = content;
+  const recorded = new Set(entry.changes.map(microsOf));
+  const events = entry.changes.filter((change) => !isRevert(change) && change.action !== "changed");
+  const ending = events.findLast((change) => change.isSelected && !bringsEntry(change));
+  const isBrought = events.some((change) => change.isSelected && bringsEntry(change));
+  const last = events.findLast(({ isUndone }) => !isUndone);
+  const lastMicros = last ? microsOf(last) : 0;
+  // A creation without a record is never undone.
+  const hasUnrecordedCreation = entry.creations.some(({ createdAt: { ts } }) => ts > lastMicros && !recorded.has(ts));
+  const existsInForce = hasUnrecordedCreation || (last ? last.action !== "deleted" : events[0]?.action === "deleted");
+  if (shown.kind === "live") {
+    if (ending === undefined || (isBrought && existsInForce)) return "stays live";
+    const sinceMicros = ending.action === "deleted" ? shown.createdAt.ts : microsOf(ending);
+    return existsInForce || isWrittenSince(entry, sinceMicros, recorded) ? "is kept live" : "is deleted";
+  }
+  // Neither is a deletion without a record.
+  const isRevertible = versionsOf(shown.deletion).every(({ changeId }) => recorded.has(changeId.ts));
+  // Later work keeps an entry even if its creation is undone, so that entry returns too.
+  const revival = entry.changes.find((change) => microsOf(change) > lastMicros && isCreation(change));
+  const isNeeded = existsInForce || (revival !== undefined && isWrittenSince(entry, microsOf(revival), recorded));
+  if (isBrought && isRevertible && isNeeded) return "returns";
+  return ending ? "stays deleted" : "is kept deleted";
+};
+
+/**
+ * Returns when somebody last created the entry again after a deletion, or 0. Whoever does that gives all of its values,
+ * so nothing older counts.
+ */
+export const recreatedMicros = ({ changes, creations }: EntryLog<JudgedChange>): number => {
+  const recorded = new Set(changes.map(microsOf));
+  const deletedMicros = Math.min(...creations.flatMap((one) => (one.kind === "tombstone" ? deletedAtOf(one).ts : [])));
+  const unrecorded = creations
+    .map(({ createdAt }) => createdAt.ts)
+    .filter((ts) => ts >= deletedMicros && !recorded.has(ts));
+  const inForce = changes.findLast((change) => change.action === "returned" && !isRevert(change) && !change.isUndone);
+  return Math.max(inForce ? microsOf(inForce) : 0, ...unrecorded);
+};
+
+/** A creation that is in force brings the entry, and so does a deletion that is undone. */
+const bringsEntry = ({ action, isUndone }: JudgedChange): boolean => (action === "deleted") === isUndone;
+
+const isCreation = ({ action }: LoggedChange): boolean => action === "created" || action === "returned";
+
+/** The notes with which a full node writes an area on its own. Those writes are nobody's work. */
+const AREA_NOTES: readonly NamedKind[] = [FOLLOWS, APART];
+
+/** Returns whether the entry has a write after `sinceMicros` that is in force, with or without a record. */
+const isWrittenSince = (
+  { changes, creations }: EntryLog<JudgedChange>,
+  sinceMicros: number,
+  recorded: ReadonlySet<number>,
+): boolean => {
+  if (changes.some((change) => !isRevert(change) && !change.isUndone && microsOf(change) > sinceMicros)) return true;
+  const isUnrecorded = (micros: number): boolean => micros > sinceMicros && !recorded.has(micros);
+  const moved = new Set<string>();
+  for (const [name, state] of creations.flatMap(({ attributes }) => [...attributes])) {
+    const notes = AREA_NOTES.flatMap((kind) => state.named?.get(kind) ?? []).flatMap(versionsOf);
+    if (notes.length > 0) moved.add(name);
+    for (const { changeId } of causalChangesOfAttribute(state))
+      if (isUnrecorded(changeId.ts) && !notes.some((note) => note.changeId.ts === changeId.ts)) return true;
+  }
+  // A write without a record may since have been overwritten by one that is undone.
+  return changes.some(({ places }) =>
+    places.some(({ attribute, beforeMicros }) => isUnrecorded(beforeMicros) && !moved.has(attribute)),
+  );
+};

@@ -1,0 +1,160 @@
+import type { Uuid, Value } from "@concordat/crdt";
+import type { Attributes } from "../index.js";
+
+/** An entry as one flat object, in which each register, set element and map key has its own name. */
+export type FlatEntry = Readonly<Record<string, Value | undefined>>;
+
+export const flatEntry = ({ tags = [], size = {}, stock = 0, ...others }: Attributes): FlatEntry => ({
+  ...others,
+  stock,
+  ...Object.fromEntries((tags as string[]).map((tag) => [`tags.${tag}`, true])),
+  ...Object.fromEntries(Object.entries(size).map(([key, value]) => [`size.${key}`, value])),
+});
+
+export interface ModelTransaction {
+  /** It is `undefined` for a transaction without a record. */
+  readonly id: string | undefined;
+  readonly actor: string;
+  readonly micros: number;
+  isUndone: boolean;
+  /** For a revert, whether it left each of its transactions undone. */
+  readonly turns?: ReadonlyMap<ModelTransaction, boolean>;
+}
+
+export interface ModelWrite {
+  readonly uuid: Uuid;
+  readonly action: "created" | "changed" | "deleted";
+  /** The places that the write changed. `undefined` is a removal. */
+  readonly values: FlatEntry;
+  readonly amount: number;
+  readonly isAssignment: boolean;
+}
+
+interface AppliedWrite extends ModelWrite {
+  readonly of: ModelTransaction;
+  isCounted: boolean;
+}
+
+interface ModelEntry {
+  readonly writes: AppliedWrite[];
+  values: FlatEntry;
+  stock: number;
+  isLive: boolean;
+  /** The times at which a revert has brought the entry back, or somebody has created it. */
+  readonly births: number[];
+}
+
+/** What an entry is to become in a revert. */
+export interface Intention {
+  readonly shown: FlatEntry | undefined;
+  apply(): void;
+}
+
+/**
+ * A plain model of a database with history. It knows every write, applies them in the order of one clock, and reverts
+ * by replaying the writes that are in force. It has no records, no nodes and no merges.
+ */
+export class RevertModel {
+  readonly transactions: ModelTransaction[] = [];
+  readonly #entries = new Map<Uuid, ModelEntry>();
+
+  get uuids(): Uuid[] {
+    return [...this.#entries.keys()];
+  }
+
+  shown(uuid: Uuid): FlatEntry | undefined {
+    const entry = this.#entries.get(uuid);
+    return entry?.isLive ? withStock(entry.values, entry.stock) : undefined;
+  }
+
+  /** Returns the last values of an entry, even if it is deleted. */
+  held(uuid: Uuid): FlatEntry {
+    const entry = this.#entries.get(uuid);
+    return entry ? withStock(entry.values, entry.stock) : { stock: 0 };
+  }
+
+  /** Returns whether an entry is live because its last creation is in force, and not only because of later work. */
+  isLiveInForce(uuid: Uuid): boolean {
+    const entry = this.#entries.get(uuid);
+    return entry?.isLive === true && lastEventOf(entry)?.action === "created";
+  }
+
+  commit(of: ModelTransaction, writes: readonly ModelWrite[]): void {
+    this.transactions.push(of);
+    for (const write of writes) {
+      const entry = this.#entries.get(write.uuid) ?? { writes: [], values: {}, stock: 0, isLive: true, births: [] };
+      this.#entries.set(write.uuid, entry);
+      entry.writes.push({ ...write, of, isCounted: true });
+      entry.values = { ...entry.values, ...write.values };
+      entry.stock += write.amount;
+      if (write.action !== "changed") entry.isLive = write.action === "created";
+      if (write.action === "created") entry.births.push(of.micros);
+    }
+  }
+
+  /** Marks the selected transactions, and returns their new states with what each of their entries is to become. */
+  revert(selected: readonly ModelTransaction[], micros: number) {
+    const turns = new Map<ModelTransaction, boolean>();
+    for (const one of selected.toReversed())
+      for (const [target, isUndone] of one.turns ?? [[one, false]]) turns.set(target, !isUndone);
+    for (const [target, isUndone] of turns) target.isUndone = isUndone;
+    const intentions = new Map<Uuid, Intention>();
+    for (const [uuid, entry] of this.#entries) {
+      const meant = entry.writes.filter(({ of }) => turns.has(of));
+      if (meant.length > 0) intentions.set(uuid, intentionFor(entry, meant, micros));
+    }
+    return { turns, intentions };
+  }
+}
+
+const withStock = (values: FlatEntry, stock: number): FlatEntry => ({
+  ...Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined)),
+  stock,
+});
+
+const lastEventOf = ({ writes }: ModelEntry): AppliedWrite | undefined =>
+  writes.findLast(({ action, of }) => action !== "changed" && !of.isUndone);
+
+const intentionFor = (entry: ModelEntry, meant: readonly AppliedWrite[], micros: number): Intention => {
+  const isLive = existsAfter(entry, meant);
+  if (!isLive) return { shown: undefined, apply: () => Object.assign(entry, { isLive }) };
+  const { writes } = entry;
+  let replayed: FlatEntry = {};
+  for (const [index, { action, of, values }] of writes.entries())
+    if (index === 0 || !of.isUndone) replayed = { ...(action === "created" ? {} : replayed), ...values };
+  const written = meant.filter((write) => write !== writes[0]).flatMap(({ values }) => Object.keys(values));
+  const values = entry.isLive
+    ? { ...entry.values, ...Object.fromEntries(written.map((name) => [name, replayed[name]])) }
+    : replayed;
+  const turned = writes.filter(
+    (write, index) =>
+      index > 0 &&
+      write.isCounted === write.of.isUndone &&
+      !writes.slice(index + 1).some(({ isAssignment, of }) => isAssignment && !of.isUndone),
+  );
+  const stock = turned.reduce((sum, { amount, isCounted }) => sum + (isCounted ? -amount : amount), entry.stock);
+  return {
+    shown: withStock(values, stock),
+    apply: () => {
+      if (!entry.isLive) entry.births.push(micros);
+      for (const write of turned) write.isCounted = !write.isCounted;
+      Object.assign(entry, { isLive, values, stock });
+    },
+  };
+};
+
+const existsAfter = (entry: ModelEntry, meant: readonly AppliedWrite[]): boolean => {
+  const last = lastEventOf(entry);
+  const isWrittenSince = (micros = Number.POSITIVE_INFINITY): boolean =>
+    entry.writes.some(({ of }) => !of.isUndone && of.micros > micros);
+  if (entry.isLive) {
+    const ending = meant.findLast(({ action, of }) => action === (of.isUndone ? "created" : "deleted"));
+    if (ending === undefined || last?.action === "created") return true;
+    return isWrittenSince(ending.action === "created" ? ending.of.micros : entry.births.at(-1));
+  }
+  const isBrought = meant.some(({ action, of }) => action === (of.isUndone ? "deleted" : "created"));
+  return (
+    isBrought &&
+    (last?.action === "created" || isWrittenSince(entry.births.find((birth) => birth > (last?.of.micros ?? 0))))
+  );
+};
