@@ -372,6 +372,22 @@ describe("records", () => {
     expect([rows.e, rows.m.filter(({ key }) => key[1] === "~".charCodeAt(0))]).toEqual([[], []]);
   });
 
+  it("expire even if no version vector covers them, and together with the deletions that a partner has purged", async () => {
+    const [a, b] = await historyNodes(2);
+    const [erika, other] = (await createEntries(a, 2)) as [Uuid, Uuid];
+    await heal([a, b]);
+    await b.replica.delete(other);
+    // The refresh undoes the deletion, so its record stays without being covered.
+    await refreshFrom(b, a, { localDeletions: "undo", mayDiscard: true });
+    a.clock.advance(1_000);
+    await a.replica.delete(erika);
+    for (const { clock } of [a, b]) clock.micros += 8 * DAY_MS * 1_000;
+    await heal([a, b]);
+    await a.replica.purge();
+    await heal([a, b]);
+    expect([a, b].map(({ replica }) => replica.status().history?.records)).toEqual([0, 0]);
+  });
+
   it("are trimmed to their size limit, oldest first, without waiting for the purge", async () => {
     const [a] = await historyNodes(1, { history: { bytesMax: 2_000 } });
     const tea = await a.replica.create({ price: 0 });

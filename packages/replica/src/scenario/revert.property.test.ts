@@ -231,7 +231,7 @@ class World {
       stock: this.#below(50),
       tags: ["a", "b"].slice(this.#below(3)),
       size: { s: this.#below(9) },
-      ...(this.#below(2) === 0 && { code: this.#below(5) }),
+      ...(this.#below(3) === 0 && { code: this.#below(3) }),
     };
     const uuid = await tx.create(attributes, returning ? { uuid: returning, again: true } : {});
     const { stock, ...values } = {
@@ -270,7 +270,8 @@ class World {
     return this.#pick<AttributeChanges>([
       { price: this.#below(9) },
       { note: this.#pick(["x", "y", undefined]) },
-      { code: this.#pick([0, 1, 2, 3, 4, undefined]) },
+      { code: this.#pick([0, 1, 2, undefined]) },
+      { code: this.#pick([0, 1, 2, undefined]), price: this.#below(9) },
       { similar: this.#pick([...this.#model.uuids, undefined]) },
       { tags: { [this.#pick(["add", "remove"])]: [this.#pick(["a", "b", "c"])] } },
       {
@@ -352,7 +353,7 @@ class World {
 
   /** Returns whether an entry would get a unique value that another one has, or would be deleted under a reference. */
   #isHindered(uuid: Uuid, before: FlatEntry | undefined, { shown }: Intention): boolean {
-    const others = this.#model.uuids.flatMap((other) => (other === uuid ? [] : (this.#model.shown(other) ?? [])));
+    const others = this.#model.uuids.map((other): FlatEntry => (other !== uuid && this.#model.shown(other)) || {});
     if (shown === undefined) return before !== undefined && others.some(({ similar }) => similar === uuid);
     return shown.code !== undefined && shown.code !== before?.code && others.some(({ code }) => code === shown.code);
   }

@@ -82,13 +82,7 @@ export class Purging {
       return { kind: "no-clock-heard" };
     }
     const current = database();
-    const isOld = this.#dueIn(current.state, throughMicros);
-    // A site follows its full node's purges. On its own, it purges only history records, whose purge no vector reveals,
-    // and the markers of erased entries that have left its areas.
-    const isDue: IsDue = current.site
-      ? ({ server, ts }) => server === ELSEWHERE && ts > HANDING_OVER_MICROS && ts <= throughMicros
-      : isOld;
-    const scope = { throughMicros, isDue, isRecordDue: isOld, seen: seenIn(current.state.ruv) };
+    const scope = { throughMicros, isDue: this.#dueIn(current.state, throughMicros), seen: seenIn(current.state.ruv) };
     const entries = await purge(this.context, current, scope, closing);
     await this.#forget(throughMicros, true);
     if (entries > 0)
@@ -118,7 +112,11 @@ export class Purging {
    * gone permanently, so after twice the retention period, it is enough that the version vector covers the tombstone.
    */
   #dueIn({ ruv, uncovered }: DatabaseState, throughMicros: number): IsDue {
-    const { links, live } = this.context;
+    const { database, links, live } = this.context;
+    // A site follows its full node's purges. On its own, it purges only the markers of erased entries that have left
+    // its areas.
+    if (database().site)
+      return ({ server, ts }) => server === ELSEWHERE && ts > HANDING_OVER_MICROS && ts <= throughMicros;
     const seen = seenIn(ruv);
     const anywayMicros = throughMicros - live().changelogMaxAgeMs * 1_000;
     return (change, context) => {

@@ -1,4 +1,4 @@
-import { isUnseen, seenIn, type Uuid } from "@concordat/crdt";
+import type { Uuid } from "@concordat/crdt";
 import { WriteBatch } from "../../content/write/write-batch.js";
 import type { Database } from "../../database/database.js";
 import { isHistoryRecord } from "../../database/history-record.js";
@@ -17,14 +17,13 @@ export const excessOfHistory = ({ rules, state }: Database): number =>
 
 /**
  * Removes the oldest transactions from the history until it fits into its size limit. Each page is a separate commit, so
- * other writers can run in between. A record that the version vector does not cover stays, because it would arrive again.
+ * other writers can run in between.
  */
 export const trimHistory = async (context: PurgeContext, signal: AbortSignal): Promise<void> => {
   let reached: Uint8Array | undefined;
   let removedMicros: number | undefined;
   const trimPage = async (): Promise<boolean> => {
     const database = context.database();
-    const seen = seenIn(database.state.ruv);
     const page = await firstPageOf(database.store, behind(RECORD_RANGE, reached), REPLICA_LIMITS.purgedEntriesMax);
     const removed: Uuid[] = [];
     let excess = excessOfHistory(database);
@@ -33,7 +32,7 @@ export const trimHistory = async (context: PurgeContext, signal: AbortSignal): P
       const { record } = storedEntryOf(value);
       const state = stateOfRecord(database, record);
       reached = key;
-      if (!isHistoryRecord(state) || isUnseen(state.createdAt, seen)) continue;
+      if (!isHistoryRecord(state)) continue;
       // The rest of a transaction goes too, because a revert of half a transaction would look complete.
       if (excess <= 0 && state.createdAt.ts !== removedMicros) {
         hasMore = false;
