@@ -2,10 +2,10 @@ import { type EntryState, UUID_BYTES, uuidToBytes } from "@concordat/crdt";
 import { compareKeys, type KeyRange, type Operation, type Snapshot } from "@concordat/storage";
 import type { Totals } from "../api/replica-status.js";
 import { isHistoryRecord, parseHistoryRecord } from "./history-record.js";
-import { entryKey, MENTIONS, mentionKey, numberBytes, numbersOf } from "./key-space.js";
+import { MENTIONS, mentionKey, numberBytes, numbersOf } from "./key-space.js";
 import { MetaRow } from "./meta.js";
-import { RECORD_RANGE } from "./record-uuid.js";
-import { type Head, partsOf } from "./rows.js";
+import { isInRecordRange, RECORD_RANGE } from "./record-uuid.js";
+import type { Head } from "./rows.js";
 import { firstRowOf } from "./snapshot-reads.js";
 
 /** Counts what is stored in `RECORD_RANGE`. */
@@ -20,10 +20,9 @@ export const NO_HISTORY: HistoryTotals = { records: 0, bytes: 0, others: 0 };
 
 /** Returns the totals after a stored entry is added (1) or removed (-1). */
 export const totalsWith = (totals: HistoryTotals, state: EntryState, bytes: number, sign: 1 | -1): HistoryTotals => {
-  const key = entryKey(state.uuid);
-  if (compareKeys(key, RECORD_RANGE.from) < 0 || compareKeys(key, RECORD_RANGE.to) >= 0) return totals;
-  if (!isHistoryRecord(state)) return { ...totals, others: totals.others + sign };
-  return { ...totals, records: totals.records + sign, bytes: totals.bytes + sign * bytes };
+  const { records, others } = totals;
+  if (isHistoryRecord(state)) return { records: records + sign, bytes: totals.bytes + sign * bytes, others };
+  return isInRecordRange(state.uuid) ? { records, bytes: totals.bytes, others: others + sign } : totals;
 };
 
 export const sumOfHistory = (one: HistoryTotals, other: HistoryTotals): HistoryTotals => ({
@@ -36,9 +35,10 @@ export const sumOfHistory = (one: HistoryTotals, other: HistoryTotals): HistoryT
 export const mentionKeysOf = (state: EntryState): Uint8Array[] => {
   const record = parseHistoryRecord(state);
   if (record === undefined) return [];
-  const own = uuidToBytes(record.uuid);
-  const mentioned = [...partsOf(record.written, UUID_BYTES), ...record.marks.map(({ id }) => uuidToBytes(id))];
-  return mentioned.map((uuid) => mentionKey(uuid, own));
+  const { marks, uuid, written } = record;
+  const keys = marks.map(({ id }) => mentionKey(uuidToBytes(id), 0, uuid));
+  for (let offset = 0; offset < written.length; offset += UUID_BYTES) keys.push(mentionKey(written, offset, uuid));
+  return keys;
 };
 
 /**

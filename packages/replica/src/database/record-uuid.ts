@@ -1,4 +1,4 @@
-import type { ChangeId, Uuid } from "@concordat/crdt";
+import { type ChangeId, UUID_BYTES, type Uuid, uuidFromBytes } from "@concordat/crdt";
 import type { KeyRange } from "@concordat/storage";
 import { entryKey } from "./key-space.js";
 
@@ -12,10 +12,18 @@ const PREFIX = "ffffffff-";
 const RECORD_UUID = /^ffffffff-[01][0-9a-f]{3}-8[0-9a-f]{3}-8[0-9a-f]{3}-[0-9a-f]{12}$/;
 const NUMBER_DIGITS = 8;
 
+/** The bytes of the UUID that is being built. Formatting the time as a string would be several times slower. */
+const scratch = new DataView(new ArrayBuffer(UUID_BYTES));
+const scratchBytes = new Uint8Array(scratch.buffer).fill(0xff);
+
 const uuidAt = (micros: number, number: number): Uuid => {
-  const time = micros.toString(16).padStart(14, "0");
-  const tail = time.slice(10) + number.toString(16).padStart(NUMBER_DIGITS, "0");
-  return `${PREFIX}${time.slice(0, 4)}-8${time.slice(4, 7)}-8${time.slice(7, 10)}-${tail}` as Uuid;
+  const digitsAbove = (bits: number): number => Math.floor(micros / 2 ** bits) % 0x1_0000;
+  scratch.setUint16(4, digitsAbove(40));
+  scratch.setUint16(6, 0x8000 | (digitsAbove(28) & 0xfff));
+  scratch.setUint16(8, 0x8000 | (digitsAbove(16) & 0xfff));
+  scratch.setUint16(10, digitsAbove(0));
+  scratch.setUint32(12, number);
+  return uuidFromBytes<Uuid>(scratchBytes);
 };
 
 const numberOf = (uuid: Uuid): number => Number.parseInt(uuid.slice(-NUMBER_DIGITS), 16);
@@ -32,8 +40,17 @@ export const recordUuidAt = (uuid: Uuid, micros: number): Uuid => uuidAt(micros,
 
 export const isRecordUuid = (uuid: string): boolean => uuid.startsWith(PREFIX) && RECORD_UUID.test(uuid);
 
-export const microsOfRecord = (uuid: Uuid): number =>
-  Number.parseInt(uuid.slice(9, 13) + uuid.slice(15, 18) + uuid.slice(20, 23) + uuid.slice(24, 28), 16);
+/** The positions of the digits of the time. */
+const TIME_DIGITS = [9, 10, 11, 12, 15, 16, 17, 20, 21, 22, 24, 25, 26, 27];
+
+export const microsOfRecord = (uuid: Uuid): number => {
+  let micros = 0;
+  for (const at of TIME_DIGITS) {
+    const code = uuid.charCodeAt(at);
+    micros = micros * 16 + (code <= 0x39 ? code - 0x30 : code - 0x57);
+  }
+  return micros;
+};
 
 /** The earliest UUID that a record from the time `micros` can have. */
 export const firstRecordUuidAt = (micros: number): Uuid => uuidAt(micros, 0);
@@ -44,11 +61,13 @@ export const recordsBetween = (sinceMicros: number, untilMicros: number): KeyRan
   to: entryKey(firstRecordUuidAt(untilMicros + 1)),
 });
 
+const FIRST_UUID = "ffffffff-0000-8000-8000-000000000000" as Uuid;
+const END_UUID = "ffffffff-2000-0000-0000-000000000000" as Uuid;
+
 /** The range of all records. It can also contain ordinary entries, because applications may choose any UUID. */
-export const RECORD_RANGE = {
-  from: entryKey("ffffffff-0000-8000-8000-000000000000" as Uuid),
-  to: entryKey("ffffffff-2000-0000-0000-000000000000" as Uuid),
-} as const;
+export const RECORD_RANGE = { from: entryKey(FIRST_UUID), to: entryKey(END_UUID) } as const;
+
+export const isInRecordRange = (uuid: Uuid): boolean => uuid >= FIRST_UUID && uuid < END_UUID;
 
 /** Returns whether the UUID at `offset` may lie in `RECORD_RANGE`. This check runs for every entry that is written. */
 export const isNearRecords = (bytes: Uint8Array, offset: number): boolean =>

@@ -384,8 +384,9 @@ describe("records", () => {
     for (const { clock } of [a, b]) clock.micros += 8 * DAY_MS * 1_000;
     await heal([a, b]);
     await a.replica.purge();
+    await writeAs(a, "later", (tx) => tx.create({}));
     await heal([a, b]);
-    expect([a, b].map(({ replica }) => replica.status().history?.records)).toEqual([0, 0]);
+    expect([await actorsAt(a), await actorsAt(b)]).toEqual([["app later"], ["app later"]]);
   });
 
   it("are trimmed to their size limit, oldest first, without waiting for the purge", async () => {

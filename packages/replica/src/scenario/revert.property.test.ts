@@ -7,12 +7,14 @@ import {
   type AttributeChanges,
   defineKinds,
   type HistoryFilter,
+  type KindTransaction,
   ReplicaError,
   type RevertOutcome,
   type Transaction,
 } from "../index.js";
 import { reboot } from "../testing/disks.js";
 import { DAY_MS } from "../testing/history-nodes.js";
+import { kindsAt } from "../testing/kinds.js";
 import {
   type FlatEntry,
   flatEntry,
@@ -73,6 +75,8 @@ const reached = new Map<Situation, number>();
 
 const note = (situation: Situation, count = 1): void =>
   void reached.set(situation, (reached.get(situation) ?? 0) + count);
+
+const productsIn = (tx: Transaction) => (tx as KindTransaction<typeof kinds>).kinds.product;
 
 type FullNodes = readonly [hub: TestNode, b: TestNode, c: TestNode];
 
@@ -242,7 +246,7 @@ class World {
   }
 
   async #change(node: TestNode, tx: Transaction, uuid: Uuid): Promise<ModelWrite | undefined> {
-    const attributes = (await tx.get(uuid))?.attributes;
+    const attributes = (await productsIn(tx).get(uuid))?.attributes;
     if (attributes === undefined || (node === this.site && attributes.area !== "shop")) return undefined;
     if (this.#below(7) === 0 && node.replica.status().history?.enabled) {
       await tx.delete(uuid);
@@ -252,7 +256,7 @@ class World {
     await tx.modify(uuid, changes);
     const [{ stock: had, ...before }, { stock: has, ...after }] = [
       flatEntry(attributes),
-      flatEntry((await tx.get(uuid))?.attributes ?? {}),
+      flatEntry((await productsIn(tx).get(uuid))?.attributes ?? {}),
     ];
     const names = Object.keys({ ...before, ...after }).filter((name) => before[name] !== after[name]);
     if (names.length === 0 && had === has) return undefined;
@@ -360,10 +364,10 @@ class World {
 
   async #check(when: string): Promise<void> {
     const expected = new Map(this.#model.uuids.map((uuid) => [uuid, this.#model.shown(uuid)]));
-    for (const { name, replica } of [...this.nodes, this.site])
+    for (const node of [...this.nodes, this.site])
       for (const [uuid, values] of expected) {
-        const entry = await replica.get(uuid);
-        expect(entry && flatEntry(entry.attributes), `${uuid} on ${name} ${when}`).toEqual(values);
+        const entry = await kindsAt<typeof kinds>(node).product.get(uuid);
+        expect(entry && flatEntry(entry.attributes), `${uuid} on ${node.name} ${when}`).toEqual(values);
       }
     this.#moments.push([this.#tick(), expected]);
   }

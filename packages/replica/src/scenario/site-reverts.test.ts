@@ -267,6 +267,14 @@ describe("parents and children", () => {
     expect(await hq.replica.revert({ by: "app import" })).toMatchObject({ deleted: 2, skipped: 0 });
   });
 
+  it("stay if the parent would be deleted under a child that somebody else has added", async () => {
+    const { hq, order } = await family();
+    const added = await hq.replica.create({ kind: "line", order });
+    const outcome = await hq.replica.revert({ by: "app import" });
+    expect(outcome).toMatchObject({ deleted: 1, skippedEntries: [{ uuid: order, reason: "referenced" }] });
+    expect(await shown(hq, added)).toBeDefined();
+  });
+
   it("return together after a cascading deletion", async () => {
     const { hq, hq2, north, sync, order, line } = await family();
     await writeAs(hq, "job", (tx) => tx.delete(order));

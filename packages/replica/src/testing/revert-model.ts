@@ -4,7 +4,7 @@ import type { Attributes } from "../index.js";
 /** An entry as one flat object, in which each register, set element and map key has its own name. */
 export type FlatEntry = Readonly<Record<string, Value | undefined>>;
 
-export const flatEntry = ({ tags = [], size = {}, stock = 0, ...others }: Attributes): FlatEntry => ({
+export const flatEntry = ({ kind: _, tags = [], size = {}, stock = 0, ...others }: Attributes): FlatEntry => ({
   ...others,
   stock,
   ...Object.fromEntries((tags as string[]).map((tag) => [`tags.${tag}`, true])),
@@ -143,18 +143,12 @@ const intentionFor = (entry: ModelEntry, meant: readonly AppliedWrite[], micros:
   };
 };
 
+/** An entry is needed if its last creation is in force, or if it has later work that is. */
 const existsAfter = (entry: ModelEntry, meant: readonly AppliedWrite[]): boolean => {
   const last = lastEventOf(entry);
-  const isWrittenSince = (micros = Number.POSITIVE_INFINITY): boolean =>
-    entry.writes.some(({ of }) => !of.isUndone && of.micros > micros);
-  if (entry.isLive) {
-    const ending = meant.findLast(({ action, of }) => action === (of.isUndone ? "created" : "deleted"));
-    if (ending === undefined || last?.action === "created") return true;
-    return isWrittenSince(ending.action === "created" ? ending.of.micros : entry.births.at(-1));
-  }
-  const isBrought = meant.some(({ action, of }) => action === (of.isUndone ? "deleted" : "created"));
-  return (
-    isBrought &&
-    (last?.action === "created" || isWrittenSince(entry.births.find((birth) => birth > (last?.of.micros ?? 0))))
-  );
+  const birth = entry.births.find((micros) => micros > (last?.of.micros ?? 0)) ?? Number.POSITIVE_INFINITY;
+  const isNeeded = last?.action === "created" || entry.writes.some(({ of }) => !of.isUndone && of.micros > birth);
+  const isAsked = (toExist: boolean): boolean =>
+    meant.some(({ action, of }) => action === (of.isUndone === toExist ? "deleted" : "created"));
+  return entry.isLive ? isNeeded || !isAsked(false) : isNeeded && isAsked(true);
 };

@@ -123,7 +123,7 @@ export class HistoryLog {
 
   /** Yields the records that mention an entry or a transaction, in pages and sorted by UUID. */
   async *recordsMentioning(uuid: Uuid, span = ALL_TIME, rowsMax?: number): AsyncGenerator<readonly HistoryRecord[]> {
-    const keyAt = (micros: number): Uint8Array => mentionKey(uuidToBytes(uuid), uuidToBytes(firstRecordUuidAt(micros)));
+    const keyAt = (micros: number): Uint8Array => mentionKey(uuidToBytes(uuid), 0, firstRecordUuidAt(micros));
     const range = {
       from: keyAt(span.sinceMicros),
       to: keyAt(span.untilMicros + 1),

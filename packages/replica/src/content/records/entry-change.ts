@@ -94,7 +94,9 @@ export const entryChangeOf = (
       const held = old.get(part)?.[0];
       const isSame = held?.changeId.ts === written?.changeId.ts && sameValue(held?.value, written?.value);
       const isForeign = written !== undefined && !isReplaced && !isOwn(written.changeId);
-      if (isSame || isForeign || !(held?.value || written?.value || type === "custom")) continue;
+      // A new creation lacks the removals of the old one, so the record is the only place that remembers them.
+      const isEmpty = !held?.value && !written?.value && type !== "custom" && !isReplaced;
+      if (isSame || isForeign || isEmpty) continue;
       const beforeMicros = held?.changeId.ts ?? 0;
       places.push({ attribute, type, part, before: held?.value, beforeMicros, after: written?.value, originMicros: 0 });
     }

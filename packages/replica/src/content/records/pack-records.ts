@@ -62,7 +62,7 @@ export const packRecords = (
           created: uuidList(created),
           written: uuidList(written),
           pieces,
-          details: details.subarray(pieces * bytesMax),
+          details: pieces === 0 ? details : details.subarray(pieces * bytesMax),
         }),
       );
     }
@@ -93,8 +93,13 @@ const packEntries = (changes: AreaChanges["changes"], mayOmitCreations: boolean,
       for (const rows of [change.places, change.counts]) for (const { attribute } of rows) attributes.add(attribute);
     if (bytes > bytesMax / 3) break;
   }
-  const summary = { created: counts.created + counts.returned, deleted: counts.deleted, attributes: [...attributes] };
-  return { created, written, details: encodeDetails({ ...summary, items }) };
+  const details = encodeDetails({
+    created: counts.created + counts.returned,
+    deleted: counts.deleted,
+    attributes: [...attributes],
+    items,
+  });
+  return { created, written, details };
 };
 
 const uuidList = (uuids: readonly Uuid[]): Uint8Array => {

@@ -47,7 +47,9 @@ export class RecordRules {
     const state = entry?.attributes.get(KIND);
     const named = state && visibleValue(state, merges.get(KIND));
     const kind = named === undefined ? entry && declared.unnamed : typeof named === "string" ? named : undefined;
-    const rules = this.#byKind.get(kind) ?? this.#forKind(kind);
+    const known = this.#byKind.get(kind);
+    if (known) return known;
+    const rules = this.#forKind(kind);
     if (this.#byKind.size < CACHED_KINDS_MAX) this.#byKind.set(kind, rules);
     return rules;
   }

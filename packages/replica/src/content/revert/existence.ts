@@ -37,16 +37,17 @@ export const existenceOf = (entry: EntryLog<JudgedChange>, content: EntryContent
   // A creation without a record is never undone.
   const hasUnrecordedCreation = entry.creations.some(({ createdAt: { ts } }) => ts > lastMicros && !recorded.has(ts));
   const existsInForce = hasUnrecordedCreation || (last ? last.action !== "deleted" : events[0]?.action === "deleted");
-  if (shown.kind === "live") {
-    if (ending === undefined || (isBrought && existsInForce)) return "stays live";
-    const sinceMicros = ending.action === "deleted" ? shown.createdAt.ts : microsOf(ending);
-    return existsInForce || isWrittenSince(entry, sinceMicros, recorded) ? "is kept live" : "is deleted";
-  }
-  // Neither is a deletion without a record.
-  const isRevertible = versionsOf(shown.deletion).every(({ changeId }) => recorded.has(changeId.ts));
-  // Later work keeps an entry even if its creation is undone, so that entry returns too.
+  // Later work keeps an entry even if its creation is undone.
   const revival = entry.changes.find((change) => microsOf(change) > lastMicros && isCreation(change));
   const isNeeded = existsInForce || (revival !== undefined && isWrittenSince(entry, microsOf(revival), recorded));
+  if (shown.kind === "live") {
+    if (ending === undefined || (isBrought && existsInForce)) return "stays live";
+    // An entry can outlive a deletion without a revival, through a creation that the deleting node did not have.
+    const sinceMicros = ending.action === "deleted" ? shown.createdAt.ts : microsOf(ending);
+    return isNeeded || isWrittenSince(entry, sinceMicros, recorded) ? "is kept live" : "is deleted";
+  }
+  // A deletion without a record is never undone.
+  const isRevertible = versionsOf(shown.deletion).every(({ changeId }) => recorded.has(changeId.ts));
   if (isBrought && isRevertible && isNeeded) return "returns";
   return ending ? "stays deleted" : "is kept deleted";
 };
@@ -79,7 +80,8 @@ const isWrittenSince = (
   sinceMicros: number,
   recorded: ReadonlySet<number>,
 ): boolean => {
-  if (changes.some((change) => !isRevert(change) && !change.isUndone && microsOf(change) > sinceMicros)) return true;
+  const work = changes.filter((change) => !isRevert(change) && !change.isUndone && change.action !== "deleted");
+  if (work.some((change) => microsOf(change) > sinceMicros)) return true;
   const isUnrecorded = (micros: number): boolean => micros > sinceMicros && !recorded.has(micros);
   const moved = new Set<string>();
   for (const [name, state] of creations.flatMap(({ attributes }) => [...attributes])) {

@@ -111,7 +111,19 @@ const obstaclesTo = async (
   transaction: EntryTransaction,
   writes: ReadonlyMap<Uuid, EntryWrite>,
 ): Promise<SkippedEntry[]> => {
-  const { creations, takenOver, written } = transaction;
+  putWrites(transaction, writes);
+  const rejected = [...(await rejectedEntries(transaction))].filter(([uuid]) => writes.has(uuid));
+  // References come second, because the reference of a rejected entry must not keep its target.
+  if (rejected.length > 0) return rejected.map(([uuid, error]) => rejectedEntry(uuid, error));
+  // The validation has added cascading deletions, which would hide the references of children.
+  putWrites(transaction, writes);
+  return referencedDeletions(transaction);
+};
+
+const putWrites = (
+  { creations, takenOver, written }: EntryTransaction,
+  writes: ReadonlyMap<Uuid, EntryWrite>,
+): void => {
   written.clear();
   creations.clear();
   for (const [uuid, { plan, state, settled }] of writes) {
@@ -119,9 +131,6 @@ const obstaclesTo = async (
     for (const creation of settled) creations.set(creation.uuid, creation);
     if (plan.action === "return") takenOver.add(uuid);
   }
-  const referenced = await referencedDeletions(transaction);
-  if (referenced.length > 0) return referenced;
-  return [...(await rejectedEntries(transaction))].map(([uuid, error]) => rejectedEntry(uuid, error));
 };
 
 /** Returns the entries that the transaction deletes although an entry that stays refers to them. */

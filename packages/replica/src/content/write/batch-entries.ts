@@ -57,7 +57,10 @@ export class BatchEntries {
 
   /** Returns all creations of a UUID, which must be loaded. */
   creationsOf(name: Uuid): EntryState[] {
-    return this.placesOf(name).flatMap((uuid) => this.current(uuid) ?? []);
+    if (this.later.has(name)) return this.placesOf(name).flatMap((uuid) => this.current(uuid) ?? []);
+    // Every write comes here, and `flatMap` is slow.
+    const only = this.current(name);
+    return only ? [only] : [];
   }
 
   /** Returns the UUIDs under which the creations of a loaded UUID are stored. */

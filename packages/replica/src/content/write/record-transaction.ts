@@ -24,8 +24,10 @@ export const recordsOf = async (transaction: EntryTransaction): Promise<Tombston
   const { site, state } = batch.database;
   const areas = new Map<string | undefined, AreaChanges>();
   const inArea = (name: string | undefined): AreaChanges => {
+    const known = areas.get(name);
+    if (known) return known;
     const area = site && name !== undefined ? { attribute: site.rights.attribute, name } : undefined;
-    const changes = areas.get(name) ?? { area, changes: [], marks: [] };
+    const changes: AreaChanges = { area, changes: [], marks: [] };
     areas.set(name, changes);
     return changes;
   };
