@@ -372,12 +372,11 @@ describe("records", () => {
     expect([rows.e, rows.m.filter(({ key }) => key[1] === "~".charCodeAt(0))]).toEqual([[], []]);
   });
 
-  it("expire even if no version vector covers them, and together with the deletions that a partner has purged", async () => {
+  it("expire together with the deletions that a partner has purged, even after a refresh has undone a deletion", async () => {
     const [a, b] = await historyNodes(2);
     const [erika, other] = (await createEntries(a, 2)) as [Uuid, Uuid];
     await heal([a, b]);
     await b.replica.delete(other);
-    // The refresh undoes the deletion, so its record stays without being covered.
     await refreshFrom(b, a, { localDeletions: "undo", mayDiscard: true });
     a.clock.advance(1_000);
     await a.replica.delete(erika);
