@@ -40,7 +40,7 @@ export async function* pagesOf(snapshot: Pick<Snapshot, "scan">, range: KeyRange
  * @returns the key of the last row that `use` received, or `undefined` if the range has no more rows.
  */
 export const visitPage = async (
-  snapshot: Snapshot,
+  snapshot: Pick<Snapshot, "scan" | "visit">,
   range: KeyRange,
   rowsMax: number,
   use: UseRow,

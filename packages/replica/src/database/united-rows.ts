@@ -22,7 +22,7 @@ import {
   uuidAtEnd,
 } from "./key-space.js";
 import { NOT_IN_FEED, storedEntryOf, uuidsIn } from "./rows.js";
-import { withSnapshot } from "./snapshot-reads.js";
+import { visitPage, withSnapshot } from "./snapshot-reads.js";
 
 /** The row of a UUID that was created more than once. */
 export interface UnitedRow {
@@ -72,13 +72,16 @@ export const withShown = <T>(database: Uniting, read: (shown: Snapshot) => Promi
 /** Wraps `stored` so that reads and scans return the combined entry of each UUID, and scans skip the history records. */
 export const shownIn = (database: Uniting, stored: Snapshot): Snapshot => {
   const snapshot = withoutRecords(database.state.history, stored);
-  return database.hasUnited
-    ? {
-        getMany: (keys) => shownMany(snapshot, keys),
-        scan: (range, limits) => shownPage(snapshot, range, limits),
-        close: () => snapshot.close(),
-      }
-    : snapshot;
+  if (!database.hasUnited) return snapshot;
+  const scan: Snapshot["scan"] = (range, limits) => shownPage(snapshot, range, limits);
+  return {
+    getMany: (keys) => shownMany(snapshot, keys),
+    scan,
+    // Only the rows of entries have to be combined, so the store can still lend those of an index.
+    visit: (range, { rowsMax, keysOnly }, use) =>
+      visitPage(range.from[0] === SPACES.entry.byte ? { scan } : snapshot, range, rowsMax, use, keysOnly),
+    close: () => snapshot.close(),
+  };
 };
 
 const shownPage = async (snapshot: Snapshot, range: KeyRange, limits: PageLimits): Promise<Page> => {

@@ -279,31 +279,37 @@ test("a schema error names the path of the value", async () => {
   await expect(customer.create({ address: wrong })).rejects.toThrow("lines.0.postcode: ");
 });
 
-test("a search finds each match once across many pages, including matches in dates", async () => {
-  const kinds = defineKinds({ note: { text: { type: "string" }, at: { type: "date" }, owner: { type: "uuid" } } });
-  const replica = await openReplica({ storage: memoryStorage(), kinds });
-  const { note } = replica.kinds;
-  const expected: string[] = [];
-  await replica.transact(async (tx) => {
-    for (let at = 0; at < 2_500; at += 1) {
-      const isRare = at % 500 === 7;
-      const uuid = await tx.kinds.note.create({ text: isRare ? "Zeppelin" : "plane", at: new Date(isRare ? 1e12 : 0) });
-      if (isRare) expected.push(uuid);
+test.each([false, true])(
+  "a search finds each match once across many pages, also in dates (history: %s)",
+  async (enabled) => {
+    const kinds = defineKinds({ note: { text: { type: "string" }, at: { type: "date" }, owner: { type: "uuid" } } });
+    const replica = await openReplica({ storage: memoryStorage(), kinds, history: { enabled } });
+    const { note } = replica.kinds;
+    const expected: string[] = [];
+    await replica.transact(async (tx) => {
+      for (let at = 0; at < 2_500; at += 1) {
+        const isRare = at % 500 === 7;
+        const uuid = await tx.kinds.note.create({
+          text: isRare ? "Zeppelin" : "plane",
+          at: new Date(isRare ? 1e12 : 0),
+        });
+        if (isRare) expected.push(uuid);
+      }
+    });
+    expected.sort();
+    for (const search of ["zeppelin", "2001-09-09T01"]) {
+      expect((await note.totals({ search }))[0]?.count).toBe(5);
+      for (const options of [{}, { limit: 2 }, { limit: 1, reverse: true }]) {
+        const found: string[] = [];
+        let after: string | undefined;
+        do {
+          const page = await note.query({ search, after, ...options });
+          found.push(...page.entries.map(({ uuid }) => uuid));
+          after = page.next;
+        } while (after !== undefined);
+        expect(options.reverse ? found.reverse() : found).toEqual(expected);
+      }
     }
-  });
-  expected.sort();
-  for (const search of ["zeppelin", "2001-09-09T01"]) {
-    expect((await note.totals({ search }))[0]?.count).toBe(5);
-    for (const options of [{}, { limit: 2 }, { limit: 1, reverse: true }]) {
-      const found: string[] = [];
-      let after: string | undefined;
-      do {
-        const page = await note.query({ search, after, ...options });
-        found.push(...page.entries.map(({ uuid }) => uuid));
-        after = page.next;
-      } while (after !== undefined);
-      expect(options.reverse ? found.reverse() : found).toEqual(expected);
-    }
-  }
-  await replica.close();
-});
+    await replica.close();
+  },
+);
