@@ -18,6 +18,7 @@ const SCHEMA: Readonly<Record<string, readonly string[]>> = {
   "product.tags": ["type=string", "merge=set", "index"],
   "product.stock": ["merge=counter"],
   "order.number": ["type=integer", "uniqueWith=area"],
+  "order.customer": ["type=string"],
   "order.product": ["reference=product", "required"],
   "order.state": ["type=string", "default=paid"],
 };
@@ -26,6 +27,7 @@ const SCHEMA: Readonly<Record<string, readonly string[]>> = {
 export const startDemoCluster = async (names: readonly string[]): Promise<DemoCluster> => {
   const [hq, standby] = [await createNode(), await createNode()];
   await Promise.all([hq.start(), standby.start()]);
+  await hq.json("history", "on");
   const products: string[] = [];
   for (const [index, name] of TEAS.entries())
     products.push(await hq.put({ kind: "product", area: "all", name, price: 9.5 + index }));

@@ -15,6 +15,7 @@ it.runIf(hasChromium)("lets an operator run a day at headquarters with the keybo
   const [hq, shop, apiPort] = await Promise.all([createNode(), createCaller("basel"), freePort()]);
   await hq.editConfig((text) => `bindaddress = "127.0.0.1:${apiPort}"\n${text}`);
   await hq.start();
+  await hq.json("history", "on");
   const tea = await hq.put({ kind: "product", area: "all", sku: "T-1", name: "Assam", price: 13.5 });
   const offer = await hq.put({ kind: "offer", area: "offers", name: "Two for one" });
   const salary = await hq.put({ kind: "salary", area: "office", amount: 5_200 });
@@ -57,6 +58,25 @@ it.runIf(hasChromium)("lets an operator run a day at headquarters with the keybo
   await page.getByRole("region", { name: "Site settings" }).locator(".badge", { hasText: "offers" }).waitFor();
   await shop.start();
   await eventually(() => shop.has(offer), Boolean);
+
+  // Import a price list, see it reach the shop, and revert the import.
+  const priceAtShop = async () => (await shop.entry(tea)).attributes.price;
+  await user.press(sectionLink(page, "Data"));
+  await user.press(page.getByRole("link", { name: /^product/ }).first());
+  await page.getByRole("heading", { level: 1, name: "product" }).waitFor();
+  await user.press(link("Import"));
+  const chooser = page.waitForEvent("filechooser");
+  await user.press(page.getByLabel("File to import"), "Space");
+  const buffer = Buffer.from("sku,name,price\nT-1,Assam,14.9\n");
+  await (await chooser).setFiles({ name: "prices.csv", mimeType: "text/csv", buffer });
+  await user.press(button("Update the existing entries"));
+  await user.press(button("Replace values in 1 entry"));
+  await eventually(priceAtShop, (price) => price === 14.9);
+  await user.press(sectionLink(page, "History"));
+  await user.press(button("Revert… the import of prices.csv"));
+  await user.press(button("Revert and replace values"));
+  await page.getByText("Reverted the import of prices.csv").waitFor();
+  await eventually(priceAtShop, (price) => price === 13.5);
 
   // Make a backup, and download it.
   await user.press(sectionLink(page, "Settings"));

@@ -41,6 +41,7 @@ describe.runIf(hasChromium)("the sections of the web UI", () => {
       ["/nodes/basel", "Site settings"],
       ["/data?kind=product", "Darjeeling"],
       ["/conflicts", "14.9"],
+      ["/history", "Assam"],
       ["/settings/schema", "Refers to product"],
       ["/settings/backups", /^concordat-.*\.backup$/],
       ["/settings/tokens", "prometheus"],
