@@ -82,7 +82,10 @@ it("takes the screenshots for the guide", async () => {
   await shows(`${1_001 + orders.length}`);
   await standby.patch(orders[2] as string, { state: "cancelled" });
   await standby.patch(orders[6] as string, { state: "returned" });
-  await page.getByText(/^changed /).nth(1).waitFor();
+  await page
+    .getByText(/^changed /)
+    .nth(1)
+    .waitFor();
   await take(page, "ui-data");
 
   await disagreeOnPrice(cluster);

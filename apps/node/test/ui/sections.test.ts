@@ -1,9 +1,10 @@
 import { rm } from "node:fs/promises";
+import type { MembersAnswer } from "@concordat/daemon";
 import type { Page } from "playwright-core";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { barriersOn, barriersOnAnyScreen } from "../testing/barriers.js";
 import { hasChromium } from "../testing/chromium.js";
-import { createNode } from "../testing/nodes.js";
+import { createCaller, createNode } from "../testing/nodes.js";
 import { openPage, showNode, showSection } from "../testing/page.js";
 import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 import { startShop } from "../testing/sites.js";
@@ -99,6 +100,42 @@ describe.runIf(hasChromium)("the sections of the web UI", () => {
       await show(page, route, text);
       expect(await actionsOn(page), route).toEqual([]);
     }
+  });
+
+  it("invite a site that needs approval, and change its limits afterwards", async () => {
+    const { hq } = cluster;
+    const [page, shop] = await Promise.all([openPage(hq), createCaller("thun")]);
+    const dialog = page.getByRole("dialog");
+    const click = (name: string) => page.getByRole("button", { name, exact: true }).click();
+    const gives = dialog.getByLabel("Areas that it may move entries to");
+    const member = async () =>
+      (await hq.ask<MembersAnswer>("GET", "/v1/admin/members")).members.find(({ origin }) => origin === "thun");
+    await click("Invite a node…");
+    await dialog.getByRole("textbox", { name: "Name" }).fill("thun");
+    await dialog.getByText("More options").click();
+    await gives.fill("none");
+    await dialog.getByLabel("Report as overdue after").selectOption("1 day");
+    await dialog.getByRole("checkbox", { name: /^Require approval/ }).check();
+    await click("Create invitation");
+    const token = `${await dialog.getByText(/^concordat join cj1_/).textContent()}`.split(" ")[2] ?? "";
+    const joined = shop.run("join", token);
+    await dialog.getByText("thun is waiting for approval").waitFor();
+    await click("Close");
+    await click("Approve… thun");
+    await click("Approve");
+    expect(await joined).toMatchObject({ exitCode: 0 });
+    expect(await member()).toMatchObject({ site: { gives: [] }, contact: { expectEverySeconds: 86_400 } });
+
+    await showNode(page, shop);
+    await click("Change areas…");
+    await gives.fill("");
+    await click("Change areas");
+    await page.getByRole("region", { name: "Site settings" }).getByText("Any area").waitFor();
+    await click("Set overdue time…");
+    await dialog.getByLabel("Report as overdue after").selectOption("Never");
+    await click("Save");
+    await page.getByText("After 1 day offline").waitFor({ state: "detached" });
+    expect((await member())?.contact).not.toHaveProperty("expectEverySeconds");
   });
 
   it("offer only what a daemon of version 0.4.0 can do", async () => {

@@ -56,7 +56,7 @@ const RevokeButton = ({ id, name = id }: InvitationJson) => {
   const { daemon, suffix } = useShell();
   return (
     <ActionButton
-      isSmall
+      variant="quiet"
       label="Revoke…"
       about={name}
       title={`Revoke the invitation ${name}?`}
