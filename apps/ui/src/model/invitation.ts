@@ -1,4 +1,3 @@
-import type { InvitationJson, MembersAnswer } from "@concordat/daemon";
 import { type CommandTwin, command } from "./command-twin.js";
 import { durationMs, NEVER } from "./durations.js";
 import { type AreaChange, type AreaTexts, areaOptions, areasIn } from "./site-areas.js";
@@ -66,12 +65,3 @@ export const inviteTwin = (form: InvitationForm): CommandTwin | undefined => {
 /** Returns the command for the new machine. None of its words needs quoting, so it works in every shell. */
 export const joinCommand = (token: string, form: InvitationForm): string =>
   `concordat join ${token}${isNamed(form) ? "" : " --origin repl://ITS-NAME:8444"}`;
-
-/** Returns the invitations whose node has not become a member yet. */
-export const openInvitations = (
-  invitations: readonly InvitationJson[] = [],
-  members?: MembersAnswer,
-): readonly InvitationJson[] => {
-  const pending = new Set([...(members?.waiting ?? []), ...(members?.approved ?? [])]);
-  return invitations.filter(({ usedBy }) => usedBy === undefined || pending.has(usedBy));
-};

@@ -1,7 +1,7 @@
 import type { InvitationJson } from "@concordat/daemon";
 import { MailOpen } from "lucide-preact";
 import { TWINS } from "../../model/command-twin.js";
-import { labelOf, ROLE_LABELS } from "../../model/node-rows.js";
+import { ROLE_LABELS } from "../../model/node-rows.js";
 import { ActionButton } from "../action-button.js";
 import { Age } from "../age.js";
 import { EmptyState } from "../empty-state.js";
@@ -34,13 +34,7 @@ const COLUMNS: readonly Column<InvitationJson>[] = [
     ),
   },
   { label: "Role", cell: ({ site, readOnly }) => ROLE_LABELS[site ? "site" : readOnly ? "reader" : "full"] },
-  {
-    label: "Status",
-    cell: ({ usedBy, requiresApproval }) => {
-      if (usedBy !== undefined) return `Used by ${labelOf(usedBy)}`;
-      return requiresApproval ? "Unused, needs approval" : "Unused";
-    },
-  },
+  { label: "Approval", cell: ({ requiresApproval }) => (requiresApproval ? "Required" : "Not required") },
   { label: "Expires", cell: ({ expiresAt }) => <Age at={expiresAt} /> },
   {
     label: "Areas",

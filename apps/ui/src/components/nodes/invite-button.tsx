@@ -144,6 +144,8 @@ const Invited = ({ answer, form }: { readonly answer: InviteAnswer; readonly for
   const { invitations, members } = useShell().overview;
   const { id, token, expiresAt, site, entriesWithoutArea = 0 } = answer;
   const usedBy = invitations?.find((one) => one.id === id)?.usedBy;
+  // An invitation counts as used only once its node has been approved.
+  const waiting = members?.waiting.find((name) => answer.requiresApproval && name === (answer.name ?? name));
   return (
     <>
       <p>
@@ -157,12 +159,12 @@ const Invited = ({ answer, form }: { readonly answer: InviteAnswer; readonly for
           No site will receive the {formatEntries(entriesWithoutArea)} without a value in “{site.attribute}”.
         </Callout>
       )}
-      {usedBy === undefined ? (
-        <Callout tone="under-way">Waiting for the node to join. You can close this dialog.</Callout>
-      ) : members?.waiting.includes(usedBy) ? (
-        <Callout tone="warning">{labelOf(usedBy)} is waiting for approval. Close this dialog to approve it.</Callout>
-      ) : (
+      {usedBy !== undefined ? (
         <Callout tone="well">{labelOf(usedBy)} has joined.</Callout>
+      ) : waiting !== undefined ? (
+        <Callout tone="warning">{labelOf(waiting)} is waiting for approval. Close this dialog to approve it.</Callout>
+      ) : (
+        <Callout tone="under-way">Waiting for the node to join. You can close this dialog.</Callout>
       )}
     </>
   );

@@ -1,6 +1,5 @@
 import { Network } from "lucide-preact";
 import { type ClusterRoute, hrefOf } from "../../model/app-route.js";
-import { openInvitations } from "../../model/invitation.js";
 import { isOutboundOnly, labelOf, type NodeRow } from "../../model/node-rows.js";
 import { formatCount } from "../../model/quantity.js";
 import { EmptyState } from "../empty-state.js";
@@ -19,7 +18,7 @@ export interface NodeListPageProps {
 
 export const NodeListPage = ({ rows, route }: NodeListPageProps) => {
   const { overview, can } = useShell();
-  const invitations = openInvitations(overview.invitations, overview.members);
+  const invitations = overview.invitations?.filter(({ usedBy }) => usedBy === undefined) ?? [];
   const tab = (view: typeof route.view, name: string, count: number) => ({
     label: `${name} (${formatCount(count)})`,
     href: hrefOf({ view }),
