@@ -31,9 +31,7 @@ describe.runIf(hasChromium)("lists of more than one page", () => {
     await expect.poll(() => firstPrices(page)).toEqual(["300", "299", "298"]);
     for (const first of [250, 200, 150, 100, 50, ""]) {
       await page.getByRole("link", { name: "Next page" }).click();
-      await expect
-        .poll(async () => await page.getByRole("row").nth(1).getByRole("gridcell").nth(1).innerText())
-        .toBe(`${first}`);
+      await expect.poll(() => page.getByRole("row").nth(1).getByRole("gridcell").nth(1).textContent()).toBe(`${first}`);
     }
     expect(await page.getByRole("rowheader").allInnerTexts()).toEqual(["Sample"]);
   });
