@@ -145,7 +145,8 @@ export interface PastEntry<A = Attributes> {
   readonly attributes: A;
   /**
    * False if the entry has a later change without a record, so that some values may be missing or too new. That happens
-   * if history was off, if the record has expired, or if an older version of Concordat made the change.
+   * if history was off, if the record has expired, or if an older version of Concordat made the change. It is also
+   * false for an earlier state of an entry that several nodes created at the same time.
    */
   readonly isComplete: boolean;
 }

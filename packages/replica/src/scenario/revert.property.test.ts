@@ -88,6 +88,8 @@ class World {
   readonly #blocked = new Set<Uuid>();
   /** The entries that are no longer written, because the model cannot tell how much of their past outlives their records. */
   readonly #retired = new Set<Uuid>();
+  /** The entries that several nodes have brought back at once. Their past is marked as incomplete. */
+  readonly #returnedTwice = new Set<Uuid>();
   /** Only later transactions are reverted, because the earlier ones expire. */
   #revertibleAfter = 0;
   readonly #moments: (readonly [micros: number, entries: ReadonlyMap<Uuid, FlatEntry | undefined>])[] = [];
@@ -351,6 +353,8 @@ class World {
         isBlocked,
       );
     }
+    for (const { action, uuid } of reverters.length > 1 ? (outcome?.entries ?? []) : [])
+      if (action === "created") this.#returnedTwice.add(uuid);
     note("returned entries", outcome?.returned);
     note("deleted entries", outcome?.deleted);
   }
@@ -388,30 +392,29 @@ class World {
         const found = await this.#pick(this.nodes).replica.lookup(uuid, { at: { ts } });
         const [isComplete, values] =
           found.kind === "live" ? [found.entry.isComplete, flatEntry(found.entry.attributes)] : [found.isComplete];
-        expect(isComplete || hasExpired || this.hasGaps, `${uuid} is complete at ${ts}`).toBe(true);
-        if (isComplete) expect(values, `${uuid} at ${ts}`).toEqual(entries.get(uuid));
+        expect(
+          isComplete || hasExpired || this.hasGaps || this.#returnedTwice.has(uuid),
+          `${uuid} is complete at ${ts}`,
+        ).toBe(true);
+        if (isComplete || !(hasExpired || this.hasGaps)) expect(values, `${uuid} at ${ts}`).toEqual(entries.get(uuid));
         note(isComplete ? "complete reads of the past" : "incomplete reads of the past");
       }
   }
 }
 
-test(
-  "reverts leave what a replay of the transactions in force gives, on every node",
-  async () => {
-    const property = fc.asyncProperty(fc.noShrink(fc.integer()), fc.noShrink(fc.boolean()), async (seed, hasGaps) => {
-      const options = { attributes: {}, kinds, history: true, chunk: undefined };
-      const nodes = (await topology(["hub", "b", "c"], options)) as unknown as FullNodes;
-      const site = await testNode("shop", options);
-      try {
-        admit(nodes[0], [site]);
-        await follow(site, nodes[0]);
-        await new World(seed, nodes, site, hasGaps).run();
-      } finally {
-        await closeAll([...nodes, site]);
-      }
-    });
-    await fc.assert(property, { numRuns: RUNS });
-    expect(SITUATIONS.filter((situation) => !reached.get(situation))).toEqual([]);
-  },
-  RUNS * 20_000,
-);
+test("reverts leave what a replay of the transactions in force gives, on every node", async () => {
+  const property = fc.asyncProperty(fc.noShrink(fc.integer()), fc.noShrink(fc.boolean()), async (seed, hasGaps) => {
+    const options = { attributes: {}, kinds, history: true, chunk: undefined };
+    const nodes = (await topology(["hub", "b", "c"], options)) as unknown as FullNodes;
+    const site = await testNode("shop", options);
+    try {
+      admit(nodes[0], [site]);
+      await follow(site, nodes[0]);
+      await new World(seed, nodes, site, hasGaps).run();
+    } finally {
+      await closeAll([...nodes, site]);
+    }
+  });
+  await fc.assert(property, { numRuns: RUNS });
+  expect(SITUATIONS.filter((situation) => !reached.get(situation))).toEqual([]);
+});

@@ -173,6 +173,41 @@ describe("a revert", () => {
   });
 });
 
+describe("an entry that was created more than once", () => {
+  it("does not get a write that lost to the deletion of its former creation", async () => {
+    const [a, b] = await historyNodes(2);
+    const page = await a.replica.create({ title: "first", hits: 1 });
+    await heal([a, b]);
+    await a.replica.delete(page);
+    await a.replica.create({ title: "second", hits: 5 }, { uuid: page, again: true });
+    b.clock.advance(1);
+    await writeAs(b, "late", (tx) => tx.modify(page, { title: "lost", hits: { increment: 10 } }));
+    await heal([a, b]);
+    const at = { ts: b.clock.micros + 500 };
+    a.clock.advance(2);
+    await writeAs(a, "job", (tx) => tx.modify(page, { title: "wrong" }));
+    expect((await a.replica.get(page, { at }))?.attributes).toEqual({ title: "second", hits: 5 });
+    for (const by of ["app job", "app late"]) await a.replica.revert({ by });
+    expect(await shown(a, page)).toEqual({ title: "second", hits: 5 });
+  });
+
+  it("gets back the value of one creation that a removal in another did not hide", async () => {
+    const [a, b] = await historyNodes(2);
+    const page = await a.replica.create({ title: "of a" });
+    b.clock.advance(1);
+    await b.replica.create({ title: "of b" }, { uuid: page });
+    await b.replica.modify(page, { title: undefined });
+    await heal([a, b]);
+    const at = { ts: b.clock.micros + 500 };
+    expect(await a.replica.get(page, { at })).toMatchObject({ attributes: { title: "of a" }, isComplete: true });
+    a.clock.advance(2);
+    await writeAs(a, "job", (tx) => tx.modify(page, { title: "wrong" }));
+    expect((await a.replica.get(page, { at }))?.isComplete).toBe(false);
+    await a.replica.revert(JOB);
+    expect(await shown(a, page)).toEqual({ title: "of a" });
+  });
+});
+
 describe("a revert of counts", () => {
   it("counts a client's step once, however many nodes have recorded and reverted it", async () => {
     const [a, b] = await historyNodes(2);

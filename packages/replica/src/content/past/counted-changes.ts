@@ -1,24 +1,22 @@
 import {
   apartBy,
-  type ChangeId,
   causalChangesOf,
   compareChangeIds,
-  deletedAtOf,
   type EntryState,
   isKnownTo,
   isUnseen,
-  lostUpdates,
-  newestChangesByServer,
   type Seen,
   type ServerUuid,
   sameValue,
+  type Version,
   versionsOf,
 } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import { placementOf } from "../../database/area.js";
 import type { HistoryRecord, RecordArea } from "../../database/history-record.js";
-import type { EntryChange } from "../records/entry-change.js";
+import { CONFIRMATION, type EntryChange } from "../records/entry-change.js";
 import type { EntryContent } from "../records/places.js";
+import { lifetimesOf } from "./lifetimes.js";
 
 /** What one record says about one entry. */
 export interface LoggedChange extends EntryChange {
@@ -43,7 +41,12 @@ interface Held {
 export const countedChanges = (changes: readonly LoggedChange[], entry: Held, seen: Seen): LoggedChange[] => {
   const known = knownIn(entry.creations);
   // A record can arrive before its changes, and the changes of a site may be waiting or may never be applied.
-  const arrived = changes.filter(({ record }) => !isUnseen(record.changeId, seen) || !isUnseen(record.changeId, known));
+  const inForce = changes.filter(({ record }) => !isUnseen(record.changeId, seen) || !isUnseen(record.changeId, known));
+  // Anything older than the creations that are left belongs to an earlier entry with this UUID, which has been purged.
+  const arrived = inForce.filter(
+    (change) =>
+      entry.creations.length === 0 || entry.creations.some(({ createdAt }) => createdAt.ts <= microsOf(change)),
+  );
   const ofFullNodes = arrived.filter(({ record }) => record.area === undefined);
   const { content } = entry;
   // Creations in different areas are different entries, and the record of a full node does not say which one it means.
@@ -53,10 +56,7 @@ export const countedChanges = (changes: readonly LoggedChange[], entry: Held, se
       ? content === undefined || wasInArea(record, record.area, content.shown, isAmbiguous ? [] : ofFullNodes)
       : !isAmbiguous,
   );
-  const isLost = lostTest(entry, counted);
-  return withCorrectedTimes(counted).map((change) =>
-    isLost(change.record.changeId) ? { ...change, counts: [] } : change,
-  );
+  return withoutLostWrites(withCorrectedTimes(counted), entry);
 };
 
 /** Returns, for each server, the time of its newest change that the creations hold or have replaced. */
@@ -94,24 +94,35 @@ const wasInArea = (
 };
 
 /**
- * Returns a test for the changes that lost to an earlier deletion, and that the entry did not get when it returned. A
- * revert or a conflict resolution repeats the deletion over the updates that it brings back, so only the others are left.
+ * Empties the changes that went to a former creation, and that the entry did not get when it was created again. Their
+ * writers had not heard of the deletion yet.
  */
-const lostTest = (
-  { creations, content }: Held,
-  changes: readonly LoggedChange[],
-): ((changeId: ChangeId) => boolean) => {
-  const former = creations.flatMap((one) => {
-    if (one.kind !== "tombstone" || content?.creations.includes(one) || !lostUpdates(one)) return [];
-    const next = changes.find((change) => change.action === "returned" && microsOf(change) >= deletedAtOf(one).ts);
-    const isCopied = next !== undefined && (isRevert(next) || next.record.resolvesConflict);
-    return isCopied ? [{ deletions: versionsOf(one.deletion), newest: newestChangesByServer(one) }] : [];
+const withoutLostWrites = (changes: LoggedChange[], { creations, content }: Held): LoggedChange[] => {
+  if (creations.length < 2) return changes;
+  const lifetimes = lifetimesOf(creations, changes);
+  const former = lifetimes.flatMap(({ creation, untilMicros }) => {
+    const rebornMicros = lifetimes.find(({ sinceMicros }) => sinceMicros >= untilMicros)?.sinceMicros;
+    if (creation.kind === "live" || rebornMicros === undefined || content?.creations.includes(creation)) return [];
+    const birth = changes.find((change) => microsOf(change) === rebornMicros);
+    // A revert or a conflict resolution repeats the deletion over the updates that it brings back.
+    const isCopied = birth !== undefined && (isRevert(birth) || birth.record.resolvesConflict);
+    const { deletion, ...values } = creation;
+    return [
+      { rebornMicros, isCopied, deletions: versionsOf(deletion), written: knownIn([{ ...values, kind: "live" }]) },
+    ];
   });
-  return (changeId) =>
-    former.some(
-      ({ deletions, newest }) =>
-        changeId.ts <= (newest.get(changeId.server) ?? 0) && !deletions.some((one) => isKnownTo(one, changeId)),
-    );
+  const lastDeletions = content?.shown.kind === "tombstone" ? versionsOf(content.shown.deletion) : [];
+  return changes.map((change) => {
+    const { changeId } = change.record;
+    const isThis = (version: Version): boolean => compareChangeIds(version.changeId, changeId) === 0;
+    if (change.action === "created" || change.action === "returned" || lastDeletions.some(isThis)) return change;
+    const isLost = former.some(({ rebornMicros, isCopied, deletions, written }) => {
+      if (change.action === "deleted") return changeId.ts > rebornMicros && deletions.some(isThis);
+      if (isUnseen(changeId, written)) return false;
+      return changeId.ts > rebornMicros || (isCopied && !deletions.some((one) => isKnownTo(one, changeId)));
+    });
+    return isLost ? { ...CONFIRMATION, record: change.record } : change;
+  });
 };
 
 /**

@@ -1,8 +1,8 @@
 import {
   causalChangesOf,
-  deletedAtOf,
-  type EntryState,
+  DEFAULT_MICROS,
   elementBytes,
+  newestChangeOfEntry,
   type Ruv,
   type Uuid,
   type Value,
@@ -18,14 +18,20 @@ import type { EntryRules } from "../records/record-rules.js";
 import { microsOf } from "./counted-changes.js";
 import { type EntryLog, readEntryLog, readHeldEntry } from "./entry-log.js";
 import type { HistoryLog } from "./history-log.js";
-import { timelineOf } from "./timeline.js";
+import { haveOverlapped, lifetimesOf } from "./lifetimes.js";
+import { type PlaceTimeline, timelineOf } from "./timeline.js";
 
 /** Reads an entry with all changes up to the time `micros` that this node has now. */
 export const readPastEntry = async (log: HistoryLog, given: Uuid, micros: number): Promise<PastLookup> => {
   const entry = await readEntryLog(log, await readHeldEntry(log, given));
   const { uuid, content, creations } = entry;
-  const isComplete = isRecordedAfter(entry, micros, log.ruv);
-  if (content === undefined || !creations.some((creation) => wasLiveAt(entry, creation, micros)))
+  const lifetimes = lifetimesOf(creations, entry.changes);
+  const isAmbiguous = haveOverlapped(lifetimes) && entry.changes.some((change) => microsOf(change) > micros);
+  const isComplete = !isAmbiguous && isRecordedAfter(entry, micros, log.ruv);
+  if (
+    content === undefined ||
+    !lifetimes.some(({ sinceMicros, untilMicros }) => sinceMicros <= micros && micros < untilMicros)
+  )
     return { kind: "absent", isComplete };
   return { kind: "live", entry: { uuid, attributes: valuesAt(entry, content, micros).attributes, isComplete } };
 };
@@ -39,7 +45,18 @@ export interface TypedValues {
 /** Returns the values that an entry had at the time `micros`, whether or not it existed then. */
 export const valuesAt = (entry: EntryLog, content: EntryContent, micros: number): TypedValues => {
   const { types, places, counters } = timelineOf(entry, content, (change) => microsOf(change) > micros);
-  const chosen = places.map((place) => [place, place.values.find((known) => known.micros <= micros)?.value] as const);
+  // The creations that were live then started with all of their values, so nothing older counts.
+  const live = lifetimesOf(entry.creations, entry.changes).filter(
+    (one) => one.sinceMicros <= micros && micros <= one.untilMicros,
+  );
+  const floorMicros = live[0]?.sinceMicros ?? 0;
+  const isPresent = micros >= Math.max(...entry.creations.map((one) => newestChangeOfEntry(one).ts));
+  const valueThen = ({ current, values }: PlaceTimeline<unknown>): ValueBytes | undefined => {
+    if (isPresent) return current;
+    const known = values.find((one) => one.micros <= micros);
+    return known && (known.micros >= floorMicros || known.micros === DEFAULT_MICROS) ? known.value : undefined;
+  };
+  const chosen = places.map((place) => [place, valueThen(place)] as const);
   const numbers = counters.flatMap(({ attribute, current, counts }) => {
     const later = counts.filter(({ changes: [first] }) => microsOf(first) > micros);
     if (current === undefined && later.length === 0) return [];
@@ -66,15 +83,6 @@ export const attributesOf = (
   const attributes: Record<string, Value> = {};
   for (const [name, value] of values) setOwn(attributes, name, merges.dates?.has(name) ? withDates(value) : value);
   return attributes;
-};
-
-const wasLiveAt = ({ changes }: EntryLog, creation: EntryState, micros: number): boolean => {
-  const createdMicros = creation.createdAt.ts;
-  if (createdMicros > micros) return false;
-  if (creation.kind === "live") return true;
-  // The tombstone may name only a later change, which has repeated the deletion to resolve a conflict.
-  const deletion = changes.find((change) => change.action === "deleted" && microsOf(change) > createdMicros);
-  return micros < Math.min(deletedAtOf(creation).ts, deletion ? microsOf(deletion) : Number.POSITIVE_INFINITY);
 };
 
 /** Returns whether every change to the entry after `micros` has a record, as far as this node can tell. */

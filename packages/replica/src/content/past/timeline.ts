@@ -14,6 +14,7 @@ import {
 } from "../records/places.js";
 import { isRevert, type LoggedChange, microsOf } from "./counted-changes.js";
 import type { EntryLog } from "./entry-log.js";
+import { haveOverlapped, lifetimesOf } from "./lifetimes.js";
 
 /** A value that a place is known to have had, or its removal. */
 export interface KnownValue<C> {
@@ -60,7 +61,7 @@ export interface Timeline<C> {
  * counter by a plain value, the attribute is read as that type.
  */
 export const timelineOf = <C extends LoggedChange>(
-  { changes, oldestMicros, rules }: EntryLog<C>,
+  { changes, creations, oldestMicros, rules }: EntryLog<C>,
   content: EntryContent,
   isRelevant: (change: C) => boolean,
 ): Timeline<C> => {
@@ -69,6 +70,7 @@ export const timelineOf = <C extends LoggedChange>(
     if (rules.isRecorded(name)) writes.set(name, []);
   for (const change of changes)
     for (const row of [...change.places, ...change.counts]) append(writes, row.attribute, { change, row });
+  const hasOverlap = haveOverlapped(lifetimesOf(creations, changes));
   const types = new Map<string, AttributeType>();
   const places: PlaceTimeline<C>[] = [];
   const counters: CounterTimeline<C>[] = [];
@@ -90,7 +92,8 @@ export const timelineOf = <C extends LoggedChange>(
       for (const one of placesAs(row, type)) append(byPart, one.part, { change, row: one });
     for (const [part, written] of byPart) {
       const versions = held.get(part) ?? [];
-      const values = knownValues(versions, written, oldestMicros).sort(newestFirst);
+      const known = knownValues(versions, written, oldestMicros);
+      const values = [...known, ...(hasOverlap ? valuesBeforeWrites(known, written) : [])].sort(newestFirst);
       places.push({ attribute, type, part, current: versions[0]?.value, values });
     }
   }
@@ -137,6 +140,22 @@ const knownValues = <C extends LoggedChange>(
   for (const { row } of writes) addEarlier(row.beforeMicros, row.before);
   return [...values.values()].flat();
 };
+
+/**
+ * Repeats the value before each write at the moment before that write, if a removal seems to have replaced the value. A
+ * removal in one creation does not hide the value of another creation.
+ */
+const valuesBeforeWrites = <C extends LoggedChange>(
+  known: readonly KnownValue<C>[],
+  writes: readonly Write<C, PlaceChange>[],
+): KnownValue<C>[] =>
+  writes.flatMap(({ change, row: { before, beforeMicros } }) => {
+    const original = known.find(({ micros, value }) => micros === beforeMicros && sameValue(value, before));
+    const isHidden = known.some(
+      (one) => one.value === undefined && one.micros > beforeMicros && one.micros < microsOf(change),
+    );
+    return before && original && isHidden && !isRevert(change) ? [{ ...original, micros: microsOf(change) - 1 }] : [];
+  });
 
 /** Sorts like change IDs. A value whose server is unknown loses to the others with the same time. */
 const newestFirst = (left: KnownValue<unknown>, right: KnownValue<unknown>): number => {

@@ -1,0 +1,38 @@
+import { deletedAtOf, type EntryState, versionsOf } from "@concordat/crdt";
+import type { EntryChange } from "../records/entry-change.js";
+
+/** When one creation of a UUID was live, in microseconds. `untilMicros` is infinite if it still is. */
+export interface Lifetime {
+  readonly creation: EntryState;
+  readonly sinceMicros: number;
+  readonly untilMicros: number;
+}
+
+interface TimedChange extends Pick<EntryChange, "action"> {
+  readonly record: { readonly changeId: { readonly ts: number } };
+}
+
+/** Returns the lifetimes of the creations of a UUID, earliest first. `changes` must be sorted oldest first. */
+export const lifetimesOf = (creations: readonly EntryState[], changes: readonly TimedChange[]): Lifetime[] => {
+  const deletions = changes.filter(({ action }) => action === "deleted").map(({ record }) => record.changeId.ts);
+  const lifetimes = creations.map((creation): Lifetime => {
+    const sinceMicros = creation.createdAt.ts;
+    if (creation.kind === "live") return { creation, sinceMicros, untilMicros: Number.POSITIVE_INFINITY };
+    // The tombstone may name only a later change, which has repeated the deletion to resolve a conflict.
+    const isOriginal = versionsOf(creation.deletion).some(({ changeId }) => deletions.includes(changeId.ts));
+    const original = isOriginal ? undefined : deletions.find((micros) => micros > sinceMicros);
+    return {
+      creation,
+      sinceMicros,
+      untilMicros: Math.min(deletedAtOf(creation).ts, original ?? Number.POSITIVE_INFINITY),
+    };
+  });
+  return lifetimes.sort((left, right) => left.sinceMicros - right.sinceMicros);
+};
+
+/**
+ * Returns whether several creations were live at once. A record does not say which of them it wrote to, so the newest
+ * recorded value of such an entry is not always the one that readers saw.
+ */
+export const haveOverlapped = (lifetimes: readonly Lifetime[]): boolean =>
+  lifetimes.some((one, at) => lifetimes.slice(0, at).some((earlier) => earlier.untilMicros > one.sinceMicros));
