@@ -87,7 +87,7 @@ export class Fleet {
   }
 
   async #untilInSync(): Promise<void> {
-    while ((await this.hub.sitesInSync()) < this.names.length) await wait(500);
+    while ((await this.hub.sitesInSync()) < this.names.length) await wait(500 + 2 * this.names.length);
   }
 
   #nextName(): string {

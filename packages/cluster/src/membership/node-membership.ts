@@ -290,13 +290,15 @@ export class NodeMembership {
     const parsed = parseOrigin(text);
     if (!parsed.ok) throw new TypeError(`${text} is not a valid origin: ${parsed.reason}.`);
     const stop = AbortSignal.any([signal, this.#stopping.signal]);
+    // A site gains nothing by giving up early, and its hub may be busy with many other sites.
+    const routine = this.service.site ? DEFAULT_LIMITS : MEETING_LIMITS;
     const meet = (): Promise<Meeting> =>
       meetTls({
         host: parsed.origin.host,
         port: parsed.origin.port,
         partner: text,
         identity: tlsIdentity(this.#node.certificates.identity),
-        limits: isPatient ? JOIN_LIMITS : MEETING_LIMITS,
+        limits: isPatient ? JOIN_LIMITS : routine,
         signal: stop,
       });
     // A patient connection belongs to a join, for which an operator is waiting.

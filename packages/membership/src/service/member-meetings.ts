@@ -21,7 +21,7 @@ const MEETINGS_AT_ONCE = 8;
 const SPREAD_MS_MAX = 60_000;
 
 /** Building a report takes time in proportion to the number of sites, so sites are sent the same one for this long. */
-const REPORT_REUSE_MS = 1_000;
+const REPORT_REUSE_MS = 5_000;
 
 /** Runs exchanges with other members, and records their outcomes and reports. */
 export class MemberMeetings {
@@ -234,9 +234,10 @@ export class MemberMeetings {
     const keys = memberKeys(this.#kept.members);
     const before = reports.map(({ key }) => this.#reports.of(key));
     this.#reports.take(reports, (key) => key !== own && keys.has(key), this.#host.nowMs());
-    // A member whose domain has changed may now be eligible as a supplier, or may no longer be.
+    // A full node whose domain has changed may now be eligible as a supplier, or may no longer be.
     const isOther = ({ key }: NodeReport, at: number): boolean => {
       const [earlier, now] = [before[at], this.#reports.of(key)];
+      if (this.#kept.members.sites?.has(key)) return false;
       return now !== undefined && (earlier === undefined || earlier.domainUuid !== now.domainUuid);
     };
     if (reports.some(isOther)) await this.#host.onChange();

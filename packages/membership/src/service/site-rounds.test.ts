@@ -1,3 +1,4 @@
+import type { DomainUuid } from "@concordat/crdt";
 import { expect, test } from "vitest";
 import { announcedStatements } from "../exchange.js";
 import { hubsOf } from "../hub-order.js";
@@ -81,6 +82,16 @@ test.each<[string, (hub: ServiceNode) => Promise<unknown>]>([
   expect(site.service.site).toEqual(a.service.member("shop").site);
   tell(site, a);
   expect(await rounds(site, 5)).toEqual([]);
+});
+
+test("a hub pulls from a site whose last report is from before its first copy", async () => {
+  const { a, site } = await chain();
+  a.domainUuid = "11111111-1111-4111-8111-111111111111" as DomainUuid;
+  site.domainUuid = "22222222-2222-4222-8222-222222222222" as DomainUuid;
+  await site.service.exchange();
+  expect(a.service.partners([]).members).toContainEqual(
+    expect.objectContaining({ origin: "shop", type: "mutual-pull" }),
+  );
 });
 
 test("a digest that never matches causes only one meeting", async () => {

@@ -158,6 +158,9 @@ export class SupplierChoice {
    * its own database is established, and it is this node that lost its database.
    */
   #isInFirstRefresh({ key, joinedAtMs, origin, site }: Member, isOwnDomain: (domain: DomainUuid) => boolean): boolean {
+    // The link to a site waits for the site's first copy itself. Otherwise each new site would change the partners twice
+    // more, and a resting site would not report its new domain for minutes.
+    if (site) return false;
     const report = this.#meetings.reportOf(key);
     if (report?.domainUuid !== undefined) {
       const { origin: own } = this.#host.whereabouts();
@@ -166,8 +169,6 @@ export class SupplierChoice {
         !isCaller(origin) && report.links.some((link) => link.origin === own && link.state === "domain-mismatch");
       return !isOwnDomain(report.domainUuid) && !isSettled;
     }
-    // Until a site has its first copy, it connects only to its inviter.
-    if (site && !this.#admittedAtMs.has(key)) return false;
     const isNew = this.#host.nowMs() - joinedAtMs < FIRST_REFRESH_MS;
     return isNew && report === undefined && this.#meetings.hasAnswered(key) !== true;
   }
