@@ -1,7 +1,7 @@
 import type { NodeStatus } from "@concordat/daemon";
 import { CommandError } from "@concordat/system";
 import type { DaemonClient } from "../client/daemon-client.js";
-import { typedTime } from "../terminal/typed-time.js";
+import { typedEndTime, typedTime } from "../terminal/typed-time.js";
 import { usageError } from "../terminal/usage-error.js";
 
 /** The options with which `history` and `revert` select transactions. */
@@ -18,7 +18,7 @@ export const historyFilterOf = ({ by, since, until }: HistoryFilter, now: Date):
   return {
     ...(by !== undefined && { by }),
     ...(since !== undefined && { since: typedTime("--since", since, now) }),
-    ...(until !== undefined && { until: typedTime("--until", until, now) }),
+    ...(until !== undefined && { until: typedEndTime("--until", until, now) }),
   };
 };
 

@@ -19,7 +19,7 @@ export const revertLines = (outcome: RevertOutcomeJson, stage: "plan" | "done"):
   const changes = (action: string): string[] =>
     entries
       .filter((change) => stage === "plan" && change.action === action)
-      .map((change) => `${change.uuid}  ${changeText(change)}`);
+      .map((change) => `${change.uuid}  ${changeText(change).replace(/^created/, "restored")}`);
   const reasons = skippedEntries.map(({ uuid, message }) => (message.includes(uuid) ? message : `${uuid}  ${message}`));
   const sections = [
     ...section(returned, "brought back", changes("created")),
@@ -61,7 +61,9 @@ export const offlineLines = (
   }
   if (lastHeard.size === 0) return [];
   const lines = [...lastHeard].map(([origin, at]) =>
-    at === undefined ? `${origin} (not heard from yet)` : `${origin} (last heard from at ${shortTimeText(at, now)})`,
+    at === undefined
+      ? `${origin} (not heard from yet)`
+      : `${origin} (its writes had arrived at ${shortTimeText(at, now)})`,
   );
   return [
     "These nodes are offline, and may have writes that this node lacks. Run the revert again when they are back:",

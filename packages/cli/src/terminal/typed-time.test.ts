@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { shortTimeText, typedTime } from "./typed-time.js";
+import { shortTimeText, typedEndTime, typedTime } from "./typed-time.js";
 
 beforeAll(() => void vi.stubEnv("TZ", "Europe/Zurich"));
 afterAll(() => void vi.unstubAllEnvs());
@@ -15,6 +15,16 @@ it.each([
   ["2026-11-05T10:14:02.000001Z", "2026-11-05T10:14:02.000001Z"],
 ])("reads %s as %s", (text, expected) => {
   expect(typedTime("--since", text, NOW)).toBe(expected);
+});
+
+it.each([
+  ["9:05:07", "2026-11-05T08:05:07.999999Z"],
+  ["10:00", "2026-11-05T09:00:59.999999Z"],
+  ["2026-10-25", "2026-10-25T22:59:59.999999Z"],
+  ["90m", "2026-11-05T10:00:00.000Z"],
+  ["2026-11-05T10:14:02Z", "2026-11-05T10:14:02Z"],
+])("ends a period until %s at %s", (text, expected) => {
+  expect(typedEndTime("--until", text, NOW)).toBe(expected);
 });
 
 it.each([

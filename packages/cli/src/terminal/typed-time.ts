@@ -41,6 +41,22 @@ export const typedTime = (option: string, text: string, now: Date): string => {
   return time.toISOString();
 };
 
+/**
+ * Converts the value of an option that ends a period to RFC 3339. A local time includes the whole second, minute or day
+ * that it names, because the times that commands print omit fractions of a second.
+ *
+ * @throws CommandError as `typedTime` does.
+ */
+export const typedEndTime = (option: string, text: string, now: Date): string => {
+  const start = typedTime(option, text, now);
+  const [isDate, local] = [DATE.test(text), LOCAL.exec(text)];
+  if (!isDate && local === null) return start;
+  const next = new Date(start);
+  if (isDate) next.setHours(24, 0, 0, 0);
+  else next.setTime(next.getTime() + (local?.[6] === undefined ? 60_000 : 1_000));
+  return new Date(next.getTime() - 1).toISOString().replace("Z", "999Z");
+};
+
 type Fields = [year: number, month: number, day: number, hours: number, minutes: number, seconds: number];
 
 const fieldsOf = (time: Date): Fields => [
