@@ -62,6 +62,9 @@ export const declare = (files, types) => {
     );
   };
   for (const file of files) keep(declarationOf(file));
+  // TypeScript 6 and later load the types of Node.js only if something asks for them.
+  for (const entry of files.map(declarationOf))
+    writeFileSync(entry, `/// <reference types="node" />\n${readFileSync(entry, "utf8")}`);
   for (const file of readdirSync(types, { recursive: true, withFileTypes: true })) {
     const path = join(file.parentPath, file.name);
     if (file.isFile() && !kept.has(path)) rmSync(path);

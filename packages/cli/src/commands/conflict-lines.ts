@@ -117,11 +117,11 @@ const resolutionLines = (
 ): string[] => {
   const commands = resolutions.map((action) => [
     `  ${commandText(run("conflicts", "resolve", id, ...(FLAGS[action] ?? []), ...(several && action !== "keep-winner" ? ["--loser", "0"] : [])), file)}`,
-    (kind === "waiting" ? WAITING_MEANINGS : MEANINGS)[action] ?? "",
+    `# ${(kind === "waiting" ? WAITING_MEANINGS : MEANINGS)[action] ?? ""}`,
   ]);
   if (commands.length === 0) return [];
-  // A command with a conflict ID fills most of a terminal's line, so its explanation goes above it as a shell comment.
-  const stacked = commands.flatMap(([command = "", meaning]) => [style.dim(`  # ${meaning}`), command]);
+  // A command with a conflict ID fills most of a terminal's line, so its explanation goes above it.
+  const stacked = commands.flatMap(([command = "", meaning]) => [style.dim(`  ${meaning}`), command]);
   return ["", title, ...(style.width === undefined ? formatTable(commands) : stacked)];
 };
 
