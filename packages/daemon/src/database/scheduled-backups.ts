@@ -145,9 +145,9 @@ export class ScheduledBackups {
     await record.noteScheduled({ ...found, everyMs, keepCount, directory }, replica.serverUuid);
   }
 
-  async #backUp({ directory, everyMs, keepCount, withIdentity = false }: BackupConfig): Promise<void> {
+  async #backUp({ directory, everyMs, keepCount, withIdentity }: BackupConfig): Promise<void> {
     const { record, replica } = this.#node;
-    const { atMs, path, header } = await this.#write(directory, withIdentity);
+    const { atMs, path, header } = await this.#write(directory, withIdentity === true);
     const entries = header.totals.liveEntries;
     await record.noteScheduled({ atMs, entries, everyMs, keepCount, directory }, replica.serverUuid);
     const { own, others } = await backupsIn(directory, this.#isOwn);
