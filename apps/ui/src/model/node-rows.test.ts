@@ -48,11 +48,6 @@ describe("nodeRows", () => {
     });
   });
 
-  it("trusts its own link about a site that follows this node", () => {
-    const site = siteAnswer("zug", contact({ follows: "repl://a.example:8444" }));
-    expect(rowOf(site, partnerAnswer("zug", AWAY)).state).toBe("Offline");
-  });
-
   it.each([
     ["Overdue", "trouble", siteAnswer("zug", contact({ isOnline: false, isOverdue: true })), undefined],
     ["Writes waiting", "warning", siteAnswer("zug", contact({ writesWaitingAt: [B] })), undefined],

@@ -42,18 +42,12 @@ export interface NodeState {
   readonly isOnline: boolean | undefined;
 }
 
-/** The node that serves the web UI, and the time on its clock. */
-interface Viewpoint {
-  readonly origin: string | undefined;
-  readonly nowMs: number;
-}
-
 /** Full nodes exchange reports more often than this, so an older report does not show that a node is running. */
 const REPORT_FRESH_MS = 60_000;
 
 /** Returns one row for each node: this node, the other members, and the partners that are not members. */
 export const nodeRows = ({ status, members, at }: Overview): readonly NodeRow[] => {
-  const here: Viewpoint = { origin: status.origin, nowMs: Date.parse(at) };
+  const nowMs = Date.parse(at);
   const all = members?.members ?? [];
   const partners = new Map(status.partners.map((partner) => [partner.origin, partner]));
   const others = all
@@ -63,10 +57,10 @@ export const nodeRows = ({ status, members, at }: Overview): readonly NodeRow[] 
       const origin = [member.origin ?? "", ...(member.formerOrigins ?? [])].find((one) => partners.has(one)) ?? "";
       const partner = partners.get(origin);
       partners.delete(origin);
-      return otherRow(member.origin ?? member.id, member, partner, here);
+      return otherRow(member.origin ?? member.id, member, partner, nowMs);
     });
   const self = all.find(({ isSelf }) => isSelf);
-  const pinned = [...partners.values()].map((partner) => otherRow(partner.origin, undefined, partner, here));
+  const pinned = [...partners.values()].map((partner) => otherRow(partner.origin, undefined, partner, nowMs));
   return [ownRow(status, self), ...others, ...pinned];
 };
 
@@ -100,10 +94,10 @@ const otherRow = (
   name: string,
   member: MemberJson | undefined,
   partner: NodePartnerJson | undefined,
-  here: Viewpoint,
+  nowMs: number,
 ): NodeRow => {
   const { contact, report } = member ?? {};
-  const isOnline = isOnlineNow(name, member, partner, here);
+  const isOnline = isOnlineNow(name, member, partner, nowMs);
   const areas = member?.site ?? partner?.site;
   const seenTimes = [contact?.lastSeenAt, report?.at, partner?.lastPullAt, partner?.lastSuppliedAt];
   return {
@@ -114,7 +108,7 @@ const otherRow = (
     ...stateOf(member, partner, isOnline),
     isOnline,
     lastSeenAt: isOnline ? undefined : latestOf(seenTimes),
-    lagMs: lagOf(freshReport(member, here.nowMs), partner, isOnline),
+    lagMs: lagOf(freshReport(member, nowMs), partner, isOnline),
     version: contact?.version ?? report?.version ?? partner?.peer?.software.replace(/^concordat[/ ]/, ""),
     areas,
     member,
@@ -128,12 +122,11 @@ const isOnlineNow = (
   name: string,
   member: MemberJson | undefined,
   partner: NodePartnerJson | undefined,
-  { origin, nowMs }: Viewpoint,
+  nowMs: number,
 ): boolean | undefined => {
   if (partner?.connected) return true;
-  // A site may be connected to another full node. If it follows this one, the link notices its absence first.
-  if (member?.contact)
-    return member.contact.isOnline && (member.contact.follows !== origin || partner?.state !== "away");
+  // A site may be connected to another full node.
+  if (member?.contact) return member.contact.isOnline;
   if (partner?.state === "unreachable" || partner?.state === "name-not-resolved") return false;
   if (partner?.state === "in-sync" || partner?.state === "catching-up") return true;
   if (member?.answers !== undefined) return member.answers;
