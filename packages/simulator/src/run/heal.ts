@@ -1,6 +1,7 @@
 import type { PartnerStatus } from "@concordat/replica";
 import { EPOCH_MICROS } from "../clock/node-clock.js";
 import { nodeKeyOf } from "../model/history.js";
+import { recordingWriter } from "../model/recording-replica.js";
 import type { SimulatedNode } from "../node/simulated-node.js";
 import { Violation } from "../violation.js";
 import { NEXT_SCHEMA } from "../workload.js";
@@ -177,7 +178,17 @@ const actAsOperator = async (world: World): Promise<void> => {
       return;
     }
     if (await refresh(world, node, asked.origin)) return;
+    if (!world.isInDomain(node)) await seedEmptyDomain(world);
   }
+};
+
+/** A node with entries rejects an empty copy, so the operator writes an entry if the domain has lost all of its own. */
+const seedEmptyDomain = async (world: World): Promise<void> => {
+  const node = members(world).find((one) => world.isInDomain(one) && one.index !== world.plan.pullOnly);
+  if (node?.replica === undefined || world.survivingStates().some((states) => states.length > 0)) return;
+  world.say(`an operator writes an entry on node ${node.index}, because its domain is empty`);
+  const writing = recordingWriter(node.replica, node, world.history).transact((transaction) => transaction.create({}));
+  await world.until(writing, `a write at node ${node.index}`);
 };
 
 /** Lets a supply-only node pull from a partner. Without pulling, the node cannot find its fork point. */

@@ -1,6 +1,6 @@
 import type { Value } from "@concordat/crdt";
 import type { Attributes, Entry, Replica } from "@concordat/replica";
-import { changesAnything, type History, nameOfChange, type RecordedChange } from "../model/history.js";
+import { changesAnything, nameOfChange, type RecordedChange } from "../model/history.js";
 import type { RecordedWriter } from "../model/recording-replica.js";
 import { valueName } from "../model/value-name.js";
 import { isPurging } from "../schedule/plan.js";
@@ -74,7 +74,7 @@ const wrongRoundTrip: Check = async (world, replica) => {
       if (!isNothingToDo(error)) throw error;
     });
   const all = new Set([...before.keys(), ...(await valuesByUuid(replica)).keys()]);
-  const uuids = [...all].filter((uuid) => isComparable(uuid, world.history));
+  const uuids = [...all].filter((uuid) => isComparable(uuid, world));
   for (const uuid of uuids) {
     const past = await replica.get(uuid, { at });
     const values = past && valuesText(past.attributes);
@@ -90,11 +90,16 @@ const wrongRoundTrip: Check = async (world, replica) => {
 };
 
 /**
- * Returns whether a UUID was created at most once. A record does not say to which creation its write went, so the past
- * of any other entry can include a write that only another creation had.
+ * Returns whether the records tell the whole past of an entry. They do not say to which creation of a UUID a write
+ * went. A deletion can also be lost while its record survives, or outlive its record.
  */
-const isComparable = (uuid: string, { creations, settled }: History): boolean =>
-  !settled.has(uuid) && [...creations.values()].filter(({ creation }) => creation.uuid === uuid).length <= 1;
+const isComparable = (uuid: string, { history: { creations, settled }, plan }: World): boolean => {
+  const own = [...creations.values()].filter(({ creation }) => creation.uuid === uuid);
+  const mayLackDeletion = own.some(({ deletes }) =>
+    deletes.some(({ mayBeMissing }) => mayBeMissing || isPurging(plan)),
+  );
+  return !settled.has(uuid) && own.length <= 1 && !mayLackDeletion;
+};
 
 const valuesByUuid = async (replica: Replica): Promise<ReadonlyMap<Entry["uuid"], string>> =>
   new Map((await entriesOf(replica)).map((entry) => [entry.uuid, valuesText(withHiddenValues(entry))]));
