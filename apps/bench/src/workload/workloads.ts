@@ -1,5 +1,6 @@
 import { peerBothWays, peerMerge, peerPull, peerRefresh } from "../peer/compare-peers.js";
 import { commands, daemonStart, httpReads, httpWrites, importExport } from "./daemons.js";
+import { entryHistory, historyWrites } from "./history.js";
 import { merge, orderedKind, reads, writes } from "./library.js";
 import { bothWays, latency, pull, refresh, rejoin, schemaRefresh } from "./replication.js";
 import type { Workload } from "./workload.js";
@@ -20,6 +21,8 @@ export const WORKLOADS: readonly Workload[] = [
   { id: "W15", isInQuickRun: true, run: schemaRefresh },
   { id: "W16", isInQuickRun: true, run: rejoin },
   { id: "W17", run: orderedKind },
+  { id: "W18", run: historyWrites },
+  { id: "W19", run: entryHistory },
 ];
 
 /** The same workloads for the other libraries. */
