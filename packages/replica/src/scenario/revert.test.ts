@@ -206,6 +206,21 @@ describe("an entry that was created more than once", () => {
     await a.replica.revert(JOB);
     expect(await shown(a, page)).toEqual({ title: "of a" });
   });
+
+  it("returns with the values that it showed, although an earlier deletion of one creation is in force", async () => {
+    const [a, b, c] = await historyNodes(3);
+    const page = await a.replica.create({ title: "of a" });
+    for (const node of [b, c]) {
+      node.clock.advance(1);
+      await node.replica.create({ title: "other" }, { uuid: page });
+    }
+    await b.replica.modify(page, { title: undefined });
+    c.clock.advance(1);
+    await c.replica.delete(page);
+    await heal([a, b, c]);
+    await a.replica.revert({ transactions: [await writeAs(a, "job", (tx) => tx.delete(page))] });
+    expect(await shown(a, page)).toEqual({ title: "of a" });
+  });
 });
 
 describe("a revert of counts", () => {

@@ -93,7 +93,7 @@ export const timelineOf = <C extends LoggedChange>(
     for (const [part, written] of byPart) {
       const versions = held.get(part) ?? [];
       const known = knownValues(versions, written, oldestMicros);
-      const values = [...known, ...(hasOverlap ? valuesBeforeWrites(known, written) : [])].sort(newestFirst);
+      const values = [...(hasOverlap ? unhiddenValues(known, written, versions[0]) : []), ...known].sort(newestFirst);
       places.push({ attribute, type, part, current: versions[0]?.value, values });
     }
   }
@@ -142,20 +142,25 @@ const knownValues = <C extends LoggedChange>(
 };
 
 /**
- * Repeats the value before each write at the moment before that write, if a removal seems to have replaced the value. A
- * removal in one creation does not hide the value of another creation.
+ * Repeats each value that was still visible after a removal, just after that removal. A removal in one creation does not
+ * hide the value of another creation. The evidence is the current value, and the value that each writer saw.
  */
-const valuesBeforeWrites = <C extends LoggedChange>(
+const unhiddenValues = <C extends LoggedChange>(
   known: readonly KnownValue<C>[],
   writes: readonly Write<C, PlaceChange>[],
-): KnownValue<C>[] =>
-  writes.flatMap(({ change, row: { before, beforeMicros } }) => {
-    const original = known.find(({ micros, value }) => micros === beforeMicros && sameValue(value, before));
-    const isHidden = known.some(
-      (one) => one.value === undefined && one.micros > beforeMicros && one.micros < microsOf(change),
-    );
-    return before && original && isHidden && !isRevert(change) ? [{ ...original, micros: microsOf(change) - 1 }] : [];
+  current: PlaceVersion | undefined,
+): KnownValue<C>[] => {
+  const sightings = writes.map(({ change, row }) => [row.before, row.beforeMicros, microsOf(change)] as const);
+  if (current) sightings.push([current.value, current.changeId.ts, Number.POSITIVE_INFINITY]);
+  return sightings.flatMap(([seen, writtenMicros, seenMicros]) => {
+    const original = known.find(({ micros, value }) => micros === writtenMicros && sameValue(value, seen));
+    const removals = known.filter(({ micros, value }) => !value && micros > writtenMicros && micros < seenMicros);
+    const removedMicros = Math.max(...removals.map(({ micros }) => micros));
+    return seen && original && removals.length > 0
+      ? [{ ...original, micros: Math.min(removedMicros + 1, seenMicros - 1) }]
+      : [];
   });
+};
 
 /** Sorts like change IDs. A value whose server is unknown loses to the others with the same time. */
 const newestFirst = (left: KnownValue<unknown>, right: KnownValue<unknown>): number => {

@@ -1,7 +1,8 @@
-import { APART, causalChangesOfAttribute, deletedAtOf, type NamedKind, versionsOf } from "@concordat/crdt";
+import { APART, causalChangesOfAttribute, type NamedKind, versionsOf } from "@concordat/crdt";
 import { FOLLOWS } from "../../schema/constraint/retimed-value.js";
 import { isRevert, type LoggedChange, microsOf } from "../past/counted-changes.js";
 import type { EntryLog } from "../past/entry-log.js";
+import { lifetimesOf } from "../past/lifetimes.js";
 import type { EntryContent } from "../records/places.js";
 
 /** A recorded change, with the state of its transaction once the revert has marked it. */
@@ -29,24 +30,35 @@ export type Existence =
 export const existenceOf = (entry: EntryLog<JudgedChange>, content: EntryContent): Existence => {
   const { shown } = content;
   const recorded = new Set(entry.changes.map(microsOf));
-  const events = entry.changes.filter((change) => !isRevert(change) && change.action !== "changed");
+  const lifetimes = lifetimesOf(entry.creations, entry.changes);
+  // A deletion did not end the entry if the deleting node lacked one of its creations.
+  const isOutlived = (micros: number): boolean =>
+    lifetimes.some(({ sinceMicros, untilMicros }) => sinceMicros < micros && micros < untilMicros);
+  // Creations and deletions without a record are never undone, so nothing before such a deletion matters.
+  const ends = lifetimes.map(({ untilMicros }) => untilMicros).filter(Number.isFinite);
+  const startMicros = Math.max(0, ...ends.filter((micros) => !recorded.has(micros) && !isOutlived(micros)));
+  const events = entry.changes.filter(
+    (change) =>
+      !isRevert(change) &&
+      microsOf(change) > startMicros &&
+      (isCreation(change) || (change.action === "deleted" && !isOutlived(microsOf(change)))),
+  );
   const ending = events.findLast((change) => change.isSelected && !bringsEntry(change));
   const isBrought = events.some((change) => change.isSelected && bringsEntry(change));
   const last = events.findLast(({ isUndone }) => !isUndone);
-  const lastMicros = last ? microsOf(last) : 0;
-  // A creation without a record is never undone.
-  const hasUnrecordedCreation = entry.creations.some(({ createdAt: { ts } }) => ts > lastMicros && !recorded.has(ts));
+  const lastMicros = last ? microsOf(last) : startMicros;
+  const hasUnrecordedCreation = lifetimes.some(
+    ({ sinceMicros }) => sinceMicros > lastMicros && !recorded.has(sinceMicros),
+  );
   const existsInForce = hasUnrecordedCreation || (last ? last.action !== "deleted" : events[0]?.action === "deleted");
   // Later work keeps an entry even if its creation is undone.
   const revival = entry.changes.find((change) => microsOf(change) > lastMicros && isCreation(change));
   const isNeeded = existsInForce || (revival !== undefined && isWrittenSince(entry, microsOf(revival), recorded));
   if (shown.kind === "live") {
     if (ending === undefined || (isBrought && existsInForce)) return "stays live";
-    // An entry can outlive a deletion without a revival, through a creation that the deleting node did not have.
     const sinceMicros = ending.action === "deleted" ? shown.createdAt.ts : microsOf(ending);
     return isNeeded || isWrittenSince(entry, sinceMicros, recorded) ? "is kept live" : "is deleted";
   }
-  // A deletion without a record is never undone.
   const isRevertible = versionsOf(shown.deletion).every(({ changeId }) => recorded.has(changeId.ts));
   if (isBrought && isRevertible && isNeeded) return "returns";
   return ending ? "stays deleted" : "is kept deleted";
@@ -57,13 +69,15 @@ export const existenceOf = (entry: EntryLog<JudgedChange>, content: EntryContent
  * so nothing older counts.
  */
 export const recreatedMicros = ({ changes, creations }: EntryLog<JudgedChange>): number => {
-  const recorded = new Set(changes.map(microsOf));
-  const deletedMicros = Math.min(...creations.flatMap((one) => (one.kind === "tombstone" ? deletedAtOf(one).ts : [])));
-  const unrecorded = creations
-    .map(({ createdAt }) => createdAt.ts)
-    .filter((ts) => ts >= deletedMicros && !recorded.has(ts));
-  const inForce = changes.findLast((change) => change.action === "returned" && !isRevert(change) && !change.isUndone);
-  return Math.max(inForce ? microsOf(inForce) : 0, ...unrecorded);
+  const isInForce = (change: JudgedChange): boolean => !isRevert(change) && !change.isUndone;
+  const lifetimes = lifetimesOf(creations, changes);
+  // The creating node may not have had the tombstone, in which case its record says `created`.
+  const rebirths = lifetimes
+    .map(({ sinceMicros }) => sinceMicros)
+    .filter((micros, at) => at > 0 && lifetimes.slice(0, at).every(({ untilMicros }) => untilMicros <= micros))
+    .filter((micros) => changes.every((change) => microsOf(change) !== micros || isInForce(change)));
+  const returned = changes.findLast((change) => change.action === "returned" && isInForce(change));
+  return Math.max(returned ? microsOf(returned) : 0, ...rebirths);
 };
 
 /** A creation that is in force brings the entry, and so does a deletion that is undone. */
