@@ -91,7 +91,7 @@ bench
 
 bench
   .command("fleet")
-  .description("Measure what live sites cost their hub, over TLS. With 1,000 sites, this takes about ten minutes.")
+  .description("Measure what live sites cost their hub, over TLS.")
   .option("--sites <numbers>", "The numbers of sites, in ascending order.", "20,100,1000")
   .option("--rows <number>", "Add this many former writers to the version vector.", Number, 0)
   .action(async ({ sites, rows }: { readonly sites: string; readonly rows: number }) => {

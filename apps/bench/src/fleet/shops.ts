@@ -6,7 +6,7 @@ import { memoryStorage } from "@concordat/storage";
 
 /* The sites of the fleet benchmark. Up to a few hundred share one process. They keep their data in memory, but each has its own keys and connections. */
 
-const PATIENCE = { timeoutMs: 300_000 };
+const PATIENCE = { timeoutMs: 900_000 };
 
 const shops = new Map<string, Replica>();
 

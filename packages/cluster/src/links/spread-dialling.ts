@@ -4,8 +4,8 @@ import type { MembershipService } from "@concordat/membership";
 /** These errors say that this machine is offline, and nothing about the partner. */
 const OFFLINE = /^(ENETUNREACH|ENETDOWN|EADDRNOTAVAIL|ENOTFOUND|EAI_AGAIN)$/;
 
-/** The time doubles with each consecutive timeout, at most this often. */
-const DOUBLINGS_MAX = 3;
+/** The time doubles with each consecutive timeout, up to this limit. */
+const WAIT_MS_MAX = 120_000;
 
 /**
  * Keeps the sites of a large fleet from all returning to a hub at the same moment, when most of their handshakes would
@@ -47,7 +47,7 @@ export class SpreadDialling {
     if (OFFLINE.test(codeOf(error.cause))) return;
     const timeouts = codeOf(error) === "timeout" ? (this.#timeouts.get(origin) ?? 0) + 1 : 0;
     this.#timeouts.set(origin, timeouts);
-    const spreadMs = this.membership.spreadMs * 2 ** Math.min(timeouts, DOUBLINGS_MAX);
+    const spreadMs = Math.min(WAIT_MS_MAX, this.membership.spreadMs * 2 ** Math.min(timeouts, 10));
     this.#notBeforeMs.set(origin, performance.now() + Math.random() * spreadMs);
   }
 }
