@@ -115,7 +115,9 @@ export const revertOutcomeShape = shape({
       uuid: uuidShape,
       reason: v.pipe(
         textOf<SkippedEntry["reason"]>(),
-        v.description("One of `changed-since`, `deleted-since`, `referenced`, `rejected` and `not-revertible`."),
+        v.description(
+          "One of `changed-since`, `deleted-since`, `referenced`, `rejected`, `not-revertible` and `ambiguous`.",
+        ),
       ),
       attributes: v.pipe(
         listOf(v.string()),

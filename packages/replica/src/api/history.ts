@@ -227,8 +227,9 @@ export interface SkippedEntry {
    * - `referenced`: the revert would delete it, but another entry refers to it.
    * - `rejected`: the schema or a site's rights reject the earlier values, for example because one must be unique.
    * - `not-revertible`: an attribute has a custom merge type, whose values only grow.
+   * - `ambiguous`: disconnected nodes created its UUID more than once, and the revert cannot separate those creations.
    */
-  readonly reason: "changed-since" | "deleted-since" | "referenced" | "rejected" | "not-revertible";
+  readonly reason: "changed-since" | "deleted-since" | "referenced" | "rejected" | "not-revertible" | "ambiguous";
   /** The stored names of the attributes that were left alone. It is empty if the whole entry was left alone. */
   readonly attributes: readonly string[];
   /** A human-readable explanation. */

@@ -221,6 +221,79 @@ describe("an entry that was created more than once", () => {
     await a.replica.revert({ transactions: [await writeAs(a, "job", (tx) => tx.delete(page))] });
     expect(await shown(a, page)).toEqual({ title: "of a" });
   });
+
+  /** Creates one UUID on two disconnected nodes, first on A. */
+  const createdTwice = async (ofA: Attributes, ofB: Attributes) => {
+    const [a, b] = await historyNodes(2);
+    const page = await a.replica.create(ofA);
+    b.clock.advance(1);
+    await b.replica.create(ofB, { uuid: page });
+    a.clock.advance(2);
+    b.clock.advance(2);
+    return { a, b, page };
+  };
+
+  it("does not get a value of a creation that was deleted", async () => {
+    const { a, b, page } = await createdTwice({ title: "of a" }, { title: "of b" });
+    await b.replica.modify(page, { title: "deleted", tags: { add: ["deleted"] } });
+    await b.replica.delete(page);
+    await heal([a, b]);
+    await writeAs(a, "job", (tx) => tx.modify(page, { title: "wrong" }));
+    await writeAs(a, "job", (tx) => tx.delete(page));
+    expect((await a.replica.revert(JOB)).skipped).toBe(0);
+    expect(await shown(a, page)).toEqual({ title: "of a" });
+  });
+
+  it("does not take back a count that went to a creation that was deleted", async () => {
+    const { a, b, page } = await createdTwice({ hits: 10 }, { hits: 1 });
+    await writeAs(b, "job", (tx) => tx.modify(page, { hits: { increment: 5 } }));
+    await b.replica.delete(page);
+    await heal([a, b]);
+    await a.replica.revert(JOB);
+    expect(await shown(a, page)).toEqual({ hits: 10 });
+  });
+
+  it("keeps the values of a live creation when another one was deleted and created again", async () => {
+    const { a, b, page } = await createdTwice({ title: "of a", tags: ["a"] }, {});
+    await b.replica.delete(page);
+    await b.replica.create({ tags: ["b"] }, { uuid: page, again: true });
+    await heal([a, b]);
+    await writeAs(a, "job", (tx) => tx.modify(page, { title: "wrong", tags: [] }));
+    await a.replica.revert(JOB);
+    expect(await shown(a, page)).toEqual({ title: "of a", tags: ["a", "b"] });
+  });
+
+  it("gets back a value that had lost to a reverted write in another creation", async () => {
+    const { a, b, page } = await createdTwice({ title: "of a" }, { title: "of b" });
+    await writeAs(a, "job", (tx) => tx.modify(page, { title: "wrong" }));
+    await heal([a, b]);
+    await writeAs(a, "job", (tx) => tx.modify(page, { title: "worse" }));
+    const outcome = await a.replica.revert(JOB);
+    expect(await shown(a, page)).toEqual({ title: "of b" });
+    await undo(a, outcome);
+    expect(await shown(a, page)).toEqual({ title: "worse" });
+  });
+
+  it("is named if the reverted deletion has removed only one of its creations", async () => {
+    const { a, b, page } = await createdTwice({ title: "of a" }, { tags: ["b"] });
+    await writeAs(b, "job", (tx) => tx.delete(page));
+    await heal([a, b]);
+    expect((await a.replica.revert(JOB)).skippedEntries).toMatchObject([{ uuid: page, reason: "ambiguous" }]);
+    expect(await shown(a, page)).toEqual({ title: "of a" });
+  });
+
+  it("is left alone if only one of two concurrent creations over its tombstone is reverted", async () => {
+    const [a, b] = await historyNodes(2);
+    const page = await a.replica.create({ hits: 1 });
+    await a.replica.delete(page);
+    await heal([a, b]);
+    await writeAs(a, "job", (tx) => tx.create({ hits: 50 }, { uuid: page, again: true }));
+    b.clock.advance(1);
+    await b.replica.create({ hits: 7 }, { uuid: page, again: true });
+    await heal([a, b]);
+    expect((await a.replica.revert(JOB)).skippedEntries).toMatchObject([{ uuid: page, reason: "ambiguous" }]);
+    expect(await shown(a, page)).toEqual({ hits: 7 });
+  });
 });
 
 describe("a revert of counts", () => {
@@ -351,10 +424,13 @@ describe("a revert after an accident", () => {
     a.clock.advance(1_000);
     await mistake(a, tea);
     await writeAs(a, "job", (tx) => tx.create({ title: "wrong" }));
+    const milk = await a.replica.create({ price: 90 });
+    await writeAs(a, "job", (tx) => tx.modify(milk, { price: 0 }));
     await heal(nodes);
     await heal(nodes);
     expect(await actorsAt(b, { entry: tea })).toEqual(["app", "app ann", "app job"]);
-    expect(await b.replica.revert(JOB)).toMatchObject({ changed: 1, deleted: 1 });
+    expect(await b.replica.revert(JOB)).toMatchObject({ changed: 2, deleted: 1, skipped: 0 });
+    expect(await shown(b, milk)).toEqual({ price: 90 });
     await heal(nodes);
     expect([await shown(a, tea), await conflictsAt(a)]).toEqual([{ price: 500, hits: 10 }, 0]);
     await expectConverged(nodes);

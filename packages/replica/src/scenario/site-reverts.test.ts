@@ -1,7 +1,9 @@
 // The history of sites, and reverts of what sites have written. See section 11 of the data model.
+
 import type { Uuid } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import { describe, expect, it } from "vitest";
+import { creationKeyOf } from "../content/records/creation-key.js";
 import type { EntryChange } from "../content/records/entry-change.js";
 import { packRecords } from "../content/records/pack-records.js";
 import { ownTransaction } from "../content/write/entry-transaction.js";
@@ -92,7 +94,13 @@ describe("a record that a modified site makes up", () => {
         revert: marks.length > 0 ? transactionIdOf(changeId) : undefined,
       };
       const area = { attribute: "area", name: "north" };
-      for (const record of packRecords(facts, [{ area, changes, marks }], 1 << 20))
+      const { batch } = ownTransaction(tx);
+      await batch.load(changes.map(([uuid]) => uuid));
+      const named = changes.map(([uuid, change]): [Uuid, EntryChange] => {
+        const creations = batch.creationsOf(uuid).map(({ createdAt }) => creationKeyOf(createdAt));
+        return [uuid, { ...change, creations }];
+      });
+      for (const record of packRecords(facts, [{ area, changes: named, marks }], 1 << 20))
         await ownTransaction(tx).setCreation(record);
       return transactionIdOf(changeId);
     });
@@ -100,6 +108,7 @@ describe("a record that a modified site makes up", () => {
   };
   const priceWas = (before: Uint8Array, attribute = "price"): EntryChange => ({
     action: "changed",
+    creations: [],
     places: [
       {
         attribute,

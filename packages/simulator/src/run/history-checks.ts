@@ -74,7 +74,8 @@ const wrongRoundTrip: Check = async (world, replica) => {
       if (!isNothingToDo(error)) throw error;
     });
   const all = new Set([...before.keys(), ...(await valuesByUuid(replica)).keys()]);
-  const uuids = [...all].filter((uuid) => isComparable(uuid, world));
+  // An earlier revert may have won over a write that it had not seen. The next revert puts that write in force.
+  const uuids = [...all].filter((uuid) => !world.history.settled.has(uuid));
   for (const uuid of uuids) {
     const past = await replica.get(uuid, { at });
     const values = past && valuesText(past.attributes);
@@ -87,18 +88,6 @@ const wrongRoundTrip: Check = async (world, replica) => {
   const excused = skippedEntries.filter(({ reason }) => reason === "rejected" || reason === "referenced");
   const wrong = uuids.find((uuid) => before.get(uuid) !== after.get(uuid) && !excused.some((one) => one.uuid === uuid));
   return wrong && `Entry ${wrong} was ${before.get(wrong)}, but is ${after.get(wrong)} after a write and its revert.`;
-};
-
-/**
- * Returns whether the records tell the whole past of an entry. They do not say to which creation of a UUID a write
- * went. A deletion can also be lost while its record survives, or outlive its record.
- */
-const isComparable = (uuid: string, { history: { creations, settled }, plan }: World): boolean => {
-  const own = [...creations.values()].filter(({ creation }) => creation.uuid === uuid);
-  const mayLackDeletion = own.some(({ deletes }) =>
-    deletes.some(({ mayBeMissing }) => mayBeMissing || isPurging(plan)),
-  );
-  return !settled.has(uuid) && own.length <= 1 && !mayLackDeletion;
 };
 
 const valuesByUuid = async (replica: Replica): Promise<ReadonlyMap<Entry["uuid"], string>> =>

@@ -96,5 +96,7 @@ export const skipText = ({ reason, attributes, message }: RevertOutcomeJson["ski
   const kept = attributes.length === 0 ? "stays as it is" : `keeps its ${listed(attributes)}`;
   if (reason === "changed-since") return `${kept}, because someone has changed it since.`;
   if (reason === "deleted-since") return "is skipped, because it has been deleted since.";
+  if (reason === "ambiguous")
+    return "is not reverted completely, because disconnected nodes created it more than once.";
   return reason === "referenced" ? "is not deleted, because other entries refer to it." : `${kept}. ${message}`;
 };

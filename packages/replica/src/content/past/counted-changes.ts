@@ -14,6 +14,7 @@ import {
 import { encodeValue } from "@concordat/protocol";
 import { placementOf } from "../../database/area.js";
 import type { HistoryRecord, RecordArea } from "../../database/history-record.js";
+import { type CreationKey, creationKeyFrom, creationKeyOf, numbersOfKey } from "../records/creation-key.js";
 import { CONFIRMATION, type EntryChange } from "../records/entry-change.js";
 import type { EntryContent } from "../records/places.js";
 import { lifetimesOf } from "./lifetimes.js";
@@ -21,6 +22,8 @@ import { lifetimesOf } from "./lifetimes.js";
 /** What one record says about one entry. */
 export interface LoggedChange extends EntryChange {
   readonly record: HistoryRecord;
+  /** Those of its `creations` that were deleted and created again without this change. */
+  readonly lostIn?: readonly CreationKey[];
 }
 
 export const microsOf = ({ record }: LoggedChange): number => record.changeId.ts;
@@ -56,7 +59,7 @@ export const countedChanges = (changes: readonly LoggedChange[], entry: Held, se
       ? content === undefined || wasInArea(record, record.area, content.shown, isAmbiguous ? [] : ofFullNodes)
       : !isAmbiguous,
   );
-  return withoutLostWrites(withCorrectedTimes(counted), entry);
+  return withoutLostWrites(withCorrectedTimes(counted, entry), entry);
 };
 
 /** Returns, for each server, the time of its newest change that the creations hold or have replaced. */
@@ -101,27 +104,32 @@ const withoutLostWrites = (changes: LoggedChange[], { creations, content }: Held
   if (creations.length < 2) return changes;
   const lifetimes = lifetimesOf(creations, changes);
   const former = lifetimes.flatMap(({ creation, untilMicros }) => {
-    const rebornMicros = lifetimes.find(({ sinceMicros }) => sinceMicros >= untilMicros)?.sinceMicros;
-    if (creation.kind === "live" || rebornMicros === undefined || content?.creations.includes(creation)) return [];
-    const birth = changes.find((change) => microsOf(change) === rebornMicros);
+    if (creation.kind === "live" || content?.creations.includes(creation)) return [];
+    const key = creationKeyOf(creation.createdAt);
+    const birth = changes.findLast(({ action, creations }) => action === "returned" && creations.includes(key));
+    const rebornMicros = birth ? microsOf(birth) : lifetimes.find((one) => one.sinceMicros >= untilMicros)?.sinceMicros;
+    if (rebornMicros === undefined) return [];
     // A revert or a conflict resolution repeats the deletion over the updates that it brings back.
     const isCopied = birth !== undefined && (isRevert(birth) || birth.record.resolvesConflict);
-    const { deletion, ...values } = creation;
-    return [
-      { rebornMicros, isCopied, deletions: versionsOf(deletion), written: knownIn([{ ...values, kind: "live" }]) },
-    ];
+    return [{ key, rebornMicros, isCopied, deletions: versionsOf(creation.deletion) }];
   });
+  const births = new Set(creations.map(({ createdAt }) => creationKeyOf(createdAt)));
   const lastDeletions = content?.shown.kind === "tombstone" ? versionsOf(content.shown.deletion) : [];
   return changes.map((change) => {
     const { changeId } = change.record;
     const isThis = (version: Version): boolean => compareChangeIds(version.changeId, changeId) === 0;
-    if (change.action === "created" || change.action === "returned" || lastDeletions.some(isThis)) return change;
-    const isLost = former.some(({ rebornMicros, isCopied, deletions, written }) => {
-      if (change.action === "deleted") return changeId.ts > rebornMicros && deletions.some(isThis);
-      if (isUnseen(changeId, written)) return false;
-      return changeId.ts > rebornMicros || (isCopied && !deletions.some((one) => isKnownTo(one, changeId)));
-    });
-    return isLost ? { ...CONFIRMATION, record: change.record } : change;
+    if (change.action === "returned" || births.has(creationKeyOf(changeId)) || lastDeletions.some(isThis))
+      return change;
+    const lostIn = former
+      .filter(({ key, rebornMicros, isCopied, deletions }) => {
+        if (!change.creations.includes(key)) return false;
+        if (change.action === "deleted") return changeId.ts > rebornMicros && deletions.some(isThis);
+        return changeId.ts > rebornMicros || (isCopied && !deletions.some((one) => isKnownTo(one, changeId)));
+      })
+      .map(({ key }) => key);
+    if (lostIn.length === 0) return change;
+    if (lostIn.length === change.creations.length) return { ...CONFIRMATION, record: change.record };
+    return { ...change, lostIn, counts: lostIn.includes(change.creations[0] ?? "") ? [] : change.counts };
   });
 };
 
@@ -129,17 +137,26 @@ const withoutLostWrites = (changes: LoggedChange[], { creations, content }: Held
  * Converts the times inside records whose timestamps were corrected, which still refer to the former timestamps. No time
  * inside a record can be as late as the record itself.
  */
-const withCorrectedTimes = (changes: readonly LoggedChange[]): LoggedChange[] => {
+const withCorrectedTimes = (changes: readonly LoggedChange[], { creations }: Held): LoggedChange[] => {
+  const held = creations.map(({ createdAt }) => createdAt);
   const corrected = new Map(changes.map(({ record }) => [record.stampMicros, record.changeId.ts]));
   corrected.delete(0);
   return changes.map((change) => {
     const timeOf = (micros: number): number =>
       Math.min((change.record.stampMicros > 0 ? corrected.get(micros) : undefined) ?? micros, microsOf(change) - 1);
+    const correctedKey = (key: CreationKey): CreationKey => {
+      const [micros, server] = numbersOfKey(key);
+      const corrected = creationKeyFrom(timeOf(micros), server);
+      // A correction or the healing of a fork may also have given the creation another server.
+      const candidates = held.filter(({ ts }) => ts === timeOf(micros)).map(creationKeyOf);
+      return candidates.length === 1 ? (candidates[0] as CreationKey) : corrected;
+    };
     const places = change.places.map((place) => ({
       ...place,
       beforeMicros: timeOf(place.beforeMicros),
+      beforeByCreation: place.beforeByCreation?.map(({ value, micros }) => ({ value, micros: timeOf(micros) })),
       originMicros: timeOf(place.originMicros),
     }));
-    return { ...change, places };
+    return { ...change, creations: change.creations.map(correctedKey), places };
   });
 };

@@ -62,8 +62,9 @@ export const creationRecordsOf = async (log: HistoryLog, { uuid, creations }: He
 };
 
 /** Leaves out the attributes with the rule `history: false`, which the writing node may not have known yet. */
-export const recordedPart = ({ action, places, counts }: EntryChange, rules: EntryRules): EntryChange => ({
+export const recordedPart = ({ action, creations, places, counts }: EntryChange, rules: EntryRules): EntryChange => ({
   action,
+  creations,
   places: places.filter(({ attribute }) => rules.isRecorded(attribute)),
   counts: counts.filter(({ attribute }) => rules.isRecorded(attribute)),
 });

@@ -31,8 +31,8 @@ export const lifetimesOf = (creations: readonly EntryState[], changes: readonly 
 };
 
 /**
- * Returns whether several creations were live at once. A record does not say which of them it wrote to, so the newest
- * recorded value of such an entry is not always the one that readers saw.
+ * Returns whether several creations were live at once. The newest recorded value of such an entry is not always the
+ * one that readers saw.
  */
 export const haveOverlapped = (lifetimes: readonly Lifetime[]): boolean =>
   lifetimes.some((one, at) => lifetimes.slice(0, at).some((earlier) => earlier.untilMicros > one.sinceMicros));

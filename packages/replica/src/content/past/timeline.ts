@@ -34,6 +34,8 @@ export interface PlaceTimeline<C> extends Place {
   readonly current: ValueBytes | undefined;
   /** All known values, newest first. */
   readonly values: readonly KnownValue<C>[];
+  /** The recorded writes, oldest first. */
+  readonly writes: readonly Write<C, PlaceChange>[];
 }
 
 /** An amount that was added to a counter. Several nodes may have recorded the same step of a client. */
@@ -94,7 +96,7 @@ export const timelineOf = <C extends LoggedChange>(
       const versions = held.get(part) ?? [];
       const known = knownValues(versions, written, oldestMicros);
       const values = [...(hasOverlap ? unhiddenValues(known, written, versions[0]) : []), ...known].sort(newestFirst);
-      places.push({ attribute, type, part, current: versions[0]?.value, values });
+      places.push({ attribute, type, part, current: versions[0]?.value, values, writes: written });
     }
   }
   return { types, places, counters };
@@ -102,7 +104,7 @@ export const timelineOf = <C extends LoggedChange>(
 
 export const typeOfRow = (row: PlaceChange | CountChange): AttributeType => ("amount" in row ? "counter" : row.type);
 
-interface Write<C, Row = PlaceChange | CountChange> {
+export interface Write<C, Row = PlaceChange | CountChange> {
   readonly change: C;
   readonly row: Row;
 }
@@ -130,15 +132,21 @@ const knownValues = <C extends LoggedChange>(
   const last = writes.at(-1);
   // The value has been removed without a record, and the purge has dropped the trace of that removal.
   if (held.length === 0 && last?.row.after) add({ micros: microsOf(last.change) + 1, value: undefined });
-  const reverts = writes.filter(({ change }) => isRevert(change)).map(({ row }) => row);
-  // The last revert that went back beyond the oldest record shows which of the values from that time were undone.
-  const restoredMicros =
-    reverts.findLast(({ originMicros }) => originMicros < oldestMicros)?.originMicros ?? oldestMicros;
+  const isExpiredUndone = expiredUndoneIn(writes, oldestMicros);
   const addEarlier = (micros: number, value: ValueBytes | undefined): void =>
-    add({ micros, value, isPermanentlyUndone: restoredMicros < micros && micros < oldestMicros });
-  for (const { originMicros, after } of reverts) addEarlier(originMicros, after);
+    add({ micros, value, isPermanentlyUndone: isExpiredUndone(micros) });
+  for (const { change, row } of writes) if (isRevert(change)) addEarlier(row.originMicros, row.after);
   for (const { row } of writes) addEarlier(row.beforeMicros, row.before);
   return [...values.values()].flat();
+};
+
+/**
+ * Returns a test for the times of the values that were undone, and whose records have expired. The last revert that went
+ * back beyond the oldest record shows which values those are.
+ */
+export const expiredUndoneIn = (writes: readonly Write<LoggedChange, PlaceChange>[], oldestMicros: number) => {
+  const last = writes.findLast(({ change, row }) => isRevert(change) && row.originMicros < oldestMicros);
+  return (micros: number): boolean => last !== undefined && last.row.originMicros < micros && micros < oldestMicros;
 };
 
 /**
@@ -163,7 +171,7 @@ const unhiddenValues = <C extends LoggedChange>(
 };
 
 /** Sorts like change IDs. A value whose server is unknown loses to the others with the same time. */
-const newestFirst = (left: KnownValue<unknown>, right: KnownValue<unknown>): number => {
+export const newestFirst = (left: KnownValue<unknown>, right: KnownValue<unknown>): number => {
   const [leftServer, rightServer] = [left.server ?? "", right.server ?? ""];
   return right.micros - left.micros || (leftServer === rightServer ? 0 : leftServer < rightServer ? 1 : -1);
 };
@@ -174,8 +182,16 @@ const placesAs = (row: PlaceChange | CountChange, type: Place["type"]): readonly
   if (row.type === type) return [row];
   if (row.type !== "register" || type === "custom") return [];
   const [before, after] = [partsOf(row.before, type), partsOf(row.after, type)];
-  const parts = new Set([...before.keys(), ...after.keys()]);
-  return [...parts].map((part) => ({ ...row, type, part, before: before.get(part), after: after.get(part) }));
+  const byCreation = row.beforeByCreation?.map(({ value, micros }) => ({ values: partsOf(value, type), micros }));
+  const all = [before, after, ...(byCreation ?? []).map(({ values }) => values)];
+  return [...new Set(all.flatMap((values) => [...values.keys()]))].map((part) => ({
+    ...row,
+    type,
+    part,
+    before: before.get(part),
+    beforeByCreation: byCreation?.map(({ values, micros }) => ({ value: values.get(part), micros })),
+    after: after.get(part),
+  }));
 };
 
 const partsOf = (bytes: ValueBytes | undefined, type: Place["type"]): Map<string, ValueBytes> => {

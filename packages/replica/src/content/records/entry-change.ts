@@ -10,6 +10,7 @@ import {
 } from "@concordat/crdt";
 import { countedRowsOf } from "../../schema/kind/client-counts.js";
 import { ASSIGNED } from "../../schema/kind/counter-assignments.js";
+import { type CreationKey, creationKeyOf } from "./creation-key.js";
 import { counterIn, type EntryContent, heldVersions, type Place, typeOf, versionsByPart } from "./places.js";
 import type { EntryRules } from "./record-rules.js";
 
@@ -19,6 +20,11 @@ export type EntryAction = "changed" | "created" | "returned" | "deleted";
 /** What one transaction did to one entry. */
 export interface EntryChange {
   readonly action: EntryAction;
+  /**
+   * The creations that formed the entry on the writing node, earliest first. New values went to the first
+   * one. For an entry that was created again, these are the creations that it replaces.
+   */
+  readonly creations: readonly CreationKey[];
   readonly places: readonly PlaceChange[];
   readonly counts: readonly CountChange[];
 }
@@ -27,9 +33,17 @@ export interface PlaceChange extends Place {
   readonly before: ValueBytes | undefined;
   /** When `before` was written. It is 0 if the place had never been written. */
   readonly beforeMicros: number;
+  /** If the change has several `creations`, what each of them held. `before` is their combination. */
+  readonly beforeByCreation?: readonly FormerValue[] | undefined;
   readonly after: ValueBytes | undefined;
   /** For a revert, when `after` was originally written. It is 0 for other transactions. */
   readonly originMicros: number;
+}
+
+export interface FormerValue {
+  readonly value: ValueBytes | undefined;
+  /** When the value was written or removed. It is 0 if the place had never been written. */
+  readonly micros: number;
 }
 
 export interface CountChange {
@@ -51,10 +65,10 @@ export interface ClientStep {
   readonly total: number;
 }
 
-export const CREATION: EntryChange = { action: "created", places: [], counts: [] };
+export const CREATION: EntryChange = { action: "created", creations: [], places: [], counts: [] };
 
 /** A write that changed no value, such as the confirmation of a conflict's winner. */
-export const CONFIRMATION: EntryChange = { action: "changed", places: [], counts: [] };
+export const CONFIRMATION: EntryChange = { action: "changed", creations: [], places: [], counts: [] };
 
 /**
  * Compares an entry before and after the transaction `changeId`. Returns `undefined` if the transaction wrote nothing
@@ -74,6 +88,10 @@ export const entryChangeOf = (
   const names = isReplaced
     ? new Set([...before.attributes.keys(), ...after.attributes.keys()])
     : after.attributes.keys();
+  const creations =
+    before.creations.length === 1
+      ? before.creations
+      : before.creations.toSorted((left, right) => compareChangeIds(left.createdAt, right.createdAt));
   const places: PlaceChange[] = [];
   const counts: CountChange[] = [];
   let isWritten = action !== "changed" || isReplaced;
@@ -89,6 +107,10 @@ export const entryChangeOf = (
       continue;
     }
     const [old, now] = [heldVersions(before, { attribute, type }, declared), versionsByPart(has, type, declared)];
+    const byCreation =
+      creations.length > 1
+        ? creations.map(({ attributes }) => versionsByPart(attributes.get(attribute), type, declared))
+        : undefined;
     for (const part of old.keys()) if (!now.has(part)) now.set(part, []);
     for (const [part, [written]] of now) {
       const held = old.get(part)?.[0];
@@ -98,10 +120,25 @@ export const entryChangeOf = (
       const isEmpty = !held?.value && !written?.value && type !== "custom" && !isReplaced;
       if (isSame || isForeign || isEmpty) continue;
       const beforeMicros = held?.changeId.ts ?? 0;
-      places.push({ attribute, type, part, before: held?.value, beforeMicros, after: written?.value, originMicros: 0 });
+      const beforeByCreation = byCreation?.map((parts): FormerValue => {
+        const version = parts.get(part)?.[0];
+        return { value: version?.value, micros: version?.changeId.ts ?? 0 };
+      });
+      places.push({
+        attribute,
+        type,
+        part,
+        before: held?.value,
+        beforeMicros,
+        beforeByCreation,
+        after: written?.value,
+        originMicros: 0,
+      });
     }
   }
-  return isWritten ? { action, places, counts } : undefined;
+  return isWritten
+    ? { action, creations: creations.map(({ createdAt }) => creationKeyOf(createdAt)), places, counts }
+    : undefined;
 };
 
 type IsOwn = (changeId: ChangeId | undefined) => boolean;

@@ -1,24 +1,28 @@
 import { elementBytes, elementKey, sameValue, type Value, type ValueBytes } from "@concordat/crdt";
 import { decodeValue, type EntryLimits, encodeText, encodeValue } from "@concordat/protocol";
 import { isCount } from "../../database/history-record.js";
-import type { CountChange, EntryAction, EntryChange, PlaceChange } from "./entry-change.js";
+import { type CreationKey, creationKeyFrom, numbersOfKey } from "./creation-key.js";
+import type { CountChange, EntryAction, EntryChange, FormerValue, PlaceChange } from "./entry-change.js";
 import type { AttributeType } from "./places.js";
 
 /*
  * The details of a record describe the entries in its list `written`, in the same order:
  *
  *     details  [created, deleted, [attribute, ...], [item, ...]]
- *     item     the encoding of [action, row, row, ...], where the cells of all rows follow each other
- *     place    type, attribute, part, before, time of before, after, origin
+ *     item     the encoding of [action, [[time, server], ...], row, row, ...], where the cells of all rows follow each other
+ *     place    type, attribute, part, before, time of before, after, origin, [[before, time of before], ...]
  *     count    type, attribute, before, amount, is assignment, client, step, previous step + 1, total
  *
+ * The list after the action names the creations that the change was made to.
+ *
  * Each item is encoded separately, so that the history of one entry decodes only that entry's item. A value is its
- * encoding as bytes, or `false` if there is none. `after` is `true` if it equals `before`.
+ * encoding as bytes, or `false` if there is none. `after` is `true` if it equals `before`. The last cell of a place
+ * has one pair for each creation, and is empty if the item names only one creation.
  */
 
 const ACTIONS: readonly EntryAction[] = ["changed", "created", "returned", "deleted"];
 const TYPES: readonly AttributeType[] = ["register", "set", "map", "counter", "custom"];
-const [PLACE_CELLS, COUNT_CELLS] = [7, 9];
+const [PLACE_CELLS, COUNT_CELLS] = [8, 9];
 
 export interface RecordDetails {
   /** The number of items with the action `created` or `returned`. */
@@ -44,12 +48,13 @@ export const parseDetails = (bytes: Uint8Array): RecordDetails => {
   return isValid ? { created, deleted, attributes, items } : NO_DETAILS;
 };
 
-export const encodeItem = ({ action, places, counts }: EntryChange): Uint8Array => {
-  const cells: Value[] = [ACTIONS.indexOf(action)];
-  for (const { type, attribute, part, before, beforeMicros, after, originMicros } of places) {
+export const encodeItem = ({ action, creations, places, counts }: EntryChange): Uint8Array => {
+  const cells: Value[] = [ACTIONS.indexOf(action), creations.map(numbersOfKey)];
+  for (const { type, attribute, part, before, beforeMicros, beforeByCreation = [], after, originMicros } of places) {
     const afterCell = after === undefined ? false : sameValue(before, after) || after;
     const partCell = type === "set" ? elementBytes(part) : part;
     cells.push(TYPES.indexOf(type), attribute, partCell, before ?? false, beforeMicros, afterCell, originMicros);
+    cells.push(beforeByCreation.map(({ value, micros }) => [value ?? false, micros]));
   }
   for (const { attribute, before, amount, isAssignment, client } of counts) {
     cells.push(TYPES.indexOf("counter"), attribute, before, amount, isAssignment);
@@ -65,9 +70,11 @@ export const encodeItem = ({ action, places, counts }: EntryChange): Uint8Array 
 export const parseItem = (bytes: Uint8Array, limits: EntryLimits): EntryChange | undefined => {
   const cells = cellsOf(bytes);
   const action = typeof cells[0] === "number" ? ACTIONS[cells[0]] : undefined;
+  const creations = creationsIn(cells[1]);
+  if (creations === undefined) return undefined;
   const places: PlaceChange[] = [];
   const counts: CountChange[] = [];
-  for (let at = 1; at < cells.length; ) {
+  for (let at = 2; at < cells.length; ) {
     const [index, attribute] = [cells[at], cells[at + 1]];
     const type = typeof index === "number" ? TYPES[index] : undefined;
     if (type === undefined || !isName(attribute, limits)) return undefined;
@@ -76,16 +83,26 @@ export const parseItem = (bytes: Uint8Array, limits: EntryLimits): EntryChange |
     const row = type === "counter" ? countIn(attribute, rest) : placeIn(attribute, type, rest, limits);
     if (row === undefined) return undefined;
     if ("amount" in row) counts.push(row);
-    else places.push(row);
+    else if ((row.beforeByCreation?.length ?? 1) === creations.length) places.push(row);
+    else return undefined;
     at = end;
   }
-  return action && { action, places, counts };
+  return action && { action, creations, places, counts };
+};
+
+const creationsIn = (cell: Value | undefined): CreationKey[] | undefined => {
+  if (!Array.isArray(cell)) return undefined;
+  const keys = cell.map((pair) => {
+    const [micros, server] = Array.isArray(pair) ? pair : [];
+    return isCount(micros) && isCount(server) ? creationKeyFrom(micros, server) : undefined;
+  });
+  return keys.every((key) => key !== undefined) ? keys : undefined;
 };
 
 const placeIn = (
   attribute: string,
   type: PlaceChange["type"],
-  [partCell, beforeCell, beforeMicros, afterCell, originMicros]: readonly Value[],
+  [partCell, beforeCell, beforeMicros, afterCell, originMicros, pairs]: readonly Value[],
   limits: EntryLimits,
 ): PlaceChange | undefined => {
   const isOptionalValue = (cell: unknown): cell is ValueBytes | false => cell === false || isValue(cell, limits);
@@ -95,12 +112,20 @@ const placeIn = (
   if (typeof part !== "string" || (part !== "" && type !== "set" && type !== "map")) return undefined;
   if (!isOptionalValue(beforeCell) || !isOptionalValue(after) || !isCount(beforeMicros) || !isCount(originMicros))
     return undefined;
+  if (!Array.isArray(pairs)) return undefined;
+  const beforeByCreation: FormerValue[] = [];
+  for (const pair of pairs) {
+    const [value, micros] = Array.isArray(pair) ? pair : [];
+    if (!isOptionalValue(value) || !isCount(micros)) return undefined;
+    beforeByCreation.push({ value: value || undefined, micros });
+  }
   return {
     attribute,
     type,
     part,
     before: beforeCell || undefined,
     beforeMicros,
+    beforeByCreation: pairs.length > 0 ? beforeByCreation : undefined,
     after: after || undefined,
     originMicros,
   };

@@ -3,6 +3,7 @@ import { FOLLOWS } from "../../schema/constraint/retimed-value.js";
 import { isRevert, type LoggedChange, microsOf } from "../past/counted-changes.js";
 import type { EntryLog } from "../past/entry-log.js";
 import { lifetimesOf } from "../past/lifetimes.js";
+import type { KnownValue } from "../past/timeline.js";
 import type { EntryContent } from "../records/places.js";
 
 /** A recorded change, with the state of its transaction once the revert has marked it. */
@@ -11,6 +12,10 @@ export interface JudgedChange extends LoggedChange {
   readonly isSelected: boolean;
   readonly isUndone: boolean;
 }
+
+/** Returns whether a value is in force. What a revert wrote is no value of its own, because it repeats an earlier one. */
+export const isValueInForce = ({ change, isPermanentlyUndone }: KnownValue<JudgedChange>): boolean =>
+  !isPermanentlyUndone && !(change && (change.isUndone || isRevert(change)));
 
 /** What a revert does about the existence of an entry. */
 export type Existence =

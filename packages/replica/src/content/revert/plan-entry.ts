@@ -5,9 +5,19 @@ import { recordUuidAt } from "../../database/record-uuid.js";
 import { countedRowsOf } from "../../schema/kind/client-counts.js";
 import { isRevert, microsOf } from "../past/counted-changes.js";
 import type { EntryLog } from "../past/entry-log.js";
-import { type CounterTimeline, type KnownCount, type Timeline, timelineOf, typeOfRow } from "../past/timeline.js";
+import {
+  type CounterTimeline,
+  type KnownCount,
+  type KnownValue,
+  type PlaceTimeline,
+  type Timeline,
+  timelineOf,
+  typeOfRow,
+} from "../past/timeline.js";
 import type { AttributeType, EntryContent, Place } from "../records/places.js";
-import { existenceOf, type JudgedChange, recreatedMicros } from "./existence.js";
+import { branchedValueOf } from "./branched-value.js";
+import { existenceOf, isValueInForce, type JudgedChange, recreatedMicros } from "./existence.js";
+import { Lineage } from "./lineage.js";
 
 /*
  * This file decides what a revert does to one entry. It is pure. A revert marks transactions as undone, and gives each
@@ -44,14 +54,25 @@ export const planEntry = (entry: EntryLog<JudgedChange>, ignored?: string): Entr
   // The records do not count for this entry, for example because it is in another area than the site that wrote them.
   if (selected.length === 0) return entry.rules.isExcluded ? NOTHING : { ...NOTHING, skip: whole("changed-since") };
   const existence = existenceOf(entry, content);
+  const lineage = new Lineage(entry, content);
+  const { isBranched } = lineage;
+  if (isBranched && lineage.isAmbiguous(existence)) return { ...NOTHING, skip: whole("ambiguous") };
   if (existence === "is deleted") return { ...NOTHING, action: "delete" };
   if (existence === "stays deleted") return NOTHING;
   if (existence === "is kept deleted") return { ...NOTHING, skip: whole("deleted-since") };
 
   const returns = existence === "returns";
   const floorMicros = recreatedMicros(entry);
-  const timeline = timelineOf(entry, content, ({ isSelected }) => isSelected);
-  const { places, superseded } = plannedPlaces(timeline, { floorMicros, returns, ignored });
+  const timeline = timelineOf(
+    isBranched ? lineage.withoutForeignCounts() : entry,
+    content,
+    ({ isSelected }) => isSelected,
+  );
+  const inForce: PlaceScope["inForce"] = (place) =>
+    isBranched ? branchedValueOf(place, entry, content, lineage) : newestInForce(place, floorMicros);
+  const planned = plannedPlaces(timeline, { inForce, returns, ignored });
+  if (planned === undefined) return { ...NOTHING, skip: whole("ambiguous") };
+  const { places, superseded } = planned;
   const counts = new Map<string, readonly ClientCount[]>();
   for (const counter of timeline.counters) {
     const { totals, isSuperseded } = plannedCounts(counter, content, floorMicros);
@@ -59,9 +80,10 @@ export const planEntry = (entry: EntryLog<JudgedChange>, ignored?: string): Entr
     if (isSuperseded) superseded.add(counter.attribute);
   }
   const skip =
-    existence === "is kept live"
-      ? whole("changed-since")
-      : (some("changed-since", superseded) ?? unrevertible(timeline, selected));
+    (existence === "is kept live" ? whole("changed-since") : undefined) ??
+    (isBranched && lineage.hasPartialDeletion(existence) ? whole("ambiguous") : undefined) ??
+    some("changed-since", superseded) ??
+    unrevertible(timeline, selected);
   const isChanged = counts.size > 0 || places.some(({ isDifferent }) => isDifferent);
   return { action: returns ? "return" : isChanged ? "change" : "keep", places, counts, types: timeline.types, skip };
 };
@@ -71,25 +93,27 @@ const whole = (reason: Skip["reason"]): Skip => ({ reason, attributes: [] });
 const some = (reason: Skip["reason"], attributes: ReadonlySet<string>): Skip | undefined =>
   attributes.size === 0 ? undefined : { reason, attributes: [...attributes].sort() };
 
+/** Returns the newest value in force. Values from before `floorMicros` do not count. */
+const newestInForce = ({ values }: PlaceTimeline<JudgedChange>, floorMicros: number): KnownValue<JudgedChange> =>
+  values.find((one) => one.micros >= floorMicros && isValueInForce(one)) ?? { micros: floorMicros, value: undefined };
+
 interface PlaceScope {
-  /** Values from before this time do not count. */
-  readonly floorMicros: number;
+  /** Returns the value that a place is to have, or `undefined` if the records cannot tell. */
+  readonly inForce: (place: PlaceTimeline<JudgedChange>) => KnownValue<JudgedChange> | undefined;
   readonly returns: boolean;
   readonly ignored: string | undefined;
 }
 
-const plannedPlaces = (timeline: Timeline<JudgedChange>, { floorMicros, returns, ignored }: PlaceScope) => {
+const plannedPlaces = (timeline: Timeline<JudgedChange>, { inForce, returns, ignored }: PlaceScope) => {
   const places: PlannedPlace[] = [];
   const superseded = new Set<string>();
-  for (const { attribute, type, part, current, values } of timeline.places) {
+  for (const place of timeline.places) {
+    const { attribute, type, part, current, values } = place;
     const newestSelected = values.find(({ change }) => change?.isSelected && !isRevert(change));
     if (attribute === ignored || type === "custom" || (!returns && newestSelected === undefined)) continue;
-    // What a revert wrote is no value of its own, because it only repeats an earlier one.
-    const { micros: originMicros = floorMicros, value = undefined } =
-      values.find(
-        ({ change, isPermanentlyUndone, micros }) =>
-          micros >= floorMicros && !isPermanentlyUndone && !(change && (change.isUndone || isRevert(change))),
-      ) ?? {};
+    const known = inForce(place);
+    if (known === undefined) return undefined;
+    const { micros: originMicros, value } = known;
     if (newestSelected && originMicros > newestSelected.micros) superseded.add(attribute);
     places.push({ attribute, type, part, value, originMicros, isDifferent: !sameValue(current, value) });
   }

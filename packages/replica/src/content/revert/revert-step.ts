@@ -159,6 +159,10 @@ const rejectedEntry = (uuid: Uuid, { message }: Error): SkippedEntry => ({
 });
 
 const skippedEntry = (uuid: Uuid, { reason, attributes }: Skip): SkippedEntry => {
+  if (reason === "ambiguous") {
+    const message = `Entry ${uuid} was not reverted completely, because disconnected nodes created it more than once. Check its history, and correct it by hand.`;
+    return { uuid, reason, attributes, message };
+  }
   const names = attributes.map((name) => JSON.stringify(name)).join(", ");
   const subject = attributes.length === 0 ? `Entry ${uuid}` : `In entry ${uuid}, ${names}`;
   const cause =
