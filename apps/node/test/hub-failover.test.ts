@@ -18,7 +18,10 @@ useProcesses();
 /** `npm run test:long -- fleet` sets this to 1,000. */
 const SITES = Number(process.env.CONCORDAT_FLEET_SITES ?? 10);
 const DEADLINE_MS = 100_000 + 600 * SITES;
-const STARTS_AT_ONCE = 32;
+/** The sites share one process. If more of them were busy at once, the connections of the others would time out. */
+const BUSY_AT_ONCE = 16;
+/** A site must not take a delay in that process for the loss of its hub. */
+const SWITCH_AFTER_MS = Math.max(1_000, 30 * SITES);
 /** More sites than this are enrolled all at once, and choose their hubs themselves. */
 const INVITED_MAX = 50;
 
@@ -59,7 +62,7 @@ const startShops = async (hubs: readonly [TestNode, TestNode]): Promise<readonly
       const invited =
         SITES > INVITED_MAX ? undefined : await hub.ask<InviteAnswer>("POST", "/v1/admin/invitations", rights);
       const attributes = { sales: { merge: "counter" } } as const;
-      const replica = await openReplica({ storage: memoryStorage(), attributes, switchAfterMs: 1_000 });
+      const replica = await openReplica({ storage: memoryStorage(), attributes, switchAfterMs: SWITCH_AFTER_MS });
       replicas.push(replica);
       // A small fleet polls often, so that the test does not wait for the next attempt.
       replica.adjust({ pollIntervalMs: Math.min(15_000, 100 * SITES) });
@@ -69,7 +72,7 @@ const startShops = async (hubs: readonly [TestNode, TestNode]): Promise<readonly
       shops.push({ name, replica, till: await replica.create({ sales: 0 }), orders: [] });
     }
   };
-  await Promise.all(Array.from({ length: STARTS_AT_ONCE }, work));
+  await Promise.all(Array.from({ length: BUSY_AT_ONCE }, work));
   return shops;
 };
 
@@ -79,6 +82,18 @@ const sell = async ({ orders, replica, till }: Shop): Promise<void> => {
     return transaction.create({ number: orders.length });
   });
   orders.push(result);
+};
+
+/** Lets each shop sell once, and waits until its hub has the sale. */
+const sellAndSend = async (shops: readonly Shop[]): Promise<void> => {
+  const left = [...shops];
+  const work = async (): Promise<void> => {
+    for (let shop = left.shift(); shop !== undefined; shop = left.shift()) {
+      await sell(shop);
+      expect(await shop.replica.waitUntilSent({ timeoutMs: DEADLINE_MS })).toEqual({ kind: "sent" });
+    }
+  };
+  await Promise.all(Array.from({ length: BUSY_AT_ONCE }, work));
 };
 
 const entriesAt = async (hub: TestNode): Promise<readonly EntryJson[]> =>
@@ -101,15 +116,13 @@ it(
     const following = ({ origin }: TestNode): number =>
       shops.filter(({ replica }) => replica.status().site?.follows === origin).length;
     expect(Math.min(following(lost), following(left))).toBeGreaterThan(SITES / 4);
-    await Promise.all(shops.map(sell));
 
     // Some writes reach only the hub that is about to be killed, and others are on their way when it dies.
     await left.pause(lost);
-    await Promise.all(shops.map(sell));
-    const sent = await Promise.all(shops.map(({ replica }) => replica.waitUntilSent({ timeoutMs: DEADLINE_MS })));
-    expect(sent.filter(({ kind }) => kind !== "sent")).toEqual([]);
-    await Promise.all([...shops.map(sell), lost.stop("SIGKILL")]);
-    await Promise.all(shops.map(sell));
+    await sellAndSend(shops);
+    const stranded = shops.filter(({ replica }) => replica.status().site?.follows === lost.origin);
+    await Promise.all([...stranded.map(sell), lost.stop("SIGKILL")]);
+    await Promise.all(stranded.map(sell));
     await left.patch(tea, { price: 520 });
 
     await eventually(
@@ -117,7 +130,7 @@ it(
       (count) => count === SITES,
       DEADLINE_MS,
     );
-    await Promise.all(shops.map(sell));
+    await sellAndSend(shops);
     const missing = async (): Promise<readonly string[]> => {
       const there = byUuid(await entriesAt(left));
       return shops.flatMap(({ orders }) => orders.filter((uuid) => !(uuid in there))).slice(0, 5);

@@ -69,11 +69,14 @@ export const partsOf = (value: Uint8Array, bytes: number): Uint8Array[] =>
 export const uuidsIn = <U extends Uuid = Uuid>(value: Uint8Array): U[] =>
   Array.from({ length: value.length / UUID_BYTES }, (_, at) => uuidFromBytes<U>(value, at * UUID_BYTES));
 
+/** A view of each new array would move that array out of the heap, which costs more than the rest of a row. */
+const SCRATCH_HASH = new Uint8Array(HASH_BYTES);
+const SCRATCH_HASH_VIEW = new DataView(SCRATCH_HASH.buffer);
+
 /** Encodes the hash of a lineage. */
 const hashBytes = (hash: bigint): Uint8Array => {
-  const bytes = new Uint8Array(HASH_BYTES);
-  new DataView(bytes.buffer).setBigUint64(0, hash);
-  return bytes;
+  SCRATCH_HASH_VIEW.setBigUint64(0, hash);
+  return SCRATCH_HASH.slice();
 };
 
 export const lineageHashOf = (value: Uint8Array, offset = 0): bigint =>
