@@ -53,7 +53,7 @@ test.each(entries.vectors)("entry $name: $meaning", (vector) => expectOutcome(ve
  * rejects.
  */
 const isUnknown = ({ message, name }) =>
-  message?.type?.startsWith("digest") || /^digest|crc32|^vector-(parts|rows)|^moved-rows|^follow/.test(name);
+  message?.type?.startsWith("digest") || /^digest|crc32|^vector-(parts|rows)|^moved-rows|^follow|^wake/.test(name);
 test.each(file("messages").vectors.filter((vector) => !isUnknown(vector)))("message $name: $meaning", (vector) =>
   expectOutcome(vector, READ[vector.direction], false),
 );

@@ -138,6 +138,20 @@ const digestEntry = array<DigestEntry>({
 
 const pullFields = { domainUuid, frozenDigest: optional(digest), rows, cursor: optional(cursor) };
 
+const pongFields = array<Omit<Extract<Message, { type: "pong" }>, "type">>(
+  { membership: binaryOrAbsent(DIGEST_BYTES) },
+  0,
+);
+
+/** Without a digest, a `Pong` is read as an object without fields, as in released versions. */
+const pong: typeof pongFields = {
+  ...pongFields,
+  read: (decoded, limits) => {
+    const fields = pongFields.read(decoded, limits);
+    return fields.membership === undefined ? {} : fields;
+  },
+};
+
 /** The fields of each message after its type, in wire order. `readRecords` reads the records of a chunk. */
 export const MESSAGE_FIELDS: {
   readonly [T in Message["type"]]: ArrayField<Omit<Extract<Message, { type: T }>, "type" | "records">>;
@@ -171,7 +185,7 @@ export const MESSAGE_FIELDS: {
   "moved-rows": array({ rows }),
   follow: array({ ...pullFields, isQuiet: flag }, 4),
   wake: array({}),
-  pong: array({ membership: binaryOrAbsent(DIGEST_BYTES) }, 0),
+  pong,
   "domain-mismatch": array({ domainUuid }),
   "no-changes": array({}),
   "refresh-required": array({ lags }),
