@@ -4,8 +4,9 @@ import { useEffect, useRef } from "preact/hooks";
 import { useShell } from "./shell-context.js";
 
 export interface PageHeaderProps {
-  /** The heading, which is also the title of the browser tab. */
   readonly title: string;
+  /** The title of the browser tab. By default, it is the heading. */
+  readonly tab?: string;
   /** The ID of the heading, for `aria-labelledby`. */
   readonly id?: string;
   /** Badges to show next to the heading. */
@@ -21,14 +22,14 @@ export interface PageHeaderProps {
  * Renders the heading of a page with its actions. If navigation has removed the focused element, the heading takes
  * focus so that keyboard and screen reader users continue from here.
  */
-export const PageHeader = ({ title, id, badges, description, parent, children }: PageHeaderProps) => {
+export const PageHeader = ({ title, tab = title, id, badges, description, parent, children }: PageHeaderProps) => {
   const { onTitle } = useShell();
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => {
-    onTitle(title);
+    onTitle(tab);
     if (document.activeElement === document.body) heading.current?.focus({ preventScroll: true });
     return () => onTitle(undefined);
-  }, [onTitle, title]);
+  }, [onTitle, tab]);
   return (
     <div class="page-header">
       <div class="page-heading">

@@ -89,6 +89,7 @@ const FoundEntry = ({ read, conflicts }: FoundEntryProps) => {
       <PageHeader
         id="entry-title"
         title={label}
+        tab={kind === undefined ? label : `${label} · ${kind}`}
         parent={{ label: kind ?? "All entries", href: addressOf({ view: "table", kind }) }}
         description={<code>{uuid}</code>}
       >
