@@ -21,6 +21,9 @@ importers:
       '@commander-js/extra-typings':
         specifier: 14.0.0
         version: 14.0.0(commander@14.0.3)
+      '@fontsource-variable/inter':
+        specifier: 5.3.2
+        version: 5.3.2
       '@hono/node-server':
         specifier: 2.1.8
         version: 2.1.8(hono@4.13.19)
@@ -63,6 +66,9 @@ importers:
       hono:
         specifier: 4.13.19
         version: 4.13.19
+      lucide-preact:
+        specifier: 1.74.0
+        version: 1.74.0(preact@11.2.0)
       msgpackr:
         specifier: 2.1.3
         version: 2.1.3
