@@ -8,6 +8,7 @@ import { withDependencies, workspacePackages } from "./workspace.mjs";
 const root = fileURLToPath(new URL("..", import.meta.url));
 const BUNDLE = "@concordat/concordat";
 const BUMPS = ["major", "minor", "patch"];
+const UNRELEASED = /^## Unreleased$/m;
 
 const read = (file) => readFileSync(join(root, file), "utf8");
 const edit = (file, change) => writeFileSync(join(root, file), change(read(file)));
@@ -33,7 +34,10 @@ export const addBundleToChangesets = () => {
   }
 };
 
-/** Copies the bundle's new version and changelog entry to the root, and updates the tarball's name in the manual. */
+/**
+ * Copies the bundle's new version and changelog entry to the root, and updates the tarball's name in the manual. If the
+ * root's changelog has a section "Unreleased", that section becomes the entry instead.
+ */
 export const copyBundleVersion = () => {
   const changelog = "packages/concordat/CHANGELOG.md";
   if (!existsSync(join(root, changelog))) return;
@@ -46,7 +50,9 @@ export const copyBundleVersion = () => {
     .replace(/^(- Updated dependencies| *- @concordat\/[\w-]+@\d).*\n?/gm, "")
     .replace(/### Patch Changes\s*$/, "")
     .trim();
-  edit("CHANGELOG.md", (text) => text.replace(/^## /m, () => `${entry}\n\n## `));
+  edit("CHANGELOG.md", (text) =>
+    UNRELEASED.test(text) ? text.replace(UNRELEASED, `## ${version}`) : text.replace(/^## /m, () => `${entry}\n\n## `),
+  );
   rmSync(join(root, changelog));
 
   for (const page of readdirSync(join(root, "docs"), { recursive: true }).filter((name) => name.endsWith(".md")))
