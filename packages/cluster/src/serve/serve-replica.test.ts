@@ -1,10 +1,10 @@
 import { randomBytes } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describeMember, type MembershipState, type Statement, withStatements } from "@concordat/membership";
-import { openReplica, type Replica } from "@concordat/replica";
+import { openReplica, type Replica, SILENT_LOG } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { readMembership, writeMembership } from "../membership/membership-file.js";
@@ -121,6 +121,47 @@ it("rejects invalid serve() options with the reason", async () => {
       code: "invalid_argument",
       message: expect.stringMatching(message),
     });
+});
+
+it("rejects serve() arguments of the wrong type before it creates the directory", async () => {
+  const replica = await openReplica({ storage: memoryStorage() });
+  replicas.push(replica);
+  const directory = join(folder, "other");
+  const partner = { origin: "repl://127.0.0.1:1", certificate: (await node("a")).served.certificate };
+  const wrong: [unknown, string][] = [
+    [undefined, "The options of serve() must be an object, but got undefined."],
+    [directory, "The options of serve() must be an object"],
+    [{}, "The option directory must be the path of a directory, but got undefined."],
+    [{ directory: "" }, 'The option directory must be the path of a directory, but got "".'],
+    [{ directory, partners: partner }, "The option partners must be an array, but got an object."],
+    [{ directory, partners: [partner.origin] }, `A partner must be an object, but got "${partner.origin}".`],
+    [{ directory, partners: [{ ...partner, type: "push" }] }, 'The option type must be one of "mutual-pull"'],
+    [{ directory, partners: [{ ...partner, automaticRefresh: "false" }] }, "must be true or false"],
+    [{ directory, log: () => {} }, "The option log must be an object with the methods"],
+    [{ directory, orgin: partner.origin }, 'Unknown option "orgin". Did you mean "origin"?'],
+    [{ directory, partner: [partner] }, 'Did you mean "partners"?'],
+    [{ directory, partners: [{ ...partner, bandwithMax: 50_000 }] }, 'Did you mean "bandwidthMax"?'],
+  ];
+  for (const [options, message] of wrong)
+    await expect(serve(replica, options as never), message).rejects.toMatchObject({
+      code: "invalid_argument",
+      message: expect.stringContaining(message),
+    });
+  await expect(serve(Promise.resolve(replica) as never, { directory })).rejects.toThrow("await openReplica");
+  expect(existsSync(directory)).toBe(false);
+});
+
+it("logs and ignores the other members of an application's configuration", async () => {
+  const replica = await openReplica({ storage: memoryStorage() });
+  replicas.push(replica);
+  const warn = vi.fn();
+  const origin = `repl://127.0.0.1:${await freePort()}`;
+  const own = { httpPort: 80, origins: "*", partner: "Acme", unset: undefined };
+  const options = { directory: folder, origin: new URL(origin), partners: null, log: { ...SILENT_LOG, warn }, ...own };
+  await serve(replica, options as never);
+  expect(warn.mock.calls.map(([event, , fields]) => [event, fields])).toEqual(
+    ["httpPort", "origins", "partner"].map((option) => ["option_ignored", { option }]),
+  );
 });
 
 it("starts even if a site's profile contains an invalid certificate", async () => {

@@ -16,6 +16,7 @@ import { loggerOfPort } from "../log/log-of-port.js";
 import { readMembership } from "../membership/membership-file.js";
 import { NodeMembership } from "../membership/node-membership.js";
 import { NodeCertificates } from "../renewal/node-certificates.js";
+import { expectOptions, type OptionChecks, PARSED_STRING } from "./option-checks.js";
 import { membersOf, type ReplicaMembers } from "./replica-members.js";
 import { callerOrigin, originOf, partnerConfigs, type ServedPartner } from "./served-partner.js";
 
@@ -59,6 +60,21 @@ export interface ServedReplica {
   close(): Promise<void>;
 }
 
+const SERVE_CHECKS: OptionChecks<ServeOptions> = {
+  directory: {
+    takes: "the path of a directory",
+    accepts: (value) => typeof value === "string" && value !== "",
+    isRequired: true,
+  },
+  origin: PARSED_STRING,
+  partners: { takes: "an array", accepts: Array.isArray },
+  bindAddress: PARSED_STRING,
+  log: {
+    takes: "an object with the methods debug, info, warn and error",
+    accepts: (value) => Object.keys(SILENT_LOG).some((level) => typeof Object(value)[level] === "function"),
+  },
+};
+
 /** Renew certificates 30 days before they expire, as the daemon does. */
 const RENEW_BEFORE_MS = 30 * 24 * 3_600_000;
 
@@ -79,6 +95,7 @@ const RENEW_BEFORE_MS = 30 * 24 * 3_600_000;
  * @throws IdentityError if the key or certificate cannot be loaded
  */
 export const serve = async (replica: Replica, options: ServeOptions): Promise<ServedReplica> => {
+  expectArguments(replica, options);
   const origin = await ownOrigin(options);
   const partners = partnerConfigs(options.partners ?? [], origin);
   const bindAddress = bindAddressOf(options, origin);
@@ -163,6 +180,19 @@ export const serve = async (replica: Replica, options: ServeOptions): Promise<Se
       await close();
     },
   };
+};
+
+/** Validates the arguments of `serve`, and logs the options that it ignores. */
+const expectArguments = (replica: Replica, options: ServeOptions): void => {
+  if (typeof replica?.attach !== "function")
+    throw new ReplicaError(
+      "invalid_argument",
+      "The first argument of serve() is not a replica. Pass the result of `await openReplica(…)`.",
+    );
+  const unknown = expectOptions(options, SERVE_CHECKS, "The options of serve()");
+  const log = options.log ?? SILENT_LOG;
+  for (const option of unknown)
+    log.warn("option_ignored", `serve() has no option ${JSON.stringify(option)}, and ignores it.`, { option });
 };
 
 /**

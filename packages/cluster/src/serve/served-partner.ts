@@ -1,6 +1,7 @@
 import { type Origin, type PartnerConfig, parseCallerName, parseOrigin } from "@concordat/config";
 import { readCertificate } from "@concordat/identity";
 import { type PartnerType, ReplicaError } from "@concordat/replica";
+import { expectOptions, type OptionChecks, PARSED_STRING } from "./option-checks.js";
 
 /** A manually configured partner, which is either an application that calls `serve` or a daemon. */
 export interface ServedPartner {
@@ -21,6 +22,20 @@ export interface ServedPartner {
   /** The bandwidth limit for this partner, in bytes per second for each direction. Unlimited by default. */
   readonly bandwidthMax?: number | undefined;
 }
+
+const TYPES: readonly unknown[] = ["mutual-pull", "pull", "allow-pull"] satisfies PartnerType[];
+
+const PARTNER_CHECKS: OptionChecks<ServedPartner> = {
+  origin: PARSED_STRING,
+  certificate: PARSED_STRING,
+  type: { takes: `one of ${TYPES.map((type) => `"${type}"`).join(", ")}`, accepts: (value) => TYPES.includes(value) },
+  // Applications pass truthy values such as `1` on purpose, but a string such as "false" would mean its opposite.
+  automaticRefresh: {
+    takes: "true or false",
+    accepts: (value) => typeof value !== "string" || !/^(false|0|no|off)$/i.test(value),
+  },
+  bandwidthMax: { takes: "a number", accepts: (value) => typeof value === "number", isParsed: true },
+};
 
 /** The lowest allowed limit, 256 kbit/s, is the same as in `server.toml`. */
 const BYTES_PER_SECOND_MIN = 32_000;
@@ -48,8 +63,10 @@ export const callerOrigin = (name: string): Origin => {
  * an invalid partner.
  */
 export const partnerConfigs = (partners: readonly ServedPartner[], own: Origin): PartnerConfig[] => {
+  if (!Array.isArray(partners)) throw invalid("The partners must be an array. To have no partners, pass [].");
   const known = new Set([own.text]);
-  return partners.map((partner): PartnerConfig => {
+  return partners.map((partner: ServedPartner): PartnerConfig => {
+    expectOptions(partner, PARTNER_CHECKS, "A partner");
     const origin = originOf(partner.origin, "partner origin");
     if (known.has(origin.text))
       throw invalid(

@@ -1,0 +1,64 @@
+import { ReplicaError } from "@concordat/replica";
+import { misspelt } from "@concordat/replica/text";
+
+/** Describes the values that an option takes. */
+export interface OptionCheck {
+  /** The description for error messages, such as "an array". */
+  readonly takes: string;
+  readonly accepts: (value: unknown) => boolean;
+  /** Whether the option must be given. Other options may be `undefined` or `null`. */
+  readonly isRequired?: boolean;
+  /** Whether a parser validates the value later, with a more specific message. */
+  readonly isParsed?: boolean;
+}
+
+/** Lists every option of `T`. The compiler rejects a list that omits an option. */
+export type OptionChecks<T> = Readonly<Record<keyof T, OptionCheck>>;
+
+/** The check of an option that is parsed from a string, or from a value that converts to one, such as a `URL`. */
+export const PARSED_STRING: OptionCheck = {
+  takes: "a string",
+  accepts: (value) => typeof value === "string",
+  isParsed: true,
+};
+
+/**
+ * Validates options for callers that have no type checking, and returns the names of the unknown ones.
+ *
+ * Applications pass objects with members of their own, so an unknown name is rejected only if it is evidently a
+ * misspelling: it resembles an option that is missing, and its value fits that option.
+ *
+ * @param subject names `given` at the start of an error message.
+ * @throws ReplicaError `invalid_argument`.
+ */
+export const expectOptions = (
+  given: unknown,
+  checks: Readonly<Record<string, OptionCheck>>,
+  subject: string,
+): string[] => {
+  if (typeof given !== "object" || given === null || Array.isArray(given))
+    throw invalid(`${subject} must be an object, but got ${described(given)}.`);
+  const options = given as Readonly<Record<string, unknown>>;
+  const unknown = Object.keys(options).filter((name) => !Object.hasOwn(checks, name) && options[name] !== undefined);
+  for (const name of unknown) {
+    const meant = misspelt(name, Object.keys(checks));
+    if (meant !== undefined && options[meant] === undefined && checks[meant]?.accepts(options[name]))
+      throw invalid(`Unknown option ${JSON.stringify(name)}. Did you mean ${JSON.stringify(meant)}?`);
+  }
+  for (const [name, { accepts, isParsed, isRequired, takes }] of Object.entries(checks)) {
+    const value = options[name];
+    const isOmitted = !isRequired && (value === undefined || value === null);
+    if (!isOmitted && !isParsed && !accepts(value))
+      throw invalid(`The option ${name} must be ${takes}, but got ${described(value)}.`);
+  }
+  return unknown;
+};
+
+const described = (value: unknown): string => {
+  if (typeof value === "string") return JSON.stringify(value.slice(0, 60));
+  if (typeof value === "function") return "a function";
+  if (Array.isArray(value)) return "an array";
+  return typeof value === "object" && value !== null ? "an object" : String(value);
+};
+
+const invalid = (message: string): ReplicaError => new ReplicaError("invalid_argument", message);
