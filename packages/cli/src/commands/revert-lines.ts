@@ -8,6 +8,11 @@ import { REPORT_FRESH_MS } from "./member-lines.js";
 
 const EXAMPLES_MAX = 5;
 
+const REJECTED_REMEDY = [
+  "  To revert an entry whose earlier values are rejected, remove the cause, and run the revert again.",
+  "  For example, if another entry now has the same unique value, change or delete that entry.",
+];
+
 /** Formats the plan or the result of a revert. A plan has examples of its changes, and both name skipped entries. */
 export const revertLines = (outcome: RevertOutcomeJson, stage: "plan" | "done"): string[] => {
   const { transactions, returned, changed, deleted, skipped, entries, skippedEntries } = outcome;
@@ -26,6 +31,7 @@ export const revertLines = (outcome: RevertOutcomeJson, stage: "plan" | "done"):
     ...section(changed, "reset to earlier values", changes("changed")),
     ...section(deleted, "deleted", changes("deleted")),
     ...section(skipped, "left alone, completely or in part", reasons),
+    ...(skippedEntries.some(({ reason }) => reason === "rejected") ? REJECTED_REMEDY : []),
   ];
   const heading = stage === "plan" ? `Plan for reverting ${selected}:` : `Result of reverting ${selected}:`;
   return [heading, ...(sections.length > 0 ? sections : ["  no entries affected"])];
