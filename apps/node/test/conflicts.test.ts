@@ -132,6 +132,30 @@ describe("concordat conflicts", () => {
     expect((await b.entry(uuid)).attributes).toEqual({ title: "changed", note: "kept" });
   });
 
+  it("names the unique values that a restored entry or a copy does not get", async () => {
+    const [deleted, edited] = [await a.put({ name: "Taken", title: "first" }), await a.put({ name: "Original" })];
+    await converge(a, b);
+    await apart(
+      async () => {
+        await a.remove(deleted);
+        await a.put({ name: "Taken" });
+        await a.patch(edited, { title: "by a" });
+      },
+      async () => {
+        await b.patch(deleted, { title: "changed" });
+        await b.patch(edited, { title: "by b" });
+      },
+    );
+    const deletion = (await listed(a)).find(({ kind }) => kind === "deletion");
+    expect(await succeeds(a, "conflicts", "resolve", deletion?.id ?? "", "--keep", "loser")).toContain(
+      `Entry ${deleted} was restored without "Taken" in "name", because the value must be unique`,
+    );
+    expect(await succeeds(a, "conflicts", "resolve", "--kind", "overwrite", "--restore")).toMatch(
+      /^Resolved 1 conflict\.\nEntry \S+ was created without "Original" in "name", because[^\n]+\n$/,
+    );
+    await goneOnBoth();
+  });
+
   it("merges entries that two nodes created with the same UUID into one entry", async () => {
     const path = "/v1/entries/3f2b8c1e-9d4a-4e6f-8a7b-5c0d1e2f3a4b";
     await apart(

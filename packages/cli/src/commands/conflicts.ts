@@ -7,6 +7,7 @@ import { DaemonProblem } from "../client/problem-of.js";
 import { usageError } from "../terminal/usage-error.js";
 import { defineCommand } from "./command-context.js";
 import { causeLines, conflictLines, conflictListLines } from "./conflict-lines.js";
+import { omittedValueLines, type Resolution } from "./omitted-values.js";
 import { serverNamesOf } from "./server-names.js";
 
 export const addConflicts = (program: Command): void => {
@@ -110,14 +111,18 @@ const addResolve = (conflicts: Command): void => {
       throw usageError(
         "--bring-back requires conflict IDs or causes, and cannot be combined with --keep or --restore.",
       );
-    const body = bringBack ? { action: "bring-back" } : resolutionOf(keep, restore, loser);
+    const body: Resolution = bringBack ? { action: "bring-back" } : resolutionOf(keep, restore, loser);
     if (ids.length > 0 === (all || kind !== undefined))
       throw usageError("Specify either conflict IDs, or --all or --kind.");
+    const omitted: string[] = [];
     const resolved = await withDaemon(async (daemon) => {
       const found: Resolved[] = [];
-      for await (const id of ids.length > 0 ? ids : conflictsFor(daemon, kind, body.action)) {
+      const chosen = ids.length > 0 ? namedConflicts(daemon, ids) : conflictsFor(daemon, kind, body.action);
+      for await (const { id, conflict } of chosen) {
         try {
-          found.push(await daemon.json({ method: "POST", path: `${pathOf(id)}/resolve`, body }));
+          const one = await daemon.json<Resolved>({ method: "POST", path: `${pathOf(id)}/resolve`, body });
+          found.push(one);
+          if (conflict && one.uuid) omitted.push(...(await omittedValueLines(daemon, conflict, body, one.uuid)));
         } catch (error) {
           // Resolving one conflict can end a later one in the same page, such as the same change from two sites.
           const hasEnded = ids.length === 0 && error instanceof DaemonProblem && error.code === "conflict_not_found";
@@ -126,17 +131,34 @@ const addResolve = (conflicts: Command): void => {
       }
       return found;
     });
-    return { json: resolved, says: [resolvedSentence(resolved, ids.length === 1)] };
+    return { json: resolved, says: [resolvedSentence(resolved, ids.length === 1), ...omitted] };
   });
 };
 
-/** Yields the IDs of the conflicts that `action` can resolve, one page at a time. */
-async function* conflictsFor(daemon: DaemonClient, kind: string | undefined, action: string): AsyncGenerator<string> {
+/** The ID of a conflict or of a cause that is about to be resolved, with its first conflict if it has one. */
+interface Chosen {
+  readonly id: string;
+  readonly conflict: ConflictJson | undefined;
+}
+
+async function* namedConflicts(daemon: DaemonClient, ids: readonly string[]): AsyncGenerator<Chosen> {
+  for (const id of ids) {
+    const found = await foundBy(daemon, id).catch((error: unknown) => {
+      // The request that resolves the conflict reports what is wrong with its ID.
+      if (!(error instanceof DaemonProblem)) throw error;
+    });
+    yield { id, conflict: found?.[0] };
+  }
+}
+
+/** Yields the conflicts that `action` can resolve, one page at a time. */
+async function* conflictsFor(daemon: DaemonClient, kind: string | undefined, action: string): AsyncGenerator<Chosen> {
   let after = "";
   do {
     const { conflicts, next = "" } = await pageOf(daemon, { limit: "100", ...(after && { after }) });
     for (const conflict of conflicts)
-      if ((kind === undefined || conflict.kind === kind) && conflict.resolutions.includes(action)) yield conflict.id;
+      if ((kind === undefined || conflict.kind === kind) && conflict.resolutions.includes(action))
+        yield { id: conflict.id, conflict };
     after = next;
   } while (after !== "");
 }
@@ -148,7 +170,7 @@ const resolvedSentence = (resolved: readonly Resolved[], isNamed: boolean): stri
   return first.uuid === undefined ? "Resolved." : `Resolved. See entry ${first.uuid}`;
 };
 
-const resolutionOf = (keep: string | undefined, restore: boolean, loser: string | undefined) => {
+const resolutionOf = (keep: string | undefined, restore: boolean, loser: string | undefined): Resolution => {
   const isSide = keep === "winner" || keep === "loser";
   if (restore ? keep !== undefined : !isSide)
     throw usageError("Specify exactly one of --keep winner, --keep loser, --restore or --bring-back.");
