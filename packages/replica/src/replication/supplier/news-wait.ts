@@ -1,0 +1,98 @@
+import { type PartedRuv, sameBytes } from "@concordat/crdt";
+import { type Changed, hasFeature, type Pong } from "@concordat/protocol";
+import { type RuleList, rulesToSend } from "../../database/rule-list.js";
+import { AbortScope } from "../../runtime/abort-scope.js";
+import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
+import type { SitePace } from "../site/site-pace.js";
+import type { Requests } from "./requests.js";
+import type { SendingContext, SentTo } from "./send-stream.js";
+import { hasNews } from "./supply-decision.js";
+
+interface NewsContext extends SendingContext, SentTo {
+  /** Returns the digest of the membership that the site at `origin` should have, if this node keeps a membership. */
+  readonly membershipFor: (origin: string) => Uint8Array | undefined;
+  /** The domain's rules as they were sent in this node's hello. */
+  readonly rules: RuleList;
+  /** Aborts when this node stops supplying from this database. */
+  readonly signal: AbortSignal;
+}
+
+/** Waits until this node has news for one consumer: changes, the domain's rules, or a site's membership digest. */
+export class NewsWait {
+  /** The domain's rules that the consumer has been sent. */
+  #rules: RuleList;
+  /** The membership digest that the site has been sent. */
+  #membership: Uint8Array | undefined;
+
+  /**
+   * @param pace is set if the consumer is a site.
+   * @param consumerRuv returns the version vector of the changes that the consumer is known to have.
+   */
+  constructor(
+    private readonly context: NewsContext,
+    private readonly pace: SitePace | undefined,
+    private readonly requests: Requests,
+    private readonly consumerRuv: () => PartedRuv,
+  ) {
+    this.#rules = context.rules;
+  }
+
+  /**
+   * Waits for news, and returns `changed`, or `pong` as a heartbeat. It returns as soon as a commit starts, so that the
+   * consumer's next request overlaps with the commit. For a site, `SitePace` may delay the reply.
+   */
+  async next(isQuiet: boolean): Promise<Changed | Pong> {
+    const { clock, database, signal } = this.context;
+    const { pace } = this;
+    pace?.noteWait(isQuiet, () => this.#hasNews());
+    const waiting = new AbortScope([signal]);
+    const endWait = (): void => waiting.abort();
+    // This timer need not keep the process alive, because the connection does.
+    void clock.sleep(REPLICA_LIMITS.subscribeHeartbeatMs, waiting.signal, true).then(endWait);
+    // A site may send `Wake`. It also has no spare connection to supply on, so it must notice when this one closes.
+    if (pace || database.site) this.requests.listen(endWait);
+    const isDue = (): boolean =>
+      pace?.isResting ? this.#hasRules() : this.#hasNews() || pace?.owesCover(database.pendingRuv) === true;
+    while (!this.#unsentMembership() && !isDue() && !waiting.signal.aborted) await this.#nextEvent(waiting.signal);
+    waiting.abort();
+    const membership = this.#unsentMembership();
+    if (membership) {
+      this.#membership = membership;
+      return { type: "pong", membership };
+    }
+    if (!isDue()) return { type: "pong" };
+    if (!this.#hasRules()) await this.pace?.due(() => this.#hasNews(), signal);
+    if (!this.#hasRules()) return { type: "changed" };
+    this.#rules = database.rules;
+    return { type: "changed", domainRules: rulesToSend(database.rules) };
+  }
+
+  /** Resolves when something may have become due. The commits that do not concern a resting site cost it nothing. */
+  async #nextEvent(signal: AbortSignal): Promise<void> {
+    const { commitStarted } = this.context.database;
+    const { pace } = this;
+    if (pace === undefined) return commitStarted.next(signal);
+    if (pace.isResting) return pace.stirred.next(signal);
+    const stop = commitStarted.listen(() => pace.stirred.notify());
+    await pace.stirred.next(signal);
+    stop();
+  }
+
+  /** Returns the site's membership digest if it has changed since it was last sent, and the site supports it. */
+  #unsentMembership(): Uint8Array | undefined {
+    const { consumer, conversation, membershipFor, site } = this.context;
+    const digest = site && hasFeature(consumer, "quiet") ? membershipFor(conversation.partner) : undefined;
+    return digest && this.#membership && sameBytes(digest, this.#membership) ? undefined : digest;
+  }
+
+  /** Returns whether the domain's rules have changed since they were last sent, and the consumer supports them. */
+  #hasRules(): boolean {
+    const { consumer, database } = this.context;
+    return database.rules !== this.#rules && hasFeature(consumer, "rules");
+  }
+
+  #hasNews(): boolean {
+    if (this.#hasRules()) return true;
+    return hasNews(this.context.database, this.consumerRuv());
+  }
+}
