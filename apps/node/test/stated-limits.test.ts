@@ -15,8 +15,9 @@ const UNITS: Readonly<Record<string, number>> = {
 };
 
 /**
- * A page ties a figure to a constant with a comment right after it: `4 MiB<!-- = protocol/src/limits entryBytesMax -->`.
- * The comment has the beginning of the file's path below `packages`, and the name of the constant.
+ * A page ties a figure to a constant with a comment right after it:
+ * `4 MiB<!-- = protocol/src/limits entryBytesMax -->`. The comment has the beginning of the file's path below
+ * `packages`, and the name of the constant.
  */
 const STATED_FIGURE = /(\d[\d,]*)(?:\s(\w+))?<!-- = (\S+ \w+) -->/g;
 

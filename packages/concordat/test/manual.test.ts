@@ -11,8 +11,8 @@ import { NODE_VERSIONS } from "./testing/node-versions.js";
 import { installCommand, outputPattern, PAGES_WITH_EXAMPLES, programsOf, shellSessionOf } from "./testing/page.js";
 import { ShellSession } from "./testing/shell-session.js";
 
-// Runs the examples in the README, the tutorials and the guides against the installed package. CONTRIBUTING.md describes
-// how a page marks them.
+// Runs the examples in the README, the tutorials and the guides against the installed package. CONTRIBUTING.md
+// describes how a page marks them.
 
 const run = promisify(execFile);
 const folderOf = (name: string): string => dirname(createRequire(import.meta.url).resolve(`${name}/package.json`));

@@ -26,8 +26,8 @@ describe.each(packages)("$name", ({ manifest, files, tarball }) => {
     const { node } = manifest.engines ?? {};
     expect(satisfies(process.version, node ?? "")).toBe(true);
     for (const [name, range] of Object.entries(manifest.dependencies ?? {})) {
-      // Concordat packages use ranges, so that they can share one copy of a dependency. Other packages are pinned to the
-      // versions that were tested.
+      // Concordat packages use ranges, so that they can share one copy of a dependency. Other packages are pinned to
+      // the versions that were tested.
       const format = name.startsWith("@concordat/") ? /^\^\d+\.\d+\.\d+$/ : /^\d+\.\d+\.\d+$/;
       expect([name, range]).toEqual([name, expect.stringMatching(format)]);
       // The package must not claim support for a Node.js version that a dependency excludes.

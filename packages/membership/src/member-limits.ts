@@ -9,8 +9,8 @@ export interface Addition {
 }
 
 /**
- * Checks that the cluster stays within its limits if all `additions` join. The last one is the node in question, and the
- * others are open invitations.
+ * Checks that the cluster stays within its limits if all `additions` join. The last one is the node in question, and
+ * the others are open invitations.
  *
  * @throws MembershipError `too_many_members`.
  */
@@ -30,7 +30,9 @@ export const assertRoomFor = (members: readonly Member[], additions: readonly Ad
   assertWithin("full nodes", FULL_NODES_MAX, fullNodes, additions.filter(({ isSite }) => !isSite).length);
 };
 
-/** Returns whether the cluster is too large for a full node up to version 0.4.0, once `added` more nodes have joined. */
+/**
+ * Returns whether the cluster is too large for a full node up to version 0.4.0, once `added` more nodes have joined.
+ */
 export const outgrowsReleased = (membership: Membership, added: number): boolean =>
   membersOf(membership).members.length + added > RELEASED_MEMBERS_MAX ||
   membership.statements.size + 2 * added > RELEASED_STATEMENTS_MAX;

@@ -1,4 +1,6 @@
-/** Returns a function that calls `compute` once for each argument. Neither the argument nor the result may be modified. */
+/**
+ * Returns a function that calls `compute` once for each argument. Neither the argument nor the result may be modified.
+ */
 export const memoized = <Argument extends object, Result extends object | string>(
   compute: (argument: Argument) => Result,
 ): ((argument: Argument) => Result) => {

@@ -43,8 +43,8 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
   readonly uniqueConflict?: UniquePolicy | undefined;
   /**
    * Turns the history on or off for the whole cluster. An object turns it on with those settings. The option takes
-   * effect when it differs from the last start, so it does not undo a later `setHistory`. Without it, and on a site, the
-   * replica follows the cluster. History is off until some node turns it on.
+   * effect when it differs from the last start, so it does not undo a later `setHistory`. Without it, and on a site,
+   * the replica follows the cluster. History is off until some node turns it on.
    */
   readonly history?: boolean | HistorySettingsChange | undefined;
   /** The nodes to replicate with. `Replica.setPartners` changes them later. */
@@ -129,7 +129,10 @@ export const settingsOf = (options: ReplicaOptions): ReplicaSettings => {
   return Object.fromEntries(names.map((name) => [name, options[name] ?? DEFAULTS[name]])) as unknown as ReplicaSettings;
 };
 
-/** Logs the options that `openReplica` does not know. It accepts them, because applications pass their whole configuration. */
+/**
+ * Logs the options that `openReplica` does not know. It accepts them, because applications pass their whole
+ * configuration.
+ */
 export const warnOfUnknownOptions = (options: ReplicaOptions, log: Log): void => {
   for (const option of unknownOptions(options, DEFAULTS))
     log.warn("option_ignored", `openReplica() has no option ${JSON.stringify(option)}, and ignores it.`, { option });

@@ -30,7 +30,8 @@ export interface RestoreStorageOptions
  * import { createReadStream } from "node:fs";
  * import { lmdbStorage, restoreStorage } from "concordat";
  *
- * const outcome = await restoreStorage({ storage: lmdbStorage("./data"), backup: createReadStream("concordat.backup") });
+ * const backup = createReadStream("concordat.backup");
+ * const outcome = await restoreStorage({ storage: lmdbStorage("./data"), backup });
  * console.log(outcome.kind); // restored
  * ```
  */

@@ -40,7 +40,9 @@ const fill = async (): Promise<number> => {
   }
 };
 
-/** Without sparse files, LMDB may extend the file to the size of its map, so the size does not show the space in use. */
+/**
+ * Without sparse files, LMDB may extend the file to the size of its map, so the size does not show the space in use.
+ */
 const expectSmallFile = async (): Promise<void> => {
   if (systemAbilities().hasSparseFiles)
     expect((await stat(join(directory, "main.mdb"))).size).toBeLessThan(2 * MAP_BYTES_MAX);

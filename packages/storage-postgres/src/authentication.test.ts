@@ -23,7 +23,9 @@ const REQUESTS = {
   "unfinished SCRAM": Buffer.concat([request(10, "SCRAM-SHA-256\0\0"), ACCEPTED]),
 };
 
-/** Opens a storage on a server without TLS. Returns the error, and all that the client sent after the server's request. */
+/**
+ * Opens a storage on a server without TLS. Returns the error, and all that the client sent after the server's request.
+ */
 const attempt = async (query: string, method: keyof typeof REQUESTS): Promise<{ error: string; sent: string }> => {
   let sent = "";
   const closed: Promise<unknown>[] = [];

@@ -153,7 +153,9 @@ const redirect = ({ connection }: pg.Client, ip: string): void => {
   socket.connect = (port) => connect(port, ip);
 };
 
-/** Reads `connect_timeout`. Unlike in libpq, 0 selects the default, because waiting forever would prevent a failover. */
+/**
+ * Reads `connect_timeout`. Unlike in libpq, 0 selects the default, because waiting forever would prevent a failover.
+ */
 const connectTimeoutMs = ({ parameters }: ServerAddress): number => {
   const seconds = parameters.get("connect_timeout") || variable("PGCONNECT_TIMEOUT") || "0";
   if (!/^-?\d+$/.test(seconds.trim()))

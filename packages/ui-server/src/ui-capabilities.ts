@@ -10,7 +10,9 @@ export interface UiCapabilities {
   readonly isDaemon: boolean;
   /** Whether entries can be written. A site can write only in the areas of `status.site.writes`. */
   readonly writeEntries: boolean;
-  /** Whether links can be paused and resumed, the data refreshed, the certificate renewed and `server.toml` reloaded. */
+  /**
+   * Whether links can be paused and resumed, the data refreshed, the certificate renewed and `server.toml` reloaded.
+   */
   readonly operate: boolean;
   /** Whether other nodes can be invited. */
   readonly invite: boolean;

@@ -9,7 +9,9 @@ import type { Subjects } from "../subject/subject-process.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
 import { standingBytes } from "./traffic.js";
 
-/** One process could not complete the handshakes of a thousand sites in time, so the sites are divided among several. */
+/**
+ * One process could not complete the handshakes of a thousand sites in time, so the sites are divided among several.
+ */
 const PROCESSES = 4;
 const STARTS_AT_ONCE = 32;
 

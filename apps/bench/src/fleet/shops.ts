@@ -4,7 +4,10 @@ import type { Uuid } from "@concordat/crdt";
 import { openReplica, type Replica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 
-/* The sites of the fleet benchmark. Up to a few hundred share one process. They keep their data in memory, but each has its own keys and connections. */
+/*
+ * The sites of the fleet benchmark. Up to a few hundred share one process. They keep their data in memory, but each has
+ * its own keys and connections.
+ */
 
 const PATIENCE = { timeoutMs: 900_000 };
 

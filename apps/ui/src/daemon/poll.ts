@@ -1,6 +1,6 @@
 /**
- * Calls `ask` immediately, and again `intervalMs()` after each call finishes, until `signal` is aborted. `wake` skips the
- * current delay.
+ * Calls `ask` immediately, and again `intervalMs()` after each call finishes, until `signal` is aborted. `wake` skips
+ * the current delay.
  */
 export const startPolling = (
   intervalMs: () => number,

@@ -6,8 +6,8 @@ export interface PlainAnswer {
 }
 
 /**
- * Sends a GET request over the admin socket and reads the whole response. This bypasses Node.js's HTTP client, which takes
- * longer to load than most short commands take to run.
+ * Sends a GET request over the admin socket and reads the whole response. This bypasses Node.js's HTTP client, which
+ * takes longer to load than most short commands take to run.
  *
  * Rejects with the socket's error, or with `ECONNRESET` if the connection closes before the response is complete.
  */

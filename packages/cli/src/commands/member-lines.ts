@@ -7,7 +7,10 @@ import { areasCell, type ContactedSite, siteLines } from "./site-lines.js";
 /** Members exchange reports more often than this, so an older report means that the node is offline. */
 export const REPORT_FRESH_MS = 60_000;
 
-/** Formats a table of the full nodes and one of the sites, followed by one line for each action that an operator has to take. */
+/**
+ * Formats a table of the full nodes and one of the sites, followed by one line for each action that an operator has to
+ * take.
+ */
 export const memberLines = (
   { members, waiting, approved = [], recoveries, isInUseElsewhere, original, removal }: MembersAnswer,
   nowMs: number,

@@ -18,8 +18,8 @@ import { type CommandContext, defineCommand } from "./command-context.js";
 import { withMembers } from "./with-members.js";
 
 /**
- * Adds the `token` commands. Without `--everywhere`, they use the node's files directly, so they work whether the daemon
- * is running or not.
+ * Adds the `token` commands. Without `--everywhere`, they use the node's files directly, so they work whether the
+ * daemon is running or not.
  */
 export const addToken = (program: Command): void => {
   const token = program

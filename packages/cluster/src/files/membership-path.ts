@@ -6,7 +6,9 @@ export const membershipPath = (directory: string): string => join(directory, "me
 /** Returns the path of the sites file, which exists once the node knows of a site. */
 export const sitesPath = (directory: string): string => join(directory, "sites.json");
 
-/** Returns the path of the file with the cluster's API tokens and the expectations of sites. Only full nodes have it. */
+/**
+ * Returns the path of the file with the cluster's API tokens and the expectations of sites. Only full nodes have it.
+ */
 export const clusterSettingsPath = (directory: string): string => join(directory, "cluster-settings.json");
 
 /** Returns the path of the file that says when each site was last seen. Only full nodes have it. */

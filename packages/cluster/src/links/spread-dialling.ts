@@ -12,8 +12,8 @@ const WAIT_MS_MAX = 120_000;
  * time out. After a failed attempt, a site picks one random moment for its next connections to that hub. A connection
  * that merely broke is opened again at once.
  *
- * A timeout means that the hub is overloaded, so the next moment is drawn from a longer time. Otherwise a slow hub would
- * never catch up, because it would spend its time on handshakes that the sites have already given up.
+ * A timeout means that the hub is overloaded, so the next moment is drawn from a longer time. Otherwise a slow hub
+ * would never catch up, because it would spend its time on handshakes that the sites have already given up.
  */
 export class SpreadDialling {
   /** For each origin, the monotonic time before which it is not dialled. */

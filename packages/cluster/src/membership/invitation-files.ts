@@ -30,8 +30,8 @@ const FILE = v.object({
 const FILE_NAME = /^[0-9a-f]{16}\.json$/;
 
 /**
- * Reads the invitations that the node has issued, in the order in which they expire. A file that cannot be read is passed
- * to `onUnreadable` and skipped, because that only makes its token invalid.
+ * Reads the invitations that the node has issued, in the order in which they expire. A file that cannot be read is
+ * passed to `onUnreadable` and skipped, because that only makes its token invalid.
  */
 export const readInvitations = async (
   directory: string,
@@ -59,7 +59,9 @@ const invitationOf = (content: unknown): StoredInvitation => {
   return { token: { ...readJoinToken(token), expiresAtMs }, terms, owner };
 };
 
-/** Writes the file of an invitation, or deletes it if `invitation` is undefined. Resolves once the change is durable. */
+/**
+ * Writes the file of an invitation, or deletes it if `invitation` is undefined. Resolves once the change is durable.
+ */
 export const writeInvitation = async (
   directory: string,
   id: string,

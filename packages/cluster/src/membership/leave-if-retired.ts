@@ -6,7 +6,8 @@ import { holdsValues, type Replica } from "@concordat/replica";
  * other node, or while the site still has something to hand in. Call it regularly.
  *
  * A retiring site receives an empty copy, and keeps only the entries with changes that its full node lacks. It drops
- * the values of each entry once the full node has applied them. A site without any values therefore has nothing to lose.
+ * the values of each entry once the full node has applied them. A site without any values therefore has nothing to
+ * lose.
  *
  * @returns whether the site has left.
  */

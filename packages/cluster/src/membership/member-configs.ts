@@ -2,7 +2,9 @@ import { type PartnerConfig, parseNodeName } from "@concordat/config";
 import type { MemberPartner } from "@concordat/membership";
 import { summarizeCertificate } from "../certificates/certificate-summary.js";
 
-/** Converts members to the form that partners have in `server.toml`. Omits members without a usable name or certificate. */
+/**
+ * Converts members to the form that partners have in `server.toml`. Omits members without a usable name or certificate.
+ */
 export const memberConfigs = (members: readonly MemberPartner[], ownOrigin: string): readonly PartnerConfig[] =>
   members.flatMap(({ origin: text, certificates: claimed, type, automaticRefresh, site }): PartnerConfig[] => {
     const parsed = parseNodeName(text);

@@ -16,7 +16,9 @@ const ABOUT =
 
 const FILE = v.object({ statements: v.array(base64Bytes) });
 
-/** Reads the cluster's settings that `isWanted` selects. Throws a `CommandError` if the file exists and cannot be read. */
+/**
+ * Reads the cluster's settings that `isWanted` selects. Throws a `CommandError` if the file exists and cannot be read.
+ */
 export const readSettings = async (
   directory: string,
   isWanted: (encoded: Uint8Array) => boolean = () => true,

@@ -37,7 +37,9 @@ export const readSightings = (directory: string): Promise<StoredSightings | unde
 
 /** The shortest time between two writes, which limits the cost of many sites coming and going. */
 const CHANGED_WRITE_MS = 30_000;
-/** The time between two writes while only the heartbeats change. A crash makes "last seen" at most this much too early. */
+/**
+ * The time between two writes while only the heartbeats change. A crash makes "last seen" at most this much too early.
+ */
 const UNCHANGED_WRITE_MS = 300_000;
 
 /** Stores a node's sightings from time to time. They are only for display, so a crash may lose the latest ones. */

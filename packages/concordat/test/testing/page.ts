@@ -39,7 +39,9 @@ const codeBlocks = (markdown: string): CodeBlock[] => {
   });
 };
 
-/** Returns the programs of a page. A `js` block that begins with `// NAME.mjs` starts one, and later blocks continue it. */
+/**
+ * Returns the programs of a page. A `js` block that begins with `// NAME.mjs` starts one, and later blocks continue it.
+ */
 export const programsOf = (page: string): Program[] => {
   const programs: Program[] = [];
   for (const { code, output } of codeBlocks(textOf(page)).filter(({ language }) => language === "js")) {
@@ -52,7 +54,9 @@ export const programsOf = (page: string): Program[] => {
   return programs;
 };
 
-/** Returns the `sh` blocks between `<!-- shell session -->` and `<!-- end of shell session -->` or the end of the page. */
+/**
+ * Returns the `sh` blocks between `<!-- shell session -->` and `<!-- end of shell session -->` or the end of the page.
+ */
 export const shellSessionOf = (page: string): CodeBlock[] => {
   const [, session = ""] = textOf(page).split(/<!-- (?:end of )?shell session -->/);
   return codeBlocks(session).filter(({ language }) => language === "sh");

@@ -33,7 +33,9 @@ export class ShellSession {
     this.#shell.stdin?.write("set -euo pipefail\n");
   }
 
-  /** Runs a block to completion, and returns its stdout. If one of its commands fails, rejects with all output so far. */
+  /**
+   * Runs a block to completion, and returns its stdout. If one of its commands fails, rejects with all output so far.
+   */
   async run(code: string): Promise<string> {
     this.#blocks += 1;
     const marker = `end of block ${this.#blocks}\n`;
@@ -50,7 +52,10 @@ export class ShellSession {
     return this.#stdout.slice(0, this.#stdout.indexOf(marker));
   }
 
-  /** Runs a block in a subshell, and returns its stdout. A failure is reported in the result and does not end the session. */
+  /**
+   * Runs a block in a subshell, and returns its stdout. A failure is reported in the result and does not end the
+   * session.
+   */
   async attempt(code: string): Promise<{ readonly succeeded: boolean; readonly stdout: string }> {
     const output = await this.run(`set +e\n(set -e\n${code}\n)\nprintf ' %s' $?\nset -e`);
     return { succeeded: output.endsWith(" 0"), stdout: output.slice(0, output.lastIndexOf(" ")) };

@@ -30,7 +30,10 @@ export interface BackedUpNode {
   readonly holdsEverything: () => boolean;
 }
 
-/** Makes the backups configured in `[backup]` and those that an operator asks for, and deletes old ones beyond the retention count. */
+/**
+ * Makes the backups configured in `[backup]` and those that an operator asks for, and deletes old ones beyond the
+ * retention count.
+ */
 export class ScheduledBackups {
   readonly #node: BackedUpNode;
   readonly #timer: NodeJS.Timeout;

@@ -32,7 +32,9 @@ export interface TokenRequest {
 export interface UninformedJson {
   /** The nodes that could not be reached. They learn of the change when they next meet a member. */
   readonly unreached: readonly string[];
-  /** The nodes whose version does not support cluster tokens. They reject all cluster tokens until they are upgraded. */
+  /**
+   * The nodes whose version does not support cluster tokens. They reject all cluster tokens until they are upgraded.
+   */
   readonly outdated: readonly string[];
 }
 

@@ -9,7 +9,9 @@ export const areasText = ({ gives, reads, writes }: Pick<SiteOptions, "gives" | 
   return gives === undefined ? text : `${text}; gives to ${gives.join(", ") || "no other area"}`;
 };
 
-/** Returns the conditions of a site that has no full node, and of a full node at which writes from sites are waiting. */
+/**
+ * Returns the conditions of a site that has no full node, and of a full node at which writes from sites are waiting.
+ */
 export const siteConditions = ({
   status: { partners, site, waitingWrites },
   node,

@@ -6,8 +6,8 @@ const RFC_3339 = /^(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d
 export const TIME_EXPECTED = "must be a time with a time zone, such as 2026-01-31T10:00:00Z";
 
 /**
- * Converts an RFC 3339 time to microseconds since the Unix epoch. Returns `undefined` if the time is malformed, does not
- * exist, or is outside the range of timestamps.
+ * Converts an RFC 3339 time to microseconds since the Unix epoch. Returns `undefined` if the time is malformed, does
+ * not exist, or is outside the range of timestamps.
  */
 export const parseTime = (text: string): number | undefined => {
   const [, date, time, fraction = "", zone = ""] = RFC_3339.exec(text) ?? [];

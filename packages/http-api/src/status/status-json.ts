@@ -65,7 +65,9 @@ export type RenewalJson = v.InferOutput<typeof renewalShape>;
 /** How much of a status is needed. A `brief` status omits the version vectors that the partners have acknowledged. */
 export type StatusDetail = "full" | "brief";
 
-/** Every site has a row for every other site, so the sites' version vectors are listed only up to this many partners. */
+/**
+ * Every site has a row for every other site, so the sites' version vectors are listed only up to this many partners.
+ */
 const ACKNOWLEDGED_PARTNERS_MAX = 255;
 
 /**

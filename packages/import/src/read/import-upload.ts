@@ -37,7 +37,9 @@ export interface UploadOutcome {
   readonly missing: number;
   /** The column by which rows are matched to entries. */
   readonly key: string | undefined;
-  /** Whether the file is an unedited export. The dry run then shows the effect of `replace`, which reverts the entries. */
+  /**
+   * Whether the file is an unedited export. The dry run then shows the effect of `replace`, which reverts the entries.
+   */
   readonly needsReplace: boolean;
   /** The first few values that the file changes. */
   readonly edits: readonly UploadedValue[];

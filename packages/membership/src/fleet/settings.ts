@@ -63,7 +63,8 @@ export class Settings {
 
   /**
    * Returns the set with the arrived settings that count, or the same object if nothing is new. The order of arrival
-   * does not matter. A setting whose author or site is not known yet is dropped, and is accepted when it is offered again.
+   * does not matter. A setting whose author or site is not known yet is dropped, and is accepted when it is offered
+   * again.
    */
   with(arrived: readonly Setting[], membership: Membership): Settings {
     if (arrived.length === 0) return this;

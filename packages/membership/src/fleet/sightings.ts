@@ -49,7 +49,9 @@ interface Row {
   readonly sequence: number;
 }
 
-/** Holds the latest sighting of each site by each hub, and numbers the changes so that a peer can ask for the new ones. */
+/**
+ * Holds the latest sighting of each site by each hub, and numbers the changes so that a peer can ask for the new ones.
+ */
 export class Sightings {
   readonly #bySite = new Map<MemberKey, Map<MemberKey, Row>>();
   readonly #heartbeats = new Map<MemberKey, Heartbeat>();

@@ -45,8 +45,8 @@ export interface HubTerms {
   /** Whether the full node sends a site only what concerns it. */
   readonly letsSitesRest: boolean;
   /**
-   * Set if the cluster has so many sites that they should spread over the full nodes. They should then also spread their
-   * attempts to reconnect over this time.
+   * Set if the cluster has so many sites that they should spread over the full nodes. They should then also spread
+   * their attempts to reconnect over this time.
    */
   readonly spreadMs: number | undefined;
 }

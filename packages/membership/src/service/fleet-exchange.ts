@@ -11,7 +11,9 @@ import type { KeptMembership } from "./kept-membership.js";
 import type { KeptSettings } from "./kept-settings.js";
 import type { MembershipHost } from "./membership-host.js";
 
-/** This node's part in the continuation of a meeting. It is `none` if the responder does not support the continuation. */
+/**
+ * This node's part in the continuation of a meeting. It is `none` if the responder does not support the continuation.
+ */
 export type MeetingSide = "initiator" | "responder" | "none";
 
 /** The full nodes that are not known to have a setting, by origin or ID. */
@@ -34,8 +36,8 @@ interface FleetExchangeParts {
 const NO_CURSOR: SightingCursor = { process: new Uint8Array(), sequence: 0 };
 
 /**
- * Continues a meeting of two full nodes by exchanging settings and sightings. If nothing has changed, it costs two short
- * messages in each direction, however many sites there are. Sites never take part.
+ * Continues a meeting of two full nodes by exchanging settings and sightings. If nothing has changed, it costs two
+ * short messages in each direction, however many sites there are. Sites never take part.
  */
 export class FleetExchange {
   readonly #parts: FleetExchangeParts;

@@ -29,7 +29,9 @@ export type FleetMessage =
   /** Ends the settings and sightings, and says how far the receiver has now come. */
   | ({ readonly kind: "heartbeats"; readonly heartbeats: readonly SentHeartbeat[] } & SightingCursor);
 
-/** The maximum number of settings or sightings in one message. Each has fewer than 300 bytes, so they fit in a frame. */
+/**
+ * The maximum number of settings or sightings in one message. Each has fewer than 300 bytes, so they fit in a frame.
+ */
 export const BATCH_MAX = 1_000;
 
 export const CURSOR_PROCESS_BYTES = 16;

@@ -26,7 +26,9 @@ interface FleetViewParts {
 /** Looking at the links takes time in proportion to the number of sites, so one result is used for this long. */
 const OBSERVATION_MS = 1_000;
 
-/** Keeps track of which site is connected to which full node, from this node's links and from what the others report. */
+/**
+ * Keeps track of which site is connected to which full node, from this node's links and from what the others report.
+ */
 export class FleetView {
   readonly shared: Sightings;
   readonly #inferred: Sightings;
@@ -50,7 +52,9 @@ export class FleetView {
     return { shared: listOf(this.shared), inferred: listOf(this.#inferred) };
   }
 
-  /** Returns a function that describes the contact with a site. It returns `undefined` unless this node is a full node. */
+  /**
+   * Returns a function that describes the contact with a site. It returns `undefined` unless this node is a full node.
+   */
   contacts(): (member: Member) => SiteContact | undefined {
     const { host, kept, settings } = this.#parts;
     const { hubs } = this.#currentRoster();
@@ -102,7 +106,9 @@ export class FleetView {
     }
   }
 
-  /** Derives the sightings of a hub that makes none from its report, which lists its links, and from those of its sites. */
+  /**
+   * Derives the sightings of a hub that makes none from its report, which lists its links, and from those of its sites.
+   */
   #infer(hub: Member, sites: readonly Member[], nowMs: number): void {
     const { reportOf } = this.#parts;
     const report = reportOf(hub.key);

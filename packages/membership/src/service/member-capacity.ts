@@ -15,7 +15,10 @@ interface CapacityParts {
   readonly isOutdated: (key: MemberKey) => boolean | undefined;
 }
 
-/** Decides whether the cluster can take more members. Only full nodes limit that, because sites do not hear of each other. */
+/**
+ * Decides whether the cluster can take more members. Only full nodes limit that, because sites do not hear of each
+ * other.
+ */
 export class MemberCapacity {
   readonly #parts: CapacityParts;
 

@@ -64,7 +64,9 @@ export class OwnOrigin {
     else await this.look();
   }
 
-  /** Records that this node has just founded a cluster with a new key, of which no other machine can have a copy yet. */
+  /**
+   * Records that this node has just founded a cluster with a new key, of which no other machine can have a copy yet.
+   */
   noteFounded(): void {
     this.#roundsToLook = ROUNDS_PER_LOOK;
   }

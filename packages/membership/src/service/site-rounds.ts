@@ -22,8 +22,8 @@ interface SiteRoundParts {
 export const ROUNDS_PER_VISIT = 60;
 
 /**
- * Decides whom a site meets. While its link works, a site meets its hub only if the digest from that hub shows a reason.
- * Now and then it visits another full node, and moves there if that is the better hub.
+ * Decides whom a site meets. While its link works, a site meets its hub only if the digest from that hub shows a
+ * reason. Now and then it visits another full node, and moves there if that is the better hub.
  */
 export class SiteRounds {
   readonly #parts: SiteRoundParts;
@@ -69,7 +69,10 @@ export class SiteRounds {
     return host.isLinked?.(origin) === true && meetings.hasAnswered(key) === true && !meetings.isCopied;
   }
 
-  /** Returns the full node to visit in this round, if a visit is due. The site's own hub is visited if it is the only one. */
+  /**
+   * Returns the full node to visit in this round, if a visit is due. The site's own hub is visited if it is the only
+   * one.
+   */
   #nextVisit(site: MemberKey, hub: Member): Member | undefined {
     const { host, kept } = this.#parts;
     // The interval is random, so that sites which have started together do not visit or move together.

@@ -158,8 +158,8 @@ export class SupplierChoice {
    * its own database is established, and it is this node that lost its database.
    */
   #isInFirstRefresh({ key, joinedAtMs, origin, site }: Member, isOwnDomain: (domain: DomainUuid) => boolean): boolean {
-    // The link to a site waits for the site's first copy itself. Otherwise each new site would change the partners twice
-    // more, and a resting site would not report its new domain for minutes.
+    // The link to a site waits for the site's first copy itself. Otherwise each new site would change the partners
+    // twice more, and a resting site would not report its new domain for minutes.
     if (site) return false;
     const report = this.#meetings.reportOf(key);
     if (report?.domainUuid !== undefined) {

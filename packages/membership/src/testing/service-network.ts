@@ -70,7 +70,9 @@ export class ServiceNetwork {
   }
 }
 
-/** Removes the fields that version 0.4.0 lacks from a message. Returns `undefined` where that version ends the meeting. */
+/**
+ * Removes the fields that version 0.4.0 lacks from a message. Returns `undefined` where that version ends the meeting.
+ */
 const asReleased = (payload: Uint8Array): readonly Uint8Array[] | undefined => {
   const message = decodeMessage(payload);
   if (message.kind === "summary") return undefined;

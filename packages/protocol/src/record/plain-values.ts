@@ -68,7 +68,9 @@ export class PlainValues {
     return true;
   }
 
-  /** Returns the index of `name` in `names`, or -1. Most records have the same attribute at `position` as the last one. */
+  /**
+   * Returns the index of `name` in `names`, or -1. Most records have the same attribute at `position` as the last one.
+   */
   #placeOf(name: AttributeName, position: number): number {
     if (this.#lastNames[position] === name) return this.#lastPlaces[position] as number;
     const place = this.#places.get(name.text) ?? -1;

@@ -101,7 +101,9 @@ const MEETINGS_PER_PARTNER_MAX = 32;
 /** The maximum number of concurrent handshakes, in addition to those for the partners. */
 const HANDSHAKES_MAX = 128;
 
-/** After a restart of this node, each outbound-only partner opens a connection to pull, one to supply and one to meet. */
+/**
+ * After a restart of this node, each outbound-only partner opens a connection to pull, one to supply and one to meet.
+ */
 const HANDSHAKES_PER_PARTNER = 3;
 
 /** The number of connections that the operating system queues. It may apply a lower limit of its own. */

@@ -33,7 +33,10 @@ export type HistoryTime = GivenDate | Pick<ChangeId, "ts">;
 export interface HistoryFilter {
   /** The IDs or short IDs of the transactions. */
   readonly transactions?: readonly string[] | undefined;
-  /** The first words of the actor. `"token price-job"` matches `"token price-job nightly"`, but `"token price"` does not. */
+  /**
+   * The first words of the actor. `"token price-job"` matches `"token price-job nightly"`, but `"token price"` does
+   * not.
+   */
   readonly by?: string | undefined;
   /** The earliest time, inclusive. */
   readonly since?: HistoryTime | undefined;

@@ -39,7 +39,8 @@ export interface QueryOptions<A = Attributes, W = Where, O = string> extends Omi
   readonly where?: W | undefined;
   /**
    * The attribute to sort by. Entries without a value for it are omitted. Without an index that has this order, the
-   * query scans all matches. Defaults to the first `ordered` attribute in `where` with a range, or to the order of UUIDs.
+   * query scans all matches. Defaults to the first `ordered` attribute in `where` with a range, or to the order of
+   * UUIDs.
    */
   readonly orderBy?: O | undefined;
   /** Sorts in descending order. */

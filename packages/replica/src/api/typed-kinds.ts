@@ -56,7 +56,9 @@ export type KindInclude<K, All = unknown, Name = never> = {
 /** The options of a query on one kind. */
 export interface KindQuery<K, I = KindInclude<K>> extends Pick<QueryOptions, "search" | "reverse" | "limit" | "after"> {
   readonly where?: KindWhere<K> | undefined;
-  /** The attribute to sort by. Defaults to the first `ordered` one in `where` with a range, or to the order of UUIDs. */
+  /**
+   * The attribute to sort by. Defaults to the first `ordered` one in `where` with a range, or to the order of UUIDs.
+   */
   readonly orderBy?: keyof K | undefined;
   /**
    * Also loads the entries that the results refer to, or that refer to the results. They are returned in `included`.
@@ -268,7 +270,10 @@ export interface KindWriter<All, K, Name = never> {
    * });
    * const { order } = (await openReplica({ storage: memoryStorage(), kinds })).kinds;
    *
-   * await order.totals({ of: "cents", by: ["shop", { attribute: "placedAt", per: "day", timeZone: "Europe/Zurich" }] });
+   * await order.totals({
+   *   of: "cents",
+   *   by: ["shop", { attribute: "placedAt", per: "day", timeZone: "Europe/Zurich" }],
+   * });
    * // [{ group: { shop: "north", placedAt: "2026-01-31" }, count: 2, sum: 1130, min: 480, max: 650 }]
    * ```
    */

@@ -38,7 +38,9 @@ const [IS_LAST, RESOLVES_CONFLICT] = [1, 2];
 /** The highest turn that a site can give a transaction, so that a full node can always exceed it. */
 const SITE_TURN_MAX = 2 ** 32;
 
-/** Says that a revert has undone a transaction, if `turn` is odd, or has put it in force again. The highest turn counts. */
+/**
+ * Says that a revert has undone a transaction, if `turn` is odd, or has put it in force again. The highest turn counts.
+ */
 export interface RevertMark {
   readonly id: Uuid;
   readonly turn: number;

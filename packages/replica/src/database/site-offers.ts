@@ -13,14 +13,16 @@ export interface SiteOffer {
   readonly sinceMicros: number;
 }
 
-/** After this time a site offers its waiting writes again, because a move or new rights may have made them acceptable. */
+/**
+ * After this time a site offers its waiting writes again, because a move or new rights may have made them acceptable.
+ */
 const OFFER_AGAIN_MICROS = 60_000_000;
 
 const OFFERS = new WeakMap<Database, SiteOffers>();
 
 /**
- * Remembers what sites have offered. A full node does not cover waiting writes, so without this it would pull them again
- * without pause. It is kept in memory only: forgetting an offer merely makes the site repeat it.
+ * Remembers what sites have offered. A full node does not cover waiting writes, so without this it would pull them
+ * again without pause. It is kept in memory only: forgetting an offer merely makes the site repeat it.
  */
 export class SiteOffers {
   readonly #byTag = new Map<string, SiteOffer>();

@@ -69,7 +69,9 @@ export const shownRows = (database: Uniting, source: RowSource = database.store)
 export const withShown = <T>(database: Uniting, read: (shown: Snapshot) => Promise<T>): Promise<T> =>
   withSnapshot(database.store, (snapshot) => read(shownIn(database, snapshot)));
 
-/** Wraps `stored` so that reads and scans return the combined entry of each UUID, and scans skip the history records. */
+/**
+ * Wraps `stored` so that reads and scans return the combined entry of each UUID, and scans skip the history records.
+ */
 export const shownIn = (database: Uniting, stored: Snapshot): Snapshot => {
   const snapshot = withoutRecords(database.state.history, stored);
   if (!database.hasUnited) return snapshot;

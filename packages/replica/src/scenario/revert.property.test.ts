@@ -86,7 +86,10 @@ class World {
   #micros = 1_700_000_000_000_000;
   /** The entries that a revert could not write. They keep values that are undone. */
   readonly #blocked = new Set<Uuid>();
-  /** The entries that are no longer written, because the model cannot tell how much of their past outlives their records. */
+  /**
+   * The entries that are no longer written, because the model cannot tell how much of their past outlives their
+   * records.
+   */
   readonly #retired = new Set<Uuid>();
   /** The entries that several nodes have brought back at once. Their past is marked as incomplete. */
   readonly #returnedTwice = new Set<Uuid>();

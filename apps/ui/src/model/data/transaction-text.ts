@@ -30,7 +30,9 @@ export const capitalized = (text: string): string => text.charAt(0).toUpperCase(
 export const entriesIn = ({ summary: { created, changed, deleted } }: RecordedTransactionJson): number =>
   created + changed + deleted;
 
-/** Describes an actor such as `import ID prices.csv` as "import of prices.csv". Returns `undefined` for other actors. */
+/**
+ * Describes an actor such as `import ID prices.csv` as "import of prices.csv". Returns `undefined` for other actors.
+ */
 export const importIn = (actor: string): string | undefined => {
   const [, file] = /^import [0-9a-f-]{36} (.+)$/.exec(actor) ?? [];
   if (file === undefined) return undefined;

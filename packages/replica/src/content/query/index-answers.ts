@@ -138,8 +138,8 @@ export const countsInIndex = async (
 };
 
 /**
- * Returns whether any entry may violate the schema. Only such entries have placeholders or values of the wrong type, and
- * all of them are listed once the indexes are complete.
+ * Returns whether any entry may violate the schema. Only such entries have placeholders or values of the wrong type,
+ * and all of them are listed once the indexes are complete.
  */
 export const mayHaveInvalid = async ({ former }: Constraints, snapshot: Snapshot): Promise<boolean> =>
   former !== undefined || (await firstRowOf(snapshot, SPACES.invalid)) !== undefined;

@@ -9,8 +9,8 @@ import { setOwn } from "../../schema/kind/visible-value.js";
 import { inOneBuffer } from "../read/one-buffer.js";
 
 /**
- * Reads some attributes from the stored row of an entry, with values in their stored form. Returns `"other-kind"` for an
- * entry of another kind, and `undefined` if only the whole entry shows the values.
+ * Reads some attributes from the stored row of an entry, with values in their stored form. Returns `"other-kind"` for
+ * an entry of another kind, and `undefined` if only the whole entry shows the values.
  */
 export type RowProjection = (row: Uint8Array) => Attributes | "other-kind" | undefined;
 

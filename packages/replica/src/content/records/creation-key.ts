@@ -1,8 +1,8 @@
 import type { ChangeId } from "@concordat/crdt";
 
 /**
- * Identifies one creation among the creations of a UUID. It consists of the time of the creation, and of the last digits
- * of its server's UUID, because two nodes can create a UUID in the same microsecond. Keys sort by time.
+ * Identifies one creation among the creations of a UUID. It consists of the time of the creation, and of the last
+ * digits of its server's UUID, because two nodes can create a UUID in the same microsecond. Keys sort by time.
  */
 export type CreationKey = string;
 

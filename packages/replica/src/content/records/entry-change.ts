@@ -72,7 +72,8 @@ export const CONFIRMATION: EntryChange = { action: "changed", creations: [], pla
 
 /**
  * Compares an entry before and after the transaction `changeId`. Returns `undefined` if the transaction wrote nothing
- * that is recorded. Changes by others that the transaction only merged are left out, because they have their own records.
+ * that is recorded. Changes by others that the transaction only merged are left out, because they have their own
+ * records.
  */
 export const entryChangeOf = (
   before: EntryContent | undefined,

@@ -58,7 +58,9 @@ export const contentOf = (all: readonly EntryState[], merges: DeclaredMerges): E
   return { shown, creations, attributes: (shownEntry(undeleted, merges) as EntryState).attributes };
 };
 
-/** Returns the declared type of an attribute, or else the first type other than `register` that one of `states` shows. */
+/**
+ * Returns the declared type of an attribute, or else the first type other than `register` that one of `states` shows.
+ */
 export const typeOf = (declared: DeclaredMerge, states: readonly (AttributeState | undefined)[]): AttributeType => {
   if (isDefinedKind(declared)) return "custom";
   const parted = partedKind(declared);

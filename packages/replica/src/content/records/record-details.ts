@@ -9,7 +9,8 @@ import type { AttributeType } from "./places.js";
  * The details of a record describe the entries in its list `written`, in the same order:
  *
  *     details  [created, deleted, [attribute, ...], [item, ...]]
- *     item     the encoding of [action, [[time, server], ...], row, row, ...], where the cells of all rows follow each other
+ *     item     the encoding of [action, [[time, server], ...], row, row, ...], where the cells of all rows follow each
+ *              other
  *     place    type, attribute, part, before, time of before, after, origin, [[before, time of before], ...]
  *     count    type, attribute, before, amount, is assignment, client, step, previous step + 1, total
  *

@@ -39,7 +39,9 @@ export class SavedKey {
     this.#parts = attribute.key ?? [attribute];
   }
 
-  /** Finds the entry with this key. If two areas each have one, it prefers the entry in the area that is being saved. */
+  /**
+   * Finds the entry with this key. If two areas each have one, it prefers the entry in the area that is being saved.
+   */
   async findEntry(): Promise<Uuid | undefined> {
     const { area } = this.transaction;
     const values = this.#parts.map(({ absent, name, stored }) => [name, this.given[stored] ?? absent] as const);

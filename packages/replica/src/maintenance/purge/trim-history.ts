@@ -16,8 +16,8 @@ export const excessOfHistory = ({ rules, state }: Database): number =>
   (state.history?.bytes ?? 0) - (historySettingsOf(rules)?.bytesMax ?? Number.POSITIVE_INFINITY);
 
 /**
- * Removes the oldest transactions from the history until it fits into its size limit. Each page is a separate commit, so
- * other writers can run in between.
+ * Removes the oldest transactions from the history until it fits into its size limit. Each page is a separate commit,
+ * so other writers can run in between.
  */
 export const trimHistory = async (context: PurgeContext, signal: AbortSignal): Promise<void> => {
   let reached: Uint8Array | undefined;

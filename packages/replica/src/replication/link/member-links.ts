@@ -11,11 +11,13 @@ import type { PartnerLinks } from "./partner-links.js";
  * @internal
  */
 export interface MembershipDigests {
-  /** On a full node, returns the digest for the site at `origin`. It is called for every request, so it must be cheap. */
+  /**
+   * On a full node, returns the digest for the site at `origin`. It is called for every request, so it must be cheap.
+   */
   readonly tell: (origin: string) => Uint8Array | undefined;
   /**
-   * On a site, receives the digest from the full node at `origin`. `undefined` marks the start of a connection, on which
-   * an older version sends no digest.
+   * On a site, receives the digest from the full node at `origin`. `undefined` marks the start of a connection, on
+   * which an older version sends no digest.
    */
   readonly hear: (origin: string, digest: Uint8Array | undefined) => void;
 }

@@ -17,7 +17,9 @@ export class SiteBacklog {
 
   constructor(private readonly site: SiteRights) {}
 
-  /** Records that the site has the version vector `has`, and everything in its areas up to the feed number `sequence`. */
+  /**
+   * Records that the site has the version vector `has`, and everything in its areas up to the feed number `sequence`.
+   */
   acknowledged(database: Database, has: Ruv, sequence: number): void {
     const { clockMicros, head, ruv } = database.state;
     if (this.#watched?.database !== database) {

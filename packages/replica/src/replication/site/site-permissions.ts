@@ -81,7 +81,9 @@ export class SitePermissions {
     return this.#mayMoveTo(to) || this.#mayHaveBeenOwn(to);
   }
 
-  /** A full node does not know where an entry was before its last move, so it gives the site the benefit of the doubt. */
+  /**
+   * A full node does not know where an entry was before its last move, so it gives the site the benefit of the doubt.
+   */
   #mayHaveBeenOwn(placement: Placement): boolean {
     return isIn(this.site.was, placement) || placement.movedMicros > this.site.sinceMicros;
   }

@@ -62,8 +62,8 @@ export const newInCounts = (state: AttributeState, counts: readonly ClientCount[
 };
 
 /**
- * Returns the note for a copy of a counter that starts at its current value, so that the clients' totals are not counted
- * again there. Returns `undefined` if no client has sent a total.
+ * Returns the note for a copy of a counter that starts at its current value, so that the clients' totals are not
+ * counted again there. Returns `undefined` if no client has sent a total.
  */
 export const carriedCounts = (state: AttributeState, { ts }: ChangeId) => {
   const rows: Rows = new Map([...countedRowsOf(state)].filter(([key]) => key.startsWith("+")));
