@@ -10,7 +10,7 @@ import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 import { startShop } from "../testing/sites.js";
 import { type DemoCluster, disagreeOnPrice, startDemoCluster } from "./demo-cluster.js";
 
-/** Opens a route, and waits for a text that shows that its content has loaded. */
+/** Opens a route, and waits for a string that appears once its content has loaded. */
 const show = async (page: Page, route: string, text: string | RegExp): Promise<void> => {
   await page.evaluate(`location.hash = ${JSON.stringify(route)}`);
   await page.getByRole("main").getByText(text).first().waitFor();

@@ -114,7 +114,7 @@ export class FleetView {
     const report = reportOf(hub.key);
     const known = this.#inferred.heartbeatOf(hub.key);
     if (isFresh(this.shared.heartbeatOf(hub.key), nowMs)) {
-      // The hub has been upgraded, and its own sightings take over.
+      // The hub has been upgraded, and its own sightings replace the inferred ones.
       if (known && isFresh(known, nowMs))
         observeSites(this.#inferred, { ...known, localAtMs: 0 }, sites, () => undefined);
       return;

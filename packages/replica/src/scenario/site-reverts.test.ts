@@ -208,7 +208,7 @@ describe("a waiting write", () => {
     expect((await shown(hq, uuid))?.hits).toBe(1);
   });
 
-  it("is not taken back a second time after it was rejected", async () => {
+  it("is not undone a second time after it was rejected", async () => {
     const { hq, north, uuid, id } = await afterLostMove();
     await hq.replica.resolveConflict(id, { action: "keep-winner" });
     await give(north, hq);
