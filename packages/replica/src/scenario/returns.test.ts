@@ -94,3 +94,22 @@ test("entries of a kind can be brought back too", async () => {
   expect(await settings.count({ language: "de" })).toBe(1);
   await replica.close();
 });
+
+test.each(["before", "after"])("an untyped read counts an increment %s a concurrent assignment", async (order) => {
+  const kinds = defineKinds({ product: { stock: { merge: "counter" } } });
+  const nodes = (await topology(["c", "d"], { kinds })) as [TestNode, TestNode];
+  const [c, d] = nodes;
+  // The counter of an entry that has returned starts from a plain number, and so an assignment is stored as one.
+  await c.replica.create({ kind: "product", stock: 10 }, { uuid: ONE, again: true });
+  await heal(nodes);
+  (order === "before" ? c : d).clock.advance(1_000);
+  await c.replica.modify(ONE, { stock: 100 });
+  await d.replica.modify(ONE, { stock: { increment: 1 } });
+  await heal(nodes);
+  for (const node of nodes) expect(await shown(node, ONE)).toEqual({ kind: "product", stock: 101 });
+  await c.replica.modify(ONE, { stock: 105 }, { seen: { stock: 101 } });
+  expect(await shown(c, ONE)).toEqual({ kind: "product", stock: 105 });
+  await heal(nodes);
+  await expectConverged(nodes);
+  await closeAll(nodes);
+});

@@ -10,7 +10,7 @@ import { ReplicaError } from "../../api/replica-error.js";
 import type { DeclaredMerges } from "../../database/constraint-index.js";
 import type { Mask } from "../../schema/constraint/mask.js";
 import { shownState } from "../../schema/kind/shown-state.js";
-import { visibleValue } from "../../schema/kind/visible-value.js";
+import { mergeInEntry, visibleValue } from "../../schema/kind/visible-value.js";
 import { entryVersion, isAtVersion } from "../../schema/view/entry-version.js";
 import { withheldOf } from "../../schema/view/entry-view.js";
 import { isNamed } from "../../schema/view/kind-view.js";
@@ -81,7 +81,7 @@ export const meantChanges = (
   merges: DeclaredMerges,
 ): AttributeChanges => {
   const meant = (name: string, whole: AttributeChange): (readonly [string, AttributeChange])[] => {
-    const [state, declared, had] = [attributes.get(name), merges.get(name), seen[name]];
+    const [state, declared, had] = [attributes.get(name), mergeInEntry(attributes, name, merges), seen[name]];
     const now = state && visibleValue(state, declared);
     const kind =
       (state && visibleKind(shownState(state, declared))) ?? (typeof declared === "string" ? declared : undefined);

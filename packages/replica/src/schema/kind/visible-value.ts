@@ -17,8 +17,8 @@ import { type EntryKind, fitsType, KIND, kindNamed } from "../../api/entry-kinds
 import { type DefinedKind, isDefinedKind } from "../../api/merge-kind.js";
 import { messageOf } from "../../api/replica-error.js";
 import type { AttributeSchema } from "../../api/schema.js";
-import type { Constraints, DeclaredMerge } from "../../database/constraint-index.js";
-import { PARTED_KINDS, shownState } from "./shown-state.js";
+import type { Constraints, DeclaredMerge, DeclaredMerges } from "../../database/constraint-index.js";
+import { isLeft, kindShown, PARTED_KINDS, shownState, statesOf, takesValue } from "./shown-state.js";
 
 /** Returns the value of an attribute as readers see it, or `undefined` if it is removed, empty or unreadable. */
 export const visibleValue = (attribute: AttributeState, kind: DeclaredMerge): Value | undefined => {
@@ -88,6 +88,31 @@ export const kindOfEntry = (
 ): EntryKind | undefined => {
   const named = attributes.get(KIND);
   return entryKinds && kindNamed(entryKinds, named && visibleValue(named, merges.get(KIND)));
+};
+
+/**
+ * Returns the merge type with which untyped readers see the attribute `name` of an entry.
+ *
+ * The merge types of kinds do not apply to these readers, so the newest change decides. There is one exception. An
+ * assignment to a counter may be stored as a plain number, which would hide the increments that are concurrent but
+ * older. Such an attribute is read as a counter if the entry's kind declares one.
+ */
+export const mergeInEntry = (
+  attributes: ReadonlyMap<string, AttributeState>,
+  name: string,
+  merges: DeclaredMerges,
+): DeclaredMerge => {
+  const { counters } = merges;
+  const declared = merges.get(name);
+  if (declared !== undefined || !counters?.names.has(name)) return declared;
+  const state = attributes.get(name);
+  if (!state?.counter || !state.register || shownNamed(shownState(state, undefined))) return undefined;
+  const kind = kindOfEntry(attributes, { entryKinds: counters.entryKinds, merges });
+  if (kind?.byStored.get(name)?.rules.merge !== "counter") return undefined;
+  const parts = statesOf(state);
+  const hidesIncrements = isLeft(parts, "counter") && kindShown(parts, undefined) === "register";
+  const plain = parts.plain[0]?.value;
+  return hidesIncrements && (!plain || takesValue("counter", readValue(plain))) ? "counter" : undefined;
 };
 
 /** Returns the raw versions of an attribute whose merge type is unknown or fails to decode them. */
