@@ -119,6 +119,26 @@ describe("a disk that was rolled back", () => {
     }
   });
 
+  test("healing leaves a creation of the other history in place, so that its deletion reaches the witness", async () => {
+    let forgotten!: Uuid;
+    await forgetAfter(async () => {
+      forgotten = await a.replica.create({ title: "forgotten" });
+    });
+    await a.replica.create({ title: "written again" });
+    await pullOnce(c, a);
+    // The update carries the creation from the witness through C to A, whose vector already covers that time.
+    await b.replica.modify(forgotten, { note: "updated" });
+    await pullOnce(c, b);
+    await c.replica.delete(forgotten);
+    await pullOnce(a, c);
+
+    expect(kindOf(await pullOnce(a, b))).toBe("forked");
+    await pullOnce(a, b);
+    await pullOnce(b, a);
+    for (const node of [a, b]) expect(await node.replica.get(forgotten)).toBeUndefined();
+    await refreshFrom(c, a, { discardLocalChanges: true });
+  });
+
   test("fork recovery changes version vectors as the timeline in docs/internals/data-model.md shows", async () => {
     const seen = ({ replica }: TestNode, server: ServerUuid) => replica.status().ruv.get(server)?.seen ?? 0;
     const forkPoint = seen(a, former);
