@@ -191,6 +191,58 @@ describe("an entry that was created more than once", () => {
     expect(await shown(a, page)).toEqual({ title: "second", hits: 5 });
   });
 
+  it("returns if one node had deleted it, while another had replaced it in one transaction", async () => {
+    const [a, b] = await historyNodes(2);
+    const page = await a.replica.create({ title: "first" });
+    await heal([a, b]);
+    await a.replica.delete(page);
+    b.clock.advance(1);
+    await b.replica.transact(async (tx) => {
+      await tx.delete(page);
+      await tx.create({ title: "second" }, { uuid: page, again: true });
+    });
+    await heal([a, b]);
+    a.clock.advance(2);
+    await writeAs(a, "job", (tx) => tx.delete(page));
+    expect((await a.replica.revert(JOB)).skippedEntries).toEqual([]);
+    expect(await shown(a, page)).toEqual({ title: "second" });
+  });
+
+  it("existed at an earlier time at which only its other creation had been deleted", async () => {
+    const [a, b] = await historyNodes(2);
+    const page = await a.replica.create({ title: "of a" });
+    b.clock.advance(1);
+    await b.replica.create({ title: "of b" }, { uuid: page });
+    a.clock.advance(2);
+    await a.replica.delete(page);
+    await heal([a, b]);
+    const at = { ts: a.clock.micros + 500 };
+    a.clock.advance(2);
+    await a.replica.transact(async (tx) => {
+      await tx.delete(page);
+      await tx.create({ title: "new" }, { uuid: page, again: true });
+    });
+    expect((await a.replica.get(page, { at }))?.attributes).toEqual({ title: "of b" });
+  });
+
+  it("is incomplete at an earlier time if a write went to a creation that had been deleted elsewhere", async () => {
+    const [a, b] = await historyNodes(2);
+    const page = await a.replica.create({ title: "of a" });
+    b.clock.advance(5);
+    await b.replica.create({ title: "of b" }, { uuid: page });
+    await pullOnce(b, a);
+    a.clock.advance(1);
+    await a.replica.delete(page);
+    // The value goes to the earlier creation, which b does not know to be deleted.
+    await b.replica.modify(page, { title: "lost" });
+    await heal([a, b]);
+    expect(await shown(b, page)).toEqual({});
+    const at = { ts: b.clock.micros + 500 };
+    b.clock.advance(2);
+    await b.replica.modify(page, { hits: 1 });
+    expect((await b.replica.get(page, { at }))?.isComplete).toBe(false);
+  });
+
   it("gets back the value of one creation that a removal in another did not hide", async () => {
     const [a, b] = await historyNodes(2);
     const page = await a.replica.create({ title: "of a" });

@@ -18,7 +18,7 @@ import type { EntryRules } from "../records/record-rules.js";
 import { microsOf } from "./counted-changes.js";
 import { type EntryLog, readEntryLog, readHeldEntry } from "./entry-log.js";
 import type { HistoryLog } from "./history-log.js";
-import { haveOverlapped, lifetimesOf } from "./lifetimes.js";
+import { lifetimesOf, wereCombined } from "./lifetimes.js";
 import { type PlaceTimeline, timelineOf } from "./timeline.js";
 
 /** Reads an entry with all changes up to the time `micros` that this node has now. */
@@ -26,7 +26,8 @@ export const readPastEntry = async (log: HistoryLog, given: Uuid, micros: number
   const entry = await readEntryLog(log, await readHeldEntry(log, given));
   const { uuid, content, creations } = entry;
   const lifetimes = lifetimesOf(creations, entry.changes);
-  const isAmbiguous = haveOverlapped(lifetimes) && entry.changes.some((change) => microsOf(change) > micros);
+  const isAmbiguous =
+    wereCombined(lifetimes, entry.changes) && entry.changes.some((change) => microsOf(change) > micros);
   const isComplete = !isAmbiguous && isRecordedAfter(entry, micros, log.ruv);
   if (
     content === undefined ||

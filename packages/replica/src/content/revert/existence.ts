@@ -52,10 +52,11 @@ export const existenceOf = (entry: EntryLog<JudgedChange>, content: EntryContent
   const isBrought = events.some((change) => change.isSelected && bringsEntry(change));
   const last = events.findLast(({ isUndone }) => !isUndone);
   const lastMicros = last ? microsOf(last) : startMicros;
-  const hasUnrecordedCreation = lifetimes.some(
-    ({ sinceMicros }) => sinceMicros > lastMicros && !recorded.has(sinceMicros),
+  // A creation is no event if it has no record, or if its transaction deleted the former creation first.
+  const hasLaterCreation = lifetimes.some(
+    ({ sinceMicros }) => sinceMicros > lastMicros && isInForceAt(entry.changes, sinceMicros),
   );
-  const existsInForce = hasUnrecordedCreation || (last ? last.action !== "deleted" : events[0]?.action === "deleted");
+  const existsInForce = hasLaterCreation || (last ? last.action !== "deleted" : events[0]?.action === "deleted");
   // Later work keeps an entry even if its creation is undone.
   const revival = entry.changes.find((change) => microsOf(change) > lastMicros && isCreation(change));
   const isNeeded = existsInForce || (revival !== undefined && isWrittenSince(entry, microsOf(revival), recorded));
@@ -74,16 +75,21 @@ export const existenceOf = (entry: EntryLog<JudgedChange>, content: EntryContent
  * so nothing older counts.
  */
 export const recreatedMicros = ({ changes, creations }: EntryLog<JudgedChange>): number => {
-  const isInForce = (change: JudgedChange): boolean => !isRevert(change) && !change.isUndone;
   const lifetimes = lifetimesOf(creations, changes);
   // The creating node may not have had the tombstone, in which case its record says `created`.
   const rebirths = lifetimes
     .map(({ sinceMicros }) => sinceMicros)
     .filter((micros, at) => at > 0 && lifetimes.slice(0, at).every(({ untilMicros }) => untilMicros <= micros))
-    .filter((micros) => changes.every((change) => microsOf(change) !== micros || isInForce(change)));
+    .filter((micros) => isInForceAt(changes, micros));
   const returned = changes.findLast((change) => change.action === "returned" && isInForce(change));
   return Math.max(returned ? microsOf(returned) : 0, ...rebirths);
 };
+
+const isInForce = (change: JudgedChange): boolean => !isRevert(change) && !change.isUndone;
+
+/** Returns whether the write at `micros` is in force. A write without a record always is. */
+const isInForceAt = (changes: readonly JudgedChange[], micros: number): boolean =>
+  changes.every((change) => microsOf(change) !== micros || isInForce(change));
 
 /** A creation that is in force brings the entry, and so does a deletion that is undone. */
 const bringsEntry = ({ action, isUndone }: JudgedChange): boolean => (action === "deleted") === isUndone;

@@ -1,6 +1,6 @@
 import { isRevert, type LoggedChange } from "../past/counted-changes.js";
 import type { EntryLog } from "../past/entry-log.js";
-import { haveOverlapped, lifetimesOf } from "../past/lifetimes.js";
+import { lifetimesOf, wereCombined } from "../past/lifetimes.js";
 import { type CreationKey, creationKeyOf } from "../records/creation-key.js";
 import type { EntryContent } from "../records/places.js";
 import type { Existence, JudgedChange } from "./existence.js";
@@ -37,11 +37,7 @@ export class Lineage {
       const previous = keys[at - 1];
       return previous !== undefined && this.birthOf(key)?.creations.includes(previous) === false;
     });
-    return (
-      isDetached ||
-      haveOverlapped(lifetimes) ||
-      changes.some((change) => change.creations.length > 1 || this.#namesUnknownCreation(change))
-    );
+    return isDetached || wereCombined(lifetimes, changes) || changes.some((one) => this.#namesUnknownCreation(one));
   }
 
   /** Returns whether a change made a creation. Deleting and creating an entry in one transaction counts as `changed`. */
