@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { withoutMarks } from "./index.js";
+import { mergeEntry, settledDeletion, type Tombstone, withoutMarks } from "./index.js";
 import { ENTRY_UUIDS, heal, plain, toyReplicas } from "./testing/toy-history.js";
 import type { ToyReplica, ToyWrite } from "./testing/toy-replica.js";
 
@@ -120,4 +120,24 @@ test.each<readonly [why: string, history: (replicas: Replicas) => void, isConfli
   const [first = "", ...others] = replicas.map(kept);
   for (const other of others) expect(other).toBe(first);
   expect(first.includes("tags")).toBe(isConflict);
+});
+
+test("a deletion is written again if a purged deletion returns to a tombstone that has a lost update", () => {
+  const [a, b, c] = toyReplicas() as unknown as Replicas;
+  a.write(uuid, create, 1);
+  b.pull(a);
+  c.pull(a);
+  a.write(uuid, remove, 2);
+  const sent = a.entries.get(uuid) as Tombstone;
+  b.write(uuid, element(true), 3);
+  c.write(uuid, remove, 4);
+  c.pull(b);
+  const held = mergeEntry(c.entries.get(uuid) as Tombstone, sent) as Tombstone;
+  const next = { ...held.createdAt, ts: held.deletion.changeId.ts + 1 };
+  const { ts } = sent.deletion.changeId;
+  const settled = (purgedMicros: number) =>
+    settledDeletion(held, { sent, seen: () => ts, purged: () => purgedMicros }, () => next);
+
+  expect(settled(ts - 1)).toBeUndefined();
+  expect(settled(ts)).toMatchObject({ deletion: { changeId: next, siblings: [] } });
 });

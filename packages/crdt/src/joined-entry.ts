@@ -44,16 +44,29 @@ export const joinedEntry = (
   return late.filter((values) => values !== undefined).reduce<EntryState>(mergeEntry, joined);
 };
 
+/** A tombstone that a supplier has sent. */
+interface SentTombstone {
+  readonly sent: Tombstone;
+  /** The changes that the supplier has seen. */
+  readonly seen: Seen;
+  /** The time up to which the receiving replica has purged the removals of each server. */
+  readonly purged?: Seen;
+}
+
 /**
  * Rewrites a deletion at `nextChange` if the supplier would otherwise end up with different lost updates than `held`,
  * the merged state. `sent` is the supplier's tombstone. The rewrite is needed because the supplier never requests
- * changes that its version vector `seen` covers. See section 6 of the data model.
+ * changes that its version vector `seen` covers.
+ *
+ * The deletion is also rewritten if `sent` brings back a deletion that this replica had purged. Other replicas may have
+ * purged it too, and would never request it again. See section 6 of the data model.
  */
 export const settledDeletion = (
   held: Tombstone,
-  { sent, seen }: { readonly sent: Tombstone; readonly seen: Seen },
+  { sent, seen, purged }: SentTombstone,
   nextChange: () => ChangeId,
 ): EntryState | undefined => {
+  if (purged && bringsPurgedDeletion(sent, held, purged)) return renewedRemovals(held, () => true, nextChange());
   // A tombstone without a lost update may be only a delta, so it cannot be compared.
   if (!lostUpdates(sent)) return undefined;
   const coming = changesBeyond(held, seen);
@@ -62,6 +75,18 @@ export const settledDeletion = (
   if (here === undefined) return there && mergeEntry(held, deletedEntry(sent, nextChange()));
   const isSame = there && mergeEntry(there, here) === there && mergeEntry(here, there) === here;
   return isSame ? undefined : renewedRemovals(held, () => true, nextChange());
+};
+
+/** Returns whether `sent` adds a purged deletion to a tombstone that another deletion and a lost update have kept. */
+const bringsPurgedDeletion = (sent: Tombstone, held: Tombstone, purged: Seen): boolean => {
+  const deletions = versionsOf(sent.deletion).map(({ changeId }) => changeId);
+  const isSent = ({ changeId }: CausalChange): boolean =>
+    deletions.some((one) => compareChangeIds(one, changeId) === 0);
+  return (
+    deletions.some((deletion) => !isUnseen(deletion, purged)) &&
+    !versionsOf(held.deletion).every(isSent) &&
+    lostUpdates(held) !== undefined
+  );
 };
 
 /**

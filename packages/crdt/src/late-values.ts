@@ -1,11 +1,12 @@
-import type { AttributeState } from "./attribute-state.js";
-import { contextOver, NO_CONTEXT } from "./causal-context.js";
-import type { ChangeId } from "./change-id.js";
+import { type AttributeState, newestChangeOf } from "./attribute-state.js";
+import { contextOver, isKnownTo, NO_CONTEXT } from "./causal-context.js";
+import { type ChangeId, compareChangeIds } from "./change-id.js";
 import type { CounterState } from "./counter-state.js";
 import { lagsBehind, type ServerLag } from "./diff-ruv.js";
 import type { EntryState, LiveEntry } from "./entry-state.js";
 import { type AttributeFilter, filteredAttribute } from "./filtered-attribute.js";
-import { type RegisterState, registerOf } from "./register-state.js";
+import type { NamedKind } from "./named-kind.js";
+import { type RegisterState, registerOf, versionsOf } from "./register-state.js";
 import { isUnseen, type Ruv, type Seen } from "./ruv.js";
 import type { ServerUuid } from "./uuid.js";
 
@@ -70,13 +71,49 @@ export const lateValues = (
   const attributes = new Map<string, AttributeState>();
   for (const [name, state] of entry.attributes) {
     const there = held.attributes.get(name);
-    const late = filteredAttribute(state, filter, there);
+    const rewritten = filteredAttribute(rewritable(state), filter, there);
+    const late = rewritten && keepingJoint(rewritten);
     // A late counter needs a new change too, because a removal of another merge type would otherwise hide it.
     const isCounted = !there && [...(state.counter?.totals ?? [])].some(([server, { ts }]) => isLate({ server, ts }));
     if (isCounted) attributes.set(name, { ...late, counter: nothingCounted(lateChange()) });
     else if (late) attributes.set(name, late);
   }
   return attributes.size === 0 ? undefined : { ...entry, attributes };
+};
+
+/**
+ * Returns the part of an attribute that can get a new change ID without changing the attribute's value. That matters if
+ * a plain value shares its attribute with a set or a map, because their change IDs decide which replaces which.
+ */
+const rewritable = (state: AttributeState): AttributeState => {
+  const { register, set, map } = state;
+  if (register === undefined || (set === undefined && map === undefined)) return state;
+  const isLeft = (change: ChangeId): boolean => !versionsOf(register).some((plain) => isKnownTo(plain, change));
+  const left = filteredAttribute(
+    { set, map },
+    {
+      register: (key) => (isLeft(key.changeId) ? key : undefined),
+      element: (element) => (isLeft(element.changeId) ? element : undefined),
+      total: () => false,
+    },
+  );
+  const newest = left && newestChangeOf(left);
+  const isEdited = newest !== undefined && compareChangeIds(newest, register.changeId) > 0;
+  return { ...state, register: isEdited ? undefined : register, set: left?.set, map: left?.map };
+};
+
+/**
+ * The note that records which states of other merge types a plain value has replaced. It is valid only with its original
+ * change ID. See section 2 of the data model.
+ */
+const JOINT: NamedKind = "x.concordat/joint";
+
+/** Makes a rewritten joint concurrent with the original one, so that both are kept. */
+const keepingJoint = (late: AttributeState): AttributeState => {
+  const joint = late.named?.get(JOINT);
+  if (joint === undefined) return late;
+  const { changeId, value } = joint;
+  return { ...late, named: new Map(late.named).set(JOINT, registerOf([{ changeId, value, context: NO_CONTEXT }])) };
 };
 
 const writtenAnew = (register: RegisterState, lags: readonly ServerLag[], changeId: ChangeId): RegisterState => {

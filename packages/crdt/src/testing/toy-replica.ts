@@ -107,7 +107,8 @@ export class ToyReplica {
     for (const state of sent) {
       const held = this.find(state);
       if (state.kind === "live" || held?.kind !== "tombstone") continue;
-      const anew = settledDeletion(held, { sent: state, seen }, () => this.#changeOfAnother(held));
+      const purged: Seen = (server) => this.ruv.get(server)?.purged ?? 0;
+      const anew = settledDeletion(held, { sent: state, seen, purged }, () => this.#changeOfAnother(held));
       if (anew) this.#apply(anew);
     }
   }

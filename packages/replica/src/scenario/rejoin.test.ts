@@ -14,6 +14,7 @@ import {
   heal,
   pullOnce,
   restart,
+  SCHEMA,
   type TestNode,
   topology,
 } from "../testing/test-topology.js";
@@ -156,6 +157,43 @@ test("nodes agree on the lost updates under a tombstone, wherever the deletion w
     ]);
   await expectEqual();
 });
+
+/** The ways in which the offline node writes `tags`, as a set or as a plain value. */
+const STEPS_WHILE_OFFLINE = {
+  add: { attributes: SCHEMA, tags: { add: ["replaced"] } },
+  plain: { attributes: {}, tags: ["kept", "removed"] },
+  remove: { attributes: SCHEMA, tags: { remove: ["removed"] } },
+} as const;
+
+test.each([
+  { steps: ["add", "delete", "plain"], tags: ["kept", "removed"] },
+  { steps: ["add", "plain", "delete"], tags: ["kept", "removed"] },
+  { steps: ["plain", "remove", "delete"], tags: ["kept"] },
+  { steps: ["plain", "delete", "remove"], tags: ["kept"] },
+] as const)(
+  "a rejoin revives no element of an attribute that changed its merge type: $steps",
+  async ({ steps, tags }) => {
+    const [a, b, c] = await begin();
+    const [uuid, gone] = (await createEntries(a, 2)) as [Uuid, Uuid];
+    await heal(nodes);
+    for (const step of steps) {
+      pass(1_000);
+      if (step === "delete") await a.replica.delete(gone);
+      else {
+        const { attributes, tags } = STEPS_WHILE_OFFLINE[step];
+        await restart(c, { attributes });
+        await c.replica.modify(uuid, { tags });
+      }
+    }
+    await restart(c);
+    await both(a, b);
+    pass(3 * WEEK_MS);
+    for (const { replica } of [a, b]) expect(await replica.purge()).toMatchObject({ kind: "purged" });
+    await heal(nodes);
+    for (const node of nodes) expect(await shownAt(node, uuid)).toMatchObject({ tags });
+    await expectEqual();
+  },
+);
 
 test("a full copy that is interrupted at any frame resumes, or starts over after a restart", async () => {
   for (const isRestarted of [false, true]) {

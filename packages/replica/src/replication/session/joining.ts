@@ -63,18 +63,19 @@ export class Joining {
   /**
    * Rewrites deletions on which the two nodes would otherwise not converge. Call it after `sent` has been merged.
    *
-   * There are two cases. The supplier may keep different lost updates under a tombstone than this node does. Or it may
-   * have deleted data in an entry that this node has since republished after a fork.
+   * There are two cases. The supplier may keep different lost updates or deletions in a tombstone than this node does.
+   * Or it may have deleted data in an entry that this node has since republished after a fork.
    *
    * @param theirs the supplier's version vector.
    */
   settle(batch: WriteBatch, sent: readonly EntryState[], theirs: Seen): void {
+    const purged: Seen = (server) => batch.database.state.ruv.get(server)?.purged ?? 0;
     for (const state of sent) {
       const held = batch.held(state);
       const anew =
         state.kind === "tombstone" &&
         held?.kind === "tombstone" &&
-        settledDeletion(held, { sent: state, seen: theirs }, () => this.#nextChange(batch, held));
+        settledDeletion(held, { sent: state, seen: theirs, purged }, () => this.#nextChange(batch, held));
       if (anew) batch.stage(anew);
       const { ts, server } = state.createdAt;
       if (ts <= (batch.database.withdrawn.get(server) ?? ts)) continue;
