@@ -1,5 +1,4 @@
 import { ReplicaError } from "@concordat/replica";
-import { misspelt } from "@concordat/replica/text";
 
 /** Describes the values that an option takes. */
 export interface OptionCheck {
@@ -25,8 +24,7 @@ export const PARSED_STRING: OptionCheck = {
 /**
  * Validates options for callers that have no type checking, and returns the names of the unknown ones.
  *
- * Applications pass objects with members of their own, so an unknown name is rejected only if it is evidently a
- * misspelling: it resembles an option that is missing, and its value fits that option.
+ * Applications pass objects with members of their own, so an unknown name is never rejected.
  *
  * @param subject names `given` at the start of an error message.
  * @throws ReplicaError `invalid_argument`.
@@ -39,19 +37,13 @@ export const expectOptions = (
   if (typeof given !== "object" || given === null || Array.isArray(given))
     throw invalid(`${subject} must be an object, but got ${described(given)}.`);
   const options = given as Readonly<Record<string, unknown>>;
-  const unknown = Object.keys(options).filter((name) => !Object.hasOwn(checks, name) && options[name] !== undefined);
-  for (const name of unknown) {
-    const meant = misspelt(name, Object.keys(checks));
-    if (meant !== undefined && options[meant] === undefined && checks[meant]?.accepts(options[name]))
-      throw invalid(`Unknown option ${JSON.stringify(name)}. Did you mean ${JSON.stringify(meant)}?`);
-  }
   for (const [name, { accepts, isParsed, isRequired, takes }] of Object.entries(checks)) {
     const value = options[name];
     const isOmitted = !isRequired && (value === undefined || value === null);
     if (!isOmitted && !isParsed && !accepts(value))
       throw invalid(`The option ${name} must be ${takes}, but got ${described(value)}.`);
   }
-  return unknown;
+  return Object.keys(options).filter((name) => !Object.hasOwn(checks, name) && options[name] !== undefined);
 };
 
 const described = (value: unknown): string => {

@@ -138,9 +138,6 @@ it("rejects serve() arguments of the wrong type before it creates the directory"
     [{ directory, partners: [{ ...partner, type: "push" }] }, 'The option type must be one of "mutual-pull"'],
     [{ directory, partners: [{ ...partner, automaticRefresh: "false" }] }, "must be true or false"],
     [{ directory, log: () => {} }, "The option log must be an object with the methods"],
-    [{ directory, orgin: partner.origin }, 'Unknown option "orgin". Did you mean "origin"?'],
-    [{ directory, partner: [partner] }, 'Did you mean "partners"?'],
-    [{ directory, partners: [{ ...partner, bandwithMax: 50_000 }] }, 'Did you mean "bandwidthMax"?'],
   ];
   for (const [options, message] of wrong)
     await expect(serve(replica, options as never), message).rejects.toMatchObject({

@@ -4,6 +4,7 @@ import { isCaller as isCallerName, profileOf } from "@concordat/membership";
 import { DEFAULT_LIMITS } from "@concordat/protocol";
 import { listenTls, type TlsListener } from "@concordat/protocol/tls";
 import { type Log, type Replica, ReplicaError, SILENT_LOG } from "@concordat/replica";
+import { misspelt } from "@concordat/replica/text";
 import { ensureDirectory } from "@concordat/storage/durable-files";
 import { cannotListen, formatAddress } from "@concordat/system";
 import { tlsIdentity } from "../certificates/tls-identity.js";
@@ -191,8 +192,11 @@ const expectArguments = (replica: Replica, options: ServeOptions): void => {
     );
   const unknown = expectOptions(options, SERVE_CHECKS, "The options of serve()");
   const log = options.log ?? SILENT_LOG;
-  for (const option of unknown)
-    log.warn("option_ignored", `serve() has no option ${JSON.stringify(option)}, and ignores it.`, { option });
+  for (const option of unknown) {
+    const meant = misspelt(option, Object.keys(SERVE_CHECKS));
+    const hint = meant === undefined ? "" : ` Did you mean ${JSON.stringify(meant)}?`;
+    log.warn("option_ignored", `serve() has no option ${JSON.stringify(option)}, and ignores it.${hint}`, { option });
+  }
 };
 
 /**
