@@ -30,12 +30,18 @@ const commitVersions = () => {
   addBundleToChangesets();
   pnpm("exec", "changeset", "version");
   copyBundleVersion();
-  useRegistryInReadmes();
   build("--filter=@concordat/node");
   pnpm("run", "generate");
   pnpm("exec", "biome", "format", "--write", "package.json", ...manifestFiles());
   git("add", "--all");
   git("commit", "--quiet", "--message", `release: version the packages (concordat ${rootVersion()})`);
+};
+
+/** Commits READMEs that install the packages from the registry. It does nothing after the first publication. */
+const commitReadmes = () => {
+  useRegistryInReadmes();
+  if (git("status", "--porcelain") === "") return;
+  git("commit", "--all", "--quiet", "--message", "release: install the packages from the registry");
 };
 
 const manifestFiles = () =>
@@ -73,6 +79,7 @@ if (git("status", "--porcelain") !== "")
   fail("The working tree has uncommitted changes. Commit or discard them, and run npm run release again.");
 
 pnpm("install", "--frozen-lockfile", "--reporter=append-only", "--loglevel=warn");
+commitReadmes();
 if (pendingChangesets().length > 0) commitVersions();
 build("--filter=./packages/*");
 // The bundle embeds the commit hash, which the build cache does not track.
