@@ -100,8 +100,9 @@ it("an idle site opens no connections, and still learns of its removal in the ne
   const before = connections.length;
   await hub.create({ area: "north" });
   await passSeconds(120);
-  // The hub connects to its own origin once in this time, to detect clones of itself.
-  expect(connections.length - before).toBeLessThanOrEqual(1);
+  // A site that connected in every round would open twelve. The hub connects to its own origin to detect clones of
+  // itself, and repeats that if the fast timers have made its attempt time out.
+  expect(connections.length - before).toBeLessThan(4);
   expect(await node.waitFor(hub.token(), PROMPTLY)).toEqual({ kind: "seen" });
 
   await served.members.remove("shop");

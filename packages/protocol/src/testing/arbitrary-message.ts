@@ -73,7 +73,7 @@ export const arbitraryRequest: fc.Arbitrary<Message> = fc.oneof(
 );
 
 export const arbitraryReply: fc.Arbitrary<Message> = fc.oneof(
-  fc.record({ type: type("pong"), membership: optional(bytesOf(16)) }),
+  fc.record({ type: type("pong"), membership: bytesOf(16) }, { requiredKeys: ["type"] }),
   fc.record({ type: type("no-changes") }),
   fc.record({ type: type("changed"), domainRules: optional(bytesOf(5)) }),
   fc.record({ type: type("domain-mismatch"), domainUuid: uuid<DomainUuid>() }),
