@@ -1,11 +1,9 @@
 import type { MemberJson, MembersAnswer } from "@concordat/daemon";
 import { localTimeText } from "@concordat/replica/text";
 import { formatDuration } from "@concordat/system";
+import { REPORT_FRESH_MS } from "../client/offline-writers.js";
 import { formatTable } from "../terminal/table.js";
 import { areasCell, type ContactedSite, siteLines } from "./site-lines.js";
-
-/** Members exchange reports more often than this, so an older report means that the node is offline. */
-export const REPORT_FRESH_MS = 60_000;
 
 /**
  * Formats a table of the full nodes and one of the sites, followed by one line for each action that an operator has to

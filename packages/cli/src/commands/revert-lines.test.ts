@@ -1,6 +1,7 @@
+import type { MemberJson, NodePartnerJson } from "@concordat/daemon";
 import type { RevertOutcomeJson } from "@concordat/http-api/json";
-import { expect, it } from "vitest";
-import { revertLines } from "./revert-lines.js";
+import { describe, expect, it } from "vitest";
+import { offlineLines, revertLines } from "./revert-lines.js";
 
 const UUID = "3f2b8c1e-9d4a-4e6f-8a7b-5c0d1e2f3a4b";
 
@@ -17,4 +18,73 @@ const skippedFor = (reason: RevertOutcomeJson["skippedEntries"][number]["reason"
 it.each(["plan", "done"] as const)("gives a remedy only for earlier values that are rejected (%s)", (stage) => {
   expect(revertLines(skippedFor("rejected"), stage).join("\n")).toMatch(/remove the cause, and run the revert again/);
   expect(revertLines(skippedFor("changed-since"), stage).at(-1)).toBe(`    ${UUID}  The reason.`);
+});
+
+const NOW = new Date("2026-11-27T12:00:00.000Z");
+const [A, B, C] = ["repl://a:1", "repl://b:1", "repl://c:1"];
+
+const ago = (seconds: number): string => new Date(NOW.getTime() - seconds * 1_000).toISOString();
+
+const link = (origin: string, state: string, more: object = {}) =>
+  ({ origin, state, direction: "both", ...more }) as NodePartnerJson;
+
+const member = (origin: string, more: Partial<MemberJson> = {}): MemberJson => ({
+  id: origin,
+  origin,
+  role: "writer",
+  isSelf: false,
+  certificates: [],
+  ...more,
+});
+
+/** Returns a member whose report is `ageSeconds` old, and gives the states of its links by origin. */
+const reporting = (origin: string, links: Record<string, string> = {}, ageSeconds = 5): MemberJson => {
+  const pullsFrom = Object.entries(links).map(([origin, state]) => ({ origin, state }));
+  return member(origin, { report: { at: ago(ageSeconds), version: "1", certificateEnds: ago(0), pullsFrom } });
+};
+
+const shop = (isOnline: boolean): MemberJson =>
+  member("shop", { contact: { isOnline, follows: A, writesWaitingAt: [], isOverdue: false } });
+
+/** Returns the nodes that the warning names on B. */
+const named = (partners: NodePartnerJson[], ...others: MemberJson[]): (string | undefined)[] =>
+  offlineLines({ partners }, [member(B, { isSelf: true }), ...others], NOW)
+    .slice(1)
+    .map((line) => line.trim().split(" ")[0]);
+
+describe("the warning about offline nodes", () => {
+  const toA = link(A, "in-sync");
+
+  it("omits a site that follows another full node, unless the site is offline", () => {
+    const partners = [toA, link("shop", "away")];
+    expect(named(partners, reporting(A), shop(true))).toEqual([]);
+    expect(named(partners, reporting(A, { shop: "in-sync" }), shop(false))).toEqual(["shop"]);
+  });
+
+  it("omits an outbound-only node that is connected to another full node, unless it has disconnected", () => {
+    const partners = [toA, link("laptop", "away", { lag: { seconds: 0, secondsMax: 12 } })];
+    expect(named(partners, reporting(A, { laptop: "in-sync" }), reporting("laptop"))).toEqual([]);
+    expect(named(partners, reporting(A, { laptop: "away" }), reporting("laptop"))).toEqual(["laptop"]);
+  });
+
+  it("omits the nodes whose writes arrive through a chain of relays", () => {
+    const c = { ...reporting(C, { laptop: "in-sync" }), answers: false };
+    expect(named([toA, link(C, "unreachable")], reporting(A, { [C]: "in-sync" }), c, reporting("laptop"))).toEqual([]);
+  });
+
+  it("names a node that has stopped reporting, or whose link has just failed, even if a relay still lists it", () => {
+    const relay = reporting(A, { [C]: "in-sync" });
+    expect(named([toA], relay, reporting(C, {}, 90))).toEqual([C]);
+    const failed = link(C, "unreachable", { lag: { seconds: 0, secondsMax: 3 } });
+    expect(named([toA, failed], relay, reporting(C))).toEqual([C]);
+  });
+
+  it("names the nodes behind a relay from which this node does not pull", () => {
+    const others = [reporting(A, { [C]: "in-sync" }), reporting(C), shop(true)];
+    expect(named([link(A, "paused")], ...others)).toEqual([A, C, "shop"]);
+  });
+
+  it("omits a read-only node, and a member that is linked under its former origin", () => {
+    expect(named([toA], member(C, { formerOrigins: [A] }), member("kiosk", { role: "reader" }))).toEqual([]);
+  });
 });

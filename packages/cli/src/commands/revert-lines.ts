@@ -1,10 +1,10 @@
 import type { MemberJson, NodeStatus } from "@concordat/daemon";
 import type { RevertOutcomeJson } from "@concordat/http-api/json";
 import { formatCount, formatEntries } from "@concordat/system";
+import { offlineWriters } from "../client/offline-writers.js";
 import { printable } from "../terminal/printable.js";
 import { shortTimeText } from "../terminal/typed-time.js";
 import { changeText } from "./history-lines.js";
-import { REPORT_FRESH_MS } from "./member-lines.js";
 
 const EXAMPLES_MAX = 5;
 
@@ -49,30 +49,19 @@ const exampleLines = (examples: readonly string[], total: number): string[] => {
  * back when it is run again.
  */
 export const offlineLines = (
-  { partners }: Pick<NodeStatus, "partners">,
+  status: Pick<NodeStatus, "partners" | "site">,
   members: readonly MemberJson[],
   now: Date,
 ): string[] => {
-  const lastHeard = new Map<string, string | undefined>();
-  for (const { origin, isSelf, role, answers, report } of members) {
-    const isSilent = report === undefined || now.getTime() - Date.parse(report.at) >= REPORT_FRESH_MS;
-    if (origin !== undefined && !isSelf && role !== "reader" && (answers === false || isSilent))
-      lastHeard.set(origin, report?.at);
-  }
-  // The state of a link is more recent than a member's report.
-  for (const { origin, direction, state, lastPullAt } of partners) {
-    if (direction === "supply") continue;
-    if (state === "in-sync" || state === "catching-up") lastHeard.delete(origin);
-    else lastHeard.set(origin, lastPullAt ?? lastHeard.get(origin));
-  }
-  if (lastHeard.size === 0) return [];
-  const lines = [...lastHeard].map(([origin, at]) =>
-    at === undefined
+  const lines = offlineWriters(status, members, now.getTime()).map(({ origin, lastHeardAt }) =>
+    lastHeardAt === undefined
       ? `${origin} (not heard from yet)`
-      : `${origin} (its writes had arrived at ${shortTimeText(at, now)})`,
+      : `${origin} (its writes had arrived at ${shortTimeText(lastHeardAt, now)})`,
   );
-  return [
-    "These nodes are offline, and may have writes that this node lacks. Run the revert again when they are back:",
-    ...exampleLines(lines, lines.length).map((line) => `  ${line}`),
-  ];
+  if (lines.length === 0) return [];
+  // An idle site receives reports only rarely, so it cannot tell whether a node that it does not follow is offline.
+  const heading = status.site
+    ? "This site has no recent news of these nodes, and may lack their writes. If one of them is offline, run the revert again when it is back:"
+    : "These nodes are offline, and may have writes that this node lacks. Run the revert again when they are back:";
+  return [heading, ...exampleLines(lines, lines.length).map((line) => `  ${line}`)];
 };

@@ -1,9 +1,8 @@
 import type { Command } from "@commander-js/extra-typings";
-import type { MembersAnswer, NodeStatus } from "@concordat/daemon";
 import type { RevertOutcomeJson } from "@concordat/http-api/json";
 import { CommandError, EXIT_CODE } from "@concordat/system";
 import type { DaemonClient } from "../client/daemon-client.js";
-import { DaemonProblem } from "../client/problem-of.js";
+import { membersOf } from "../client/members-of.js";
 import { type Answer, tell } from "../terminal/answer.js";
 import { confirm } from "../terminal/confirm.js";
 import { interruptible } from "../terminal/interruptible.js";
@@ -85,15 +84,4 @@ const doneAnswer = (outcome: RevertOutcomeJson, offline: readonly string[]): Ans
       ? "Nothing was left to revert."
       : `Reverted as ${id}. To undo the revert, run: concordat revert ${id}`;
   return { json: [outcome], lines: revertLines(outcome, "done"), says: [ending], notes: offline };
-};
-
-const membersOf = async (daemon: DaemonClient, { origin }: NodeStatus): Promise<MembersAnswer["members"]> => {
-  if (origin === undefined) return [];
-  try {
-    return (await daemon.json<MembersAnswer>({ method: "GET", path: "/v1/admin/members" })).members;
-  } catch (error) {
-    // The list only adds to a warning, and must not stand in the way of a repair.
-    if (error instanceof DaemonProblem) return [];
-    throw error;
-  }
 };

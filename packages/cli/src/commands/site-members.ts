@@ -2,12 +2,12 @@ import type { Command } from "@commander-js/extra-typings";
 import type { MemberJson, MemberSettingsRequest, MembersAnswer, SiteAnswer } from "@concordat/daemon";
 import { areasText, intervalText } from "@concordat/http-api/json";
 import { formatCount, formatDuration } from "@concordat/system";
+import { REPORT_FRESH_MS } from "../client/offline-writers.js";
 import { printable } from "../terminal/printable.js";
 import { usageError } from "../terminal/usage-error.js";
 import { areasOrNone, GIVES_HELP, parseAreaList } from "./area-options.js";
 import { type CommandContext, defineCommand } from "./command-context.js";
 import { EXPECT_EVERY_HELP, parseExpectEvery } from "./expect-every.js";
-import { REPORT_FRESH_MS } from "./member-lines.js";
 import { withMembers } from "./with-members.js";
 
 /** Adds the subcommands of `members` that apply only to sites. */

@@ -2,6 +2,7 @@ import type { FeaturesAnswer, InvitationJson, MembersAnswer, NodeStatus, RuleJso
 import { commandText, type Way } from "@concordat/http-api/json";
 import { capabilitiesOf, type DaemonFacts, type UiCapabilities } from "@concordat/ui-server";
 import type { DaemonClient } from "../client/daemon-client.js";
+import { offlineWriters } from "../client/offline-writers.js";
 import { type Finding, findingOf, lastingConditions } from "../doctor/finding.js";
 
 /** A finding with its remedies, formatted for the web UI. */
@@ -38,6 +39,8 @@ export interface Overview {
   readonly findings: readonly ShownFinding[];
   /** The cluster's members. Present only if `[replication]` is configured. */
   readonly members?: MembersAnswer;
+  /** The origins of the nodes whose latest writes may not have reached this node. Present only for a daemon. */
+  readonly offlineWriters?: readonly string[];
   /** This node's unexpired invitations, without their secrets. Present only if `[replication]` is configured. */
   readonly invitations?: readonly InvitationJson[];
   /** The shared schema. Older nodes do not report it. */
@@ -73,7 +76,8 @@ export const readOverview = async (
       ...(command !== undefined && { command: command.replace(commandSuffix, () => "") }),
     };
   });
-  const membership = status.origin === undefined ? {} : await readMembership(daemon);
+  const membership: Pick<Overview, "members" | "invitations"> =
+    status.origin === undefined ? {} : await readMembership(daemon);
   const rules = await daemon
     .json<readonly RuleJson[]>({ method: "GET", path: "/v1/admin/rules" })
     .catch(() => undefined);
@@ -92,6 +96,7 @@ export const readOverview = async (
     can: capabilitiesOf(status, isReadOnly, facts),
     findings,
     ...membership,
+    offlineWriters: offlineWriters(status, membership.members?.members ?? [], nowMs).map(({ origin }) => origin),
     ...(rules && { rules }),
     commandSuffix,
     ...(isReadOnly && { isReadOnly }),

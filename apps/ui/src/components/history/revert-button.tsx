@@ -101,9 +101,10 @@ const PlanDetails = ({ plan }: { readonly plan: RevertOutcomeJson }) => {
   const { entries, returned, changed, deleted, skipped, skippedEntries } = plan;
   const uuids = skippedEntries.map(({ uuid }) => uuid);
   const targets = useTargets(api, uuids, "");
-  const offline = useShell()
-    .overview.status.partners.filter(({ connected }) => !connected)
-    .map(({ origin }) => siteName(origin));
+  const { offlineWriters, status } = useShell().overview;
+  // The overview of an embedded replica has no members, so only its own links are known.
+  const origins = offlineWriters ?? status.partners.filter(({ connected }) => !connected).map(({ origin }) => origin);
+  const offline = origins.map((origin) => siteName(origin));
   return (
     <>
       {skipped > 0 && (

@@ -1,0 +1,14 @@
+import type { MemberJson, MembersAnswer, NodeStatus } from "@concordat/daemon";
+import type { DaemonClient } from "./daemon-client.js";
+import { DaemonProblem } from "./problem-of.js";
+
+/** Reads the members for a command that also works without them. The list is empty if the daemon cannot provide it. */
+export const membersOf = async (daemon: DaemonClient, { origin }: NodeStatus): Promise<readonly MemberJson[]> => {
+  if (origin === undefined) return [];
+  try {
+    return (await daemon.json<MembersAnswer>({ method: "GET", path: "/v1/admin/members" })).members;
+  } catch (error) {
+    if (error instanceof DaemonProblem) return [];
+    throw error;
+  }
+};
