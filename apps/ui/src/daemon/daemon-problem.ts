@@ -18,8 +18,10 @@ export class DaemonProblem extends Error {
  */
 export const problemOf = async (response: Response): Promise<DaemonProblem> => {
   const body: unknown = await response.json().catch(() => ({}));
-  const { title, detail, remedy } = Object(body) as Record<string, unknown>;
-  const message = [title, detail].filter((part) => typeof part === "string").join(": ");
+  const { type, title, detail, remedy } = Object(body) as Record<string, unknown>;
+  // The detail of this problem comes from the library, and already says what the title says.
+  const parts = type === "urn:concordat:error:transaction_not_found" ? [detail] : [title, detail];
+  const message = parts.filter((part) => typeof part === "string").join(": ");
   return new DaemonProblem(
     message === "" ? `The server responded with status ${response.status}.` : message,
     response.status,

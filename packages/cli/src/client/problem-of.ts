@@ -15,8 +15,10 @@ export class DaemonProblem extends CommandError {
 
 export const problemOf = (status: number, text: string): DaemonProblem => {
   const { type, title, detail, operation } = parsed(text);
-  const message = [title, detail].filter((part) => typeof part === "string").join(": ");
   const code = typeof type === "string" ? type.replace(/^.*:/, "") : "request_failed";
+  // The detail of this problem comes from the library, and already says what the title says.
+  const parts = code === "transaction_not_found" ? [detail] : [title, detail];
+  const message = parts.filter((part) => typeof part === "string").join(": ");
   return new DaemonProblem(
     status,
     message === "" ? `The daemon responded with HTTP status ${status}.` : message,

@@ -102,7 +102,9 @@ const findTransaction = async (log: HistoryLog, name: string): Promise<LoggedTra
   if (found === undefined)
     throw new ReplicaError(
       "transaction_not_found",
-      `The history has no transaction ${name}. Its record may have expired, or may not have reached this node yet.`,
+      log.database.site
+        ? `The history of this site has no transaction ${name}. A site never receives the records of full nodes, and has only those that sites wrote in its areas. Run the command on a full node.`
+        : `The history has no transaction ${name}. Its record may have expired, or may not have reached this node yet.`,
     );
   const ids = [found, ...others].map((one) => one?.id).join(", ");
   throw invalid(`Several transactions have the short ID ${name}. Pass one of their full IDs: ${ids}.`);
