@@ -70,7 +70,7 @@ export {
 export { type Direction, MESSAGE_TYPES } from "./messages/message-type.js";
 export { DOMAIN_RULES_BYTES_MAX } from "./messages/rules-bytes.js";
 export { partedRuvDigest, ruvDigest, ruvPartDigests, ruvWireBytes, wireRows } from "./messages/ruv-digest.js";
-export { AREA_BYTES_MAX, SITE_AREAS_MAX, SITE_TAG_BYTES } from "./messages/site-bytes.js";
+export { AREA_BYTES_MAX, SITE_AREAS_MAX, SITE_TAG_BYTES, siteTagOf } from "./messages/site-bytes.js";
 export { type Blame, ProtocolError, type ProtocolErrorCode } from "./protocol-error.js";
 export { decodeEntry, readEntry, readPlainPart } from "./record/decode-entry.js";
 export { type EncodedEntry, encodeEntry } from "./record/encode-entry.js";

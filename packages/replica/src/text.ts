@@ -3,4 +3,4 @@
 export { misspelt } from "./api/misspelt.js";
 export { durationText } from "./runtime/duration-text.js";
 export { localTimeText } from "./runtime/local-time.js";
-export { nodeKeyOf } from "./runtime/node-key.js";
+export { nodeKeyOf, siteTagIn } from "./runtime/node-key.js";

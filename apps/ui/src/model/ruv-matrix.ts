@@ -1,4 +1,4 @@
-import type { NodePartnerJson, NodeStatus } from "@concordat/daemon";
+import type { MemberJson, NodePartnerJson, NodeStatus } from "@concordat/daemon";
 import { formatDuration, formatTime } from "./quantity.js";
 import { SELF, serverNames, shortName } from "./server-names.js";
 
@@ -30,9 +30,13 @@ export interface RuvCell {
  * Builds the table that compares this node's version vector with those of `partners`. This node's row comes first,
  * followed by the servers with the newest changes.
  */
-export const ruvMatrix = (status: NodeStatus, partners: readonly NodePartnerJson[] = status.partners): RuvMatrix => {
+export const ruvMatrix = (
+  status: NodeStatus,
+  partners: readonly NodePartnerJson[] = status.partners,
+  members: readonly MemberJson[] = [],
+): RuvMatrix => {
   const { ruv, serverUuid, writerUuid = serverUuid } = status;
-  const names = serverNames(status);
+  const names = serverNames(status, members);
   const told = partners.flatMap(({ origin, acknowledged }) => (acknowledged ? [{ name: origin, acknowledged }] : []));
   const own = Object.fromEntries(Object.entries(ruv).map(([server, { seen }]) => [server, seen]));
   const vectors = [own, ...told.map(({ acknowledged }) => acknowledged)];

@@ -1,5 +1,4 @@
 import type { Command } from "@commander-js/extra-typings";
-import type { NodeStatus } from "@concordat/daemon";
 import { namedFile } from "@concordat/daemon/files";
 import type { ConflictJson, ConflictPageJson } from "@concordat/http-api/json";
 import type { DaemonClient } from "../client/daemon-client.js";
@@ -8,7 +7,7 @@ import { usageError } from "../terminal/usage-error.js";
 import { defineCommand } from "./command-context.js";
 import { causeLines, conflictLines, conflictListLines } from "./conflict-lines.js";
 import { omittedValueLines, type Resolution } from "./omitted-values.js";
-import { serverNamesOf } from "./server-names.js";
+import { readServerNames } from "./server-names.js";
 
 export const addConflicts = (program: Command): void => {
   const conflicts = program
@@ -66,7 +65,7 @@ const addShow = (conflicts: Command): void => {
   defineCommand(command, example, async ({ file, terminal, withDaemon }, _, id) => {
     const [[first, ...others], names] = await withDaemon(async (daemon) => [
       await foundBy(daemon, id),
-      serverNamesOf(await daemon.json<NodeStatus>({ method: "GET", path: "/v1/status" })),
+      await readServerNames(daemon),
     ]);
     const lines =
       others.length === 0

@@ -1,5 +1,4 @@
 import type { Command } from "@commander-js/extra-typings";
-import type { NodeStatus } from "@concordat/daemon";
 import {
   ENTRY_MEMBERS,
   type EntryJson,
@@ -18,7 +17,7 @@ import { usageError } from "../terminal/usage-error.js";
 import { type CommandContext, defineCommand } from "./command-context.js";
 import { type EntryTable, entryTable } from "./entry-table.js";
 import { statusWithHistory } from "./history-filter.js";
-import { serverNamesOf } from "./server-names.js";
+import { readServerNames } from "./server-names.js";
 import { unreadText } from "./unread-text.js";
 
 export const addEntry = (program: Command): void => {
@@ -46,7 +45,7 @@ const addGet = (entry: Command): void => {
       const found = await daemon.json<EntryJson>({ method: "GET", path: pathOf(uuid) });
       // JSON output keeps the server UUIDs, because they never change, unlike node names.
       if (terminal.json) return entryAnswer(found);
-      const names = serverNamesOf(await daemon.json<NodeStatus>({ method: "GET", path: "/v1/status" }));
+      const names = await readServerNames(daemon);
       const written = Object.entries(found.written ?? {}).map(([name, { at, server }]) => [
         name,
         { at, on: names.get(server) ?? server },

@@ -21,7 +21,7 @@ import {
   transactionRow,
 } from "./history-lines.js";
 import { addHistorySwitch } from "./history-switch.js";
-import { serverNamesOf } from "./server-names.js";
+import { readServerNames } from "./server-names.js";
 
 const EXAMPLE = `concordat history --since 1h
 concordat history 3f2b8c1e-9d4a-4e6f-8a7b-5c0d1e2f3a4b
@@ -51,7 +51,7 @@ export const addHistory = (program: Command): void => {
       const status = await statusWithHistory(daemon);
       if (!status.history?.enabled && !terminal.json)
         terminal.say("History is turned off, so recent transactions are not listed.");
-      const listing = { daemon, terminal, query, view: { names: serverNamesOf(status), now } };
+      const listing = { daemon, terminal, query, view: { names: await readServerNames(daemon, status), now } };
       if (follow) return followTransactions(listing);
       if (deleted) return listDeleted(listing);
       return subject.transactions === undefined ? listTransactions(listing) : showTransaction(listing);

@@ -1,8 +1,8 @@
 import type { Command } from "@commander-js/extra-typings";
-import type { NodeStatus, RuleAnswer, RuleJson, RuleRequest } from "@concordat/daemon";
+import type { RuleAnswer, RuleJson, RuleRequest } from "@concordat/daemon";
 import { formatTable } from "../terminal/table.js";
 import { type CommandContext, defineCommand } from "./command-context.js";
-import { serverNamesOf } from "./server-names.js";
+import { readServerNames } from "./server-names.js";
 
 /** Adds `concordat schema`. */
 export const addSchema = (program: Command): void => addSchemaAs(program, "schema");
@@ -17,7 +17,7 @@ const addSchemaAs = (program: Command, name: "schema" | "rules"): void => {
   defineCommand(command, "concordat schema", async ({ terminal, withDaemon }) => {
     const [rules, names] = await withDaemon(async (daemon) => [
       await daemon.json<readonly RuleJson[]>({ method: "GET", path: "/v1/admin/rules" }),
-      serverNamesOf(await daemon.json<NodeStatus>({ method: "GET", path: "/v1/status" })),
+      await readServerNames(daemon),
     ]);
     if (rules.length === 0) return { json: [], notes: ["The schema is empty."] };
     const rows = rules.map((one) => [

@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import {
   type AreaList,
   entriesWithoutArea,
@@ -19,6 +20,7 @@ import {
   RETIRED_RIGHTS,
   type SeenMember,
 } from "@concordat/membership";
+import { siteTagOf } from "@concordat/protocol";
 import type { Replica } from "@concordat/replica";
 import { Hono } from "hono";
 import * as v from "valibot";
@@ -67,6 +69,8 @@ export interface MemberJson {
   readonly role: SeenMember["role"];
   /** The member's areas. Present only for a site. */
   readonly site?: Areas;
+  /** The last group of the site's server UUIDs, which identifies the changes that it made. Present only for a site. */
+  readonly siteTag?: string;
   /** Set for a site that was told to retire and has not left yet. */
   readonly isRetiring?: true;
   /** What the full nodes know about their contact with a site. Present only for a site, and only on a full node. */
@@ -268,6 +272,8 @@ const JOIN = v.object({
 const definedOf = <T extends object>(options: T): { [K in keyof T]?: Exclude<T[K], undefined> } =>
   Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as never;
 
+const sha256 = (bytes: Uint8Array): Uint8Array => createHash("sha256").update(bytes).digest();
+
 const memberJson = ({
   key,
   origin,
@@ -286,6 +292,7 @@ const memberJson = ({
   ...(formerOrigins.length > 0 && { formerOrigins }),
   role,
   ...(site && { site }),
+  ...(site && origin !== undefined && { siteTag: siteTagOf(origin, sha256) }),
   ...(site && isRetiring(site) && { isRetiring: true }),
   ...(contact && { contact: contactJson(contact) }),
   isSelf,

@@ -5,3 +5,6 @@ const NODE_KEY_FROM = "00000000-0000-0000-".length;
  * identify the node that made a change.
  */
 export const nodeKeyOf = (server: string): string => server.slice(NODE_KEY_FROM);
+
+/** Returns the last group of a UUID. In every server UUID and writer UUID of a site, that group is the site's tag. */
+export const siteTagIn = (server: string): string => server.slice(server.lastIndexOf("-") + 1);

@@ -42,7 +42,7 @@ const Sections = ({ api, feed, acts, decisions, route, schema }: DataPageProps &
     api,
     feed,
     schema,
-    names: serverNames(status),
+    names: serverNames(status, overview.members?.members),
     canWrite: can.writeEntries,
     areas: areasOf(overview),
     isHistoryOn: status.history?.enabled === true,

@@ -10,7 +10,8 @@ import { ToneText } from "../tone-mark.js";
 
 /** Renders this node's version vector, or compares it with the one that a partner has acknowledged. */
 export const VersionVectorPanel = ({ partner }: { readonly partner: NodePartnerJson | undefined }) => {
-  const { rows } = ruvMatrix(useShell().overview.status, partner ? [partner] : []);
+  const { status, members } = useShell().overview;
+  const { rows } = ruvMatrix(status, partner ? [partner] : [], members?.members);
   const here = useOwnLabel();
   if (rows.length === 0) return null;
   const columns = partner
