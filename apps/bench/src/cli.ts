@@ -6,6 +6,7 @@ import { measureGrowth } from "./growth/measure-growth.js";
 import type { Measurement } from "./report/measurement.js";
 import { tableHead } from "./report/table.js";
 import { compareSites } from "./sites/compare-sites.js";
+import { measureSizes } from "./sizes/measure-sizes.js";
 import { compareReports, compareSqlite } from "./sqlite/compare-sqlite.js";
 import { compareStorages } from "./storage/compare-storages.js";
 import { runWorkload } from "./workload/run-workload.js";
@@ -96,6 +97,13 @@ bench
   .option("--rows <number>", "Add this many former writers to the version vector.", Number, 0)
   .action(async ({ sites, rows }: { readonly sites: string; readonly rows: number }) => {
     process.stdout.write(`${await measureFleet(sites.split(",").map(Number), rows)}\n`);
+  });
+
+bench
+  .command("sizes")
+  .description("Measure the disk space and memory of a node, and a refresh over a slow link.")
+  .action(async () => {
+    process.stdout.write(`${await measureSizes()}\n`);
   });
 
 bench

@@ -1,4 +1,5 @@
 import { median } from "../report/measurement.js";
+import { markdownTable } from "../report/table.js";
 
 /** The measurements of one job on a small database and on a database ten times as large. */
 export interface GrowthFigure {
@@ -57,7 +58,7 @@ export const growsTooFast = (figure: GrowthFigure): boolean => growthOf(figure) 
 export const growthTable = (figures: readonly GrowthFigure[], entries: readonly number[]): string => {
   const sizes = entries.map((count) => `${count.toLocaleString("en-US")} entries`);
   const head = ["job", ...sizes, "growth per entry read", "memory", "longest stall", "median request"];
-  return [head, head.map(() => "---"), ...figures.map(rowOf)].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
+  return markdownTable(head, figures.map(rowOf));
 };
 
 const rowOf = (figure: GrowthFigure): readonly string[] => {

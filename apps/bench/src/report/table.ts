@@ -2,7 +2,11 @@ import { isAsGood, type Measurement, ratioOf } from "./measurement.js";
 
 const COLUMNS = ["", "subject", "measurement", "result", "ratio to reference", "goal"];
 
-export const tableHead = (): string => [COLUMNS, COLUMNS.map(() => "---")].map(lineOf).join("\n");
+/** Formats a header row and the rows below it as a Markdown table. */
+export const markdownTable = (header: readonly string[], rows: readonly (readonly string[])[]): string =>
+  [header, header.map(() => "---"), ...rows].map(lineOf).join("\n");
+
+export const tableHead = (): string => markdownTable(COLUMNS, []);
 
 export const tableRow = (workload: string, one: Measurement): string => {
   const { subject = "concordat", what, value, unit, limit, goal } = one;

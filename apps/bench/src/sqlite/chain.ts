@@ -1,7 +1,6 @@
-import { readdirSync, statSync } from "node:fs";
-import { join } from "node:path";
 import { defineKinds, openReplica, type Uuid } from "@concordat/replica";
 import { lmdbStorage } from "@concordat/storage-lmdb";
+import { bytesIn } from "../subject/directory-size.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
 import { openSqlite } from "./orders.js";
 
@@ -83,9 +82,6 @@ const TABLE = `
   create index byTime on orders (placedAt, shop, cents)`;
 
 const sum = (numbers: Iterable<number>): number => [...numbers].reduce((total, one) => total + one, 0);
-
-const bytesIn = (directory: string): number =>
-  sum(readdirSync(directory, { recursive: true }).map((name) => 512 * statSync(join(directory, String(name))).blocks));
 
 export const chainHere = async (): Promise<Chain> => {
   const directory = temporaryDirectory("chain");

@@ -3,6 +3,7 @@ import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { median } from "../report/measurement.js";
+import { markdownTable } from "../report/table.js";
 import { endSubjects, startSubject } from "../subject/start-subject.js";
 import type { OrderFigures } from "./measure-orders.js";
 
@@ -49,7 +50,7 @@ export const compareReports = async (sizes: readonly number[]): Promise<string> 
       return `${ratio} × (${Number(ours.toPrecision(3)).toLocaleString("en-US")} ${unit})`;
     }),
   ]);
-  return [header, header.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
+  return markdownTable(header, rows);
 };
 
 /**

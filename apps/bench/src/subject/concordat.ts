@@ -2,7 +2,17 @@ export { measureLibrary } from "../growth/measure-library.js";
 export { address, digest, empty, open, setPartners } from "./node.js";
 export { readHistories, turnHistoryOn, writeEntries } from "./node-history.js";
 export { readFirstOfKind, readOneByOne } from "./node-reads.js";
-export { pull, purgeDeletion, refresh, refreshWatched } from "./node-replication.js";
+export { pull, purgeDeletion, refresh, refreshCounted, refreshWatched } from "./node-replication.js";
+export {
+  addServers,
+  commitOneByOne,
+  compact,
+  diskBytes,
+  limitBandwidth,
+  residentBytes,
+  startupMs,
+  trafficBytes,
+} from "./node-sizes.js";
 export {
   arrivalOf,
   change,

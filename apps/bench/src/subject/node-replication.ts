@@ -5,17 +5,22 @@ import { opened } from "./node.js";
 import { watchGrowth } from "./process-memory.js";
 
 /** Refreshes this node from its partner, and returns the time in milliseconds. */
-export const refresh = async (): Promise<number> => {
+export const refresh = async (): Promise<number> => (await refreshCounted()).ms;
+
+/** Works like `refresh`, but also returns the uncompressed size of the records. */
+export const refreshCounted = async (): Promise<{ readonly ms: number; readonly recordBytes: number }> => {
   const { replica } = opened();
   replica.setPartners([partner()]);
   // Wait for the link's first connection attempt to finish, so that it does not overlap with the refresh.
   while (replica.status().partners[0]?.state === "never-connected") await setImmediate();
+  let recordBytes = 0;
   const ms = await timeOf(async () => {
     const outcome = await replica.refresh({ discardLocalChanges: true });
     if (outcome.kind !== "refreshed") throw new Error(`The refresh did not complete: ${JSON.stringify(outcome)}`);
+    recordBytes = outcome.bytes;
   });
   replica.setPartners([]);
-  return ms;
+  return { ms, recordBytes };
 };
 
 /** Works like `refresh`, but also returns the peak memory use. Measuring memory adds some overhead. */

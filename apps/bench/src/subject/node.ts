@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { createIdentity } from "@concordat/identity";
 import { DEFAULT_LIMITS } from "@concordat/protocol";
-import { connectTls, listenTls, type TlsListener } from "@concordat/protocol/tls";
+import { type Bandwidth, connectTls, listenTls, type TlsListener } from "@concordat/protocol/tls";
 import { openReplica, type PartnerOptions, type Replica, type Schema } from "@concordat/replica";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { temporaryDirectory } from "./temporary-directory.js";
@@ -18,8 +18,11 @@ interface Node {
   readonly identity: { readonly certificatePem: string; readonly privateKeyPem: string };
   readonly listener: TlsListener;
   readonly address: NodeAddress;
+  directory: string;
   replica: Replica;
   partners: readonly PartnerOptions[];
+  /** The limit on the connections that this node accepts. There is no limit by default. */
+  bandwidth?: Bandwidth;
 }
 
 let node: Node | undefined;
@@ -33,8 +36,8 @@ export const opened = (): Node => {
   return node;
 };
 
-/** Opens a listening node with an empty database. */
-export const open = async (schema: Schema = {}): Promise<void> => {
+/** Opens a listening node. By default, it has an empty database in a temporary directory. */
+export const open = async (schema: Schema = {}, directory = temporaryDirectory("node")): Promise<void> => {
   const { certificate, privateKeyPem } = await createIdentity({
     origin: "repl://127.0.0.1:1",
     nowMs: Date.now(),
@@ -47,13 +50,13 @@ export const open = async (schema: Schema = {}): Promise<void> => {
     identity,
     partners: new Map(),
     limits: DEFAULT_LIMITS,
-    onChannel: (channel) => void opened().replica.accept(channel),
+    onChannel: (channel) => void opened().replica.accept(opened().bandwidth?.limit(channel) ?? channel),
     // Ignore refusals, because starting a refresh can close a link during its handshake.
     onRefusal: () => undefined,
   });
   const { port } = listener.address;
   const address = { origin: `repl://127.0.0.1:${port}`, port, certificate: certificate.der };
-  node = { schema, identity, listener, address, replica: await emptyReplica(schema), partners: [] };
+  node = { schema, identity, listener, address, directory, replica: await replicaIn(directory, schema), partners: [] };
 };
 
 /** Returns the address and certificate that partners need to connect to this node. */
@@ -62,7 +65,8 @@ export const address = (): NodeAddress => opened().address;
 /** Replaces the database with an empty one, without restarting the warmed-up process. */
 export const empty = async (): Promise<void> => {
   await opened().replica.close();
-  opened().replica = await emptyReplica(opened().schema);
+  opened().directory = temporaryDirectory("node");
+  opened().replica = await replicaIn(opened().directory, opened().schema);
 };
 
 /** Sets the node's partners. If `links` is true, the node pulls from them automatically instead of only on request. */
@@ -89,5 +93,6 @@ export const setPartners = (partners: readonly NodeAddress[], links = false): vo
 
 export const digest = async (): Promise<string> => (await opened().replica.digest()).sha256;
 
-const emptyReplica = (attributes: Schema): Promise<Replica> =>
-  openReplica({ storage: lmdbStorage(temporaryDirectory("node")), attributes, keepReplacedDatabase: false });
+/** Opens the replica that is stored in `directory`, or creates it. */
+export const replicaIn = (directory: string, attributes: Schema = {}): Promise<Replica> =>
+  openReplica({ storage: lmdbStorage(directory), attributes, keepReplacedDatabase: false });

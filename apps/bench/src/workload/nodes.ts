@@ -4,10 +4,10 @@ import type { Subjects } from "../subject/subject-process.js";
 
 export type Node = Remote<Subjects["concordat"]>;
 
-/** Starts a listening node with an empty database. */
-export const startNode = async (schema?: Schema): Promise<Node> => {
+/** Starts a listening node with an empty database, by default in a temporary directory of its own. */
+export const startNode = async (schema?: Schema, directory?: string): Promise<Node> => {
   const node = startSubject("concordat");
-  await node.open(schema);
+  await node.open(schema, directory);
   return node;
 };
 

@@ -1,0 +1,112 @@
+import type { Schema } from "@concordat/replica";
+import { mediansOf } from "../report/measurement.js";
+import { markdownTable } from "../report/table.js";
+import { endSubjects, startSubject } from "../subject/start-subject.js";
+import { temporaryDirectory } from "../subject/temporary-directory.js";
+import { makePartners, startNode, startPair } from "../workload/nodes.js";
+import { text } from "../workload/workload.js";
+
+type Row = readonly [measurement: string, result: string];
+
+const ENTRIES = 50_000;
+const SCHEMA: Schema = { name: { index: true } };
+
+/** The first commits also allocate the free pages that LMDB reuses from then on, so they are not counted. */
+const WARM_UP_COMMITS = 1_000;
+const COMMITS = 5_000;
+const COMMITS_PER_WEEK = 10 * 7 * 86_400;
+
+const SERVERS = 10_000;
+const STARTUP_ROUNDS = 6;
+
+const SLOW_LINK_MEGABITS = 10;
+/** A refresh of this many entries takes about five seconds over the slow link. */
+const SLOW_LINK_ENTRIES = 30_000;
+
+/** Measures the disk space and memory of a node, and a refresh over a slow link. Returns a Markdown table. */
+export const measureSizes = async (): Promise<string> => {
+  const rows: Row[] = [];
+  for (const measure of [measureEntries, measureCommitHistory, measureVersionVector, measureSlowLink])
+    rows.push(...(await measure().finally(endSubjects)));
+  return markdownTable(["Measurement", "Result"], rows);
+};
+
+const measureEntries = async (): Promise<readonly Row[]> => {
+  const supplier = await startNode(SCHEMA);
+  const newBytes = await supplier.residentBytes();
+  await supplier.fill(ENTRIES);
+  const filledBytes = await supplier.residentBytes();
+  const diskSpace = async (): Promise<string> => {
+    const bytes = await supplier.diskBytes();
+    return `${mebibytes(bytes)} (${bytesEach(bytes, ENTRIES)} per entry)`;
+  };
+  const written = await diskSpace();
+  await supplier.compact();
+  const compacted = await diskSpace();
+  const consumer = await startNode(SCHEMA);
+  await makePartners(supplier, consumer);
+  const { memoryMiB } = await consumer.refreshWatched();
+  return [
+    [`Disk space for ${text(ENTRIES)} entries`, written],
+    ["The same, after compaction", compacted],
+    ["Resident memory of a new process", mebibytes(newBytes)],
+    [`Resident memory after writing ${text(ENTRIES)} entries`, mebibytes(filledBytes)],
+    ["Extra memory of a new node during a refresh of those entries, at the peak", `${memoryMiB.toFixed(0)} MiB`],
+  ];
+};
+
+const measureCommitHistory = async (): Promise<readonly Row[]> => {
+  const node = await startNode();
+  await node.fill(1);
+  await node.commitOneByOne(WARM_UP_COMMITS);
+  const before = await node.diskBytes();
+  await node.commitOneByOne(COMMITS);
+  const bytes = (await node.diskBytes()) - before;
+  const weekBytes = (bytes / COMMITS) * COMMITS_PER_WEEK;
+  return [
+    ["Disk space for the commit history", `${bytesEach(bytes, COMMITS)} per commit`],
+    ["The same, extrapolated to ten commits per second for 7 days", `${(weekBytes / 1e9).toFixed(1)} GB`],
+  ];
+};
+
+const measureVersionVector = async (): Promise<readonly Row[]> => {
+  const [few, many] = [temporaryDirectory("few-servers"), temporaryDirectory("many-servers")];
+  const node = await startNode({}, many);
+  const before = await node.diskBytes();
+  await node.addServers(SERVERS);
+  const bytes = (await node.diskBytes()) - before;
+  await endSubjects();
+  // Each startup gets a new process, because a real startup runs code that the JIT compiler has not optimised yet.
+  const startupOf = (directory: string) => (): Promise<number> =>
+    startSubject("concordat").startupMs(directory).finally(endSubjects);
+  const { fewMs, manyMs } = await mediansOf(STARTUP_ROUNDS, { fewMs: startupOf(few), manyMs: startupOf(many) });
+  const msPerThousand = ((manyMs - fewMs) / SERVERS) * 1_000;
+  return [
+    [`Disk space for a version vector of ${text(SERVERS)} servers`, `${bytesEach(bytes, SERVERS)} per server`],
+    ["Extra startup time with that version vector", `${msPerThousand.toFixed(0)} ms per 1,000 servers`],
+  ];
+};
+
+const measureSlowLink = async (): Promise<readonly Row[]> => {
+  const bytesPerSecond = (SLOW_LINK_MEGABITS * 1e6) / 8;
+  const [supplier, consumer] = await startPair(SLOW_LINK_ENTRIES);
+  await supplier.limitBandwidth(bytesPerSecond);
+  const { ms, recordBytes } = await consumer.refreshCounted();
+  return [
+    [
+      `Refresh of ${text(SLOW_LINK_ENTRIES)} entries at ${SLOW_LINK_MEGABITS} Mbit/s`,
+      transfer(await supplier.trafficBytes(), ms / 1_000),
+    ],
+    [
+      "The uncompressed records, and their calculated time at that speed",
+      transfer(recordBytes, recordBytes / bytesPerSecond),
+    ],
+  ];
+};
+
+const mebibytes = (bytes: number): string => `${(bytes / 2 ** 20).toFixed(0)} MiB`;
+
+const bytesEach = (bytes: number, count: number): string => `${text(Math.round(bytes / count))} bytes`;
+
+const transfer = (bytes: number, seconds: number): string =>
+  `${(bytes / 1e6).toFixed(1)} MB in ${seconds.toFixed(1)} s`;
