@@ -79,7 +79,7 @@ const endFaults = (world: World): void => {
   }
 };
 
-const startAll = async (world: World): Promise<void> => {
+const startProcesses = async (world: World): Promise<void> => {
   const isUp = (): boolean => world.nodes.every(({ replica }) => replica !== undefined);
   for (const node of world.nodes) node.start();
   await world.settle();
@@ -88,7 +88,13 @@ const startAll = async (world: World): Promise<void> => {
     for (const node of world.nodes) node.start();
     await world.settle();
   }
+};
+
+const startAll = async (world: World): Promise<void> => {
+  await startProcesses(world);
   for (const node of world.nodes) {
+    // A process ends a moment after its disk has failed, which may be while another node gets its schema.
+    if (node.replica === undefined) await startProcesses(world);
     const { replica, index } = node;
     if (replica === undefined) throw new Violation("crash-recovery", `node ${index} failed to start`);
     node.setPartners();
