@@ -208,6 +208,20 @@ describe("an entry that was created more than once", () => {
     expect(await shown(a, page)).toEqual({ title: "second" });
   });
 
+  it("gets back the value that had won between two creations of the same microsecond", async () => {
+    const [a, b] = await historyNodes(2);
+    a.clock.advance(1);
+    b.clock.micros = a.clock.micros;
+    const page = await a.replica.create({ title: "of a" });
+    await b.replica.create({ title: "of b" }, { uuid: page });
+    await heal([a, b]);
+    const before = await shown(a, page);
+    a.clock.advance(2);
+    await writeAs(a, "job", (tx) => tx.modify(page, { title: "wrong" }));
+    await a.replica.revert(JOB);
+    expect(await shown(a, page)).toEqual(before);
+  });
+
   it("existed at an earlier time at which only its other creation had been deleted", async () => {
     const [a, b] = await historyNodes(2);
     const page = await a.replica.create({ title: "of a" });

@@ -103,5 +103,8 @@ const valuesIn = (
   const others = [...(held ?? []), ...own.flatMap(({ before }) => (before?.micros ? before : []))];
   const isRecorded = ({ micros, value }: Known): boolean =>
     byTime.has(micros) && sameValue(byTime.get(micros)?.value, value);
-  return [...values, ...others.filter((one) => !isRecorded(one))];
+  // The server breaks the tie between the first values of two creations of the same microsecond.
+  const createdAt = lineage.createdAtOf(creation);
+  const withServer = (one: Known): Known => (one.micros === createdAt?.ts ? { server: createdAt.server, ...one } : one);
+  return [...values, ...others.filter((one) => !isRecorded(one)).map(withServer)];
 };

@@ -1,3 +1,4 @@
+import type { ChangeId } from "@concordat/crdt";
 import { isRevert, type LoggedChange } from "../past/counted-changes.js";
 import type { EntryLog } from "../past/entry-log.js";
 import { lifetimesOf, wereCombined } from "../past/lifetimes.js";
@@ -14,14 +15,14 @@ export class Lineage {
   readonly current: readonly CreationKey[];
   /** The current creations and their ancestors, earliest first. */
   readonly members: readonly CreationKey[];
-  readonly #held: ReadonlySet<CreationKey>;
+  readonly #held: ReadonlyMap<CreationKey, ChangeId>;
   readonly #births = new Map<CreationKey, JudgedChange>();
 
   constructor(
     private readonly entry: EntryLog<JudgedChange>,
     content: EntryContent,
   ) {
-    this.#held = new Set(entry.creations.map(({ createdAt }) => creationKeyOf(createdAt)));
+    this.#held = new Map(entry.creations.map(({ createdAt }) => [creationKeyOf(createdAt), createdAt]));
     for (const change of entry.changes)
       if (this.isBirth(change)) this.#births.set(creationKeyOf(change.record.changeId), change);
     this.current = content.creations.map(({ createdAt }) => creationKeyOf(createdAt));
@@ -47,6 +48,11 @@ export class Lineage {
       change.action === "returned" ||
       this.#held.has(creationKeyOf(change.record.changeId))
     );
+  }
+
+  /** Returns the change ID of a creation that this node holds. */
+  createdAtOf(creation: CreationKey): ChangeId | undefined {
+    return this.#held.get(creation);
   }
 
   birthOf(creation: CreationKey): JudgedChange | undefined {
