@@ -222,6 +222,22 @@ describe("an entry that was created more than once", () => {
     expect(await shown(a, page)).toEqual(before);
   });
 
+  it.each([false, true])(
+    "returns although a transaction has created and deleted it since (live: %s)",
+    async (isLive) => {
+      const [a] = await historyNodes(1);
+      const page = await a.replica.create({ title: "first" });
+      await writeAs(a, "job", (tx) => tx.delete(page));
+      await a.replica.transact(async (tx) => {
+        await tx.create({ title: "never visible" }, { uuid: page, again: true });
+        await tx.delete(page);
+      });
+      if (isLive) await writeAs(a, "job", (tx) => tx.create({ title: "wrong" }, { uuid: page, again: true }));
+      expect((await a.replica.revert(JOB)).skippedEntries).toEqual([]);
+      expect(await shown(a, page)).toEqual({ title: "first" });
+    },
+  );
+
   it("existed at an earlier time at which only its other creation had been deleted", async () => {
     const [a, b] = await historyNodes(2);
     const page = await a.replica.create({ title: "of a" });

@@ -1,6 +1,5 @@
-import { type ChangeId, compareChangeIds, deletedAtOf, type Uuid, type Value } from "@concordat/crdt";
+import type { Value } from "@concordat/crdt";
 import type { Attributes, Entry, Replica } from "@concordat/replica";
-import { storedStates } from "../disk/stored-states.js";
 import { changesAnything, nameOfChange, type RecordedChange } from "../model/history.js";
 import type { RecordedWriter } from "../model/recording-replica.js";
 import { valueName } from "../model/value-name.js";
@@ -86,28 +85,13 @@ const wrongRoundTrip: Check = async (world, replica) => {
   const { skippedEntries } = await replica.revert({ by: "app round-trip" });
   const after = await valuesByUuid(replica);
   // Nobody else has written since, so only the schema can keep a value from returning.
-  const excused = skippedEntries.filter(
-    ({ uuid, reason }) =>
-      reason === "rejected" ||
-      reason === "referenced" ||
-      (reason === "deleted-since" && wasCreatedAndDeleted(world, uuid, at)),
-  );
+  const excused = skippedEntries.filter(({ reason }) => reason === "rejected" || reason === "referenced");
   const wrong = uuids.find((uuid) => before.get(uuid) !== after.get(uuid) && !excused.some((one) => one.uuid === uuid));
   if (wrong === undefined) return undefined;
   const reason = skippedEntries.find(({ uuid }) => uuid === wrong)?.reason;
   const skipped = reason ? ` The revert skipped it as ${reason}.` : "";
   return `Entry ${wrong} was ${before.get(wrong)}, but is ${after.get(wrong)} after a write and its revert.${skipped}`;
 };
-
-/**
- * Returns whether one transaction after `at` has both created and deleted the entry. Such a transaction has no record,
- * so its deletion cannot be undone (docs/internals/data-model.md, section 11).
- */
-const wasCreatedAndDeleted = (world: World, uuid: Uuid, at: ChangeId): boolean =>
-  members(world)
-    .flatMap(({ disk }) => storedStates(disk))
-    .filter((state) => (state.conflictOf ?? state.uuid) === uuid && state.createdAt.ts > at.ts)
-    .some((state) => state.kind === "tombstone" && compareChangeIds(state.createdAt, deletedAtOf(state)) === 0);
 
 const valuesByUuid = async (replica: Replica): Promise<ReadonlyMap<Entry["uuid"], string>> =>
   new Map((await entriesOf(replica)).map((entry) => [entry.uuid, valuesText(withHiddenValues(entry))]));

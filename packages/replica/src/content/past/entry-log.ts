@@ -2,7 +2,7 @@ import { compareChangeIds, type EntryState, seenIn, type Uuid } from "@concordat
 import type { HistoryRecord } from "../../database/history-record.js";
 import { creationsOf } from "../../database/stored-state.js";
 import type { EntryChange } from "../records/entry-change.js";
-import { contentOf, type EntryContent } from "../records/places.js";
+import { contentOf, type EntryContent, everVisible } from "../records/places.js";
 import type { EntryRules } from "../records/record-rules.js";
 import { countedChanges, type LoggedChange } from "./counted-changes.js";
 import type { HistoryLog } from "./history-log.js";
@@ -10,7 +10,7 @@ import type { HistoryLog } from "./history-log.js";
 /** One entry as this node holds it. */
 export interface HeldEntry {
   readonly uuid: Uuid;
-  /** All creations of the UUID, whether live or deleted. */
+  /** All creations of the UUID that have ever been visible, whether live or deleted. */
   readonly creations: readonly EntryState[];
   /** It is `undefined` if the entry is unknown, has been purged, or has left the areas of this site. */
   readonly content: EntryContent | undefined;
@@ -25,7 +25,8 @@ export interface EntryLog<C extends LoggedChange = LoggedChange> extends HeldEnt
   readonly oldestMicros: number;
 }
 
-export const heldEntryOf = (log: HistoryLog, uuid: Uuid, creations: readonly EntryState[]): HeldEntry => {
+export const heldEntryOf = (log: HistoryLog, uuid: Uuid, held: readonly EntryState[]): HeldEntry => {
+  const creations = everVisible(held);
   const content = contentOf(creations, log.database.index.constraints.merges);
   return { uuid, creations, content, rules: log.rules.forEntry(content) };
 };

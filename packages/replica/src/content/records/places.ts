@@ -1,6 +1,7 @@
 import {
   type AttributeState,
   compareChangeIds,
+  deletedAtOf,
   deletedWith,
   type EntryState,
   isElsewhere,
@@ -47,8 +48,16 @@ export interface EntryContent {
   readonly attributes: ReadonlyMap<string, AttributeState>;
 }
 
+/** Leaves out the creations that their own transaction deleted. No reader has seen them, and they have no record. */
+export const everVisible = (creations: readonly EntryState[]): readonly EntryState[] => {
+  const wasVisible = (one: EntryState): boolean =>
+    one.kind === "live" || compareChangeIds(one.createdAt, deletedAtOf(one)) !== 0;
+  return creations.every(wasVisible) ? creations : creations.filter(wasVisible);
+};
+
 /** Combines the creations of a UUID. Returns `undefined` if there are none, or if the entry has left a site's areas. */
-export const contentOf = (all: readonly EntryState[], merges: DeclaredMerges): EntryContent | undefined => {
+export const contentOf = (held: readonly EntryState[], merges: DeclaredMerges): EntryContent | undefined => {
+  const all = everVisible(held);
   const shown = all.length === 1 && !all[0]?.conflictOf ? all[0] : shownEntry(all, merges);
   if (shown === undefined || isElsewhere(shown)) return undefined;
   if (all.length === 1) return { shown, creations: all, attributes: shown.attributes };
