@@ -41,7 +41,10 @@ export type ReplicaErrorCode =
   | "read_expired"
   /** No conflict has this ID. It may already have been resolved. */
   | "conflict_not_found"
-  /** The history has no transaction with this ID. Its record may have expired, or may not have arrived yet. */
+  /**
+   * The history has no transaction with this ID. Its record may have expired, or may not have arrived yet. A site never
+   * receives the records of full nodes.
+   */
   | "transaction_not_found"
   /** The call needs history, which is turned off. */
   | "history_off"

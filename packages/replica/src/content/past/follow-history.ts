@@ -54,7 +54,9 @@ export const followHistory = (
   });
 };
 
-/** The number of yielded IDs that are remembered, because a site's transaction has a last record in each of its areas. */
+/**
+ * The number of yielded IDs that are remembered, because a site's transaction has a last record in each of its areas.
+ */
 const REMEMBERED_MAX = 1_000;
 
 /** Reads the stored transactions by time, if it has to catch up, and then the new ones along the feed. */

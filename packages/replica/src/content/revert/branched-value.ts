@@ -17,7 +17,9 @@ type Known = KnownValue<JudgedChange>;
 
 const NEVER_WRITTEN: Known = { micros: 0, value: undefined };
 
-/** Returns the value that a place is to have, or `undefined` if the records do not explain the value that it has now. */
+/**
+ * Returns the value that a place is to have, or `undefined` if the records do not explain the value that it has now.
+ */
 export const branchedValueOf = (
   place: PlaceTimeline<JudgedChange>,
   { oldestMicros, rules }: EntryLog<JudgedChange>,

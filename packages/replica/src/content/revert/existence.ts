@@ -13,7 +13,9 @@ export interface JudgedChange extends LoggedChange {
   readonly isUndone: boolean;
 }
 
-/** Returns whether a value is in force. What a revert wrote is no value of its own, because it repeats an earlier one. */
+/**
+ * Returns whether a value is in force. What a revert wrote is no value of its own, because it repeats an earlier one.
+ */
 export const isValueInForce = ({ change, isPermanentlyUndone }: KnownValue<JudgedChange>): boolean =>
   !isPermanentlyUndone && !(change && (change.isUndone || isRevert(change)));
 

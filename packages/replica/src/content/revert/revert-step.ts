@@ -106,7 +106,9 @@ const planned = async (
   return parent && batch.shown(parent)?.kind === "live" ? withWrite(planEntry(entry, area)) : first;
 };
 
-/** Puts `writes` into the transaction in place of its earlier writes, and returns the entries that cannot be written. */
+/**
+ * Puts `writes` into the transaction in place of its earlier writes, and returns the entries that cannot be written.
+ */
 const obstaclesTo = async (
   transaction: EntryTransaction,
   writes: ReadonlyMap<Uuid, EntryWrite>,
