@@ -51,7 +51,7 @@ const measureEntries = async (): Promise<readonly Row[]> => {
     ["The same, after compaction", compacted],
     ["Resident memory of a new process", mebibytes(newBytes)],
     [`Resident memory after writing ${text(ENTRIES)} entries`, mebibytes(filledBytes)],
-    ["Extra memory of a new node during a refresh of those entries, at the peak", `${memoryMiB.toFixed(0)} MiB`],
+    ["Peak additional memory that a new node uses to refresh those entries", `${memoryMiB.toFixed(0)} MiB`],
   ];
 };
 
