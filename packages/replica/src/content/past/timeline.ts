@@ -89,13 +89,16 @@ export const timelineOf = <C extends LoggedChange>(
       continue;
     }
     const held = heldVersions(content, { attribute, type }, declared);
+    const hasPartialRemovals = hasOverlap || (state?.register !== undefined && (type === "set" || type === "map"));
     const byPart = new Map<string, Write<C, PlaceChange>[]>([...held.keys()].map((part) => [part, []]));
     for (const { change, row } of all)
       for (const one of placesAs(row, type)) append(byPart, one.part, { change, row: one });
     for (const [part, written] of byPart) {
       const versions = held.get(part) ?? [];
       const known = knownValues(versions, written, oldestMicros);
-      const values = [...(hasOverlap ? unhiddenValues(known, written, versions[0]) : []), ...known].sort(newestFirst);
+      const values = [...(hasPartialRemovals ? unhiddenValues(known, written, versions[0]) : []), ...known].sort(
+        newestFirst,
+      );
       places.push({ attribute, type, part, current: versions[0]?.value, values, writes: written });
     }
   }
@@ -151,7 +154,8 @@ export const expiredUndoneIn = (writes: readonly Write<LoggedChange, PlaceChange
 
 /**
  * Repeats each value that was still visible after a removal, just after that removal. A removal in one creation does not
- * hide the value of another creation. The evidence is the current value, and the value that each writer saw.
+ * hide the value of another creation. Removing a plain value does not hide a concurrent set element or map key either.
+ * The evidence is the current value, and the value that each writer saw.
  */
 const unhiddenValues = <C extends LoggedChange>(
   known: readonly KnownValue<C>[],
