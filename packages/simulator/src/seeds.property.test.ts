@@ -90,12 +90,11 @@ test.each([979, 9_529, 11_369, 14_019])("all guarantees hold for a cluster with 
 });
 
 // These seeds once failed with the options that `npm run simulate` uses by default.
-test.each([1_250, 1_530, 3_370, 3_570, 5_910, 6_326, 6_504, 7_186, 7_890, 10_045, 10_455, 10_741, 11_322, 14_100])(
-  "all guarantees hold with the default options, for seed %i",
-  async (seed) => {
-    expect(await simulate({ seed })).toMatchObject({ kind: "converged" });
-  },
-);
+test.each([
+  1_250, 1_530, 3_370, 3_570, 5_910, 6_326, 6_504, 7_186, 7_890, 10_045, 10_455, 10_741, 11_322, 14_100, 16_378,
+])("all guarantees hold with the default options, for seed %i", async (seed) => {
+  expect(await simulate({ seed })).toMatchObject({ kind: "converged" });
+});
 
 // The copy's write and its record arrive in two chunks. A stream to the original once skipped the first chunk.
 test("a site receives the write of its copy, even if its stream begins in the middle of that write", async () => {
