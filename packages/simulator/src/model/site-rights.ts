@@ -32,6 +32,13 @@ export class SiteRights {
     return (this.#everRead.get(site)?.size ?? 0) > this.of(site).reads.length;
   }
 
+  /** Returns whether a site still reads an area that it was allowed to write earlier. */
+  hasBecomeReadOnly(site: number, area: unknown): boolean {
+    const { reads, writes, was = [] } = this.of(site);
+    const isIn = (areas: readonly unknown[]): boolean => areas.includes(area);
+    return isIn(reads) && isIn(was) && !isIn(writes);
+  }
+
   hasEverRead(site: number, area: unknown): boolean {
     return this.#everRead.get(site)?.has(area) === true;
   }
