@@ -1,5 +1,6 @@
 import type { PartnerStatus } from "@concordat/replica";
 import { EPOCH_MICROS } from "../clock/node-clock.js";
+import { storedStates } from "../disk/stored-states.js";
 import { nodeKeyOf } from "../model/history.js";
 import { recordingWriter } from "../model/recording-replica.js";
 import type { SimulatedNode } from "../node/simulated-node.js";
@@ -184,15 +185,18 @@ const actAsOperator = async (world: World): Promise<void> => {
       return;
     }
     if (await refresh(world, node, asked.origin)) return;
-    if (!world.isInDomain(node)) await seedEmptyDomain(world);
+    if (!world.isInDomain(node)) await seedEmptyPartner(world, asked.origin);
   }
 };
 
-/** A node with entries rejects an empty copy, so the operator writes an entry if the domain has lost all of its own. */
-const seedEmptyDomain = async (world: World): Promise<void> => {
-  const node = members(world).find((one) => world.isInDomain(one) && one.index !== world.plan.pullOnly);
-  if (node?.replica === undefined || world.survivingStates().some((states) => states.length > 0)) return;
-  world.say(`an operator writes an entry on node ${node.index}, because its domain is empty`);
+/** A node with entries rejects an empty copy, so the operator writes an entry if the partner at `origin` has none. */
+const seedEmptyPartner = async (world: World, origin: string): Promise<void> => {
+  const mayWrite = (one: SimulatedNode): boolean => world.isInDomain(one) && one.index !== world.plan.pullOnly;
+  const isDomainEmpty = world.survivingStates().every((states) => states.length === 0);
+  // The other nodes may have entries, but reach the partner only through the node that needs the refresh.
+  const node = (isDomainEmpty ? members(world) : world.nodes.filter((one) => one.origin === origin)).find(mayWrite);
+  if (node?.replica === undefined || storedStates(node.disk).length > 0) return;
+  world.say(`an operator writes an entry on node ${node.index}, because it is empty`);
   const writing = recordingWriter(node.replica, node, world.history).transact((transaction) => transaction.create({}));
   await world.until(writing, `a write at node ${node.index}`);
 };
