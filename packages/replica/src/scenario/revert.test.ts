@@ -238,6 +238,18 @@ describe("an entry that was created more than once", () => {
     },
   );
 
+  it("returns without the values of a creation that the deleting transaction made and deleted", async () => {
+    const [a] = await historyNodes(1);
+    const page = await a.replica.create({ title: "first", hits: 1 });
+    await writeAs(a, "job", async (tx) => {
+      await tx.delete(page);
+      await tx.create({ title: "never visible", hits: 6 }, { uuid: page, again: true });
+      await tx.delete(page);
+    });
+    await a.replica.revert(JOB);
+    expect(await shown(a, page)).toEqual({ title: "first", hits: 1 });
+  });
+
   it("existed at an earlier time at which only its other creation had been deleted", async () => {
     const [a, b] = await historyNodes(2);
     const page = await a.replica.create({ title: "of a" });

@@ -86,8 +86,9 @@ export const entryChangeOf = (
   const action = actionOf(before?.shown, after, isOwn);
   if (action === undefined || before === undefined) return action && CREATION;
   const isReplaced = !sameCreation(before.shown, after) && isOwn(after.createdAt);
+  // No reader has seen the values of a creation that this transaction has also deleted.
   const names = isReplaced
-    ? new Set([...before.attributes.keys(), ...after.attributes.keys()])
+    ? new Set(action === "deleted" ? [] : [...before.attributes.keys(), ...after.attributes.keys()])
     : after.attributes.keys();
   const creations =
     before.creations.length === 1
